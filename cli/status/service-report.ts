@@ -3,7 +3,7 @@ import { roughDuration } from "../../runtime/protocol/shared/rough-duration.ts";
 import type { ServerStatus } from "../../runtime/server/server-status.ts";
 import { areOtherStores } from "../operator.ts";
 
-/** What an endpoint says at `/api/status`. Earlier releases leave parts out. */
+/** The answer of an endpoint at `/api/status`. Earlier releases leave parts out. */
 export interface StatusAnswer extends Pick<AdminStatus, "hawserVersion" | "nowUnixMs" | "readiness"> {
   readonly member: AdminStatus["member"] & Partial<Omit<ServerStatus, keyof AdminStatus["member"]>>;
   readonly warnings?: readonly string[];

@@ -7,7 +7,7 @@ import { readinessOf } from "./readiness.ts";
 export class Probes {
   /** Whether the member is about to stop. It still serves, while load balancers learn that it is not ready. */
   isLeaving = false;
-  /** What an operator should mend, although the member works. Only those with a token see it. */
+  /** Returns problems that leave the member ready. Only `/api/status` shows them, because probes need no token. */
   warnings = (): readonly string[] => [];
   readonly #server: Server;
   readonly #isLinked: (() => Promise<boolean>) | undefined;

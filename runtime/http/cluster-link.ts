@@ -22,6 +22,7 @@ export class ClusterLink {
   readonly #handlers: LinkHandlers;
   readonly #closing = new AbortController();
   #opening: Promise<Gateway | undefined> | undefined;
+  #probing: Promise<Gateway | undefined> | undefined;
   #gateway: Gateway | undefined;
   /** Since when the link has no connection, in monotonic milliseconds. */
   #lostAt: number | undefined;
@@ -58,7 +59,11 @@ export class ClusterLink {
   /** Whether the link has a session, or gets one within the time of a probe. */
   async hasSession(): Promise<boolean> {
     this.#opening ??= this.#open();
-    return (await withTimeout(this.#opening, PROBE_WAIT_MS)) !== undefined;
+    // Probes share one wait, because anybody can send them, and each wait keeps memory until the link opens.
+    this.#probing ??= withTimeout(this.#opening, PROBE_WAIT_MS).finally(() => {
+      this.#probing = undefined;
+    });
+    return (await this.#probing) !== undefined;
   }
 
   async close(): Promise<void> {

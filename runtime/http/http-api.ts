@@ -14,7 +14,7 @@ import { Responder } from "./responder.ts";
  * Serves a service as an HTTP API, from its schema alone. `runService` does this by its option `api`; call this function to put
  * the API into a server of your own.
  *
- * On a cluster every member needs it, and passes calls on to the leader. Throws `InvalidArgumentError`.
+ * On a cluster every member needs it, and passes commands on to the leader. Throws `InvalidArgumentError`.
  *
  * @example
  * ```ts

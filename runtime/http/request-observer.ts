@@ -5,7 +5,7 @@ import type { Observe, Recorder, Span, Telemetry } from "../telemetry/telemetry.
 import type { Incoming, Reply } from "./exchange.ts";
 import { parseTraceparent } from "./traceparent.ts";
 
-/** What is known of a request until its answer. */
+/** The observer keeps these facts of a request, because it counts and logs the request only at its answer. */
 export interface ObservedRequest {
   readonly method: string;
   readonly route: string;

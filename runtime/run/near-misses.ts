@@ -18,11 +18,12 @@ export function checkNearMisses(settings: Settings, program: ProgramOptions): vo
     if (settings.has(name) || settings.variables.has(right)) continue;
     // The program has read the variable itself, and passed it on as a default.
     const standard = settings.text(name);
-    if (standard !== undefined && (standard === value || DEFAULTS[name] === undefined)) continue;
+    if (standard === value) continue;
     const problem = `${variable} is no setting: write ${right}. If it has another purpose, set ${right} to an empty value`;
     const isOfBackupScript = name === "backupTo" && /^BACKUP(?!_?T)/i.test(variable);
-    const isCommon = COMMON_WORDS.includes(name) || isOfBackupScript || standard !== DEFAULTS[name];
-    if (isCommon && !/^HAWSER_/i.test(variable)) settings.warnings.push(problem);
+    const isCommon = COMMON_WORDS.includes(name) || isOfBackupScript;
+    // The program may have made its own default from the variable, as by reading its file.
+    if (standard !== DEFAULTS[name] || (isCommon && !/^HAWSER_/i.test(variable))) settings.warnings.push(problem);
     else throw new InvalidArgumentError(problem);
   }
 }

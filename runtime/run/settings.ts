@@ -27,7 +27,7 @@ export class Settings {
   readonly asksForHelp: boolean;
   /** All variables, also those that are no settings. */
   readonly variables: ReadonlyMap<string, string>;
-  /** What was written and has no effect, for the log of the start. */
+  /** The start logs these texts, which name flags and variables that have no effect. */
   readonly warnings: string[] = [];
   readonly #given = new Map<SettingName, Given>();
   #defaults: SettingDefaults;
@@ -47,7 +47,8 @@ export class Settings {
       if (given?.text === "") throw new InvalidArgumentError(`${given.by} is empty`);
       if (given === undefined) continue;
       this.#given.set(name, given);
-      const problem = flag === "" ? undefined : shellProblem(given.text);
+      // `PORT` may belong to the program, so it is checked only where the server uses it.
+      const problem = flag === "" || name === "httpPort" ? undefined : shellProblem(given.text);
       // A store that was begun under such a name must still open: a directory as it is, and a prefix in etcd by its flag.
       const isMeant = () => existsSync(given.text) || (name === "etcdPrefix" && values !== undefined);
       if (problem !== undefined && !isMeant()) throw this.wrong(name, `but ${problem}`);

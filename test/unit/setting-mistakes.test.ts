@@ -76,6 +76,11 @@ describe("a near miss", () => {
     },
   );
 
+  test("gets a warning if the program has another default for the setting", () => {
+    const { warnings } = read({ HTTP_USERS_FILE: "real-users" }, { defaults: { httpUsers: "test-users" } });
+    expect(warnings).toEqual([expect.stringContaining("HTTP_USERS_FILE is no setting")]);
+  });
+
   test("is none if the program uses the variable, or the setting would have no effect", () => {
     const starts = [
       read({ ADMIN_TOKEN: "x" }, { defaults: { adminToken: "x" } }),
@@ -118,6 +123,12 @@ describe("a value", () => {
     expect(() => read({ DATA })).toThrow(new RegExp(`^DATA is .*${cause}`));
     for (const name of ["HAWSER_BACKUP_KEY", "HAWSER_JWT_SECRET"])
       expect(() => read({ [name]: DATA })).toThrow(new RegExp(`^(?!.*state)${name} .*${cause}`));
+  });
+
+  test("of PORT is refused only if the server would use it", () => {
+    const [PORT, HTTP_ADDRESS] = ["3000 # the page", "http://127.0.0.1:8080"];
+    expect(httpAddressOf(read({ PORT, HTTP_ADDRESS })).address).toBe(HTTP_ADDRESS);
+    expect(() => httpAddressOf(read({ PORT }))).toThrow("PORT is");
   });
 
   test("names a store that was begun under such a name", () => {

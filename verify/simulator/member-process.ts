@@ -90,7 +90,7 @@ export class MemberProcess extends SimulatedProcess {
   #wakeUnixMs = 0;
   #hasWatchTurn = false;
   #isInviting = false;
-  /** What waits for the answer to each call. The first one is the start. */
+  /** The callback for the answer to each call, by its id. The first call is the start. */
   readonly #calls: (Settle | undefined)[] = [undefined];
 
   constructor(world: World, memberId: string, versionMax: ProtocolVersion, clock: SkewedClock) {

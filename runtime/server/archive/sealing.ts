@@ -1,7 +1,7 @@
 /** Compresses and encrypts the files of an archive, and checks them when they are read. */
 import { createCipheriv, createDecipheriv, createHash, hkdfSync, randomBytes } from "node:crypto";
 import { promisify } from "node:util";
-import { brotliCompress, brotliDecompress, constants, gunzip } from "node:zlib";
+import { brotliCompress, brotliDecompress, constants } from "node:zlib";
 import {
   decodeContentMessage,
   decodeFileMessage,
@@ -27,9 +27,8 @@ export async function seal(path: string, content: ContentMessage, key: string | 
 /** Rejects with `ERR_BACKUP_DAMAGED`, with `ERR_STORE_VERSION`, or with `InvalidArgumentError` if the key does not fit. */
 export async function unseal(path: string, bytes: Uint8Array, key: string | undefined): Promise<ContentMessage> {
   const body = bodyOf(path, fileOf(path, bytes), key);
-  const decompress = body[0] === GZIP_START ? promisify(gunzip) : promisify(brotliDecompress);
   try {
-    return decodeContentMessage(await decompress(body, { maxOutputLength: FILE_BYTES_MAX }));
+    return decodeContentMessage(await promisify(brotliDecompress)(body, { maxOutputLength: FILE_BYTES_MAX }));
   } catch (cause) {
     throw damagedArchive(`the content of ${path} cannot be read`, cause);
   }
@@ -94,5 +93,3 @@ const MAGIC_BYTES = 8;
  * pool seldom waits for a busy event loop.
  */
 const COMPRESSION = { params: { [constants.BROTLI_PARAM_QUALITY]: 1 }, chunkSize: 256 * 1024 };
-/** Brotli's first four bits give the size of its window. With the default size they differ from these. */
-const GZIP_START = 0x1f;

@@ -4,6 +4,7 @@ import { etcdEngine } from "hawser/server/etcd";
 import { expect, test } from "vitest";
 import { freePort } from "../../support/child-server.ts";
 import { sourceFlags } from "../../support/node-flags.ts";
+import { operator } from "../../support/operator-stage.ts";
 import { describeWithEtcd, startEtcd } from "../../support/real-etcd.ts";
 import { ServiceProcess } from "../../support/running-service.ts";
 import { clientOf, rowsOf } from "../programs/stock/busy-day.ts";
@@ -12,7 +13,7 @@ import { commit8c7fee1, describeWithReleasedSources } from "../released-code.ts"
 
 describeWithReleasedSources(commit8c7fee1, "a member of 8c7fee1", (sources) => {
   describeWithEtcd("beside two of today", () => {
-    test("ignores an invitation to lead, follows the move, and can still be elected", async () => {
+    test("ignores an invitation to lead, follows the move, answers hawser status, and can still be elected", async () => {
       const { endpoints } = await startEtcd(1);
       const address = async () => `tcp://127.0.0.1:${await freePort()}`;
       const members = { old: await address(), a: await address(), b: await address() };
@@ -37,13 +38,15 @@ describeWithReleasedSources(commit8c7fee1, "a member of 8c7fee1", (sources) => {
         HTTP_ADDRESS: "http://127.0.0.1:0",
         ADMIN_ADDRESS: "http://127.0.0.1:0",
       });
-      await old.serving();
+      const { adminAddress } = await old.serving();
 
       // The log is still empty, so the roll call writes its first entry.
       await expect(a.moveLeadership({ to: "old" })).rejects.toThrow("a still leads: old has not taken over");
       await using client = await clientOf(members);
       const rows = await rowsOf(client);
       expect(await a.moveLeadership()).toEqual({ leader: "b" });
+      const status = async () => JSON.parse((await operator().status(adminAddress, "--json")).printed);
+      await expect.poll(status).toMatchObject({ leader: "b", version: 1, members: [{ member: "old", ready: true }] });
       await a.stop();
       await b.stop();
       expect(await rowsOf(client)).toEqual(rows);
