@@ -8,6 +8,7 @@ import { EntryGuard } from "./entry-guard.ts";
 import { EntryMaker } from "./entry-maker.ts";
 import { FollowerQueries } from "./follower-queries.ts";
 import { GroupCommit } from "./group-commit.ts";
+import { GroupRead } from "./group-read.ts";
 import { Leadership } from "./leadership.ts";
 import { moveLeadership } from "./leadership-move.ts";
 import { MemberContext } from "./member-context.ts";
@@ -28,7 +29,8 @@ type SingleCall = Exclude<MemberCall, { readonly type: "query" }>;
  *
  * Theory of operation. `ServerEndpoint` turns clients' messages into records. `GroupCommit` gathers them into entries, whose
  * heads `EntryMaker` writes. The engine returns committed entries in order, to every member. `EntryApplier` gives each to
- * `ReplicatedState`, unless `EntryGuard` objects, and the endpoint answers from the effects.
+ * `ReplicatedState`, unless `EntryGuard` objects, and the endpoint answers from the effects. `GroupRead` decides when the
+ * barriers of queries begin.
  *
  * The engine chooses the leader, but `Leadership` decides when clients hear of it: only after the log has a version that this
  * code can run, and no sessions from before a restore. `VersionChanges` puts a version in force when all members can run it and
@@ -49,6 +51,7 @@ export class MemberCore {
   readonly #parts: StoppingParts;
   readonly #applier: EntryApplier;
   readonly #queries: FollowerQueries;
+  readonly #reads: GroupRead | undefined;
 
   constructor(options: MemberOptions) {
     const member = new MemberContext(options, (event) => {
@@ -79,6 +82,7 @@ export class MemberCore {
     this.#parts = { ...parts, leadership, endpoint };
     this.#applier = new EntryApplier(parts, leadership);
     this.#queries = new FollowerQueries(this.#parts);
+    this.#reads = endpoint && new GroupRead(member, endpoint.reads);
   }
 
   get phase(): Phase {
@@ -128,6 +132,7 @@ export class MemberCore {
         member.settled(event.requestId, event.outcome);
         return;
       case "turn":
+        this.#reads?.turnEnded();
         commits.begin();
         return;
       case "records":
@@ -190,7 +195,8 @@ export class MemberCore {
     const { member, commits, endpoint } = this.#parts;
     if (endpoint === undefined || member.phase === "stopped") return;
     for (const effect of endpoint.step(event, member.now)) {
-      member.emit(effect);
+      if (effect.type === "read") this.#reads?.requested(effect.readId);
+      else member.emit(effect);
       if (effect.type === "propose") commits.add(effect.record);
       else if (effect.type === "wake") commits.wake();
     }

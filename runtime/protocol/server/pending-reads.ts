@@ -35,6 +35,8 @@ export class PendingReads {
   #waiting: PendingRead[] = [];
   #started: { readonly readId: number; readonly reads: readonly PendingRead[] } | undefined;
   #lastReadId = 0;
+  #lastSessionId: SessionId | undefined;
+  #hasSeveralReaders = false;
   readonly #shares: Shares;
 
   constructor(output: ServerOutput, sharing: Sharing) {
@@ -45,6 +47,11 @@ export class PendingReads {
   /** Number of reads that wait or are under way. */
   get size(): number {
     return this.#waiting.length + (this.#started?.reads.length ?? 0);
+  }
+
+  /** Whether the last two reads came from different sessions. */
+  get hasSeveralReaders(): boolean {
+    return this.#hasSeveralReaders;
   }
 
   /** Number of each session's queries that wait or are under way. */
@@ -64,6 +71,8 @@ export class PendingReads {
   /** Adds a read, and requests its barrier unless one is under way. */
   add(read: PendingRead): void {
     this.#shares.add(accountOf(read), 1);
+    this.#hasSeveralReaders = (this.#lastSessionId ?? read.sessionId) !== read.sessionId;
+    this.#lastSessionId = read.sessionId;
     this.#waiting.push(read);
     this.start();
   }
@@ -75,6 +84,13 @@ export class PendingReads {
     this.#started = { readId: this.#lastReadId, reads: this.#waiting };
     this.#waiting = [];
     this.#output.read(this.#lastReadId);
+  }
+
+  /** Lets the waiting reads share a barrier that was requested, but has not begun. */
+  join(readId: number): void {
+    if (this.#started?.readId !== readId) return;
+    this.#started = { readId, reads: this.#started.reads.concat(this.#waiting) };
+    this.#waiting = [];
   }
 
   /** Ends the barrier and returns its reads. Returns none if the barrier is no longer under way. */

@@ -1,0 +1,51 @@
+import type { QueryContext, SessionInfo } from "../protocol/replicated/state-machine.ts";
+import type { Context } from "./service-code.ts";
+import type { ServiceGuard } from "./service-guard.ts";
+
+/** The query that runs, and what tells who asks it. */
+export interface Reading {
+  readonly query: string;
+  readonly guard: ServiceGuard | undefined;
+  readonly context: QueryContext | undefined;
+}
+
+/**
+ * What the handler of a query gets. Watchers share an answer only if it has read neither `caller` nor `session`, so both are
+ * getters. They are the object's own, so that a spread copies them. All contexts share the two functions, because V8 makes a slow
+ * dictionary of a literal with getters.
+ */
+export function readingContext(tables: Context["tables"], reading: Reading): ReadingContext {
+  const own = { tables, [READING]: reading };
+  Object.defineProperty(own, "caller", CALLER);
+  return Object.defineProperty(own, "session", SESSION) as typeof own & ReadingContext;
+}
+
+export interface ReadingContext {
+  readonly tables: Context["tables"];
+  readonly caller: unknown;
+  readonly session: SessionInfo;
+}
+
+type Own = ReadingContext & { readonly [READING]: Reading };
+
+/** Not a private field, which a proxy of the context would lack. */
+const READING = Symbol("reading");
+
+const CALLER: PropertyDescriptor = {
+  enumerable: true,
+  configurable: true,
+  get(this: Own) {
+    const { guard, context } = this[READING];
+    return guard?.callerOf(this.session, { reader: context });
+  },
+};
+
+const SESSION: PropertyDescriptor = {
+  enumerable: true,
+  configurable: true,
+  get(this: Own) {
+    const { query, context } = this[READING];
+    if (context === undefined) throw new TypeError(`${query} reads the session, so query() needs a context`);
+    return context.session;
+  },
+};
