@@ -1,4 +1,6 @@
-import { createServer, type Server, Socket } from "node:net";
+import fs from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
+import { createServer, type Server, type Socket } from "node:net";
 import { performance } from "node:perf_hooks";
 import { setTimeout as delay } from "node:timers/promises";
 import { connect as connectClient } from "hawser/client";
@@ -24,13 +26,16 @@ describe("what leaves together", () => {
     const port = portIn(server.listener.address);
     const guest = await connectAsClient(port);
     onTestFinished(() => void guest.destroy());
-    const write = vi.spyOn(Socket.prototype, "write");
-    onTestFinished(() => write.mockRestore());
+    const write = vi.spyOn(fs, "writeSync");
+    syncBuiltinESMExports();
+    onTestFinished(() => {
+      write.mockRestore();
+      syncBuiltinESMExports();
+    });
     const requests = Buffer.concat([frame(5), frame(0), frame(200)]);
     guest.write(requests);
     expect(await bytesFrom(guest, requests.length)).toEqual(requests);
-    const writers = write.mock.contexts as readonly Socket[];
-    expect(writers.filter(({ localPort }) => localPort === port)).toHaveLength(1);
+    expect(write.mock.results.filter(({ value }) => value === requests.length)).toHaveLength(1);
   });
 });
 

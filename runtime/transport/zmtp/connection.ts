@@ -3,7 +3,7 @@ import type { TcpAddress } from "../../network/tcp-address.ts";
 import { limits as sharedLimits } from "../../protocol/shared/limits.ts";
 import { type DialAttempt, type HostAddresses, hostAddresses } from "../host-addresses.ts";
 import type { ClientConnection, ConnectionHandlers } from "../transport.ts";
-import { connectDirectly } from "./direct-reading.ts";
+import { connectDirectly } from "./direct-io.ts";
 import { type ZmtpSettings, ZmtpSocket } from "./socket.ts";
 
 /**

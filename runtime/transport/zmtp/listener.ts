@@ -7,7 +7,7 @@ import { limits } from "../limits.ts";
 import { loadOf } from "../listener-load.ts";
 import type { Listener, ListenerHandlers, ListenerLoad, RoutingId } from "../transport.ts";
 import { socketOptions } from "./connection.ts";
-import { acceptDirectly } from "./direct-reading.ts";
+import { acceptDirectly } from "./direct-io.ts";
 import { type ZmtpSettings, ZmtpSocket } from "./socket.ts";
 
 /**

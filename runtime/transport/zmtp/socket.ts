@@ -5,7 +5,7 @@ import { limits } from "../limits.ts";
 import { ReadingTurns } from "../reading-turns.ts";
 import { takenBytes } from "../taken-bytes.ts";
 import type { LongFrame } from "../transport.ts";
-import { readBytesMax } from "./direct-reading.ts";
+import { readBytesMax, writeDirectly } from "./direct-io.ts";
 import { Outbox, SendSlab } from "./outbox.ts";
 import { Peer, type PeerEffects, type PeerSettings } from "./peer.ts";
 import { ZmtpError } from "./zmtp-error.ts";
@@ -267,12 +267,15 @@ export class ZmtpSocket {
   };
 
   #write(pieces: readonly Uint8Array[]): void {
-    const last = pieces.at(-1);
-    if (last === undefined) return;
-    if (pieces.length > 1) this.#socket.cork();
-    for (let index = 0; index < pieces.length - 1; index++) this.#socket.write(pieces[index] ?? last);
-    this.#socket.write(last);
-    if (pieces.length > 1) this.#socket.uncork();
+    const [first] = pieces;
+    if (pieces.length > 1) {
+      this.#socket.cork();
+      for (const piece of pieces) this.#socket.write(piece);
+      this.#socket.uncork();
+    } else if (first !== undefined) {
+      const taken = writeDirectly(this.#socket, first);
+      if (taken < first.length) this.#socket.write(first.subarray(taken));
+    }
   }
 
   readonly #written = (error?: Error | null): void => {

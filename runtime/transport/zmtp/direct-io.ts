@@ -1,7 +1,9 @@
+import { writeSync } from "node:fs";
 import { connect, type OnReadOpts, Socket, type TcpNetConnectOpts } from "node:net";
 
 /**
- * Sockets that read into one shared buffer, by Node's option `onread`, and emit a copy of each piece as `data`.
+ * Sockets that read and write past Node's streams. They read into one shared buffer, by Node's option `onread`, and emit a copy of
+ * each piece as `data`.
  *
  * An ordinary socket allocates 64 KiB for each read, shrinks them, and passes them through a readable stream. Where every
  * read has one short message, that takes about a tenth of a process's time.
@@ -31,6 +33,20 @@ export function acceptDirectly(accepted: Socket): Socket {
   return socket;
 }
 
+/**
+ * Gives bytes straight to the kernel, which saves the stream and its request, and returns how many it has taken. Pass the rest to
+ * `socket.write`, which waits for room and reports a broken connection. On Windows a socket has no descriptor.
+ */
+export function writeDirectly(socket: Socket, bytes: Uint8Array): number {
+  if (!isNode || socket.connecting || socket.writableLength > 0) return 0;
+  const descriptor = (socket as { _handle?: { readonly fd?: number } | null })._handle?.fd ?? -1;
+  try {
+    return descriptor < 0 ? 0 : writeSync(descriptor, bytes, 0, bytes.length);
+  } catch {
+    return 0;
+  }
+}
+
 /** Number of bytes that a socket reads at once. After a piece of this length there is probably more to read. */
 export const readBytesMax: number = 64 * 1024;
 
@@ -39,13 +55,16 @@ function onreadOf(socket: () => Socket): OnReadOpts {
     buffer: shared,
     callback(length) {
       const piece = Buffer.allocUnsafe(length);
-      shared.copy(piece, 0, 0, length);
+      if (length > loopedBytesMax) shared.copy(piece, 0, 0, length);
+      else for (let at = 0; at < length; at++) piece[at] = shared[at] as number;
       socket().emit("data", piece);
       return true;
     },
   };
 }
 
+/** Up to this length a loop is faster than a call into Node. */
+const loopedBytesMax = 96;
 /** Node calls back after each read, before it reads another socket. */
 const shared = Buffer.allocUnsafeSlow(readBytesMax);
 /** Bun and Deno imitate `node:net` with handles of their own. */

@@ -2,7 +2,12 @@ import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { acceptDirectly, connectDirectly, readBytesMax } from "../../runtime/transport/zmtp/direct-reading.ts";
+import {
+  acceptDirectly,
+  connectDirectly,
+  readBytesMax,
+  writeDirectly,
+} from "../../runtime/transport/zmtp/direct-io.ts";
 
 /** The sockets of ZMTP share one buffer for reading, and those of a server rest on a handle that Node does not document. */
 async function pair() {
@@ -61,4 +66,30 @@ test("a pause holds, also in the tick of a resume", async () => {
   expect(received).toBeLessThanOrEqual(readBytesMax);
   served.resume();
   await expect.poll(() => received).toBe(20 * readBytesMax);
+});
+
+test("a direct write takes what the kernel has room for, and never overtakes bytes that wait in the stream", async () => {
+  const { client, served } = await pair();
+  await expect.poll(() => client.connecting).toBe(false);
+  const bytes = randomBytes(32 * 2 ** 20);
+  let taken = 0;
+  for (let count = -1; count !== 0; taken += count) count = writeDirectly(client, bytes.subarray(taken));
+  expect(taken).toBeGreaterThan(0);
+  client.write(bytes.subarray(taken));
+  const received = allOf(served);
+  while (client.writableLength > 0) {
+    expect(writeDirectly(client, Buffer.from("too early"))).toBe(0);
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+  client.end();
+  expect((await received).equals(bytes)).toBe(true);
+});
+
+test("a direct write takes nothing before the connection stands, or after its end", async () => {
+  const { client, served } = await pair();
+  const early = connectDirectly({ host: "127.0.0.1", port: served.localPort ?? 0 }).on("error", () => {});
+  expect(writeDirectly(early, Buffer.from("a"))).toBe(0);
+  early.destroy();
+  client.destroy();
+  expect(writeDirectly(client, Buffer.from("a"))).toBe(0);
 });
