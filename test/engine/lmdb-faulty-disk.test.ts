@@ -66,11 +66,19 @@ test("a quota that leaves no room for a write-ahead file refuses commands, until
 
 describe("the event loop flushes", () => {
   /** Flushes that follow each other at once. Returns whether each was on the event loop. */
-  function run(policy: FlushPolicy, clock: { now: number }, count: number, ms: (number: number) => number): boolean[] {
+  function run(
+    policy: FlushPolicy,
+    clock: { now: number },
+    count: number,
+    diskMs: (number: number) => number,
+    turnMs = 0,
+  ): boolean[] {
     return Array.from({ length: count }, (_, number) => {
       const isOnLoop = policy.isOnLoop(100, clock.now);
-      policy.flushed(clock.now, clock.now + ms(number));
-      clock.now += ms(number) + 0.1;
+      const busyMs = isOnLoop ? 0 : turnMs;
+      const ms = Math.max(diskMs(number), busyMs);
+      policy.flushed(clock.now, clock.now + ms, busyMs);
+      clock.now += ms + 0.1;
       return isOnLoop;
     });
   }
@@ -108,6 +116,18 @@ describe("the event loop flushes", () => {
 
   test("nothing on a disk that is always a little slow", () => {
     expect(run(new FlushPolicy(), { now: 0 }, 500, () => 2)).not.toContain(true);
+    expect(run(new FlushPolicy(), { now: 0 }, 500, () => 2, 1)).not.toContain(true);
+  });
+
+  test("on a quick disk, although a busy loop sees the end of each thread's flush late", () => {
+    const [policy, clock] = [new FlushPolicy(), { now: 0 }];
+    run(policy, clock, 500, () => 2);
+    expect(run(policy, clock, 500, () => 0.2, 3).slice(250)).not.toContain(false);
+  });
+
+  test("seldom on a slow disk that a busy loop hides", () => {
+    const onLoop = run(new FlushPolicy(), { now: 0 }, 2_000, () => 2, 3);
+    expect(onLoop.filter(Boolean).length).toBeLessThan(120);
   });
 });
 

@@ -21,9 +21,15 @@ export class FlushPolicy {
     return byteLength <= lmdbLimits.flushOnLoopBytesMax && this.#medianMs <= lmdbLimits.flushOnLoopMaxMs;
   }
 
-  flushed(began: number, ended: number): void {
+  /**
+   * `busyMs`: how long the event loop did other work meanwhile. The end of a thread's flush shows only when the loop comes to it,
+   * so the disk may have been quicker by that much. A flush that may have been quick or slow lowers the median a little, so that a
+   * loop which is always busy tries the disk now and then.
+   */
+  flushed(began: number, ended: number, busyMs: number): void {
     const ms = ended - began;
-    this.#medianMs *= ms > this.#medianMs ? 1.25 : 0.8;
+    if (ms <= this.#medianMs) this.#medianMs *= 0.8;
+    else this.#medianMs *= ms - busyMs > this.#medianMs ? 1.25 : 0.99;
     this.#runLength = began - this.#endedAt > pauseMs ? 1 : this.#runLength + 1;
     this.#endedAt = ended;
     if (ms > stallMs) this.#keepToThreads(ended + restPerStall * ms);

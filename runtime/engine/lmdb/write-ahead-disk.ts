@@ -83,13 +83,19 @@ class OpenFile implements WriteAheadFile {
   write(record: Uint8Array, position: number): void | Promise<void> {
     const began = performance.now();
     if (!this.#flushes.isOnLoop(record.length, began)) {
-      return writeByThread(this.#handle, record, position).then(() => this.#written(record, position, began));
+      const idleMs = loopIdleMs();
+      return writeByThread(this.#handle, record, position).then(() => {
+        const ended = performance.now();
+        this.#flushes.flushed(began, ended, idleMs === 0 ? 0 : ended - began - (loopIdleMs() - idleMs));
+        this.#written(record, position);
+      });
     }
     const { fd } = this.#handle;
     for (let done = 0; done < record.length; )
       done += writeSync(fd, record, done, record.length - done, position + done);
     if (flushingFlag === 0) fdatasyncSync(fd);
-    this.#written(record, position, began);
+    this.#flushes.flushed(began, performance.now(), 0);
+    this.#written(record, position);
   }
 
   isInPlace(): boolean {
@@ -109,8 +115,7 @@ class OpenFile implements WriteAheadFile {
     return this.#handle.close().catch(ignore);
   }
 
-  #written(record: Uint8Array, position: number, began: number): void {
-    this.#flushes.flushed(began, performance.now());
+  #written(record: Uint8Array, position: number): void {
     this.#hasLastRecord();
     this.#last.bytes.set(record.subarray(0, headBytes));
     this.#last.position = position;
@@ -138,6 +143,11 @@ async function writeByThread(handle: FileHandle, bytes: Uint8Array, position: nu
     done += (await handle.write(bytes, done, bytes.length - done, position + done)).bytesWritten;
   }
   if (flushingFlag === 0) await handle.datasync();
+}
+
+/** How long the event loop has waited since the process began. Bun and Deno do not count that, and give 0. */
+function loopIdleMs(): number {
+  return "bun" in process.versions ? 0 : (performance.nodeTiming?.idleTime ?? 0);
 }
 
 /** Ignores an error after everything that matters was flushed, or has failed for a reason of its own. */
