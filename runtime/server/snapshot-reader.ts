@@ -2,10 +2,10 @@ import type { MemberState } from "../protocol/member/member-events.ts";
 import { SilentStateMachineError, SnapshotSkippedError } from "../protocol/member/snapshots.ts";
 import { Alarm } from "../shell/alarm.ts";
 import { type Deferred, deferred } from "../shell/deferred.ts";
-import { inNextTurn } from "../shell/next-turn.ts";
+import { nextTurn } from "../shell/next-turn.ts";
 import { refusingEmptyState } from "./empty-state.ts";
 import { limits } from "./limits.ts";
-import { type SnapshotView, snapshotChunks, viewOf } from "./snapshot.ts";
+import { type SnapshotView, snapshotSteps, viewOf } from "./snapshot.ts";
 
 /** Takes the chunks of a snapshot. */
 export type Store = (chunks: AsyncIterable<Uint8Array>) => Promise<void>;
@@ -75,26 +75,22 @@ export class SnapshotReader {
 
   /** Passes the chunks of the state on. `read` is called when the state machine has returned all of them. */
   async *#chunks(view: SnapshotView, read: () => void): AsyncGenerator<Uint8Array> {
-    const chunks = snapshotChunks(view);
+    const chunks = snapshotSteps(view);
+    const pause = slices();
     let aheadBytesMax = view.isStable ? 0 : limits.snapshotAheadBytesMax;
     const ahead: Uint8Array[] = [];
     let aheadBytes = 0;
     let stateBytes = 0;
     let isRead = false;
-    let turnBeganAt = performance.now();
     try {
-      for (let count = 0; ; count++) {
-        // An engine takes megabytes before it waits for its disk, and a view encodes them as they are read.
-        if (view.isStable && !isRead && count > 1 && performance.now() - turnBeganAt >= TURN_MS) {
-          await new Promise<void>((resolve) => inNextTurn(resolve));
-          turnBeganAt = performance.now();
-        }
+      for (;;) {
         while (!isRead && (ahead.length === 0 || aheadBytes < aheadBytesMax)) {
+          if (view.isStable) await pause();
           const next = await this.#next(chunks);
           if (next.done === true) {
             isRead = true;
             read();
-          } else {
+          } else if (next.value !== undefined) {
             ahead.push(next.value);
             aheadBytes += next.value.length;
             stateBytes += next.value.length;
@@ -115,8 +111,8 @@ export class SnapshotReader {
     }
   }
 
-  #next(chunks: AsyncGenerator<Uint8Array>): Promise<IteratorResult<Uint8Array>> {
-    return new Promise<IteratorResult<Uint8Array>>((resolve, reject) => {
+  #next<Step>(chunks: AsyncGenerator<Step>): Promise<IteratorResult<Step>> {
+    return new Promise<IteratorResult<Step>>((resolve, reject) => {
       const since = performance.now();
       if (this.#isAbandoned) throw abandoned();
       this.#waiting = { since, giveUp: reject };
@@ -145,10 +141,26 @@ export class SnapshotReader {
   }
 }
 
+/**
+ * Cuts the reading of a view into slices, between which commands go on. A command needs two or three turns of the event loop, and
+ * waits for a slice in each. Slices grow with the other work of a turn, so that a busy server finishes its snapshots too.
+ */
+function slices(): () => Promise<void> | undefined {
+  let endsAt = performance.now() + SLICE_MS;
+  return () => {
+    const pausedAt = performance.now();
+    if (pausedAt < endsAt) return undefined;
+    return nextTurn().then(() => {
+      const now = performance.now();
+      endsAt = now + Math.min(SLICE_MAX_MS, Math.max(SLICE_MS, (now - pausedAt) / 4));
+    });
+  };
+}
+
 function abandoned(): Error {
   return new SnapshotSkippedError("the snapshot was given up, because the server stops");
 }
 
-/** After reading a view for this long, the reader lets commands go first. A snapshot of one chunk never waits. */
-const TURN_MS = 1;
+const SLICE_MS = 0.15;
+const SLICE_MAX_MS = 4;
 const SILENT_MS = 1_000;

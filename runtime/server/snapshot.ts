@@ -40,27 +40,32 @@ export function viewOf({ replicated, stateMachine, versions }: MemberState): Sna
  * Yields the whole state as the chunks of a snapshot. Each chunk has at most about `limits.snapshotChunkBytesMax`
  * bytes; a longer record gets its own chunk.
  */
-export async function* snapshotChunks({
+export async function* snapshotChunks(view: SnapshotView): AsyncGenerator<Uint8Array> {
+  for await (const step of snapshotSteps(view)) if (step !== undefined) yield step;
+}
+
+/** Like `snapshotChunks`, but yields `undefined` after every few records, so that its reader can let other work go first. */
+export async function* snapshotSteps({
   appliedIndex,
   format,
   sessions,
   application,
-}: SnapshotView): AsyncGenerator<Uint8Array> {
+}: SnapshotView): AsyncGenerator<Uint8Array | undefined> {
   const packer = new RecordPacker({ type: "Start", appliedIndex }, format);
   for (const record of sessions) {
     const full = packer.add(record);
-    if (full !== undefined) yield full;
+    if (full !== undefined || packer.isAtStep) yield full;
   }
   if (Symbol.iterator in application) {
     // A state can have millions of chunks, and `for await` would cost more than everything else about a short one.
     for (const chunk of application) {
       const full = packer.add(stateRecord(chunk));
-      if (full !== undefined) yield full;
+      if (full !== undefined || packer.isAtStep) yield full;
     }
   } else {
     for await (const chunk of application) {
       const full = packer.add(stateRecord(chunk));
-      if (full !== undefined) yield full;
+      if (full !== undefined || packer.isAtStep) yield full;
     }
   }
   const full = packer.add({ type: "End", recordCount: packer.recordCount });
@@ -75,6 +80,9 @@ class RecordPacker {
   #byteLength = RECORD_BYTES;
   /** Number of records that were added to the first one. */
   recordCount = 0;
+  /** Whether the last record has completed another `STEP_BYTES`. */
+  isAtStep = false;
+  #stepBytes = 0;
 
   constructor(first: SnapshotRecord, format: LogFormat) {
     this.#format = format;
@@ -88,6 +96,8 @@ class RecordPacker {
     this.#records.push(record);
     this.#byteLength += recordBytes;
     this.recordCount += 1;
+    this.#stepBytes = (this.isAtStep ? 0 : this.#stepBytes) + recordBytes;
+    this.isAtStep = this.#stepBytes >= STEP_BYTES;
     return full;
   }
 
@@ -255,5 +265,7 @@ function capabilityBytes(capabilities: Readonly<Record<string, string>>): number
   return byteLength;
 }
 
+/** Records of this length take some hundredths of a millisecond. */
+const STEP_BYTES = 16 * 1024;
 /** Enough for a tag, a session's id and its numbers. */
 const RECORD_BYTES = 128;
