@@ -9,8 +9,9 @@ import { limits } from "../../runtime/limits.ts";
 import { Notebook } from "../support/notebook.ts";
 import { open, serve, submit } from "./scenarios/stage.ts";
 
-const { snapshotAheadBytesMax, snapshotEntries, snapshotStretchBytes } = limits;
-afterEach(() => void Object.assign(limits, { snapshotAheadBytesMax, snapshotEntries, snapshotStretchBytes }));
+const { snapshotAheadBytesMax, snapshotBytes, snapshotEntries, snapshotStretchBytes } = limits;
+const usual = { snapshotAheadBytesMax, snapshotBytes, snapshotEntries, snapshotStretchBytes };
+afterEach(() => void Object.assign(limits, usual));
 
 /** A notebook that gives a view of itself. */
 class ViewedNotebook extends Notebook {
@@ -55,13 +56,19 @@ class PausedSnapshots {
   }
 }
 
+const byEntries = { snapshotEntries: 3, snapshotStretchBytes: 5_000 };
+const byBytes = { snapshotBytes: 25_000 };
+
 test.each([
-  { stateBytes: 0, options: {}, entries: 10 },
-  { stateBytes: 25_000, options: {}, entries: 26 },
-  { stateBytes: 500_000, options: {}, entries: 100 },
-  { stateBytes: 500_000, options: { snapshotEntries: 10 }, entries: 10 },
-])("a state of $stateBytes bytes with $options is stored every $entries entries", async (row) => {
-  Object.assign(limits, { snapshotEntries: 10, snapshotStretchBytes: 10_000 });
+  { stateBytes: 0, limits: byEntries, options: {}, entries: 3 },
+  { stateBytes: 25_000, limits: byEntries, options: {}, entries: 16 },
+  { stateBytes: 900_000, limits: byEntries, options: {}, entries: 300 },
+  { stateBytes: 900_000, limits: byEntries, options: { snapshotEntries: 3 }, entries: 3 },
+  { stateBytes: 0, limits: byBytes, options: {}, entries: 3 },
+  { stateBytes: 95_000, limits: byBytes, options: {}, entries: 10 },
+  { stateBytes: 95_000, limits: byBytes, options: byBytes, entries: 3 },
+])("a state of $stateBytes bytes with $limits and $options is stored every $entries entries", async (row) => {
+  Object.assign(limits, row.limits);
   let commands = 0;
   const storedAt: number[] = [];
   const stateMachine: StateMachine = {
@@ -77,7 +84,7 @@ test.each([
   const client = await open(server.address);
   await submit(client, "first");
   await server.snapshot();
-  while (storedAt.length < 2) await submit(client, "next");
+  while (storedAt.length < 2) await submit(client, "x".repeat(10_000));
   expect(storedAt).toEqual([1, 1 + row.entries]);
 });
 
@@ -116,6 +123,23 @@ test("the event loop goes on while a view is read that takes long to encode", as
   await submit(await open(server.address), "add 1");
   await server.snapshot();
   expect(turnsAtChunks.size).toBeGreaterThan(5);
+});
+
+test("the event loop goes on within one chunk of a snapshot, so that no command waits for a whole one", async () => {
+  let turns = 0;
+  const turnsAtRows = new Set<number>();
+  function* slowRows(): Generator<Uint8Array> {
+    for (let count = 0; count < 10; count++) {
+      setImmediate(() => turns++);
+      turnsAtRows.add(turns);
+      for (const until = performance.now() + 5; performance.now() < until; );
+      yield new Uint8Array(limits.snapshotChunkBytesMax / 12);
+    }
+  }
+  const server = await serve({ stateMachine: Object.assign(new Notebook(), { snapshotView: () => slowRows() }) });
+  await submit(await open(server.address), "add 1");
+  await server.snapshot();
+  expect(turnsAtRows.size).toBe(10);
 });
 
 test("without a view, commands wait for the disk only if the state is longer than what is read ahead", async () => {

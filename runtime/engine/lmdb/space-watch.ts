@@ -1,3 +1,4 @@
+import { limits as memberLimits } from "../../protocol/member/limits.ts";
 import type { EngineFigures } from "../consensus.ts";
 import type { StoreListener } from "../log-store.ts";
 import { lmdbLimits } from "./limits.ts";
@@ -29,7 +30,9 @@ export class SpaceWatch {
     // safe moment comes long before the disk is full.
     const isLastChance = roomBytes < snapshotBytes + logBytes;
     const canFit = roomBytes + lmdbLimits.diskReserveBytes / 2 > snapshotBytes;
-    const isWorthwhile = logBytes >= Math.max(lmdbLimits.aheadFileBytes / 2, snapshotBytes / 8);
+    // A disk needs room for only `snapshotBytes` of log, although the log of a large state grows longer where it can.
+    const worthwhileBytes = Math.min(snapshotBytes / 8, memberLimits.snapshotBytes / 2);
+    const isWorthwhile = logBytes >= Math.max(lmdbLimits.aheadFileBytes / 2, worthwhileBytes);
     if (isLastChance && canFit && isWorthwhile) this.#listener.onShortOfSpace();
   }
 }

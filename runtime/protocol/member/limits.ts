@@ -31,8 +31,11 @@ export class MemberLimits {
    * up to `snapshotStretchMax` times. Otherwise the cost of each entry would grow with the state.
    */
   readonly snapshotStretchBytes: number = 4 * MiB;
-  readonly snapshotStretchMax: number = 10;
-  /** Bytes of log entries after which the server takes a snapshot. This bounds the size of the store. */
+  readonly snapshotStretchMax: number = 100;
+  /**
+   * Bytes of log entries after which the server takes a snapshot; on one machine, and without the option of this name, the log
+   * grows as long as a longer state. This bounds the size of the store.
+   */
   readonly snapshotBytes: number = 64 * MiB;
   /** A leader that is idle for this time, or at most twice as long, adds an entry with the check of its last outcomes. */
   readonly lastCheckAfterMs: number = 50;

@@ -51,6 +51,8 @@ export interface MemberOptions extends MemberState {
   readonly snapshotBytes: number;
   /** How many times `snapshotEntries` a large state may wait for its next snapshot. */
   readonly snapshotStretchMax: number;
+  /** The same for `snapshotBytes`. Default: 1. */
+  readonly snapshotBytesStretchMax?: number;
   readonly snapshotAtStop: boolean;
   readonly acceptDivergence?: number | undefined;
   readonly refuseEntries?: readonly number[];

@@ -68,9 +68,10 @@ export class Snapshots {
 
   takeIfDue(): void {
     const { options, phase, now, procedures } = this.#member;
-    const { snapshotEntries, snapshotBytes, snapshotStretchMax, limits } = options;
+    const { snapshotEntries, snapshotBytes, snapshotStretchMax, snapshotBytesStretchMax = 1, limits } = options;
     const stretch = Math.min(snapshotStretchMax, Math.max(1, this.#stateBytes / limits.snapshotStretchBytes));
-    if (this.#entries < snapshotEntries * stretch && this.#bytes < snapshotBytes) return;
+    const bytes = Math.min(snapshotBytes * snapshotBytesStretchMax, Math.max(snapshotBytes, this.#stateBytes));
+    if (this.#entries < snapshotEntries * stretch && this.#bytes < bytes) return;
     if (phase === "serving" && now >= this.#restsUntil && this.#isIdle() && this.#maySave)
       procedures.start(this.#take());
   }
