@@ -24,9 +24,9 @@ const handshakeTimeoutMs = 4_000;
 const shownOutWithinMs = { zeromq: 20_000, zmtp: 120_000 };
 /**
  * Longer than a busy machine needs to accept 5,000 connections, so that the first one does not time out before the last
- * has come.
+ * has come. libzmq accepts on a thread of its own, and Node only one connection in each turn of its event loop.
  */
-const crowdTimeoutMs = 12_000;
+const crowdTimeoutsMs = { zeromq: 12_000, zmtp: 45_000 };
 
 const random = seededRandom(7);
 const strangers: Readonly<Record<string, (port: number) => Socket>> = {
@@ -67,6 +67,7 @@ describe.each(["zmtp", "zeromq"] as const)("a %s server", (name) => {
     const room = descriptorsMax();
     // On a user's machine the limit may be too low, and the test is skipped. On CI it must be high enough.
     if (room < silentGuests + 1_000 && process.env["CI"] === undefined) skip(`a process may have ${room} descriptors`);
+    const crowdTimeoutMs = crowdTimeoutsMs[name];
     const { child, port, neighbours, before } = await populated(crowdTimeoutMs);
     const guests: Socket[] = [];
     while (guests.length < silentGuests) {
@@ -121,7 +122,10 @@ class Neighbour {
   constructor(end: ClientEnd) {
     this.end = end;
     this.#talk = this.#talkOn();
-    stage.defer(() => this.stop());
+    // After a failed test the server is killed at the same time, so the last echo may never come.
+    stage.defer(async () => {
+      this.#isOver = true;
+    });
   }
 
   async stop(): Promise<void> {
