@@ -3,7 +3,7 @@ import { RequestError, type SessionError } from "../protocol/shared/errors.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
 import { givenBytes } from "../protocol/shared/own-bytes.ts";
 import { duration } from "../shell/check-options.ts";
-import { atEndOfTurn } from "../shell/next-turn.ts";
+import { atEndOfTurn, inNextTurn } from "../shell/next-turn.ts";
 import { rejectedFor } from "./caller-stack.ts";
 import type { CallOutcome, WatchedCall } from "./client-telemetry.ts";
 import { decodedAnswer, encoded } from "./codec.ts";
@@ -32,14 +32,17 @@ export interface CallHandlers {
 export class Calls {
   readonly #options: Pick<CheckedConnectOptions, "codec" | "requestTimeoutMs">;
   readonly #handlers: CallHandlers;
+  /** Each call of a gateway comes from another socket, so only a whole turn of the event loop has several. */
+  readonly #later: (run: () => void) => void;
   #made: Call[] = [];
   #madeBytes = 0;
   #lastCallId: CallId = 0;
   readonly #due = (): void => this.#handlers.due();
 
-  constructor(options: Pick<CheckedConnectOptions, "codec" | "requestTimeoutMs">, handlers: CallHandlers) {
+  constructor(options: Pick<CheckedConnectOptions, "codec" | "requestTimeoutMs" | "takeWork">, handlers: CallHandlers) {
     this.#options = options;
     this.#handlers = handlers;
+    this.#later = options.takeWork === undefined ? atEndOfTurn : inNextTurn;
   }
 
   /** Number of calls that the session has not been told of. */
@@ -81,7 +84,7 @@ export class Calls {
     }
     this.#lastCallId = call.callId;
     this.#madeBytes += call.payload.length;
-    if (this.#made.push(call) === 1) atEndOfTurn(this.#due);
+    if (this.#made.push(call) === 1) this.#later(this.#due);
     else if (this.#made.length === sharedLimits.frameMessagesMax) this.#due();
     this.#handlers.made();
     return promise;
@@ -136,7 +139,10 @@ export class Calls {
 function extrasOf(type: Call["type"], options: SubmitOptions, ofGateway?: CallExtras): CallExtras | undefined {
   const idempotencyKey = type === "submit" ? shortText("idempotencyKey", options.idempotencyKey, 1) : undefined;
   const caller = shortText("caller", options.caller, 0);
-  return (idempotencyKey ?? caller ?? ofGateway) === undefined ? undefined : { ...ofGateway, idempotencyKey, caller };
+  if ((idempotencyKey ?? caller ?? ofGateway) === undefined) return undefined;
+  // A spread with further fields would give each object a shape of its own.
+  const { request, trace, repeated } = ofGateway ?? {};
+  return { idempotencyKey, caller, request, trace, repeated };
 }
 
 /** What few calls have: a signal of their caller, and a measurement. */

@@ -44,9 +44,13 @@ export function tooDeepForJson(): WireError {
   return tooLarge(`is nested more than ${jsonDepthMax} deep`);
 }
 
+/** To make one takes longer than to parse a short text. */
+let decoder: InstanceType<typeof TextDecoder> | undefined;
+
 function textOf(bytes: Uint8Array): string {
   try {
-    return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
+    decoder ??= new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+    return decoder.decode(bytes);
   } catch {
     throw new WireError("ERR_WIRE_INVALID_UTF8", "json", 0, "is not valid UTF-8");
   }
