@@ -28,13 +28,15 @@ export async function connectGateway(options: ConnectOptions, onWork: (job: Take
   const taken = new TakenAttempts();
   const takeWork: CheckedConnectOptions["takeWork"] = ({ request, storeId, isNew }) => {
     if (request.timeout !== 0 && !taken.add(request, isNew, performance.now())) return;
-    const workKey = storeId === undefined ? undefined : workKeyOf(storeId, request.workId);
-    const own = { ...request, payload: givenBytes(request.payload), workKey, hasNotices: isNew !== undefined };
+    const { workId, attempt, capability, timeout } = request;
+    const workKey = storeId === undefined ? undefined : workKeyOf(storeId, workId);
+    const payload = givenBytes(request.payload);
+    const own = { workId, attempt, capability, payload, timeout, workKey, hasNotices: isNew !== undefined };
     // Without an answer the attempt ends at its time limit.
     const handBack = () =>
       void opening.then((gateway) => gateway.finishWork(own, { type: "Returned" })).catch(() => {});
     // The callback may call the client, which must not interrupt the effects of this step.
-    inMicrotask(request.capability === recallNotice ? handBack : () => onWork(own));
+    inMicrotask(capability === recallNotice ? handBack : () => onWork(own));
   };
   // A command that had to wait for room would hold up those of all other callers, so the leader refuses it instead.
   const capabilities = { ...options.capabilities, [refusalsCapability]: "1" };
@@ -45,11 +47,20 @@ export async function connectGateway(options: ConnectOptions, onWork: (job: Take
 }
 
 /** An attempt that a gateway has got. */
-export interface TakenJob extends WorkRequest {
+export interface TakenJob extends Pick<WorkRequest, "workId" | "attempt" | "capability" | "payload"> {
+  /** The milliseconds that were left when the job arrived. */
+  readonly timeout: number | undefined;
   /** The job's key for other services; `undefined` if the leader has not named its store. */
   readonly workKey: string | undefined;
   /** Whether the leader follows the notices about work. */
   readonly hasNotices: boolean;
+}
+
+/** The answer to a command. */
+export interface Submitted {
+  readonly result: Uint8Array;
+  /** Whether the result is that of an earlier command with the same key. */
+  readonly isRepeated: boolean;
 }
 
 /** The requests that only a gateway makes. For queries and watches, pass `caller` to the methods of `client`. */
@@ -62,12 +73,7 @@ export class Gateway {
     this.#taken = taken;
   }
 
-  /** Submits a command. `isRepeated`: the result is that of an earlier command with the same key. */
-  async submit(
-    command: Uint8Array,
-    options: SubmitOptions,
-    trace?: TraceContext,
-  ): Promise<{ readonly result: Uint8Array; readonly isRepeated: boolean }> {
+  async submit(command: Uint8Array, options: SubmitOptions, trace?: TraceContext): Promise<Submitted> {
     let isRepeated = false;
     const repeated = (): void => {
       isRepeated = true;

@@ -16,7 +16,8 @@ export function preflightReply({ method, headers }: Incoming): Reply | undefined
 /** Adds the headers of every reply. `origin`: that of the caller's page, if it was admitted. */
 export function withCommonHeaders(reply: Reply, origin: string | undefined): Reply {
   const forPage = origin === undefined ? undefined : { "access-control-allow-origin": origin, ...FOR_PAGES };
-  return { ...reply, headers: { ...COMMON, ...forPage, ...reply.headers } };
+  // Spreads would give each object a shape of its own.
+  return { status: reply.status, headers: Object.assign({}, COMMON, forPage, reply.headers), body: reply.body };
 }
 
 /** An answer belongs to one caller, and its text is never a page. */

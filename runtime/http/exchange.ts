@@ -17,13 +17,13 @@ export interface Incoming {
   readonly peer: Peer;
   /** Rejects with a `Problem` if the body is cut short. `arrived` gets the length of each piece, and may throw to end the reading. */
   body(arrived: (byteLength: number) => void): Promise<Uint8Array>;
-  /** A signal that fires when the caller has gone. It is made on demand, because most requests need none. */
-  gone(): AbortSignal;
+  /** Calls `gone` when the caller has gone, at once if it has already. */
+  whenGone(gone: () => void): void;
 }
 
 export interface Reply {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
-  /** An iterator is read at the caller's pace, and ends soon after `Incoming.gone` has fired. */
-  readonly body?: string | Uint8Array | AsyncIterableIterator<string>;
+  /** An iterator is read at the caller's pace, and ends soon after the caller has gone. */
+  readonly body?: string | Uint8Array | AsyncIterableIterator<string> | undefined;
 }

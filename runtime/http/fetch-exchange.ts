@@ -8,18 +8,18 @@ export async function exchangeByFetch(
   answer: (incoming: Incoming) => Promise<Reply>,
 ): Promise<Response> {
   const url = new URL(request.url);
-  const cancelled = new AbortController();
+  let cancelled = (): void => {};
   const { status, headers, body } = await answer({
     method: request.method,
     target: url.pathname + url.search,
     headers: { host: url.host, ...Object.fromEntries(request.headers) },
     peer: { address: peer?.address, isEncrypted: peer?.isEncrypted ?? url.protocol === "https:" },
     body: (arrived) => bodyOf(request, arrived),
-    gone() {
+    whenGone(gone) {
       // Servers report a caller's end by the request's signal, or by cancelling the body of the response.
-      if (request.signal.aborted) cancelled.abort();
-      else request.signal.addEventListener("abort", () => cancelled.abort(), { once: true });
-      return cancelled.signal;
+      cancelled = gone;
+      if (request.signal.aborted) gone();
+      else request.signal.addEventListener("abort", gone, { once: true });
     },
   });
   const isWhole = typeof body !== "object" || ArrayBuffer.isView(body);
@@ -47,11 +47,11 @@ async function bodyOf(request: Request, arrived: (byteLength: number) => void): 
   return Buffer.concat(pieces);
 }
 
-function streamOf(texts: AsyncIterableIterator<string>, cancelled: AbortController): ReadableStream<Uint8Array> {
+function streamOf(texts: AsyncIterableIterator<string>, cancel: () => void): ReadableStream<Uint8Array> {
   const pull = async (controller: ReadableStreamDefaultController<Uint8Array>): Promise<void> => {
     const next = await texts.next();
     if (next.done) controller.close();
     else controller.enqueue(Buffer.from(next.value));
   };
-  return new ReadableStream({ pull, cancel: () => cancelled.abort() }, { highWaterMark: 0 });
+  return new ReadableStream({ pull, cancel }, { highWaterMark: 0 });
 }

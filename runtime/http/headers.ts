@@ -15,6 +15,8 @@ export const mediaTypes: Readonly<Record<Format, string>> = {
  * page can make a browser send them.
  */
 export function formatOfBody(headers: IncomingHttpHeaders, isEmpty: boolean): Format {
+  const usual = FORMATS.get(headers["content-type"]);
+  if (usual !== undefined && headers["content-encoding"] === undefined) return usual;
   const [type = "", ...parameters] = (headers["content-type"] ?? "")
     .split(";")
     .map((part) => part.trim().toLowerCase());
@@ -51,7 +53,7 @@ function weightOf(accept: string, type: string): number {
  */
 export function idempotencyKeyOf(header: string | readonly string[] | undefined): string | undefined {
   if (header === undefined) return undefined;
-  const text = [header].flat().join(", ");
+  const text = typeof header === "string" ? header : header.join(", ");
   const [, quoted, bare] = /^(?:"((?:[ !#-[\]-~]|\\["\\])*)"|([!#-+\--~]+))$/.exec(text) ?? [];
   const key = quoted?.replace(/\\(.)/g, "$1") ?? bare ?? "";
   if (key.length >= 1 && key.length <= KEY_CHARACTERS_MAX) return key;
@@ -77,5 +79,10 @@ export function workVersionsOf(headers: IncomingHttpHeaders): readonly number[] 
   throw new Problem(400, "ERR_BAD_REQUEST", "the header Work-Versions must list versions of the schema, such as 1, 2");
 }
 
+/** The types as most programs write them. */
+const FORMATS = new Map<string | undefined, Format>([
+  [mediaTypes.json, "json"],
+  [mediaTypes.bytes, "bytes"],
+]);
 /** The protocol has room for no more. */
 const KEY_CHARACTERS_MAX = 255;

@@ -2,6 +2,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { createServer as createTlsServer, Server as TlsServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
+import { setTimeout as delay } from "node:timers/promises";
 import type { SecureContextOptions, TLSSocket } from "node:tls";
 import type { Reach } from "../access/exposure.ts";
 import { isLoopback } from "../access/local.ts";
@@ -37,14 +38,14 @@ export class HttpListener {
   readonly #http: Server;
   readonly #http2: Http2Connections | undefined;
   readonly #place: TcpAddress;
-  /** The answers over HTTP/1.1 that have not ended. */
-  readonly #open = new Set<ServerResponse>();
-  /** The answer to the last request of each connection. */
-  readonly #newest = new WeakMap<Duplex, ServerResponse>();
+  /**
+   * The answer to the last request of each connection of HTTP/1.1, which ends after all earlier ones. A set of all open answers
+   * would be rebuilt again and again, and its old tables would keep every request until a full garbage collection.
+   */
+  readonly #newest = new Map<Duplex, ServerResponse>();
   #address: string;
   #webSocketPath: string | undefined;
   #isShedding = false;
-  #onIdle: (() => void) | undefined;
 
   /** Throws `InvalidArgumentError`. */
   constructor({ address, tls }: ListenOptions, answer: Answer) {
@@ -106,7 +107,7 @@ export class HttpListener {
         else this.#withoutUpgrade(request, socket, head);
       };
       const earlier = this.#newest.get(socket);
-      if (earlier === undefined || !this.#open.has(earlier)) return proceed();
+      if (earlier === undefined || earlier.closed) return proceed();
       // Node gives the connection up at once, with its handler of errors, even if earlier requests wait for their answers.
       socket.on("error", () => {});
       earlier.once("close", proceed);
@@ -150,29 +151,33 @@ export class HttpListener {
   shedConnections(): void {
     this.#isShedding = true;
     this.#http2?.shed();
-    for (const response of this.#open) response.shouldKeepAlive = false;
+    for (const response of this.#newest.values()) response.shouldKeepAlive = false;
   }
 
   /** Accepts no more connections, and waits at most `limits.httpStopTimeoutMs` for the present answers. */
   async stop(): Promise<void> {
     this.#http.close();
     this.shedConnections();
-    const answered = new Promise<void>((resolve) => {
-      if (this.#open.size === 0) setTimeout(resolve, 0);
-      else this.#onIdle = resolve;
-    });
-    await withTimeout(Promise.all([answered, this.#http2?.close()]), limits.httpStopTimeoutMs);
+    await withTimeout(Promise.all([this.#answered(), this.#http2?.close()]), limits.httpStopTimeoutMs);
     this.#http.closeAllConnections();
     this.#http2?.destroy();
   }
 
-  #note(request: IncomingMessage, response: ServerResponse): void {
+  /** Resolves when no answer over HTTP/1.1 is open. More requests may come meanwhile. */
+  async #answered(): Promise<void> {
+    await delay(0);
+    for (;;) {
+      const open = [...this.#newest.values()].filter(({ closed }) => !closed);
+      if (open.length === 0) return;
+      await Promise.all(open.map((response) => new Promise<void>((over) => whenOver(response.req, response, over))));
+    }
+  }
+
+  #note({ socket }: IncomingMessage, response: ServerResponse): void {
     if (this.#isShedding) response.shouldKeepAlive = false;
-    this.#open.add(response);
-    this.#newest.set(request.socket, response);
-    whenOver(request, response, () => {
-      if (this.#open.delete(response) && this.#open.size === 0) this.#onIdle?.();
-    });
+    if (socket.destroyed) return;
+    if (!this.#newest.has(socket)) socket.once("close", () => this.#newest.delete(socket));
+    this.#newest.set(socket, response);
   }
 }
 

@@ -19,12 +19,7 @@ export function incomingOfNode(request: IncomingMessage, response: ServerRespons
     headers: host === headers.host ? headers : { ...headers, host },
     peer: { address: socket.remoteAddress, isEncrypted: (socket as TLSSocket).encrypted === true },
     body: (arrived) => bodyOf(request, http2StreamOf(response), arrived),
-    gone() {
-      const gone = new AbortController();
-      if (socket.destroyed || response.headersSent) gone.abort();
-      else whenOver(request, response, () => gone.abort());
-      return gone.signal;
-    },
+    whenGone: (gone) => (socket.destroyed || response.headersSent ? gone() : whenOver(request, response, gone)),
   };
 }
 
@@ -76,8 +71,8 @@ export async function sendToNode(reply: Reply, response: ServerResponse): Promis
   // A middleware that limits the time of requests has answered meanwhile.
   if (response.headersSent) return;
   if (typeof body !== "object" || ArrayBuffer.isView(body)) {
-    const length = body === undefined ? {} : { "content-length": Buffer.byteLength(body) };
-    response.writeHead(status, { ...headers, ...length }).end(body);
+    const length = body === undefined ? undefined : { "content-length": `${Buffer.byteLength(body)}` };
+    response.writeHead(status, Object.assign({}, headers, length)).end(body);
     return;
   }
   response.writeHead(status, headers);

@@ -45,7 +45,7 @@ export class Routes {
       const allow = methods.join(", ");
       throw new Problem(405, "ERR_NO_ROUTE", `this route takes ${allow}`, { headers: { allow } });
     }
-    if (WITH_BODY.includes(route.type)) refuseParameters(target);
+    if (target.includes("?") && WITH_BODY.includes(route.type)) refuseParameters(target);
     return route;
   }
 
@@ -57,7 +57,9 @@ export class Routes {
   }
 
   #pathOf(target: string): string {
-    const [path = ""] = target.replace(wholeUrl, "").split("?", 1);
+    const local = target.startsWith("/") ? target : target.replace(wholeUrl, "");
+    const end = local.indexOf("?");
+    const path = end === -1 ? local : local.slice(0, end);
     return path.startsWith(this.#basePath) ? path.slice(this.#basePath.length) : "";
   }
 

@@ -2,6 +2,7 @@ import type { Gateway, TakenJob } from "../client/gateway.ts";
 import type { CallOptions } from "../client/options.ts";
 import { readsIn, readsNotice } from "../protocol/shared/work-notices.ts";
 import type { ClusterLink } from "./cluster-link.ts";
+import type { Lasting } from "./lasting.ts";
 
 /** Writes a job in the best of these versions of the schema; `undefined` if none says it without loss. */
 export type Reword = (frame: Uint8Array, versions: readonly number[]) => Uint8Array | undefined;
@@ -43,16 +44,15 @@ export class WorkPolls {
     this.#declared = this.#usualNotice;
   }
 
-  /** Resolves with `undefined` after `waitMs` without work, and when `signal` fires. Rejects if the cluster cannot be asked. */
-  take(versions: Poll["versions"], waitMs: number, signal: AbortSignal): Promise<TakenJob | undefined> {
+  /** Resolves with `undefined` after `waitMs` without work, and when `lasting` ends. Rejects if the cluster cannot be asked. */
+  take(versions: Poll["versions"], waitMs: number, lasting: Lasting): Promise<TakenJob | undefined> {
     return new Promise((resolve, reject) => {
-      if (signal.aborted) return resolve(undefined);
+      if (lasting.isOver) return resolve(undefined);
       let timer: NodeJS.Timeout | undefined;
       const giveUp = () => poll.end(undefined);
       const leave = (): void => {
         clearTimeout(timer);
-        signal.removeEventListener("abort", giveUp);
-        this.#polls.delete(poll);
+        if (!this.#polls.delete(poll)) return;
         this.#named.delete(poll);
         this.#withdrawal ??= setTimeout(() => this.#withdraw(), WITHDRAW_AFTER_MS).unref();
       };
@@ -70,7 +70,7 @@ export class WorkPolls {
           reject(error);
         },
       };
-      signal.addEventListener("abort", giveUp);
+      lasting.whenOver(giveUp);
       this.#polls.add(poll);
       if (versions !== undefined) this.#named.add(poll);
       if (this.#isAsking || this.#polls.size > (this.#asked ?? 0) || this.#isNews(poll)) void this.#ask();

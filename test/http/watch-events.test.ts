@@ -1,5 +1,6 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { Stream } from "../../runtime/client/stream.ts";
+import { Lasting } from "../../runtime/http/lasting.ts";
 import { limits } from "../../runtime/http/limits.ts";
 import { noLeader } from "../../runtime/http/problem.ts";
 import { replyWithEvents } from "../../runtime/http/watch-events.ts";
@@ -8,7 +9,7 @@ test("a stream's time without answers counts from the first notice, and begins a
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const answers = new Stream<Uint8Array>({ itemsMax: 1 });
-  const lasting = new AbortController();
+  const lasting = new Lasting();
   let stall = (): void => {};
   answers.push(new Uint8Array());
   const { body } = await replyWithEvents({
@@ -29,7 +30,7 @@ test("a stream's time without answers counts from the first notice, and begins a
     await vi.advanceTimersByTimeAsync(0);
     stall();
     await vi.advanceTimersByTimeAsync(stalledMs);
-    return lasting.signal.aborted;
+    return lasting.isOver;
   };
   expect(await isOverAfter(limits.httpLeaderWaitMs - 1)).toBe(false);
   answers.push(new Uint8Array());

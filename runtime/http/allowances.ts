@@ -1,0 +1,59 @@
+import { limits as sessionLimits } from "../protocol/client/limits.ts";
+import { limits as sharedLimits } from "../protocol/shared/limits.ts";
+import { shortageText } from "../protocol/shared/shortage.ts";
+import type { GatewayRoute } from "../server/gateway-door.ts";
+import type { Caller } from "./callers.ts";
+import { limits } from "./limits.ts";
+import { overloaded } from "./problem.ts";
+import { CallerRates, Quota, RefusalPace } from "./quotas.ts";
+
+/** The rates and quotas of one API. Whatever would pass one of them throws a `Problem`, and takes nothing. */
+export class Allowances {
+  readonly requests: Quota;
+  readonly watches: Quota;
+  readonly bodies: Quota;
+  readonly refusals: RefusalPace = new RefusalPace();
+  readonly #route: GatewayRoute;
+  readonly #rates: CallerRates;
+  /** The room of the session that all callers share. */
+  readonly #calls: Quota;
+  readonly #frames: Quota;
+
+  constructor(route: GatewayRoute, requestsPerSecond: number) {
+    const totals = { ...limits, ...sessionLimits };
+    const quota = (what: string, limit: keyof typeof totals, callerMax?: number) =>
+      new Quota(route, { what, limit, totalMax: totals[limit], callerMax });
+    this.requests = quota("requests", "httpRequestsMax", limits.httpCallerRequestsMax);
+    this.watches = quota("watches", "httpWatchesMax", limits.httpCallerWatchesMax);
+    this.bodies = quota("bytes of bodies", "httpBodiesBytesMax", limits.httpCallerBodiesBytesMax);
+    this.#calls = quota("calls that wait for the cluster", "requestsInFlightMax");
+    this.#frames = quota("bytes of messages", "requestBytesInFlightMax", limits.httpCallerMessagesBytesMax);
+    this.#route = route;
+    this.#rates = new CallerRates(route, "httpRequestsPerSecond", "requests", requestsPerSecond);
+  }
+
+  /** Counts a request against the rates that its caller has at all doors, and against the API's own. */
+  charge(caller: Caller): void {
+    const shortage = this.#route.charge(caller, caller.rates);
+    if (shortage !== undefined) throw overloaded(shortageText(shortage), shortage.retryAfterMs);
+    const now = performance.now();
+    this.#rates.check(caller.account, now);
+    this.#rates.count(caller.account, now);
+  }
+
+  /** Counts a frame against its caller's share of the session, for as long as `call` takes. */
+  async counted<Result>({ length }: Uint8Array, { account }: Caller, call: () => Promise<Result>): Promise<Result> {
+    // A frame that no server takes gets the status 413 from the call, and not the advice to repeat it.
+    const amount = Math.min(length, sharedLimits.payloadBytesMax);
+    let taken = 0;
+    this.#calls.take(account, 1);
+    try {
+      this.#frames.take(account, amount);
+      taken = amount;
+      return await call();
+    } finally {
+      this.#calls.giveBack(account, 1);
+      this.#frames.giveBack(account, taken);
+    }
+  }
+}

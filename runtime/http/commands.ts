@@ -1,0 +1,83 @@
+import type { Gateway, Submitted } from "../client/gateway.ts";
+import { isRequestError } from "../protocol/shared/errors.ts";
+import type { FlowDefinition } from "../service/definition.ts";
+import { versionInRefusal } from "../service/service-messages.ts";
+import type { Allowances } from "./allowances.ts";
+import type { Caller } from "./callers.ts";
+import type { ClusterLink } from "./cluster-link.ts";
+import type { Reply } from "./exchange.ts";
+import type { Format } from "./headers.ts";
+import { LateCommands } from "./late-commands.ts";
+import type { Messages, Sent } from "./messages.ts";
+
+/** A caller's command. */
+export interface Command {
+  readonly flow: FlowDefinition;
+  readonly sent: Sent;
+  readonly key: string | undefined;
+}
+
+/** Passes commands on to the cluster, in the order of the calls of `answer`. */
+export class Commands {
+  readonly #link: ClusterLink;
+  readonly #messages: Messages;
+  readonly #allowances: Allowances;
+  readonly #late = new LateCommands();
+
+  constructor(link: ClusterLink, messages: Messages, allowances: Allowances) {
+    this.#link = link;
+    this.#messages = messages;
+    this.#allowances = allowances;
+  }
+
+  async answer({ flow, sent, key }: Command, caller: Caller, format: Format): Promise<Reply> {
+    if (key !== undefined) this.#late.check(key);
+    let submitted: Submitted;
+    try {
+      submitted = await this.#allowances.counted(sent.frame, caller, () => this.#submit(sent, key, caller));
+    } catch (error) {
+      // The cluster knows better than this member which version is in force.
+      const version = isRequestError(error) && sent.format === "json" ? versionInRefusal(error.message) : undefined;
+      if (version === undefined) throw error;
+      const older = { ...sent, frame: this.#messages.commandUpTo(sent.frame, version) };
+      submitted = await this.#allowances.counted(older.frame, caller, () => this.#submit(older, key, caller));
+    }
+    return this.#messages.answer(submitted.result, flow, format, submitted.isRepeated ? REPLAYED : undefined);
+  }
+
+  stop(): void {
+    this.#late.stop();
+  }
+
+  /**
+   * A leader of an earlier release, or with a state machine that is no `service()`, compares only the bytes of two commands. So
+   * all frames that say the same are tried before the key counts as misused.
+   */
+  async #submit(sent: Sent, key: string | undefined, caller: Caller): Promise<Submitted> {
+    const gateway = this.#link.connected ?? (await this.#link.gateway());
+    const first = key === undefined ? sent.frame : this.#messages.frameForKey(sent);
+    try {
+      return await this.#once(gateway, first, key, caller);
+    } catch (misuse) {
+      if (!isMisuse(misuse)) throw misuse;
+      for (const frame of this.#messages.otherFramesForKey(sent.frame, first)) {
+        try {
+          return await this.#once(gateway, frame, key, caller);
+        } catch (error) {
+          if (!isMisuse(error)) throw error;
+        }
+      }
+      throw misuse;
+    }
+  }
+
+  #once(gateway: Gateway, frame: Uint8Array, key: string | undefined, { caller, trace }: Caller): Promise<Submitted> {
+    return gateway.submit(frame, { caller, idempotencyKey: key, timeoutMs: this.#link.timeoutMs }, trace);
+  }
+}
+
+function isMisuse(error: unknown): boolean {
+  return isRequestError(error) && error.code === "ERR_IDEMPOTENCY_KEY_REUSED";
+}
+
+const REPLAYED = { "idempotent-replayed": "true" };

@@ -1,0 +1,34 @@
+import type { Problem } from "./problem.ts";
+
+/**
+ * The life of a watch or a poll. An `AbortController` would make a signal, an event, and an error with a stack, which cost more
+ * than the rest of a poll.
+ */
+export class Lasting {
+  #listeners: (() => void)[] | undefined = [];
+  #refusal: Problem | undefined;
+
+  get isOver(): boolean {
+    return this.#listeners === undefined;
+  }
+
+  /** Why it was ended, if its caller must be told. */
+  get refusal(): Problem | undefined {
+    return this.#refusal;
+  }
+
+  /** Calls `ended` at the end, or at once if that has come. */
+  whenOver(ended: () => void): void {
+    if (this.#listeners === undefined) ended();
+    else this.#listeners.push(ended);
+  }
+
+  /** Only the first call counts. */
+  end(refusal?: Problem): void {
+    const listeners = this.#listeners;
+    if (listeners === undefined) return;
+    this.#listeners = undefined;
+    this.#refusal = refusal;
+    for (const ended of listeners) ended();
+  }
+}
