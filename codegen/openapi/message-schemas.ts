@@ -74,16 +74,19 @@ export class MessageSchemas {
   /** The schema of a request's body. If the path leaves one message, the body need not name it. */
   body(messages: readonly SequenceType[]): JsonSchema {
     const [only, ...others] = messages;
-    if (only === undefined || others.length > 0) {
-      // Another route may have made `type` optional in one of these messages.
-      return { ...this.#requests.union("", messages), required: ["type"], not: { properties: { type: absent } } };
-    }
+    if (only === undefined || others.length > 0) return this.named(messages);
     const { required = [], properties, ...rest } = this.#definitions.get(only.typeName) as Keywords;
     const type = { anyOf: [{ type: "string", const: only.name }, absent], default: only.name };
     const fields = required.filter((name) => name !== "type");
     const message = { ...rest, properties: { ...properties, type }, required: fields };
     this.#definitions.set(only.typeName, fields.length > 0 ? message : objectOrNull(message));
     return referenceTo(only.typeName);
+  }
+
+  /** The schema of one of these messages in a request, which must name it by `type`. */
+  named(messages: readonly SequenceType[]): JsonSchema {
+    // Another route may have made `type` optional in one of these messages.
+    return { ...this.#requests.union("", messages), required: ["type"], not: { properties: { type: absent } } };
   }
 
   fields({ typeName }: SequenceType): readonly Field[] {

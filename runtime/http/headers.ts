@@ -10,6 +10,9 @@ export const mediaTypes: Readonly<Record<Format, string>> = {
   bytes: "application/octet-stream",
 };
 
+/** The length of the longest idempotency key. The protocol has room for no more. */
+export const keyCharactersMax = 255;
+
 /**
  * The format of a request's body. Throws a `Problem` for other types. Forms are refused even if they contain JSON, because any
  * page can make a browser send them.
@@ -40,6 +43,12 @@ export function formatOfAnswer({ accept }: IncomingHttpHeaders, asked: Format): 
   throw new Problem(406, "ERR_MEDIA_TYPE", `the header Accept must allow ${mediaTypes.json} or ${mediaTypes.bytes}`);
 }
 
+/** Throws a `Problem` if the header `Accept` does not allow JSON, which is the only format of batches. */
+export function expectJsonAnswer({ accept }: IncomingHttpHeaders): void {
+  if (!accept || weightOf(accept, mediaTypes.json) > 0) return;
+  throw new Problem(406, "ERR_MEDIA_TYPE", `the header Accept must allow ${mediaTypes.json}`);
+}
+
 /** The most specific range that matches gives the weight (RFC 9110, section 12.5.1). */
 function weightOf(accept: string, type: string): number {
   const ranges = accept.split(",").map((range) => range.split(";").map((part) => part.trim().toLowerCase()));
@@ -56,17 +65,17 @@ export function idempotencyKeyOf(header: string | readonly string[] | undefined)
   const text = typeof header === "string" ? header : header.join(", ");
   const [, quoted, bare] = /^(?:"((?:[ !#-[\]-~]|\\["\\])*)"|([!#-+\--~]+))$/.exec(text) ?? [];
   const key = quoted?.replace(/\\(.)/g, "$1") ?? bare ?? "";
-  if (key.length >= 1 && key.length <= KEY_CHARACTERS_MAX) return key;
-  const rule = `one key of 1 to ${KEY_CHARACTERS_MAX} characters of ASCII, in quotes if it has spaces or commas`;
+  if (key.length >= 1 && key.length <= keyCharactersMax) return key;
+  const rule = `one key of 1 to ${keyCharactersMax} characters of ASCII, in quotes if it has spaces or commas`;
   throw new Problem(400, "ERR_BAD_REQUEST", `the header Idempotency-Key must have ${rule}, such as a UUID`);
 }
 
-/** Throws a `Problem` if a header looks like `Idempotency-Key`. Its sender believes that it may repeat the command. */
-export function refuseMisnamedKey(headers: IncomingHttpHeaders): void {
+/** Throws a `Problem` if a header looks like `Idempotency-Key`. Its sender believes that it may repeat the request. */
+export function refuseUselessKey(headers: IncomingHttpHeaders, advice: string): void {
   // This finds X-Idempotency-Key, Idempotency_Key, Idempotence-Key, Idempotent-Key and the usual slips of spelling.
   const field = Object.keys(headers).find((name) => /[mn]pot[aei]n|idemp/.test(name));
   if (field === undefined) return;
-  const detail = `the header ${field} would not keep a repetition from being applied: name it Idempotency-Key`;
+  const detail = `the header ${field} would not keep a repetition from being applied: ${advice}`;
   throw new Problem(400, "ERR_BAD_REQUEST", detail, { field });
 }
 
@@ -84,5 +93,3 @@ const FORMATS = new Map<string | undefined, Format>([
   [mediaTypes.json, "json"],
   [mediaTypes.bytes, "bytes"],
 ]);
-/** The protocol has room for no more. */
-const KEY_CHARACTERS_MAX = 255;

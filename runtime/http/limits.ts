@@ -40,6 +40,12 @@ export class HttpLimits {
   readonly httpPollMs: number = 8_000;
   /** Longest time that a worker's poll may ask for. */
   readonly httpPollMaxMs: number = 300_000;
+  /** Number of the commands, jobs or reports of one batch. Each counts as a request against the other limits too. */
+  readonly httpBatchItemsMax: number = 256;
+  /** How long a reserved job waits for its worker to begin it, before it goes to another. At most half of its time limit is used. */
+  readonly httpReservationMs: number = 5_000;
+  /** Number of begun jobs of one kind that a member remembers, for workers that repeat their request. Each takes 150 bytes. */
+  readonly httpBegunJobsMax: number = 65_536;
   /** Time after which a silent watch sends a comment, so that proxies and clients keep it open, and checks its token again. */
   readonly httpHeartbeatMs: number = 8_000;
   /** Time limit for receiving a request with its body. */

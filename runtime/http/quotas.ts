@@ -99,10 +99,10 @@ export class WrongTokens {
 export class RefusalPace {
   readonly #buckets = new CallerBuckets(limits.httpRefusalsPerSecond);
 
-  /** Resolves when the refusal may be sent. */
-  async refused(account: string, now: number): Promise<void> {
+  /** Resolves when `count` refusals may be sent. */
+  async refused(account: string, count: number, now: number): Promise<void> {
     const bucket = this.#buckets.of(account, now);
-    if (bucket.waitMs(now) === 0) bucket.take(1);
+    if (bucket.waitMs(now) === 0) bucket.take(count);
     // Equal pauses would bring all of the caller's connections back together.
     else await delay(limits.httpRefusalPauseMs * (0.5 + Math.random()));
   }

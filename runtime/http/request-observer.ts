@@ -32,15 +32,17 @@ export class RequestObserver {
 
   /** All unknown paths share one route, so that callers cannot add series. */
   begin({ method, headers, peer }: Incoming, route = "other"): ObservedRequest {
-    const tracer = this.#recorder?.tracer;
-    const parent = (tracer ?? this.#logger) && parseTraceparent(headers["traceparent"]);
-    const span = tracer?.startSpan(`${method} ${route}`, {
-      kind: "server",
-      parent,
-      isRemote: true,
-      attributes: { "http.request.method": method, "http.route": route },
-    });
+    const parent = (this.#recorder?.tracer ?? this.#logger) && parseTraceparent(headers["traceparent"]);
+    const span = this.#startSpan(method, route, parent, true);
     return { method, route, begunAt: performance.now(), parent, span, address: peer.address, user: undefined };
+  }
+
+  /** Begins an item of a batch, under the route of the single request that it stands for. */
+  beginItem(batch: ObservedRequest, route: string): ObservedRequest {
+    const { method, begunAt, parent, address, user } = batch;
+    const sampled = batch.span?.context;
+    const span = sampled && this.#startSpan(method, route, sampled, false);
+    return { method, route, begunAt, parent, span, address, user };
   }
 
   end({ method, route, begunAt, parent, span, address, user }: ObservedRequest, reply: Reply): void {
@@ -58,6 +60,15 @@ export class RequestObserver {
 
   detach(): void {
     this.#recorder?.detach();
+  }
+
+  #startSpan(method: string, route: string, parent: TraceContext | undefined, isRemote: boolean): Span | undefined {
+    return this.#recorder?.tracer?.startSpan(`${method} ${route}`, {
+      kind: "server",
+      parent,
+      isRemote,
+      attributes: { "http.request.method": method, "http.route": route },
+    });
   }
 
   #add(route: string): RouteFigures {

@@ -8,10 +8,12 @@ export interface Attempt {
 }
 
 type AttemptVerb = "done" | "failed" | "extend";
+type BatchVerb = (typeof BATCH_VERBS)[number];
 
 export type Route =
   | { readonly type: "openApi" }
-  | { readonly type: "command" | "query" | "watch" | "take"; readonly flow: FlowDefinition }
+  | { readonly type: "batch" }
+  | { readonly type: "command" | "query" | "watch" | "take" | BatchVerb; readonly flow: FlowDefinition }
   | { readonly type: AttemptVerb; readonly flow: FlowDefinition; readonly attempt: Attempt };
 
 /** Finds what a request asks for, by the paths of a service's flows. */
@@ -27,6 +29,10 @@ export class Routes {
       for (const [folder, { type, kind }] of Object.entries(FOLDERS)) {
         if (flow.kind === kind) this.#fixed.set(`/${folder}/${flow.ask}`, { type, flow });
       }
+      // The name of a message begins with a capital, so it never takes this path.
+      if (flow.kind === "command") this.#fixed.set("/commands/batch", { type: "batch" });
+      if (flow.kind === "work")
+        for (const type of BATCH_VERBS) this.#fixed.set(`/work/${flow.ask}/${type}`, { type, flow });
     }
   }
 
@@ -89,7 +95,8 @@ const METHODS: Readonly<Partial<Record<Route["type"], readonly string[]>>> = {
   watch: ["GET"],
 };
 const POST = ["POST"];
-const WITH_BODY: readonly Route["type"][] = ["command", "query", "done", "failed"];
+const WITH_BODY: readonly Route["type"][] = ["command", "query", "done", "failed", "batch", "begin", "report"];
+const BATCH_VERBS = ["reserve", "begin", "report"] as const;
 
 const FOLDERS = {
   commands: { type: "command", kind: "command" },

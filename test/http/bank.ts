@@ -4,9 +4,11 @@ import { definition, type Types } from "./generated/service.ts";
 /** The service of bank.yaml. The postage of sent letters goes to the account `postage`, and each lost one counts in `lost`. */
 export function bank({
   letterTimeoutMs = 3_600_000,
+  letterAttemptsMax = 3,
   version = 2,
 }: {
   letterTimeoutMs?: number;
+  letterAttemptsMax?: number;
   version?: number;
 } = {}): Service<Types> {
   return service(
@@ -45,7 +47,7 @@ export function bank({
       },
       work: {
         Letter: {
-          attemptsMax: 3,
+          attemptsMax: letterAttemptsMax,
           timeoutMs: letterTimeoutMs,
           retryAfterMs: 1,
           done: (_, { postage }, context) => add(context, "postage", postage),

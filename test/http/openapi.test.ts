@@ -53,6 +53,12 @@ headers = { Authorization = "Bearer token-of-ann" }
 generation.codec = "ascii"
 checks.positive_data_acceptance.expected-statuses = [200, 204, 409, 422]
 parameters.waitMs = 0
+
+# A wrong item of a batch gets a problem of its own, within an answer that has the status 200.
+[[operations]]
+include-path-regex = "/(batch|begin|report)$"
+checks.negative_data_rejection.expected-statuses = [200, 400, 401, 405, 413, 415, 421]
+checks.positive_data_acceptance.expected-statuses = [200, 421]
 `;
 
 test("schemathesis finds no mismatch", async () => {
@@ -62,7 +68,7 @@ test("schemathesis finds no mismatch", async () => {
   writeFileSync(join(folder, "schemathesis.toml"), SETTINGS);
   const check = (...options: readonly string[]) =>
     run("schemathesis", "run", `${url}/openapi.json`, "--checks", "all", "--seed", "1", ...options);
-  expect(await check("--exclude-tag", "watches", "--max-examples", "50")).toContain("Tested: 11");
+  expect(await check("--exclude-tag", "watches", "--max-examples", "50")).toContain("Tested: 15");
   // A watch ends only by the time limit, so each case takes that long.
   expect(
     await check(
@@ -81,10 +87,10 @@ test("schemathesis finds no mismatch", async () => {
 const PROGRAM = `
 import sys
 from bank import AuthenticatedClient
-from bank.api.commands import submit_deposit, submit_post, submit_withdraw
+from bank.api.commands import batch_of_commands, submit_deposit, submit_post, submit_withdraw
 from bank.api.queries import query_list
-from bank.api.work import finish_letter, take_letter
-from bank.models import Deposit, List, Order, Post, Sent, Withdraw
+from bank.api.work import begin_letter, finish_letter, report_letter, reserve_letter, take_letter
+from bank.models import BatchCommand, Beginning, CommandBatch, Deposit, LetterReport, LetterReports, List, Order, Post, Sent, Withdraw
 
 client = AuthenticatedClient(base_url=sys.argv[1], token="token-of-ann")
 for _ in range(2):
@@ -95,6 +101,14 @@ submit_post.sync(client=client, body=Post(account="a"))
 job = take_letter.sync_detailed(client=client)
 ids = int(job.headers["work-id"]), int(job.headers["work-attempt"])
 finish_letter.sync(*ids, client=client, body=Sent(postage=2))
+commands = [BatchCommand(command=one) for one in (Post(account="a"), Withdraw(account="a", amount=6))]
+posted, refused = batch_of_commands.sync(client=client, body=CommandBatch(commands)).outcomes
+print(posted.answer.type_, refused.problem.refusal.balance)
+taken = reserve_letter.sync(client=client, count=9)
+(job,) = taken.jobs
+(begun,) = begin_letter.sync(client=client, body=Beginning(taken.reservation, [job.work_id])).outcomes
+reports = LetterReports([LetterReport(job.work_id, job.attempt, result=Sent(postage=1))])
+print(job.job.account, begun.status, report_letter.sync(client=client, body=reports).outcomes[0].status)
 print([(one.name, one.balance) for one in query_list.sync(client=client, body=List(order=Order.UP, limit=9)).accounts])
 `;
 
@@ -111,5 +125,7 @@ test("a client that a public generator makes from the document works", async () 
     "bank",
   );
   expect(said).not.toMatch(/warning/i);
-  expect(await run("python3", "-c", PROGRAM, url)).toBe("5\n5\nNoFunds\naccount\n[('a', 5), ('postage', 2)]\n");
+  expect(await run("python3", "-c", PROGRAM, url)).toBe(
+    "5\n5\nNoFunds\naccount\nPosted 5\na 200 204\n[('a', 5), ('postage', 3)]\n",
+  );
 });

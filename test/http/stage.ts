@@ -59,6 +59,22 @@ export async function post(url: string, body?: unknown, headers: Record<string, 
   return { status: response.status, headers: response.headers, body: text === "" ? undefined : JSON.parse(text) };
 }
 
+/** Posts a batch, and returns the outcomes of its items. */
+export async function outcomes(
+  url: string,
+  body: unknown,
+  headers: Record<string, string> = {},
+): Promise<readonly Outcome[]> {
+  const answer = await post(url, body, headers);
+  if (answer.status !== 200) throw new Error(`the batch was refused: ${JSON.stringify(answer.body)}`);
+  return answer.body?.["outcomes"] as Outcome[];
+}
+
+export interface Outcome {
+  readonly status: number;
+  readonly [field: string]: unknown;
+}
+
 /** The users of tests have the token `token-of-NAME`. */
 export const user = ({ token }: { readonly token: string }): string | undefined => /^token-of-(\w+)$/.exec(token)?.[1];
 

@@ -10,7 +10,7 @@ import { memoryEngine } from "hawser/server/memory";
 import { service } from "hawser/service";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { until } from "../support/until.ts";
-import { post } from "./stage.ts";
+import { outcomes, post } from "./stage.ts";
 import { type AnyMessage, type Release, release } from "./work-releases.ts";
 
 const [first, second] = [await release(1), await release(2)];
@@ -80,7 +80,7 @@ function withClient(namesVersions: boolean): StartWorker {
   };
 }
 
-/** Works as the workers of `hawser init` do: it answers in the version of the job, and reports what a decoder throws. */
+/** Takes one job at a time. It answers in the version of the job, and reports what a decoder throws. */
 function overHttp(namesVersions: boolean): StartWorker {
   return async ({ url }, code, kind = "Charge") => {
     const seen: string[] = [];
@@ -111,11 +111,42 @@ function overHttp(namesVersions: boolean): StartWorker {
   };
 }
 
+/** Works as the workers of `hawser init` do, which take several jobs at once. */
+const byReservations: StartWorker = async ({ url }, code, kind = "Charge") => {
+  const seen: string[] = [];
+  const { versions, codecs } = code.api.definition;
+  const stopping = new AbortController();
+  onTestFinished(() => stopping.abort());
+  const request = { method: "POST", headers: { "work-versions": versions.join(", ") }, signal: stopping.signal };
+  const work = async () => {
+    const answer = await fetch(`${url}/work/${kind}/reserve?count=8&waitMs=300000&frames=true`, request);
+    if (answer.status !== 200) return stopping.abort();
+    type Job = { workId: number; attempt: number; frame: string };
+    const { reservation, jobs } = (await answer.json()) as { reservation: string; jobs: Job[] };
+    const workIds = jobs.map(({ workId }) => workId);
+    const begun = await outcomes(`${url}/work/${kind}/begin`, { reservation, workIds });
+    const reports = jobs
+      .filter((_, at) => begun[at]?.status === 200)
+      .map(({ workId, attempt, frame }) => {
+        const { version = 0, message } = codecs.work?.decode(Buffer.from(frame, "hex")) ?? {};
+        seen.push(`${(message as AnyMessage)["name"]} ${attempt}`);
+        const result = codecs.workResult?.encode(answerOf(code, message as AnyMessage), version) ?? [];
+        return { workId, attempt, frame: Buffer.from(result).toString("hex") };
+      });
+    await post(`${url}/work/${kind}/report`, { reports });
+  };
+  void (async () => {
+    while (!stopping.signal.aborted) await work();
+  })().catch(() => {});
+  return { seen };
+};
+
 describe.each([
   ["a client that names its versions", withClient(true), 2],
   ["a client that names none", withClient(false), 2],
   ["an HTTP worker that names its versions", overHttp(true), 2],
   ["an HTTP worker that names none", overHttp(false), 1],
+  ["an HTTP worker that reserves jobs", byReservations, 2],
 ])("%s", (_, start, oldCount) => {
   test("gets what its old version can say, and leaves the rest to a new worker", async () => {
     const shop = await startShop(second);

@@ -11,7 +11,7 @@ import { deferred } from "../../../runtime/shell/deferred.ts";
 import { buildOffice, office, type rules, SENT } from "../../support/office.ts";
 import { SharedLog } from "../../support/shared-log.ts";
 import { until } from "../../support/until.ts";
-import { post, watch, withLimits } from "../stage.ts";
+import { type Outcome, post, watch, withLimits } from "../stage.ts";
 
 const [guarded, plain] = [await buildOffice(), await buildOffice(false)];
 const as = (token: string) => ({ authorization: `Bearer ${token}` });
@@ -107,6 +107,25 @@ describe("a row that takes access away", () => {
     const { open } = await start();
     expect(await (await open("bea.boss")).submit({ type: "Dismiss", user: "bea" })).toEqual({ type: "Done" });
   });
+});
+
+test("the rules judge each item of a batch", async () => {
+  const { call, order, take } = await start();
+  const statusesOf = async (token: string, route: string, body: object) =>
+    ((await call(token, route, body)).body as { outcomes: Outcome[] }).outcomes.map(({ status }) => status);
+  const [workId, attempt] = (await take("pat.payer", "Charge")).split("/").map(Number);
+  const reports = [{ workId, attempt, result: {} }];
+  expect(await statusesOf("max.mailer", "work/Mail/report", { reports })).toEqual([403]);
+  for (const verb of ["reserve?count=1", "begin", "report"])
+    expect((await call("max.mailer", `work/Charge/${verb}`, { reports })).status).toBe(403);
+  expect(await statusesOf("pat.payer", "work/Charge/report", { reports })).toEqual([204]);
+  const poll = call("max.mailer", "work/Mail/reserve?count=8&waitMs=60000");
+  await order({ type: "Dismiss", user: "max" });
+  expect((await poll).status).toBe(403);
+  const commands = [note("a", "", "first"), { type: "Dismiss", user: "bea" }, note("a", "", "second")];
+  const batch = { commands: commands.map((command) => ({ command })) };
+  expect(await statusesOf("bea.boss", "commands/batch", batch)).toEqual([200, 200, 403]);
+  expect((await call("bob.boss", "queries/Read", { id: "a" })).body?.["text"]).toBe("first");
 });
 
 describe("a dismissed worker", () => {

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import type * as visitor from "../../../runtime/access/visitor.ts";
+import type * as batchBodies from "../../../runtime/http/batch-bodies.ts";
 import type * as headers from "../../../runtime/http/headers.ts";
 import type * as routes from "../../../runtime/http/routes.ts";
 import type * as urlFields from "../../../runtime/http/url-fields.ts";
@@ -64,6 +65,48 @@ const fields: Parser<typeof urlFields> = {
   isRefusal: isProblem,
 };
 
+const batches: Parser<typeof batchBodies> = {
+  name: "http.batches",
+  module: "runtime/http/batch-bodies.ts",
+  seeds: [
+    '{"commands":[{"command":{"type":"Add","n":1},"idempotencyKey":"k"},{"frame":"01fF"}]}',
+    '{"reports":[{"workId":1,"attempt":2,"result":{}},{"workId":9007199254740991,"attempt":1,"problem":"x"}]}',
+    '{"reservation":"r.1","workIds":[1,2]}',
+  ],
+  dictionary: [
+    '"frame":',
+    '"problem":',
+    '"__proto__":',
+    "null",
+    "[]",
+    "{}",
+    "\\ud800",
+    "4294967296",
+    "9007199254740993",
+    "1e0",
+    ".5",
+  ],
+  run({ beginningOf, commandItemOf, itemsOf, reportItemOf, workIdOf }, bytes) {
+    const body = { format: "json", bytes } as const;
+    const isId = (id: number) => Number.isSafeInteger(id) && id >= 1;
+    if (textOf(bytes).includes("workIds")) {
+      for (const json of beginningOf(body).workIds) assert.ok(isId(workIdOf(json)), "no job has this id");
+    } else if (textOf(bytes).includes("reports")) {
+      for (const json of itemsOf(body, "reports")) {
+        const { attempt, report } = reportItemOf(json);
+        assert.ok(
+          isId(attempt.workId) && isId(attempt.attempt) && attempt.attempt < 2 ** 32,
+          "no frame can carry this attempt",
+        );
+        assert.ok("result" in report || report.problem.isWellFormed(), "no frame can carry this text");
+      }
+    } else {
+      for (const json of itemsOf(body, "commands")) assert.match(commandItemOf(json).key ?? "none", /^[ -~]{1,255}$/);
+    }
+  },
+  isRefusal: isProblem,
+};
+
 const forwarded: Parser<typeof visitor> = {
   name: "http.forwarded",
   module: "runtime/access/visitor.ts",
@@ -76,4 +119,4 @@ const forwarded: Parser<typeof visitor> = {
   isRefusal: () => false,
 };
 
-export const parsers: readonly Parser[] = [key, mediaTypes, target, fields, forwarded];
+export const parsers: readonly Parser[] = [key, mediaTypes, target, fields, batches, forwarded];

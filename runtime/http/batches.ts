@@ -1,0 +1,120 @@
+import type { FlowDefinition } from "../service/definition.ts";
+import type { Allowances } from "./allowances.ts";
+import { beginningOf, commandItemOf, itemsOf, reportItemOf, workIdOf } from "./batch-bodies.ts";
+import { outcomeOf, replyWithOutcomes } from "./batch-replies.ts";
+import type { Caller } from "./callers.ts";
+import type { Commands } from "./commands.ts";
+import type { Reply } from "./exchange.ts";
+import type { Body, Messages } from "./messages.ts";
+import { Problem, problemOf } from "./problem.ts";
+import type { ObservedRequest, RequestObserver } from "./request-observer.ts";
+import type { VersionInForce } from "./version-in-force.ts";
+import type { WorkRoutes } from "./work-routes.ts";
+
+/** The parts that answer single requests. */
+export interface BatchParts {
+  readonly flows: readonly FlowDefinition[];
+  readonly messages: Messages;
+  readonly version: VersionInForce;
+  readonly allowances: Allowances;
+  readonly observer: RequestObserver;
+  readonly commands: Commands;
+  readonly work: WorkRoutes;
+}
+
+/** A request with several items, whose caller has been admitted. */
+export interface Batch {
+  readonly body: Body;
+  readonly caller: Caller;
+  readonly request: ObservedRequest;
+}
+
+/** An item that has been read. */
+interface Item {
+  /** The route of the single request that the item stands for. */
+  readonly route: string;
+  answer(caller: Caller): Reply | Promise<Reply>;
+}
+
+/** Answers batches. Each item is charged, answered and counted by the same code as the single request that it stands for. */
+export class Batches {
+  readonly #parts: BatchParts;
+  readonly #commandFlows: ReadonlyMap<unknown, FlowDefinition>;
+
+  constructor(parts: BatchParts) {
+    this.#parts = parts;
+    this.#commandFlows = new Map(parts.flows.filter(({ kind }) => kind === "command").map((flow) => [flow.ask, flow]));
+  }
+
+  async commands(batch: Batch): Promise<Reply> {
+    const { messages, version, commands } = this.#parts;
+    const items = itemsOf(batch.body, "commands");
+    // No item waits for anything on its way to the session, so the commands keep their order.
+    const inForce = version.known ?? (await version.learn());
+    return this.#answer(batch, items, (json) => {
+      const { content, key } = commandItemOf(json);
+      const flow = this.#commandFlows.get(messages.typeOfCommand(content));
+      if (flow === undefined)
+        throw new Problem(400, "ERR_BAD_REQUEST", "type must name a command of this service", { field: "type" });
+      const answer = (caller: Caller) => {
+        const sent = messages.read(content, "command", [flow.ask], inForce);
+        return commands.answer({ flow, sent, key }, caller, content.format);
+      };
+      return { route: `/commands/${flow.ask}`, answer };
+    });
+  }
+
+  begin({ ask }: FlowDefinition, batch: Batch): Promise<Reply> {
+    const { reservation, workIds } = beginningOf(batch.body);
+    const begin = this.#parts.work.beginningIn(ask, reservation);
+    const route = `/work/${ask}`;
+    return this.#answer(batch, workIds, (json) => ({ route, answer: () => begin(workIdOf(json)) }));
+  }
+
+  reports(flow: FlowDefinition, batch: Batch): Promise<Reply> {
+    const [done, failed] = [`/work/${flow.ask}/{workId}/{attempt}/done`, `/work/${flow.ask}/{workId}/{attempt}/failed`];
+    return this.#answer(batch, itemsOf(batch.body, "reports"), (json) => {
+      const { attempt, report } = reportItemOf(json);
+      const answer = (caller: Caller) => this.#parts.work.report(flow, attempt, report, caller);
+      return { route: "result" in report ? done : failed, answer };
+    });
+  }
+
+  async #answer(batch: Batch, items: readonly unknown[], read: (json: unknown) => Item): Promise<Reply> {
+    // The batch itself has been counted as a request, which pays for its first item.
+    const replies = await Promise.all(items.map((json, at) => this.#answerItem(batch, itemOf(json, read), at === 0)));
+    const refusedCount = replies.filter(({ status }) => status === 429).length;
+    if (refusedCount > 0)
+      await this.#parts.allowances.refusals.refused(batch.caller.account, refusedCount, performance.now());
+    return replyWithOutcomes(replies.map(outcomeOf));
+  }
+
+  async #answerItem({ caller, request }: Batch, item: Item, isPaid: boolean): Promise<Reply> {
+    const { allowances, observer } = this.#parts;
+    const observed = observer.beginItem(request, item.route);
+    let taken = 0;
+    let reply: Reply;
+    try {
+      if (!isPaid) {
+        allowances.charge(caller);
+        allowances.requests.take(caller.account, 1);
+        taken = 1;
+      }
+      reply = await item.answer(observed.span === undefined ? caller : { ...caller, trace: observed.span.context });
+    } catch (error) {
+      reply = problemOf(error).reply;
+    }
+    allowances.requests.giveBack(caller.account, taken);
+    observer.end(observed, reply);
+    return reply;
+  }
+}
+
+/** An item that cannot be read is charged and counted all the same. */
+function itemOf(json: unknown, read: (json: unknown) => Item): Item {
+  try {
+    return read(json);
+  } catch (error) {
+    return { route: "other", answer: () => problemOf(error).reply };
+  }
+}

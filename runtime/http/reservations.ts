@@ -1,0 +1,101 @@
+import type { WorkId } from "../../generated/protocol/messages.ts";
+import type { TakenJob } from "../client/gateway.ts";
+import { limits } from "./limits.ts";
+import type { Attempt } from "./routes.ts";
+
+/** What becomes of reserved jobs. */
+export interface ReservationHandlers {
+  /** Returns jobs to the cluster, which does not count as an attempt. */
+  handBack(jobs: readonly TakenJob[]): void;
+  /** So many jobs of an account are not reserved any more. */
+  released(account: string, count: number): void;
+}
+
+/**
+ * The jobs of one kind that workers have reserved at this member.
+ *
+ * Theory of operation. Nobody knows whether an answer has reached its worker, or how far a dead worker has come. So a worker may
+ * begin a reserved job only after this member has agreed. What it has not asked for in time has certainly not been begun, and
+ * is handed back. The cluster then gives it out with the same number of its attempt, so only the name of the reservation tells
+ * a late worker from the present one.
+ */
+export class Reservations {
+  readonly #handlers: ReservationHandlers;
+  readonly #open = new Map<string, Reservation>();
+  /** The begun jobs, for a worker that repeats its request. When the newer map is full, it replaces the older one. */
+  #newer = new Map<WorkId, Begun>();
+  #older = new Map<WorkId, Begun>();
+
+  constructor(handlers: ReservationHandlers) {
+    this.#handlers = handlers;
+  }
+
+  /** `name` must be new. */
+  add(name: string, account: string, jobs: readonly TakenJob[]): void {
+    const waitMs = Math.min(limits.httpReservationMs, ...jobs.map(({ timeout = 0 }) => timeout / 2));
+    const timer = setTimeout(() => this.#end(name), waitMs).unref();
+    const waiting = new Map(jobs.map((job) => [job.workId, job]));
+    this.#open.set(name, { account, waiting, madeAt: performance.now(), timer });
+    // The cluster may have taken a job back and sent it again while the poll was filled.
+    this.#handlers.released(account, jobs.length - waiting.size);
+  }
+
+  /** Returns the milliseconds that the attempt has left; `undefined` if the worker must not begin. A repetition is safe. */
+  begin(name: string, workId: WorkId): number | undefined {
+    const now = performance.now();
+    const reservation = this.#open.get(name);
+    const job = reservation?.waiting.get(workId);
+    if (reservation !== undefined && job !== undefined) {
+      const endsAt = reservation.madeAt + (job.timeout ?? 0);
+      // The timer is late if this process has stood still.
+      if (endsAt - now < 1) return undefined;
+      this.#remember(workId, { name, attempt: job.attempt, endsAt });
+      reservation.waiting.delete(workId);
+      this.#handlers.released(reservation.account, 1);
+      if (reservation.waiting.size === 0) this.#end(name);
+    }
+    const begun = this.#newer.get(workId) ?? this.#older.get(workId);
+    return begun?.name === name && begun.endsAt - now >= 1 ? Math.floor(begun.endsAt - now) : undefined;
+  }
+
+  /** Forgets an attempt that has ended. The next one at the job may have begun already. */
+  reported({ workId, attempt }: Attempt): void {
+    for (const begun of [this.#newer, this.#older]) if (begun.get(workId)?.attempt === attempt) begun.delete(workId);
+  }
+
+  /** Hands back all jobs that have not been begun. */
+  stop(): void {
+    for (const name of this.#open.keys()) this.#end(name);
+  }
+
+  #end(name: string): void {
+    const { account, waiting, timer } = this.#open.get(name) as Reservation;
+    clearTimeout(timer);
+    this.#open.delete(name);
+    if (waiting.size === 0) return;
+    this.#handlers.released(account, waiting.size);
+    this.#handlers.handBack([...waiting.values()]);
+  }
+
+  #remember(workId: WorkId, begun: Begun): void {
+    if (this.#newer.set(workId, begun).size < limits.httpBegunJobsMax / 2) return;
+    this.#older = this.#newer;
+    this.#newer = new Map();
+  }
+}
+
+/** Instants are monotonic milliseconds. */
+interface Reservation {
+  readonly account: string;
+  /** The jobs that have not been begun. */
+  readonly waiting: Map<WorkId, TakenJob>;
+  readonly madeAt: number;
+  readonly timer: NodeJS.Timeout;
+}
+
+interface Begun {
+  /** The name of its reservation. */
+  readonly name: string;
+  readonly attempt: number;
+  readonly endsAt: number;
+}
