@@ -1,6 +1,6 @@
 """Puts items into the warehouse, or orders them, and asks how many there are.
 
-npm run client:python -- apples 5 [order]
+npm run client:python -- apples[,pears] 5 [order]
 """
 
 from __future__ import annotations
@@ -12,13 +12,29 @@ from generated.stock import service
 from members import Members, ServiceError
 
 
-def main(item: str = "apples", count: str = "1", how: str = "add") -> None:
-    client = service.Client(Members.from_environment().send)
-    if how == "order":
-        client.submit(stock.Order(item, int(count)))
+def main(names: str = "apples", count: str = "1", how: str = "add") -> None:
+    members = Members.from_environment()
+    client = service.Client(members.send)
+    items = names.split(",")
+    commands = [stock.Order(item, int(count)) if how == "order" else stock.Add(item, int(count)) for item in items]
+    if len(commands) == 1:
+        client.submit(commands[0])
     else:
-        client.submit(stock.Add(item, int(count)))
-    print(f"{item}: {client.query(stock.Read(item)).count}")
+        submit_all(members, commands)
+    for item in items:
+        print(f"{item}: {client.query(stock.Read(item)).count}")
+
+
+def submit_all(members: Members, commands: list[stock.Order | stock.Add]) -> None:
+    """Sends the commands in one request. `service.answer_to` would decode the answer to each."""
+    requests = [
+        service.Request("command", type(command).__name__, stock.encode_command_message(command, 1))
+        for command in commands
+    ]
+    answers = zip(commands, members.send_all(requests), strict=True)
+    failures = [f"{command.item}: {answer}" for command, answer in answers if isinstance(answer, ServiceError)]
+    if failures:
+        sys.exit("\n".join(failures))
 
 
 if __name__ == "__main__":

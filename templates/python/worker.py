@@ -16,7 +16,8 @@ class Supplier:
     def fetch(self, job: stock.Fetch, /) -> stock.Fetched:
         # Give the key to the supplier as an idempotency key, so that a second attempt orders nothing twice.
         key = current_attempt().work_key
-        print(f"fetched {job.count} {job.item} with the key {key}", flush=True)
+        # Jobs run in threads, whose lines would mix if the line's end were written by itself.
+        print(f"fetched {job.count} {job.item} with the key {key}\n", end="", flush=True)
         return stock.Fetched(job.count)
 
 
@@ -24,7 +25,7 @@ def main() -> None:
     members = Members.from_environment()
     while True:
         try:
-            members.work(service, "Fetch", Supplier())
+            members.work(service, "Fetch", Supplier(), count=8)
         except ServiceError as error:
             print(error, file=sys.stderr)
             time.sleep(1)

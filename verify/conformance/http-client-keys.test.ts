@@ -4,6 +4,7 @@ import { createServer as createTlsServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { json } from "node:stream/consumers";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { askedSecondsOf } from "../../runtime/protocol/replicated/key-time.ts";
 import { Certificates, pemOf } from "../../test/support/certificates.ts";
@@ -21,6 +22,11 @@ from members import Members, ServiceError
 
 real = time.time
 time.time = lambda: real() + 61 * os.path.exists("slept")
+if os.environ["KEY"] == "many":
+    commands = [SimpleNamespace(frame=bytes([n % 256]), idempotency_key=None) for n in range(300)]
+    for result in Members.from_environment().send_all(commands):
+        print(result.hex() if isinstance(result, bytes) else result)
+    raise SystemExit
 try:
     Members.from_environment().send(SimpleNamespace(kind="command", name="Run", frame=b"x", idempotency_key=os.environ["KEY"]))
     print("answered")
@@ -44,6 +50,20 @@ func TestMain(*testing.M) {
 			return real().Add(61 * time.Second)
 		}
 		return real()
+	}
+	if os.Getenv("KEY") == "many" {
+		commands := make([]Command, 300)
+		for n := range commands {
+			commands[n].Frame = []byte{byte(n)}
+		}
+		for _, result := range FromEnvironment().SendAll(context.Background(), commands) {
+			if result.Err != nil {
+				fmt.Println(result.Err)
+			} else {
+				fmt.Printf("%x\\n", result.Frame)
+			}
+		}
+		return
 	}
 	ctx := WithKey(context.Background(), os.Getenv("KEY"))
 	if _, err := FromEnvironment().Send(ctx, Request{Kind: "command", Name: "Run", Frame: []byte("x")}); err != nil {
@@ -86,6 +106,22 @@ describe.each([
     expect(keys).toHaveLength(count);
   });
 
+  test("divides many commands, and repeats only those that may yet succeed, with their keys", async () => {
+    const { url, batches } = await memberForBatches();
+    const lines = (await send(url, "many")).trimEnd().split("\n");
+    const frames = Array.from({ length: 300 }, (_, n) => Buffer.from([n % 256]).toString("hex"));
+    expect(lines).toEqual(frames.with(2, "wrong (not-applied)"));
+    expect(batches.map(({ length }) => length)).toEqual([256, 1, 44]);
+    expect(batches[1]).toEqual([batches[0]?.[1]]);
+    expect(new Set(batches.flat().map(({ idempotencyKey }) => idempotencyKey)).size).toBe(300);
+  });
+
+  test("does not repeat a command of a batch whose key may have expired", async () => {
+    const { url, batches } = await memberForBatches({ suspends: true });
+    expect((await send(url, "many")).split("\n")[1]).toContain("its key may have expired (unknown)");
+    expect(batches.map(({ length }) => length)).toEqual([256, 44]);
+  });
+
   test("tries an untrusted certificate once, and goes on only if there is another member", async () => {
     const untrusted = await member({ hasTls: true });
     expect(await send(untrusted.url)).toMatch(/certificate.*\(not-applied\)/);
@@ -116,4 +152,27 @@ async function member({ first = "", suspends = false, hasTls = false }) {
     keys,
     connections,
   };
+}
+
+/** Stands in for a member that answers each frame by itself. In the first batch the second command times out, and the third is wrong. */
+async function memberForBatches({ suspends = false } = {}) {
+  type Batch = readonly { readonly frame: string; readonly idempotencyKey: string }[];
+  const batches: Batch[] = [];
+  const failures = [
+    undefined,
+    { status: 504, problem: { detail: "late", code: "ERR_TIMEOUT", outcome: "unknown" } },
+    { status: 400, problem: { detail: "wrong", code: "ERR_BAD_REQUEST", outcome: "not-applied" } },
+  ];
+  const server = createServer(async (request, response) => {
+    // A client that notices the age of its keys cuts its request short.
+    const { commands } = (await json(request).catch(() => ({}))) as { commands?: Batch };
+    if (commands === undefined) return;
+    if (suspends) writeFileSync(slept, "");
+    const isFirst = batches.push(commands) === 1;
+    const outcomes = commands.map(({ frame }, at) => (isFirst && failures[at]) || { status: 200, frame });
+    response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify({ outcomes }));
+  });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  onTestFinished(() => void server.close());
+  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, batches };
 }

@@ -1,5 +1,8 @@
 import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer, request } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -130,7 +133,7 @@ func main() {
 	}
 	stock.NewServiceClient(send, stock.V1).Order(ctx, &stock.Order{Item: "slow", Count: 1})
 	do := func(ctx context.Context, frame []byte) ([]byte, error) { return stock.DoWork(ctx, supplier{}, frame) }
-	service.Work(ctx, "Fetch", stock.WorkVersions(), do)
+	service.Work(ctx, "Fetch", stock.WorkVersions(), 1, do)
 	_, err := service.Extend(attempt, time.Second)
 	fmt.Println(err.(*members.Error).Code)
 }
@@ -299,10 +302,8 @@ const TOKEN = "0123456789abcdef";
 function start([program = "", ...args]: readonly string[], URLS: string) {
   const child = spawn(program, args, { env: { ...process.env, URLS, TOKEN }, stdio: ["ignore", "pipe", "inherit"] });
   onTestFinished(() => void child.kill("SIGKILL"));
-  return {
-    lines: createInterface({ input: child.stdout }),
-    ended: new Promise((resolve) => child.on("close", resolve)),
-  };
+  const ended = new Promise((resolve) => child.on("close", resolve));
+  return { lines: createInterface({ input: child.stdout }), ended, kill: () => child.kill("SIGKILL") && ended };
 }
 
 test.each(["python", "go"] as const)(
@@ -353,6 +354,38 @@ describeWithEtcd("a long job", () => {
     for (const program of Object.values(programs)) {
       const ended = await run(folder, program("long"), { URLS, TOKEN });
       expect(ended).toMatchObject({ status: 0, output: "7200.0\nERR_ATTEMPT_OVER\n" });
+    }
+  });
+});
+
+describeWithEtcd("behind a load balancer that takes the members in turns", () => {
+  test("a client sends several orders in one request, and a worker begins them at the right member", async () => {
+    const members = (await startMembers()).URLS.split(",");
+    const answered: string[] = [];
+    let turn = 0;
+    const balancer = createServer((asked, response) => {
+      const { method, headers, url } = asked;
+      const passed = request(`${members[turn++ % members.length]}${url}`, { method, headers }, (answer) => {
+        answered.push(`${url} ${answer.statusCode}`);
+        answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers));
+      });
+      asked.pipe(passed.on("error", () => response.destroy()));
+      response.on("close", () => passed.destroy());
+    });
+    await once(balancer.listen(0, "127.0.0.1"), "listening");
+    onTestFinished(() => void balancer.close().closeAllConnections());
+    const URLS = `http://127.0.0.1:${(balancer.address() as AddressInfo).port}`;
+    for (const [language, program] of Object.entries(programs)) {
+      const client = (...args: string[]) =>
+        run(folder, [...program("client"), `${language}1,${language}2`, ...args], { URLS, TOKEN });
+      expect(await client("3", "order")).toMatchObject({ status: 0 });
+      expect(answered).toContain("/commands/batch 200");
+      const worker = start(program("worker"), URLS);
+      await expect.poll(() => answered).toContain("/work/Fetch/report 200");
+      expect(answered).toContain("/work/Fetch/begin 421");
+      await expect.poll(async () => (await client("0")).output).toBe(`${language}1: 3\n${language}2: 3\n`);
+      await worker.kill();
+      answered.length = 0;
     }
   });
 });

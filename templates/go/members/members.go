@@ -11,7 +11,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log"
 	chance "math/rand/v2"
 	"net"
 	"net/http"
@@ -25,9 +24,9 @@ import (
 
 const (
 	bytesType = "application/octet-stream"
+	jsonType  = "application/json"
 	// A member answers within 10 s, if only to say that it has no leader.
 	attemptTimeout = 15 * time.Second
-	pollMs         = 10_000
 	patience       = time.Minute
 	// Nobody else can repeat a key that is made here, so the service may forget it after twice the patience.
 	keyPrefix = "hawser-ttl-120s:"
@@ -44,7 +43,7 @@ var wallClock = func() time.Time { return time.Now().Round(0) }
 var errKeyExpired = errors.New("the command is not repeated, because its key may have expired")
 
 // With these statuses a later attempt, or another member, may succeed.
-var passing = []int{429, 502, 503, 504}
+var passing = []int{421, 429, 502, 503, 504}
 
 // Error says why a request has no answer.
 type Error struct {
@@ -98,102 +97,82 @@ func (m *Members) Send(ctx context.Context, request Request) ([]byte, error) {
 		path = "/commands/" + request.Name
 		header.Set("Idempotency-Key", strconv.Quote(cmp.Or(key, keyPrefix+rand.Text())))
 	}
-	_, frame, err := m.post(ctx, path, header, request.Frame)
+	ctx, tries, stop := startTries(ctx, patience, request.Kind == "command")
+	defer stop()
+	_, frame, err := m.repeat(ctx, tries, path, header, request.Frame)
 	return frame, err
 }
 
-// Attempt is one attempt at a job.
-type Attempt struct {
-	WorkID uint64
-	// Number counts from 1, over all workers.
-	Number uint64
-	// WorkKey is the idempotency key for other services: the same in all attempts, and different in every store.
-	// It is empty only if the server is of a release whose stores have no identity.
-	WorkKey string
-
-	kind string
+// tries remembers what the attempts at one request have shown.
+type tries struct {
+	hasKeys, isUnknown bool
+	repeatBy           time.Time
+	pause              time.Duration
 }
 
-func (a Attempt) path() string { return fmt.Sprintf("/work/%s/%d/%d", a.kind, a.WorkID, a.Number) }
-
-type attemptName struct{}
-
-// AttemptOf returns the attempt for which Work has called a worker's method with this context.
-func AttemptOf(ctx context.Context) Attempt {
-	attempt, _ := ctx.Value(attemptName{}).(Attempt)
-	return attempt
+// startTries also returns a context that ends with the time for all attempts.
+func startTries(ctx context.Context, limit time.Duration, hasKeys bool) (context.Context, *tries, context.CancelFunc) {
+	ctx, stop := context.WithTimeout(ctx, limit)
+	return ctx, &tries{hasKeys: hasKeys, repeatBy: wallClock().Add(limit), pause: 50 * time.Millisecond}, stop
 }
 
-// Work waits for a job, and does it. It returns after one job, or after a while without any.
-// versions is the generated WorkVersions(), and do calls the generated DoWork.
-func (m *Members) Work(ctx context.Context, kind string, versions []int, do func(context.Context, []byte) ([]byte, error)) error {
-	header := http.Header{"Content-Type": {bytesType}}
-	for _, version := range versions {
-		header.Add("Work-Versions", strconv.Itoa(version))
+// settle gives the error of one attempt the outcome of all attempts so far.
+func (t *tries) settle(problem *Error) {
+	if t.isUnknown && problem.Outcome != "applied" {
+		problem.Outcome = "unknown"
 	}
-	job, frame, err := m.post(ctx, fmt.Sprintf("/work/%s?waitMs=%d", kind, pollMs), header, nil)
-	if err != nil || job.StatusCode == http.StatusNoContent {
-		return err
-	}
-	attempt := Attempt{WorkKey: job.Header.Get("Work-Key"), kind: kind}
-	if _, err := fmt.Sscan(job.Header.Get("Work-Id")+" "+job.Header.Get("Work-Attempt"), &attempt.WorkID, &attempt.Number); err != nil {
-		return fmt.Errorf("the job lacks Work-Id or Work-Attempt: %w", err)
-	}
-	end := "done"
-	if frame, err = do(context.WithValue(ctx, attemptName{}, attempt), frame); err != nil {
-		log.Printf("%s has failed: %v", kind, err)
-		end, header = "failed", http.Header{"Content-Type": {"application/json"}}
-		frame, _ = json.Marshal(map[string]string{"problem": err.Error()})
-	}
-	// A job that is done is reported even if the worker stops meanwhile.
-	_, _, err = m.post(context.WithoutCancel(ctx), attempt.path()+"/"+end, header, frame)
-	if problem := (*Error)(nil); errors.As(err, &problem) && problem.Code == "ERR_ATTEMPT_OVER" {
-		return nil // An earlier report has counted, or the job has gone to another worker.
-	}
-	return err
 }
 
-// Extend lets the attempt of this context last at least this long from now, and returns the time that it has left.
-// If the attempt has ended, the error is an *Error with the code ERR_ATTEMPT_OVER.
-func (m *Members) Extend(ctx context.Context, timeout time.Duration) (time.Duration, error) {
-	path := fmt.Sprintf("%s/extend?timeoutMs=%d", AttemptOf(ctx).path(), timeout.Milliseconds())
-	response, _, err := m.post(ctx, path, http.Header{"Content-Type": {bytesType}}, nil)
-	if err != nil {
-		return 0, err
+// waitAfter pauses before the next attempt. It returns false if there is no time for one.
+func (t *tries) waitAfter(ctx context.Context, problems ...*Error) bool {
+	pause := chance.N(t.pause)
+	t.pause = min(2*t.pause, 2*time.Second)
+	for _, problem := range problems {
+		t.isUnknown = t.isUnknown || problem.Outcome == "unknown"
+		if deadline, _ := ctx.Deadline(); problem.RetryAfter > time.Until(deadline) {
+			return false
+		}
+		pause = max(pause, problem.RetryAfter)
 	}
-	return time.ParseDuration(response.Header.Get("Work-Timeout-Ms") + "ms")
+	select {
+	case <-time.After(pause):
+		return true
+	case <-ctx.Done():
+		return false
+	}
 }
 
-// post repeats a request until it has its answer. A refusal is an answer, whatever its status.
-func (m *Members) post(ctx context.Context, path string, header http.Header, body []byte) (*http.Response, []byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	isUnknown, repeatBy, untrusted := false, wallClock().Add(patience), map[uint32]bool{}
-	for pause := 50 * time.Millisecond; ; pause = min(2*pause, 2*time.Second) {
+// post sends a request without a body.
+func (m *Members) post(ctx context.Context, path string, header http.Header) (*http.Response, []byte, error) {
+	ctx, tries, stop := startTries(ctx, patience, false)
+	defer stop()
+	return m.repeat(ctx, tries, path, header, nil)
+}
+
+// repeat sends a request until it has its answer. A refusal is an answer, whatever its status.
+func (m *Members) repeat(ctx context.Context, tries *tries, path string, header http.Header, body []byte) (*http.Response, []byte, error) {
+	untrusted := map[uint32]bool{}
+	for {
 		at := m.next.Load()
 		url := strings.TrimRight(strings.TrimSpace(m.URLs[at%uint32(len(m.URLs))]), "/") + path
 		var content sizedReader = bytes.NewReader(body)
-		if isUnknown && header.Get("Idempotency-Key") != "" {
-			content = repetition{content, repeatBy}
+		if tries.isUnknown && tries.hasKeys {
+			content = repetition{content, tries.repeatBy}
 		}
 		response, answer, problem := m.once(ctx, url, header, content)
 		if problem == nil {
 			return response, answer, nil
 		}
-		if isUnknown = isUnknown || problem.Outcome == "unknown"; isUnknown && problem.Outcome != "applied" {
-			problem.Outcome = "unknown"
-		}
+		tries.settle(problem)
 		if problem.isUntrusted {
 			untrusted[at%uint32(len(m.URLs))] = true
 			problem.isFinal = len(untrusted) == len(m.URLs)
 		}
-		if deadline, _ := ctx.Deadline(); problem.isFinal || problem.RetryAfter > time.Until(deadline) {
+		if problem.isFinal {
 			return nil, nil, problem
 		}
 		m.next.CompareAndSwap(at, at+1)
-		select {
-		case <-time.After(max(problem.RetryAfter, chance.N(pause))):
-		case <-ctx.Done():
+		if !tries.waitAfter(ctx, problem) {
 			return nil, nil, problem
 		}
 	}
@@ -245,13 +224,14 @@ func (m *Members) once(ctx context.Context, url string, header http.Header, cont
 	if err != nil {
 		return nil, nil, &Error{Detail: err.Error(), Outcome: "unknown", isFinal: errors.Is(err, errKeyExpired)}
 	}
-	if response.StatusCode == http.StatusNoContent || response.Header.Get("Content-Type") == bytesType {
+	status, contentType := response.StatusCode, response.Header.Get("Content-Type")
+	if status == http.StatusNoContent || contentType == bytesType || (status == http.StatusOK && contentType == jsonType) {
 		return response, body, nil
 	}
 	// The error of a proxy is no JSON, and says nothing about the outcome.
 	problem := &Error{Detail: "the answer has the status " + response.Status, Outcome: "unknown"}
 	_ = json.Unmarshal(body, problem)
 	seconds, _ := strconv.Atoi(response.Header.Get("Retry-After"))
-	problem.RetryAfter, problem.isFinal = time.Duration(seconds)*time.Second, !slices.Contains(passing, response.StatusCode)
+	problem.RetryAfter, problem.isFinal = time.Duration(seconds)*time.Second, !slices.Contains(passing, status)
 	return nil, nil, problem
 }

@@ -14,6 +14,8 @@ import (
 	"example.com/hawser-client/members"
 )
 
+const jobsAtOnce = 8
+
 // supplier has a method for each kind of work. A job can come more than once, but only one result counts.
 type supplier struct{}
 
@@ -30,7 +32,7 @@ func main() {
 	service := members.FromEnvironment()
 	do := func(ctx context.Context, frame []byte) ([]byte, error) { return stock.DoWork(ctx, supplier{}, frame) }
 	for ctx.Err() == nil {
-		if err := service.Work(ctx, "Fetch", stock.WorkVersions(), do); err != nil && ctx.Err() == nil {
+		if err := service.Work(ctx, "Fetch", stock.WorkVersions(), jobsAtOnce, do); err != nil && ctx.Err() == nil {
 			log.Print(err)
 			time.Sleep(time.Second)
 		}
