@@ -16,6 +16,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from concurrent.futures import FIRST_COMPLETED, ThreadPoolExecutor, wait
 from contextvars import ContextVar
 from dataclasses import dataclass
+from functools import partial
 from typing import Any, Protocol, TypeVar
 from urllib.parse import urlsplit
 
@@ -177,7 +178,7 @@ class Members:
             self._report(kind, [_do(service, worker, *job) for job in jobs])
             return
         with ThreadPoolExecutor(count) as pool:
-            running = {pool.submit(_do, service, worker, *job) for job in jobs}
+            running = {pool.submit(partial(_do, service, worker, *job)) for job in jobs}
             while running:
                 # The report on a quick job must not wait for a slow one.
                 ended, running = wait(running, return_when=FIRST_COMPLETED)
