@@ -11,6 +11,7 @@ import {
   range,
   WORKER_CONCURRENCY,
 } from "../task.ts";
+import { gather } from "./gather.ts";
 
 export async function httpBank(place: Place): Promise<Bank> {
   const reader = new Pool(originOf(place), { connections: 4 });
@@ -33,28 +34,53 @@ export async function httpBank(place: Place): Promise<Bank> {
   };
 }
 
+/** The producer and the workers use the routes for batches. */
 export async function httpQueue(place: Place, { handle, completed }: JobHandlers): Promise<Queue> {
-  const producer = new Pool(originOf(place), { ...KEEP_ALIVE, connections: WORKER_CONCURRENCY });
+  const producer = new Pool(originOf(place), KEEP_ALIVE);
   let enqueued = 0;
   async function work(client: Client): Promise<void> {
     for (;;) {
-      const job = await post(client, "/work/Job", undefined);
-      if (job.status === 204) continue;
-      const { key, text } = fieldsOf(job);
-      handle(key, text);
-      const { "work-id": id, "work-attempt": attempt } = job.headers;
-      assertSuccess(await post(client, `/work/Job/${id}/${attempt}/done`, {}));
-      completed(key);
+      const taken = await post(client, `/work/Job/reserve?count=${WORKER_CONCURRENCY / WORKERS}`, undefined);
+      if (taken.status === 204) continue;
+      const { reservation, jobs }: Reservation = fieldsOf(taken);
+      await postBatch(client, "/work/Job/begin", { reservation, workIds: jobs.map(({ workId }) => workId) });
+      for (const { job } of jobs) handle(job.key, job.text);
+      const reports = jobs.map(({ workId, attempt }) => ({ workId, attempt, result: {} }));
+      await postBatch(client, "/work/Job/report", { reports });
+      for (const { job } of jobs) completed(job.key);
     }
   }
-  for (const _ of range(WORKER_CONCURRENCY)) void work(new Client(originOf(place), KEEP_ALIVE));
+  for (const _ of range(WORKERS)) void work(new Client(originOf(place), KEEP_ALIVE));
+  const submit = gather(async (commands: object[]) => {
+    const batches = range(Math.ceil(commands.length / BATCH_ITEMS_MAX)).map((at) => ({
+      commands: commands.slice(at * BATCH_ITEMS_MAX, (at + 1) * BATCH_ITEMS_MAX),
+    }));
+    return (await Promise.all(batches.map((batch) => postBatch(producer, "/commands/batch", batch)))).flat();
+  });
   return {
     enqueue(key, text) {
       enqueued += 1;
-      return post(producer, "/commands/Enqueue", { key, text }, key).then(assertSuccess);
+      return submit({ idempotencyKey: key, command: { type: "Enqueue", key, text } });
     },
     unfinished: async () => enqueued - fieldsOf(await post(producer, "/queries/GetProgress", {})).completed,
   };
+}
+
+interface Reservation {
+  readonly reservation: string;
+  readonly jobs: readonly {
+    readonly workId: number;
+    readonly attempt: number;
+    readonly job: { readonly key: string; readonly text: string };
+  }[];
+}
+
+/** Throws unless each item has succeeded. */
+async function postBatch(client: Dispatcher, path: string, fields: object): Promise<readonly unknown[]> {
+  const { outcomes }: { outcomes: { readonly status: number }[] } = fieldsOf(await post(client, path, fields));
+  const failed = outcomes.find(({ status }) => status >= 300);
+  if (failed !== undefined) throw new Error(`the API has answered an item with ${JSON.stringify(failed)}`);
+  return outcomes;
 }
 
 function post(client: Dispatcher, path: string, fields: object | undefined, key?: string): Promise<Answer> {
@@ -99,19 +125,18 @@ class Answer implements Dispatcher.DispatchHandler {
   }
 }
 
-function fieldsOf(answer: Answer) {
-  assertSuccess(answer);
-  return JSON.parse(answer.body);
-}
-
-function assertSuccess({ status, body }: Answer): void {
+function fieldsOf({ status, body }: Answer) {
   if (status >= 300) throw new Error(`the API has answered ${status}: ${body}`);
+  return JSON.parse(body);
 }
 
 function originOf({ ports }: Place): string {
   return `http://${HOST}:${ports[0]}`;
 }
 
+/** They share the places for jobs. */
+const WORKERS = 2;
+const BATCH_ITEMS_MAX = 256;
 const JSON_HEADER = ["content-type", "application/json"];
 /** Connections must outlast the turns of the other stacks. */
 const KEEP_ALIVE = { keepAliveTimeout: 60_000 };
