@@ -233,14 +233,17 @@ describeWithEtcd("TLS", () => {
   });
 });
 
+/** etcd checks a password by bcrypt, which takes seconds on a busy machine. */
+const LOGIN_TIMEOUT_MS = 30_000;
+
 describeWithEtcd("a user name and a password", () => {
   test("a user is held to the prefix; a token that etcd forgot is renewed, and the request made again", async () => {
     const { endpoints } = await startEtcd(1, { flags: ["--auth-token-ttl", "1"] });
     const [endpoint = ""] = endpoints;
     await enableUsers(endpoint, "hawser/");
     const client = clientOf(endpoints, { user: { name: "hawser", password: "secret" } });
-    expect(await client.transact(put("hawser/a", "1"), 1000)).toMatchObject({ succeeded: true });
-    expect(await failureOf(client.transact(put("other", "1"), 1000))).toMatchObject({
+    expect(await client.transact(put("hawser/a", "1"), LOGIN_TIMEOUT_MS)).toMatchObject({ succeeded: true });
+    expect(await failureOf(client.transact(put("other", "1"), LOGIN_TIMEOUT_MS))).toMatchObject({
       outcome: "refused",
       reason: "denied",
     });
@@ -249,10 +252,10 @@ describeWithEtcd("a user name and a password", () => {
     await seen.until(() => seen.told.includes("ended: denied"));
     // etcd removes expired tokens once a second.
     await new Promise((resolve) => setTimeout(resolve, 2_500));
-    expect(await client.transact(put("hawser/a", "2"), 1000)).toMatchObject({ succeeded: true });
+    expect(await client.transact(put("hawser/a", "2"), LOGIN_TIMEOUT_MS)).toMatchObject({ succeeded: true });
     const administrator = await tokenOf(endpoint, "root");
     await administer(endpoint, "auth/role/add", { name: "another" }, administrator);
-    expect(await client.transact(put("hawser/a", "3"), 1000)).toMatchObject({ succeeded: true });
+    expect(await client.transact(put("hawser/a", "3"), LOGIN_TIMEOUT_MS)).toMatchObject({ succeeded: true });
     const watch = client.watch({ key: "hawser/a", rangeEnd: "hawser/b", fromRevision: 1 }, seen);
     onTestFinished(() => watch.cancel());
     await seen.until(() => seen.told.includes("hawser/a=3"));
@@ -260,7 +263,7 @@ describeWithEtcd("a user name and a password", () => {
     const stranger = clientOf(endpoints, { user: { name: "hawser", password: "wrong" } });
     const nobody = clientOf(endpoints);
     for (const denied of [stranger, nobody]) {
-      expect(await failureOf(denied.transact(put("hawser/a", "x"), 1000))).toMatchObject({
+      expect(await failureOf(denied.transact(put("hawser/a", "x"), LOGIN_TIMEOUT_MS))).toMatchObject({
         outcome: "refused",
         reason: "denied",
       });
@@ -270,9 +273,9 @@ describeWithEtcd("a user name and a password", () => {
   test("is not asked for where etcd has no users, and is when it gets some", async () => {
     const { endpoints } = await startEtcd(1);
     const client = clientOf(endpoints, { user: { name: "hawser", password: "secret" } });
-    expect(await client.transact(put("hawser/a", "1"), 1000)).toMatchObject({ succeeded: true });
+    expect(await client.transact(put("hawser/a", "1"), LOGIN_TIMEOUT_MS)).toMatchObject({ succeeded: true });
     await enableUsers(endpoints[0] ?? "", "hawser/");
-    expect(await client.transact(put("hawser/a", "2"), 1000)).toMatchObject({ succeeded: true });
+    expect(await client.transact(put("hawser/a", "2"), LOGIN_TIMEOUT_MS)).toMatchObject({ succeeded: true });
   });
 });
 
