@@ -30,10 +30,8 @@ export interface CallHandlers {
  * many calls costs a fraction.
  */
 export class Calls {
-  readonly #options: Pick<CheckedConnectOptions, "codec" | "requestTimeoutMs">;
+  readonly #options: Pick<CheckedConnectOptions, "codec" | "requestTimeoutMs" | "takeWork">;
   readonly #handlers: CallHandlers;
-  /** Each call of a gateway comes from another socket, so only a whole turn of the event loop has several. */
-  readonly #later: (run: () => void) => void;
   #made: Call[] = [];
   #madeBytes = 0;
   #lastCallId: CallId = 0;
@@ -42,7 +40,6 @@ export class Calls {
   constructor(options: Pick<CheckedConnectOptions, "codec" | "requestTimeoutMs" | "takeWork">, handlers: CallHandlers) {
     this.#options = options;
     this.#handlers = handlers;
-    this.#later = options.takeWork === undefined ? atEndOfTurn : inNextTurn;
   }
 
   /** Number of calls that the session has not been told of. */
@@ -84,7 +81,8 @@ export class Calls {
     }
     this.#lastCallId = call.callId;
     this.#madeBytes += call.payload.length;
-    if (this.#made.push(call) === 1) this.#later(this.#due);
+    // Each call of a gateway comes from another socket, so only a whole turn of the event loop has several.
+    if (this.#made.push(call) === 1) (this.#options.takeWork ? inNextTurn : atEndOfTurn)(this.#due);
     else if (this.#made.length === sharedLimits.frameMessagesMax) this.#due();
     this.#handlers.made();
     return promise;
@@ -141,8 +139,7 @@ function extrasOf(type: Call["type"], options: SubmitOptions, ofGateway?: CallEx
   const caller = shortText("caller", options.caller, 0);
   if ((idempotencyKey ?? caller ?? ofGateway) === undefined) return undefined;
   // A spread with further fields would give each object a shape of its own.
-  const { request, trace, repeated } = ofGateway ?? {};
-  return { idempotencyKey, caller, request, trace, repeated };
+  return Object.assign({}, ofGateway, { idempotencyKey, caller });
 }
 
 /** What few calls have: a signal of their caller, and a measurement. */

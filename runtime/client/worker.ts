@@ -202,16 +202,23 @@ export class Worker {
   }
 
   async #attempt(request: WorkRequest, storeId: string | undefined, abort: AbortController): Promise<WorkOutcome> {
-    const { capability, payload } = request;
+    const { workId, attempt, capability, payload } = request;
     const { work, workResult } = this.#codec;
     try {
       const handler = this.#handlers.get(capability);
       if (handler === undefined) throw new Error(`the worker has no handler for ${capability}`);
       const bytes = givenBytes(payload);
-      const workKey = storeId === undefined ? undefined : workKeyOf(storeId, request.workId);
-      const extend: Extensible[typeof EXTEND] = (extension) =>
-        new Promise((settle) => this.#step({ type: "extendWork", request, extension, settle }));
-      const given = new GivenAttempt(request, workKey, extend, abort);
+      const given: WorkAttempt & Extensible = {
+        workId,
+        workKey: storeId === undefined ? undefined : workKeyOf(storeId, workId),
+        attempt,
+        // Node creates the signal when it is first read, which takes longer than the rest of an attempt.
+        get signal() {
+          return abort.signal;
+        },
+        [EXTEND]: (extension) =>
+          new Promise((settle) => this.#step({ type: "extendWork", request, extension, settle })),
+      };
       const result = await handler(work === undefined ? bytes : work.decode(bytes), given);
       const isEmpty = workResult === undefined && result === undefined;
       return { type: "Done", result: isEmpty ? new Uint8Array(0) : encoded(workResult, result, "workResult") };
@@ -219,38 +226,6 @@ export class Worker {
       return { type: "Failed", problem: problemOf(error) };
     }
   }
-}
-
-/** A literal with a getter would become a slow dictionary. The getter is the object's own all the same, so a spread copies it. */
-class GivenAttempt implements WorkAttempt, Extensible {
-  readonly workId: number;
-  readonly workKey: string | undefined;
-  readonly attempt: number;
-  declare readonly signal: AbortSignal;
-  declare readonly [EXTEND]: Extensible[typeof EXTEND];
-  readonly #abort: AbortController;
-
-  constructor(
-    { workId, attempt }: WorkRequest,
-    workKey: string | undefined,
-    extend: Extensible[typeof EXTEND],
-    abort: AbortController,
-  ) {
-    this.workId = workId;
-    this.workKey = workKey;
-    this.attempt = attempt;
-    this[EXTEND] = extend;
-    this.#abort = abort;
-    Object.defineProperty(this, "signal", GivenAttempt.#signal);
-  }
-
-  /** Node creates the signal when it is first read, which takes longer than the rest of an attempt. */
-  static readonly #signal: PropertyDescriptor = {
-    enumerable: true,
-    get(this: GivenAttempt) {
-      return this.#abort.signal;
-    },
-  };
 }
 
 /** The message of whatever a handler has thrown, as well-formed text that fits into a report. */
