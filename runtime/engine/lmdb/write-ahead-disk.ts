@@ -145,7 +145,7 @@ async function writeByThread(handle: FileHandle, bytes: Uint8Array, position: nu
   if (flushingFlag === 0) await handle.datasync();
 }
 
-/** How long the event loop has waited since the process began. Bun and Deno do not count that, and give 0. */
+/** How long the event loop has waited since the process began. 0 means unknown, and a flush then counts in full. */
 function loopIdleMs(): number {
   return "bun" in process.versions ? 0 : (performance.nodeTiming?.idleTime ?? 0);
 }
