@@ -1,4 +1,3 @@
-import { type BackupFigures, backup } from "./show/backup.ts";
 import { type BundleFigures, bundle } from "./show/bundle.ts";
 import { type CodecFigures, codec } from "./show/codec.ts";
 import { type CodegenFigures, codegen } from "./show/codegen.ts";
@@ -39,7 +38,6 @@ export interface Figures {
   readonly timers: TimersFigures;
   readonly state: StateFigures;
   readonly snapshots: SnapshotsFigures;
-  readonly backup: BackupFigures;
   readonly telemetry: TelemetryFigures;
 }
 
@@ -70,7 +68,6 @@ export const benchmarks: { readonly [Each in Name]: Benchmark<Figures[Each]> } =
   timers: { show: timers, runsBuild: true },
   state: { show: state, runsBuild: true },
   snapshots: { show: snapshots },
-  backup: { show: backup, runsBuild: true },
   telemetry: { show: telemetry },
 };
 

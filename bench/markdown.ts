@@ -19,3 +19,6 @@ export function tenths(value: number): string {
 export function factor(value: number): string {
   return value < 9.995 ? value.toFixed(2) : tenths(value);
 }
+
+/** Stands in the place of figures that are newer than the recording. */
+export const MISSING = "`npm run bench -- all` records these figures.";

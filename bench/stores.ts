@@ -4,15 +4,18 @@
  */
 import { tmpdir } from "node:os";
 import { progress, report } from "./report.ts";
-import type { Cell, IdleShares, StoresFigures } from "./stores/figures.ts";
-import { Heat } from "./stores/heat.ts";
+import type { Cell, IdleShares, Ratio, StoresFigures, Tail } from "./stores/figures.ts";
+import { Heat, type Player } from "./stores/heat.ts";
 import { flushCount } from "./stores/meters.ts";
+import { measureTails } from "./stores/open-loop.ts";
 import { type Contest, type Options, parseOptions, usage } from "./stores/options.ts";
-import { hasShape } from "./stores/plan.ts";
+import { hasShape, type NamedShape, type WorkloadName } from "./stores/plan.ts";
 import { versionsOf } from "./stores/programs.ts";
-import { detailTable, idleLine } from "./stores/tables.ts";
-import { measureIdle, measureShape, warmUp } from "./stores/turns.ts";
+import { ratiosOf } from "./stores/ratios.ts";
+import { idleLine, shapeTables } from "./stores/tables.ts";
+import { type Effort, measureIdle, measureShape, warmUp } from "./stores/turns.ts";
 
+const results = { cells: [] as Cell[], tails: [] as Tail[], ratios: [] as Ratio[] };
 let heat: Heat | undefined;
 let isInterrupted = false;
 for (const signal of ["SIGINT", "SIGTERM"]) {
@@ -33,7 +36,8 @@ try {
 }
 
 async function run(options: Options): Promise<void> {
-  const { contests, effort, idleMs, nodeFlags } = options;
+  const { contests, idleMs, nodeFlags } = options;
+  const effort = options.effortOf();
   const needed = new Set(contests.flatMap(({ stacks }) => stacks.map(({ server }) => server)));
   const versions = versionsOf(idleMs > 0 ? needed.add("cluster") : needed);
   if (flushCount(tmpdir()) === undefined) {
@@ -42,18 +46,16 @@ async function run(options: Options): Promise<void> {
     console.error(problem);
   }
 
-  const cells: Cell[] = [];
   for (const contest of withStacks(contests, "on one machine")) {
     heat = new Heat(nodeFlags);
-    cells.push(...(await measure(heat, contest, options)));
+    await measure(heat, contest, options, effort.warmUpMs);
     await heat.end();
   }
   // Even an idle cluster flushes and computes. So it runs alone, where it disturbs no other stack.
   heat = new Heat(nodeFlags);
   for (const [at, contest] of withStacks(contests, "on the cluster").entries()) {
     // The first workload has warmed most of the servers' code.
-    const warmUpMs = at === 0 ? effort.warmUpMs : effort.warmUpMs / 3;
-    cells.push(...(await measure(heat, contest, { ...options, effort: { ...effort, warmUpMs } })));
+    await measure(heat, contest, options, at === 0 ? effort.warmUpMs : effort.warmUpMs / 5);
   }
   let idle: { idle: IdleShares } | undefined;
   if (idleMs > 0) {
@@ -62,29 +64,40 @@ async function run(options: Options): Promise<void> {
   }
   await heat.end();
 
-  const figures: StoresFigures = { versions, rounds: effort.rounds, turnMs: effort.turnMs, cells, ...idle };
+  const figures: StoresFigures = { versions, rounds: effort.rounds, turnMs: effort.turnMs, ...results, ...idle };
   progress("all checks have passed");
   if (options.hasAllCells) report("stores", figures);
 }
 
-async function measure(heat: Heat, { workload, stacks, shapes }: Contest, options: Options): Promise<Cell[]> {
-  const players = await Promise.all(stacks.map((stack) => heat.start(workload, stack)));
-  await warmUp(workload, players, options.effort.warmUpMs);
-  const cells: Cell[] = [];
+async function measure(heat: Heat, contest: Contest, options: Options, warmUpMs: number): Promise<void> {
+  const { workload, stacks, shapes } = contest;
+  const shortKeyMs = workload === "open" ? options.effortOf().shortKeyMs : undefined;
+  const players = await Promise.all(stacks.map((stack) => heat.start(workload, stack, shortKeyMs)));
+  await warmUp(workload, players, warmUpMs);
   for (const shape of options.sabotage ? [] : shapes) {
     const able = players.filter(({ stack }) => hasShape(stack, shape));
     if (able.length === 0) continue;
-    const measured = await measureShape(workload, shape, able, options.effort);
+    const found = await resultsOf(workload, shape, able, options.effortOf(shape));
     if (options.hasAllCells) progress(`${workload}, ${shape.title}`);
-    else console.log(`${detailTable(measured)}\n`);
-    cells.push(...measured);
+    else console.log(`${shapeTables(found)}\n`);
+    results.cells.push(...found.cells);
+    results.tails.push(...found.tails);
+    results.ratios.push(...found.ratios);
   }
   for (const { stack, client } of players) {
     await client.call("check");
     if (options.sabotage) console.log(`${workload} on ${stack.name}, noticed: ${await client.call("sabotage")}`);
   }
   await Promise.all(players.map(({ client }) => client.stop()));
-  return cells;
+}
+
+async function resultsOf(workload: WorkloadName, shape: NamedShape, players: readonly Player[], effort: Effort) {
+  if (shape.perSecond === undefined) {
+    const measured = await measureShape(workload, shape, players, effort);
+    return { cells: measured.map(({ summary }) => summary), tails: [], ratios: ratiosOf(measured) };
+  }
+  const measured = await measureTails(shape, shape.perSecond, players, effort);
+  return { cells: [], tails: measured.map(({ summary }) => summary), ratios: ratiosOf(measured) };
 }
 
 function withStacks(contests: readonly Contest[], where: "on one machine" | "on the cluster"): Contest[] {

@@ -2,10 +2,11 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { benchmarks, type Figures, type Name, names } from "../benchmarks.ts";
 import { drawBars } from "../charts/bar-chart.ts";
-import { table } from "../markdown.ts";
+import { MISSING, table } from "../markdown.ts";
 import { codecHeadline } from "../show/codec.ts";
 import { contestTable } from "../show/contests.ts";
-import { storesCeilings, storesChart, storesHeadline } from "../stores/tables.ts";
+import { tpcbContests, worstLoss } from "../stores/headline.ts";
+import { storesCeilings, storesChart } from "../stores/tables.ts";
 import { type Recording, readRecording } from "./figures.ts";
 
 /** Brings every file that shows figures up to date with bench/figures.json. */
@@ -35,7 +36,9 @@ function headline(recording: Recording): string {
   const { stores, codec } = recording.figures;
   if (stores === undefined || codec === undefined) return MISSING;
   const method = `[Measured side by side](bench/README.md#results) on ${machineText(recording)}.`;
-  return `${contestTable([...storesHeadline(stores), codecHeadline(codec)])}\n\n${method}`;
+  const tpcb = tpcbContests(stores);
+  const contests = contestTable([...tpcb, codecHeadline(codec), ...worstLoss(stores)]);
+  return `${contests}\n\n${method}${tpcb.length === 0 ? ` TPC-B: ${MISSING}` : ""}`;
 }
 
 function growth(recording: Recording): string {
@@ -79,4 +82,3 @@ function fill(file: string, text: string, parts: Parts): string {
 /** The benchmarks whose results have a place of their own. The others share a table. */
 const FIRST: readonly Name[] = ["stores", "codec"];
 const CHART = "charts/stores.svg";
-const MISSING = "`npm run bench -- all` records these figures.";

@@ -39,5 +39,6 @@ export class ClientProcess {
   }
 }
 
-const CALL_TIMEOUT_MS = 120_000;
+/** Leaves room for an open loop with long keys. */
+const CALL_TIMEOUT_MS = 600_000;
 const STOP_TIMEOUT_MS = 5_000;

@@ -1,7 +1,10 @@
 /** The client process of one stack. It answers each message `[name, ...arguments]` of its parent by that call of `calls`. */
 import { percentile } from "../measure.ts";
+import { callAt, type Delays, poissonTimes } from "./arrivals.ts";
 import { openLoad } from "./clients.ts";
-import { type Caller, type Load, WrongResultError } from "./loads.ts";
+import { WrongResultError } from "./expect.ts";
+import type { TailPercentiles } from "./figures.ts";
+import type { Caller, Load } from "./loads.ts";
 import type { WorkloadName } from "./plan.ts";
 import { type Place, range, type Shape } from "./task.ts";
 
@@ -14,6 +17,12 @@ export interface ClientCalls {
   turn(durationMs: number, countMax: number): Promise<Turn>;
   /** The percentiles of all turns since the last call. */
   takeLatencies(): Promise<{ readonly p50Ms: number; readonly p99Ms: number }>;
+  /** Operations begin when they are due, on one connection after the other. */
+  pacedTurn(pace: Pace): Promise<PacedTurn>;
+  /** The same without a measurement. */
+  leadIn(pace: Pace): Promise<void>;
+  /** The percentiles of all paced turns since the last call. */
+  takeTail(): Promise<TailPercentiles>;
   check(): Promise<void>;
   /** Changes the store without the model, and resolves with what the check then says. */
   sabotage(): Promise<string>;
@@ -24,12 +33,25 @@ export interface Turn {
   readonly count: number;
   readonly durationMs: number;
   readonly clientUs: number;
+  readonly p50Ms: number;
+}
+
+export interface Pace {
+  readonly perSecond: number;
+  readonly durationMs: number;
+  readonly seed: number;
+}
+
+export interface PacedTurn {
+  readonly count: number;
+  readonly p99Ms: number;
 }
 
 let load: Load;
 let callers: Caller[] = [];
 let inFlight = 0;
 let latencies: number[] = [];
+const pacedTurns: Delays[] = [];
 
 const calls: ClientCalls = {
   async open(workload, name, place) {
@@ -57,12 +79,31 @@ const calls: ClientCalls = {
       count: latencies.length - countBefore,
       durationMs: performance.now() - startedAt,
       clientUs: user + system,
+      p50Ms: percentile(latencies.slice(countBefore), 0.5),
     };
   },
   async takeLatencies() {
     const taken = latencies;
     latencies = [];
     return { p50Ms: percentile(taken, 0.5), p99Ms: percentile(taken, 0.99) };
+  },
+  async pacedTurn(pace) {
+    const delays = await paced(pace);
+    pacedTurns.push(delays);
+    return { count: delays.latencyMs.length, p99Ms: percentile(delays.latencyMs, 0.99) };
+  },
+  leadIn: async (pace) => void (await paced(pace)),
+  async takeTail() {
+    const taken = pacedTurns.splice(0);
+    const all = (name: keyof Delays) => Float64Array.from(taken.flatMap((delays) => [...delays[name]]));
+    const [latency, lateness] = [all("latencyMs"), all("latenessMs")];
+    return {
+      p50Ms: percentile(latency, 0.5),
+      p99Ms: percentile(latency, 0.99),
+      p999Ms: percentile(latency, 0.999),
+      lateP50Ms: percentile(lateness, 0.5),
+      lateP99Ms: percentile(lateness, 0.99),
+    };
   },
   check: () => load.check(),
   async sabotage() {
@@ -85,6 +126,10 @@ async function repeat(caller: Caller, endAt: number, endCount: number): Promise<
     now = performance.now();
     latencies.push(now - sentAt);
   } while (now < endAt && latencies.length < endCount);
+}
+
+function paced({ perSecond, durationMs, seed }: Pace): Promise<Delays> {
+  return callAt(poissonTimes(perSecond, durationMs, seed), (index) => callers[index % callers.length]!.operate());
 }
 
 // An error ends this process with its stack on the terminal, and the parent then ends the run.

@@ -1,14 +1,35 @@
 /** The client of each stack of the plan. A process imports only the library of its own stack. */
-import { jobs, type Load, nextKey, puts, reads, transfers } from "./loads.ts";
+import { emptyCalls, jobs, type Load, nextKey, puts, reads, transfers } from "./loads.ts";
 import type { WorkloadName } from "./plan.ts";
-import type { Bank, JobHandlers, Place, Queue } from "./task.ts";
+import { type Catalog, rowReads } from "./rows.ts";
+import { type Bank, HOST, type JobHandlers, type Place, type Queue } from "./task.ts";
+import { type Books, HOT, type Scale, SPREAD, tpcb } from "./tpcb.ts";
 
 export async function openLoad(workload: WorkloadName, stack: string, place: Place): Promise<Load> {
-  if (workload === "transfers") return transfers(await BANKS[stack]!(place));
-  if (workload === "jobs") return jobs((handlers) => QUEUES[stack]!(place, handlers));
-  return FLOOR[stack]!(place);
+  switch (workload) {
+    case "transfers":
+    case "open":
+      return stack === "fastify" ? fastifyCalls(place) : transfers(await BANKS[stack]!(place), place.shortKeyMs);
+    case "features":
+    case "backup":
+      return transfers(await (await hawser()).hawserBank(place));
+    case "jobs":
+      return jobs((handlers) => QUEUES[stack]!(place, handlers));
+    case "row":
+    case "range":
+      return rowReads(await CATALOGS[stack]!(place), workload === "row" ? "key" : "range");
+    case "tpcb-hot":
+    case "tpcb-spread": {
+      const scale = workload === "tpcb-hot" ? HOT : SPREAD;
+      return tpcb(await BOOKS[stack]!(place, scale), scale);
+    }
+    case "floor":
+      return FLOOR[stack]!(place);
+  }
 }
 
+const hawserShop = () => import("./clients/hawser-shop.ts");
+const postgresShop = () => import("./clients/postgres-shop.ts");
 const hawser = () => import("./clients/hawser.ts");
 const http = () => import("./clients/hawser-http.ts");
 const redis = () => import("./clients/redis.ts");
@@ -40,6 +61,18 @@ const QUEUES: Readonly<Record<string, (place: Place, handlers: JobHandlers) => P
   nats: async (...args) => (await nats()).natsQueue(...args),
 };
 
+const CATALOGS: Readonly<Record<string, (place: Place) => Promise<Catalog>>> = {
+  "hawser-tables": async (place) => (await hawserShop()).hawserCatalog(place),
+  valkey: async (place) => (await import("./clients/redis-shop.ts")).ioredisCatalog(place),
+  postgres: async (place) => (await postgresShop()).postgresCatalog(place),
+};
+
+const BOOKS: Readonly<Record<string, (place: Place, scale: Scale) => Promise<Books>>> = {
+  "hawser-tables": async (...args) => (await hawserShop()).hawserBooks(...args),
+  "postgres-statements": async (...args) => (await postgresShop()).postgresBooks(...args, "statements"),
+  "postgres-function": async (...args) => (await postgresShop()).postgresBooks(...args, "function"),
+};
+
 const FLOOR: Readonly<Record<string, (place: Place) => Promise<Load>>> = {
   command: async (place) => transfers(await (await hawser()).hawserBank(place)),
   put: async (place) => puts(await etcdKey(place, "put")),
@@ -58,6 +91,12 @@ const FLOOR: Readonly<Record<string, (place: Place) => Promise<Load>>> = {
     return reads(() => key.get(), change);
   },
 };
+
+/** The client is the one for hawser's HTTP API. */
+async function fastifyCalls(place: Place): Promise<Load> {
+  const change = () => fetch(`http://${HOST}:${place.ports[0]}/sabotage`, { method: "POST" });
+  return emptyCalls(await (await http()).httpBank(place), change);
+}
 
 async function etcdKey({ etcdPort = 0 }: Place, name: string) {
   return new (await import("./clients/etcd.ts")).EtcdKey(etcdPort, `floor/${name}`);

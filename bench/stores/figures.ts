@@ -7,6 +7,9 @@ export interface StoresFigures {
   readonly rounds: number;
   readonly turnMs: number;
   readonly cells: readonly Cell[];
+  /** A recording that is older than a part of the benchmark lacks that part. */
+  readonly tails?: readonly Tail[];
+  readonly ratios?: readonly Ratio[];
   /** The share of one core that a cluster uses without clients: its three servers, and its three members of etcd. */
   readonly idle?: IdleShares;
 }
@@ -16,11 +19,15 @@ export interface IdleShares {
   readonly etcd: number;
 }
 
-/** One stack in one shape. Processor times and flushes are those of one operation. */
-export interface Cell {
+/** One stack in one shape of one workload. */
+export interface Position {
   readonly workload: WorkloadName;
   readonly stack: string;
   readonly shape: string;
+}
+
+/** The figures of a closed loop. Processor times and flushes are those of one operation. */
+export interface Cell extends Position {
   /** The median of the turns. */
   readonly perSecond: number;
   readonly perSecondMin: number;
@@ -32,4 +39,39 @@ export interface Cell {
   readonly clientUs: number;
   /** Left out if the disk does not count its flushes. */
   readonly flushes?: number;
+  /** The size of the pool that was fastest, for a stack that has one. */
+  readonly poolSize?: number;
+}
+
+/** The figures of an open loop. Times count from the moment at which a call was due. */
+export interface Tail extends Position, TailPercentiles {
+  /** The length of all turns together. */
+  readonly seconds: number;
+  /** The least and the greatest p99 of a turn. */
+  readonly p99MinMs: number;
+  readonly p99MaxMs: number;
+  readonly serverUs: number;
+  /** The snapshots that the server stored during the turns, and the length of the last one. Only hawser has these. */
+  readonly snapshots?: number;
+  readonly snapshotBytes?: number;
+}
+
+export interface TailPercentiles {
+  readonly p50Ms: number;
+  readonly p99Ms: number;
+  readonly p999Ms: number;
+  /** By how much the load generator itself began calls too late. */
+  readonly lateP50Ms: number;
+  readonly lateP99Ms: number;
+}
+
+export type Field = "perSecond" | "p50Ms" | "p99Ms" | "serverUs";
+
+/** A figure of `stack`, divided by that of `rival` in the same round: the median of the rounds, and their quartiles. */
+export interface Ratio extends Position {
+  readonly field: Field;
+  readonly rival: string;
+  readonly median: number;
+  readonly low: number;
+  readonly high: number;
 }

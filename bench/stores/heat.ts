@@ -37,11 +37,13 @@ export class Heat {
   }
 
   /** Each stack gets a new server, except that all share the cluster. */
-  async start(workload: WorkloadName, stack: Stack): Promise<Player> {
+  async start(workload: WorkloadName, stack: Stack, shortKeyMs?: number): Promise<Player> {
     const client = new ClientProcess(`${workload} on ${stack.name}`, this.#flags.client);
     this.#clients.push(client);
-    const server = await (stack.server === "cluster" ? this.cluster() : this.#startServer(stack.server, stack.name));
-    await client.call("open", workload, stack.name, server.place);
+    const server = await (stack.server === "cluster"
+      ? this.cluster()
+      : this.#startServer(stack.server, stack.name, shortKeyMs));
+    await client.call("open", workload, stack.name, { ...server.place, shortKeyMs });
     return { stack, server, client };
   }
 
@@ -64,11 +66,12 @@ export class Heat {
     this.#keepDirectory();
   }
 
-  #startServer(server: Stack["server"], name: string): Promise<RunningServer> {
+  #startServer(server: Stack["server"], name: string, shortKeyMs?: number): Promise<RunningServer> {
     const directory = join(this.#directory, name);
     mkdirSync(directory);
     const started = servers[server]({
       directory,
+      shortKeyMs,
       nodeFlags: this.#flags.server,
       defer: (stop) => this.#stops.push(stop),
     });

@@ -1,15 +1,18 @@
 /** The operations that are measured. Each load has a model of the right results, and throws if its store differs. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { EtcdKey } from "./clients/etcd.ts";
+import { expect, WrongResultError } from "./expect.ts";
+import { Ledger } from "./ledger.ts";
+import { randomNumbers } from "./random.ts";
 import {
   ACCOUNTS,
   type Bank,
   type JobHandlers,
+  OPENING_BALANCE,
   type Queue,
   REFUSED,
   range,
   type Shape,
-  type Transfer,
 } from "./task.ts";
 
 export interface Load {
@@ -26,11 +29,13 @@ export interface Caller {
   close?(): Promise<unknown>;
 }
 
-export async function transfers(bank: Bank): Promise<Load> {
+/** With `shortKeyMs` the store must forget a key after that time. Otherwise it must keep every key. */
+export async function transfers(bank: Bank, shortKeyMs?: number): Promise<Load> {
   const ledger = new Ledger(await bank.balances());
   const { transfer } = await bank.connect({ connections: 1, inFlight: 1 });
   const key = nextKey();
-  const first = await ledger.transfer(transfer, key, 1, 2, 7);
+  let first = await ledger.transfer(transfer, key, 1, 2, 7);
+  let firstAt = performance.now();
   return {
     async connect(shape) {
       const { transfer, close } = await bank.connect(shape);
@@ -49,6 +54,11 @@ export async function transfers(bank: Bank): Promise<Load> {
       };
     },
     async check() {
+      if (shortKeyMs !== undefined) {
+        await delay(Math.max(0, firstAt + shortKeyMs + EXPIRY_DELAY_MS - performance.now()));
+        first = await ledger.transfer(transfer, key, 1, 2, 7);
+        firstAt = performance.now();
+      }
       expect("the answer to a repeated transfer", await transfer(key, 1, 2, 7), first);
       // An overdraft by 1 would leave a balance that looks like `REFUSED`.
       expect("the answer to an overdraft", await transfer(nextKey(), 4, 3, ledger.balance(4) + 2), REFUSED);
@@ -57,6 +67,17 @@ export async function transfers(bank: Bank): Promise<Load> {
     },
     sabotage: () => transfer(nextKey(), 1, 2, 7),
   };
+}
+
+/** Sends transfers to a server that does nothing, and whose answer only `change` changes. */
+export async function emptyCalls(bank: Bank, change: () => Promise<unknown>): Promise<Load> {
+  async function connect(shape: Shape): Promise<Caller> {
+    const { transfer, close } = await bank.connect(shape);
+    const send = () => transfer(nextKey(), random(ACCOUNTS), random(ACCOUNTS), 1 + random(100));
+    return { operate: async () => expect("the answer", await send(), OPENING_BALANCE), close };
+  }
+  const check = async () => expect("the answer", (await bank.balances())[0], OPENING_BALANCE);
+  return { connect, check, sabotage: change };
 }
 
 /** An operation lasts from the enqueueing of a job until the store has confirmed its completion. */
@@ -116,63 +137,16 @@ export async function reads(read: () => Promise<unknown>, change: () => Promise<
   return { connect: async () => ({ operate }), check: operate, sabotage: change };
 }
 
-/** A store's answer or state differs from the model. */
-export class WrongResultError extends Error {
-  override readonly name = "WrongResultError";
-}
-
 /** 16 characters that ascend like a UUID of version 7, which is the best case for an index. Each process has its own. */
 export function nextKey(): string {
   keysMade += 1;
   return KEY_PREFIX + (100_000_000 + keysMade);
 }
 
-/**
- * The model of a bank. Transfers that are under way together may be applied in any order, so an answer must lie between the
- * least and the greatest balance that those orders give. For a lone transfer both are the same.
- */
-class Ledger {
-  /** Sums of the amounts that were sent and of those that were answered. An opening balance counts as received. */
-  readonly #accounts: { inSent: number; inAnswered: number; outSent: number; outAnswered: number }[];
-
-  constructor(balances: readonly number[]) {
-    this.#accounts = balances.map((balance) => ({ inSent: balance, inAnswered: balance, outSent: 0, outAnswered: 0 }));
-  }
-
-  balance(id: number): number {
-    const account = this.#accounts[id]!;
-    return account.inAnswered - account.outAnswered;
-  }
-
-  async transfer(send: Transfer, key: string, from: number, to: number, amount: number): Promise<number> {
-    const payer = this.#accounts[from]!;
-    const payee = this.#accounts[to]!;
-    const { inAnswered, outAnswered } = payer;
-    payer.outSent += amount;
-    payee.inSent += amount;
-    const answer = await send(key, from, to, amount);
-    const least = inAnswered - payer.outSent;
-    const greatest = payer.inSent - outAnswered - amount;
-    if (!(answer >= least && answer <= greatest)) {
-      throw new WrongResultError(`the answer for account ${from} is ${answer}, it must be ${least} to ${greatest}`);
-    }
-    payer.outAnswered += amount;
-    payee.inAnswered += amount;
-    return answer;
-  }
-}
-
-function expect(what: string, actual: unknown, expected: unknown): void {
-  if (actual !== expected) throw new WrongResultError(`${what} is ${actual}, it must be ${expected}`);
-}
-
 /** Every stack gets the same sequence of numbers. */
-function random(below: number): number {
-  seed = (seed * 48_271) % 2_147_483_647;
-  return seed % below;
-}
-
-let seed = 1;
+const random = randomNumbers(1);
+/** The time that a store gets to remove a key that has expired. */
+const EXPIRY_DELAY_MS = 1_500;
 let keysMade = 0;
 const KEY_PREFIX = `k${process.pid.toString(36).padStart(6, "0")}`;
 const JOB_TEXT = "x".repeat(100);

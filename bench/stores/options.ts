@@ -5,7 +5,8 @@ import type { Effort } from "./turns.ts";
 
 export interface Options {
   readonly contests: readonly Contest[];
-  readonly effort: Effort;
+  /** Without a shape, the effort of most shapes. */
+  effortOf(shape?: NamedShape): Effort;
   readonly nodeFlags: NodeFlags;
   /** 0 leaves the idle cluster out. */
   readonly idleMs: number;
@@ -42,12 +43,20 @@ export function parseOptions(args: string[]): Options | undefined {
     .filter(({ stacks }) => stacks.length > 0);
   const hasIdle = values.workloads === undefined ? !values.stacks && !values.sabotage : workloadNames.includes("idle");
   if (contests.length === 0 && !hasIdle) throw new Error("None of these stacks has one of these workloads and shapes.");
+  const [rounds, turnMs, warmUpMs, snapshots, shortKeyMs] = (
+    ["rounds", "turn-ms", "warm-up-ms", "snapshots", "key-ms"] as const
+  ).map((option) => count(option, values[option]));
   return {
     contests,
-    effort: {
-      rounds: count("rounds", values.rounds) ?? (isShort ? 1 : 5),
-      turnMs: count("turn-ms", values["turn-ms"]) ?? (isShort ? 100 : 450),
-      warmUpMs: count("warm-up-ms", values["warm-up-ms"]) ?? (isShort ? 300 : 18_000),
+    effortOf(shape) {
+      const usual = isShort ? SHORT : { ...FULL, ...shape?.turns };
+      return {
+        rounds: rounds ?? usual.rounds,
+        turnMs: turnMs ?? usual.turnMs,
+        warmUpMs: warmUpMs ?? usual.warmUpMs,
+        snapshots: snapshots ?? usual.snapshots,
+        shortKeyMs: shortKeyMs ?? usual.shortKeyMs,
+      };
     },
     nodeFlags: { server: values["server-flag"] ?? [], client: values["client-flag"] ?? [] },
     idleMs: hasIdle ? (isShort ? 500 : 6_000) : 0,
@@ -74,6 +83,9 @@ function namesOf(things: readonly { readonly name: string }[]): string[] {
   return [...new Set(things.map(({ name }) => name))];
 }
 
+const FULL: Effort = { rounds: 31, turnMs: 200, warmUpMs: 75_000, snapshots: 20, shortKeyMs: 5_000 };
+const SHORT: Effort = { rounds: 1, turnMs: 100, warmUpMs: 300, snapshots: 0, shortKeyMs: 1_000 };
+
 const OPTIONS = {
   workloads: { type: "string" },
   stacks: { type: "string" },
@@ -81,6 +93,8 @@ const OPTIONS = {
   rounds: { type: "string" },
   "turn-ms": { type: "string" },
   "warm-up-ms": { type: "string" },
+  snapshots: { type: "string" },
+  "key-ms": { type: "string" },
   "server-flag": { type: "string", multiple: true },
   "client-flag": { type: "string", multiple: true },
   quick: { type: "boolean" },
@@ -88,16 +102,19 @@ const OPTIONS = {
   help: { type: "boolean" },
 } as const;
 
-export const usage: string = `npm run bench -- stores [OPTIONS]    compares hawser with durable stores, for about seven minutes
+export const usage: string = `npm run bench -- stores [OPTIONS]    compares hawser with durable stores, for about 25 minutes
 
   --workloads A,B      ${Object.keys(workloads).join(", ")}, idle
   --stacks A,B         ${Object.entries(workloads)
     .map(([workload, { stacks }]) => `of ${workload}: ${namesOf(stacks).join(", ")}`)
     .join(`\n${" ".repeat(23)}`)}
   --shapes A,B         connections, and calls on each: ${namesOf(workloads.transfers.shapes).join(", ")}
+                       of open, connections and transfers a second: ${namesOf(workloads.open.shapes).join(", ")}
   --rounds N           turns of each stack in each shape
   --turn-ms N          the length of a turn
   --warm-up-ms N       the longest time for the lone operations of a warm-up
+  --snapshots N        the open loop goes on until hawser has stored so many
+  --key-ms N           how long the stores keep a key in the open loop. Longer keys make a larger state
   --server-flag=FLAG   a flag for the Node of hawser's servers, such as --cpu-prof; may be repeated
   --client-flag=FLAG   the same for all clients
   --quick              one short turn each, which only shows that everything works

@@ -36,6 +36,7 @@ export function versionsOf(servers: ReadonlySet<ServerName>): Record<string, str
 
 const VERSIONS: Partial<Record<ServerName, () => Record<string, string>>> = {
   http: () => libraries("undici"),
+  fastify: () => libraries("fastify", "undici"),
   cluster: () => ({ etcd: versionOf(findEtcd()) }),
   valkey: () => ({ Valkey: versionOf(findProgram("valkey")), ...libraries("ioredis", "bullmq") }),
   redis: () => ({ Redis: versionOf(findProgram("redis")), ...libraries("ioredis") }),

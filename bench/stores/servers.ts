@@ -2,10 +2,12 @@
 import { execFile } from "node:child_process";
 import { chownSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
 import { freePorts, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
 import { OwnedProcess } from "../../examples/owned-process.ts";
 import { membersAt } from "./clients/hawser.ts";
+import type { Readings } from "./hawser/readings.ts";
 import type { HawserSetup } from "./hawser/server.child.ts";
 import type { ServerName } from "./plan.ts";
 import { findProgram } from "./programs.ts";
@@ -16,12 +18,18 @@ export interface RunningServer {
   readonly pids: readonly number[];
   /** The processes of the etcd below a cluster, which are not among `pids`. */
   readonly etcdPids?: readonly number[];
+  /** Only a server of hawser with metrics has this. */
+  read?(): Promise<Readings>;
+  /** Resolves when the server has done the work that it begins by a timer, and not at once. */
+  catchUp?(): Promise<void>;
 }
 
 /** What a server gets for its start. */
 export interface Site {
   /** An empty directory. */
   readonly directory: string;
+  /** See `Place`. */
+  readonly shortKeyMs: number | undefined;
   /** More flags for the Node of hawser's servers. */
   readonly nodeFlags: readonly string[];
   /** Takes the function that stops a process. */
@@ -29,9 +37,16 @@ export interface Site {
 }
 
 export const servers: Readonly<Record<ServerName, (site: Site) => Promise<RunningServer>>> = {
-  map: (site) => hawserOnLmdb(site, "map", false),
-  tables: (site) => hawserOnLmdb(site, "tables", false),
-  http: (site) => hawserOnLmdb(site, "tables", true),
+  map: (site) => hawserOnLmdb(site, "map"),
+  tables: (site) => hawserOnLmdb(site, "tables"),
+  http: hawserByHttp,
+  metered: (site) => hawserWithMetrics(site),
+  backup: hawserWithBackup,
+  claims: (site) => hawserOnLmdb(site, "claims"),
+  rules: (site) => hawserOnLmdb(site, "rules"),
+  hooks: (site) => hawserOnLmdb(site, "hooks"),
+  shop: (site) => hawserOnLmdb(site, "shop"),
+  fastify,
   cluster,
   valkey: (site) => redis(site, findProgram("valkey")),
   redis: (site) => redis(site, findProgram("redis")),
@@ -40,12 +55,48 @@ export const servers: Readonly<Record<ServerName, (site: Site) => Promise<Runnin
   sqlite: async ({ directory }) => ({ place: { ports: [], directory }, pids: [] }),
 };
 
-async function hawserOnLmdb(site: Site, state: HawserSetup["state"], byHttp: boolean): Promise<RunningServer> {
-  const { directory } = site;
-  const [port = 0, httpPort = 0] = await unusedPorts(2);
-  const http = byHttp && { httpAddress: `http://${HOST}:${httpPort}` };
-  const pid = await hawser(site, { memberId: "s0", members: membersAt([port]), state, store: { directory }, ...http });
-  return { place: { ports: [byHttp ? httpPort : port], directory }, pids: [pid] };
+async function hawserOnLmdb(
+  site: Site,
+  state: HawserSetup["state"],
+  more: Partial<HawserSetup> = {},
+): Promise<RunningServer> {
+  const { directory, shortKeyMs } = site;
+  const ports = await unusedPorts(1);
+  const setup = { memberId: "s0", members: membersAt(ports), state, store: { directory }, shortKeyMs, ...more };
+  return { place: { ports, directory }, pids: [await hawser(site, setup)] };
+}
+
+async function hawserByHttp(site: Site): Promise<RunningServer> {
+  const ports = await unusedPorts(1);
+  const { place, pids } = await hawserOnLmdb(site, "tables", { httpAddress: `http://${HOST}:${ports[0]}` });
+  return { place: { ...place, ports }, pids };
+}
+
+async function hawserWithMetrics(site: Site, more: Partial<HawserSetup> = {}) {
+  const [metricsPort = 0] = await unusedPorts(1);
+  return {
+    ...(await hawserOnLmdb(site, "tables", { metricsPort, ...more })),
+    read: async () => (await (await fetch(`http://${HOST}:${metricsPort}`)).json()) as Readings,
+  };
+}
+
+async function hawserWithBackup(site: Site): Promise<RunningServer> {
+  const [directory, archive] = [join(site.directory, "data"), join(site.directory, "archive")];
+  const server = await hawserWithMetrics(site, { store: { directory }, archive });
+  async function catchUp(): Promise<void> {
+    const endAt = performance.now() + BACKUP_WAIT_MAX_MS;
+    while ((await server.read()).backupAgeSeconds !== 0) {
+      if (performance.now() > endAt) throw new Error(`The backup is not complete after ${BACKUP_WAIT_MAX_MS} ms.`);
+      await delay(100);
+    }
+  }
+  return { ...server, catchUp };
+}
+
+async function fastify(site: Site): Promise<RunningServer> {
+  const ports = await unusedPorts(1);
+  const command = [process.execPath, ...process.execArgv, join(import.meta.dirname, "fastify.child.ts"), `${ports[0]}`];
+  return { place: { ports, directory: site.directory }, pids: [await start(site, command, "Fastify is ready")] };
 }
 
 async function cluster(site: Site): Promise<RunningServer> {
@@ -165,5 +216,6 @@ async function unusedPorts(count: number): Promise<number[]> {
 }
 
 const START_TIMEOUT_MS = 60_000;
+const BACKUP_WAIT_MAX_MS = 60_000;
 const givenPorts = new Set<number>();
 const run = promisify(execFile);

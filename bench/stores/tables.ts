@@ -1,30 +1,14 @@
 /** The recorded figures as Markdown, and as a chart. The words hold whichever stack is the faster one. */
 import type { BarChart } from "../charts/bar-chart.ts";
-import { factor, table } from "../markdown.ts";
-import type { Contest } from "../show/contests.ts";
-import type { Cell, StoresFigures } from "./figures.ts";
+import { MISSING, table } from "../markdown.ts";
+import type { Cell, StoresFigures, Tail } from "./figures.ts";
+import { CONTESTED, cellOf, fastest, isOurs, shapeTitle, stackTitle } from "./lookup.ts";
 import { type Stack, type WorkloadName, workloads } from "./plan.ts";
-
-/**
- * The README's comparisons. They are about tables, which is the usual kind of service and the slower one. The worst loss
- * is always among them.
- */
-export function storesHeadline(figures: StoresFigures): readonly Contest[] {
-  const chosen = [
-    ...contest(figures, ["transfers", "64x1"], "postgres"),
-    ...contest(figures, ["jobs", "1x1000"], "bullmq"),
-    ...contest(figures, ["transfers", "1x1000"], "valkey"),
-    ...contest(figures, ["transfers", "64x1"], "valkey"),
-  ];
-  const lead = ({ ours, theirs }: Contest) => theirs / ours;
-  const [worst] = allContests(figures).toSorted((a, b) => lead(b) - lead(a));
-  const isNew = worst !== undefined && lead(worst) > Math.max(1, ...chosen.map(lead));
-  return isNew ? [...chosen, worst] : chosen;
-}
+import { costTable, ratioTable } from "./ratio-tables.ts";
 
 /** The rates of all stacks. */
 export function storesResults(figures: StoresFigures): string {
-  return `${rateTable(figures, "transfers")}\n\n${rateTable(figures, "jobs")}`;
+  return CONTESTED.map((workload) => rateTable(figures, workload) || missing(workloads[workload].title)).join("\n\n");
 }
 
 /** The rates of a service with tables, for the guide on growth. */
@@ -39,21 +23,26 @@ export function storesCeilings(figures: StoresFigures): string {
   return table(["Commands a second", ...shapes.map(({ title }) => title)], rows);
 }
 
-/** The chief ratios, a table for each shape, the idle cluster, and the versions. */
+/** The chief ratios, the open loop, the costs of features, a table for each shape, the idle cluster, and the versions. */
 export function storesDetails(figures: StoresFigures): string {
-  const tables = (["transfers", "jobs", "floor"] as const).flatMap((workload) =>
+  const { tails = [], ratios = [], rounds, turnMs } = figures;
+  const tables = ([...CONTESTED, "floor", "features", "backup"] as const).flatMap((workload) =>
     workloads[workload].shapes.map((shape) =>
       workloads[workload].stacks.flatMap((stack) => cellOf(figures, workload, stack.name, shape.name) ?? []),
     ),
   );
   const versions = Object.entries(figures.versions).map((entry) => entry.join(" "));
   return [
-    ratioTable(figures),
-    `Each stack had ${figures.rounds} turns of ${figures.turnMs} ms in each shape. Processor times and flushes are those of one operation.`,
-    ...tables.filter((cells) => cells.length > 0).map(detailTable),
-    ...(figures.idle ? [idleLine(figures)] : []),
-    ...(versions.length > 0 ? [`Versions: ${versions.join(", ")}.`] : []),
-  ].join("\n\n");
+    ratioTable(ratios) || missing("Ratios"),
+    tailTable(tails) || missing(workloads.open.title),
+    costTable(ratios) || missing("The costs of features"),
+    `In most shapes each stack had ${rounds} turns of ${turnMs} ms. Processor times and flushes are those of one operation.`,
+    ...tables.map(detailTable),
+    idleLine(figures),
+    versions.length > 0 ? `Versions: ${versions.join(", ")}.` : "",
+  ]
+    .filter(Boolean)
+    .join("\n\n");
 }
 
 export function storesChart(figures: StoresFigures): BarChart {
@@ -63,6 +52,7 @@ export function storesChart(figures: StoresFigures): BarChart {
     .map((shape) => ({
       label: shape.title,
       bars: stacks
+        .filter(({ isEmpty }) => !isEmpty)
         .flatMap((stack) => {
           const value = cellOf(figures, "transfers", stack.name, shape.name)?.perSecond;
           const label = stack.title.replaceAll("`", "");
@@ -79,15 +69,24 @@ export function storesChart(figures: StoresFigures): BarChart {
   };
 }
 
+/** What one shape of one workload has given. */
+export function shapeTables({
+  cells,
+  tails,
+  ratios,
+}: Required<Pick<StoresFigures, "cells" | "tails" | "ratios">>): string {
+  return [detailTable(cells), tailTable(tails), ratioTable(ratios), costTable(ratios)].filter(Boolean).join("\n\n");
+}
+
 /** All figures of some cells, which have the same workload and shape. */
-export function detailTable(cells: readonly Cell[]): string {
-  const [{ workload, shape }] = cells as [Cell];
-  const { shapes, stacks } = workloads[workload];
-  const title = `${TITLES[workload]}: ${shapes.find(({ name }) => name === shape)?.title}`;
+function detailTable(cells: readonly Cell[]): string {
+  const [first] = cells;
+  if (first === undefined) return "";
+  const title = `${workloads[first.workload].title}: ${shapeTitle(first)}`;
   return table(
     [title, "a second", "slowest to fastest turn", "p50 ms", "p99 ms", "server µs", "client µs", "flushes"],
     cells.map((cell) => [
-      stacks.find(({ name }) => name === cell.stack)?.title ?? cell.stack,
+      cell.poolSize === undefined ? stackTitle(cell) : `${stackTitle(cell)}, a pool of ${cell.poolSize}`,
       figure(cell.perSecond),
       `${figure(cell.perSecondMin)} to ${figure(cell.perSecondMax)}`,
       ...[cell.p50Ms, cell.p99Ms, cell.serverUs, cell.clientUs, cell.flushes].map(figure),
@@ -101,95 +100,44 @@ export function idleLine({ idle }: Pick<StoresFigures, "idle">): string {
   return `Without clients, the three servers of a cluster together use ${hawser} % of a core, and the three members of etcd ${etcd} %.`;
 }
 
-/** The fastest stack of each column is bold. */
+/** The fastest store of each column is bold. Empty if the workload was not measured. */
 function rateTable(figures: StoresFigures, workload: WorkloadName): string {
-  const { shapes, stacks } = workloads[workload];
-  return table(
-    [`${TITLES[workload]} a second`, ...shapes.map(({ title }) => title), "alone: p50 / p99 in ms"],
-    stacks.map((stack) => [
-      stack.title,
-      ...shapes.map(({ name }) => {
-        const rate = cellOf(figures, workload, stack.name, name)?.perSecond;
-        const isFastest = rate !== undefined && rate === fastest(figures, workload, name, stacks)?.perSecond;
-        return isFastest ? `**${figure(rate)}**` : figure(rate);
-      }),
-      latency(cellOf(figures, workload, stack.name, "1x1")),
-    ]),
-  );
+  const { title, shapes } = workloads[workload];
+  const isMeasured = ({ name }: Stack) =>
+    figures.cells.some((cell) => cell.workload === workload && cell.stack === name);
+  const stacks = workloads[workload].stacks.filter(isMeasured);
+  const stores = stacks.filter(({ isEmpty }) => !isEmpty);
+  const rows = stacks.map((stack) => [
+    stack.title,
+    ...shapes.map(({ name }) => {
+      const rate = cellOf(figures, workload, stack.name, name)?.perSecond;
+      const isFastest = rate !== undefined && rate === fastest(figures, workload, name, stores)?.perSecond;
+      return isFastest ? `**${figure(rate)}**` : figure(rate);
+    }),
+    latency(cellOf(figures, workload, stack.name, "1x1")),
+  ]);
+  const heads = [`${title}, a second`, ...shapes.map((shape) => shape.title), "alone: p50 / p99 in ms"];
+  return rows.length === 0 ? "" : table(heads, rows);
 }
 
-function ratioTable(figures: StoresFigures): string {
-  const both = (title: string, field: Field, place: Place, rival: string) => [
-    title,
-    ...["hawser-map", "hawser-tables"].map((ours) => ratio(figures, field, place, ours, rival)),
-  ];
-  const tables = (title: string, field: Field, place: Place, ours: string, other: string) => [
-    title,
-    NONE,
-    ratio(figures, field, place, ours, other),
-  ];
-  return table(
-    ["hawser's figure, divided by the other", "a `Map`", "tables"],
-    [
-      both("Rate alone; Valkey", "perSecond", ["transfers", "1x1"], "valkey"),
-      both("p99 alone; Valkey (less is better)", "p99Ms", ["transfers", "1x1"], "valkey"),
-      both("Rate with 64 connections; Valkey", "perSecond", ["transfers", "64x1"], "valkey"),
-      both("Rate with 64 connections; Redis, the barest client", "perSecond", ["transfers", "64x1"], "redis-bare"),
-      both("Rate with 1,000 connections; Valkey", "perSecond", ["transfers", "1000x1"], "valkey"),
-      both("Rate with 1,000 connections; Redis, the barest client", "perSecond", ["transfers", "1000x1"], "redis-bare"),
-      tables("Jobs with 64 open; BullMQ", "perSecond", ["jobs", "1x64"], "hawser-tables", "bullmq"),
-      tables("Jobs with 1,000 open; BullMQ", "perSecond", ["jobs", "1x1000"], "hawser-tables", "bullmq"),
-      tables(
-        "Server's time with 1,000 in flight; a `Map` (less is better)",
-        "serverUs",
-        ["transfers", "1x1000"],
-        "hawser-tables",
-        "hawser-map",
-      ),
-      tables("p50 of a command on three members; a put (less is better)", "p50Ms", ["floor", "1x1"], "command", "put"),
-      tables("p50 of a query on three members; a read (less is better)", "p50Ms", ["floor", "1x1"], "query", "read"),
-    ],
-  );
+/** Empty without an open loop. */
+function tailTable(tails: readonly Tail[]): string {
+  const rows = tails.map((tail) => [
+    shapeTitle(tail),
+    stackTitle(tail),
+    ...[tail.p50Ms, tail.p99Ms, tail.p999Ms].map(figure),
+    `${figure(tail.p99MinMs)} to ${figure(tail.p99MaxMs)}`,
+    `${figure(tail.lateP50Ms)} / ${figure(tail.lateP99Ms)}`,
+    ...[tail.serverUs, tail.seconds, tail.snapshots].map(figure),
+    figure(tail.snapshotBytes && tail.snapshotBytes / 2 ** 20),
+  ]);
+  const times = ["p50 ms", "p99 ms", "p99.9 ms", "p99 of the turns", "generator late: p50 / p99 ms", "server µs"];
+  const heads = [workloads.open.title, "store", ...times, "seconds", "snapshots", "MiB of the last"];
+  return rows.length === 0 ? "" : table(heads, rows, 2);
 }
 
-/** Names the cell in which tables are furthest behind another stack. */
-function allContests(figures: StoresFigures): readonly Contest[] {
-  return (["transfers", "jobs"] as const).flatMap((workload) => {
-    const { shapes, stacks } = workloads[workload];
-    const rivals = stacks.filter((stack) => !isOurs(stack));
-    return shapes.flatMap((shape) => rivals.flatMap((rival) => contest(figures, [workload, shape.name], rival.name)));
-  });
-}
-
-/** Empty if one of the two was not measured. */
-function contest(figures: StoresFigures, [workload, shape]: Place, rival: string): readonly Contest[] {
-  const [ours, theirs] = ["hawser-tables", rival].map((stack) => cellOf(figures, workload, stack, shape)?.perSecond);
-  if (ours === undefined || theirs === undefined) return [];
-  const [clients = 1, calls = 1] = shape.split("x").map(Number);
-  const load = clients > 1 ? ` by ${figure(clients)} clients` : `, ${calls > 1 ? figure(calls) : "one"} at a time`;
-  const title = workloads[workload].stacks.find(({ name }) => name === rival)?.title ?? rival;
-  return [{ task: `${TITLES[workload]}${load}`, ours, rival: title, theirs }];
-}
-
-type Field = "perSecond" | "p50Ms" | "p99Ms" | "serverUs";
-type Place = readonly [workload: WorkloadName, shape: string];
-
-function ratio(figures: StoresFigures, field: Field, [workload, shape]: Place, ours: string, other: string): string {
-  const [above, below] = [ours, other].map((stack) => cellOf(figures, workload, stack, shape)?.[field]);
-  return above === undefined || below === undefined ? NONE : factor(above / below);
-}
-
-function fastest(figures: StoresFigures, workload: WorkloadName, shape: string, stacks: readonly Stack[]) {
-  const cells = stacks.flatMap(({ name }) => cellOf(figures, workload, name, shape) ?? []);
-  return cells.toSorted((a, b) => b.perSecond - a.perSecond)[0];
-}
-
-function cellOf({ cells }: StoresFigures, workload: WorkloadName, stack: string, shape: string): Cell | undefined {
-  return cells.find((cell) => cell.workload === workload && cell.stack === stack && cell.shape === shape);
-}
-
-function isOurs({ name }: Stack): boolean {
-  return name.startsWith("hawser");
+function missing(what: string): string {
+  return `${what}: ${MISSING}`;
 }
 
 function latency(cell: Cell | undefined): string {
@@ -201,4 +149,3 @@ function figure(value: number | undefined): string {
 }
 
 const NONE = "–";
-const TITLES: Readonly<Record<WorkloadName, string>> = { transfers: "Transfers", jobs: "Jobs", floor: "Three members" };

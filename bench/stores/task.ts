@@ -5,6 +5,8 @@ export interface Shape {
   readonly connections: number;
   /** Calls on each connection. */
   readonly inFlight: number;
+  /** For a stack whose callers share a pool: its number of connections. Default: 1. */
+  readonly poolSize?: number;
 }
 
 /** Where a client finds its store. */
@@ -15,6 +17,8 @@ export interface Place {
   readonly directory: string;
   /** The port of etcd's leader, if the store is a cluster. */
   readonly etcdPort?: number;
+  /** How long the store keeps the key of a transfer, if that is less than `KEY_LIFETIME_MS`. */
+  readonly shortKeyMs?: number | undefined;
 }
 
 /**

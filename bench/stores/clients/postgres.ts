@@ -3,7 +3,6 @@ import postgres, { type Sql } from "postgres";
 import {
   ACCOUNTS,
   type Bank,
-  type BankConnection,
   HOST,
   type JobHandlers,
   OPENING_BALANCE,
@@ -22,23 +21,16 @@ import { gather } from "./gather.ts";
  */
 export async function postgresBank(place: Place): Promise<Bank> {
   const balances = await createBank(place);
-  let pool: Promise<BankConnection> | undefined;
-  async function open(max: number): Promise<BankConnection> {
-    const sql = await connect(place, max);
-    return {
-      transfer: async (key, from, to, amount) =>
-        (await sql`select transfer(${key}, ${from}, ${to}, ${amount})`.values())[0]?.[0],
-      close() {
-        pool = undefined;
-        return sql.end();
-      },
-    };
-  }
+  const pool = sharedPool(place);
   return {
-    connect({ connections, inFlight }) {
-      if (inFlight === 1 && connections <= OWN_CONNECTIONS_MAX) return open(1);
-      pool ??= open(POOL_SIZE);
-      return pool;
+    async connect({ connections, inFlight }) {
+      const hasOwn = inFlight === 1 && connections <= OWN_CONNECTIONS_MAX;
+      const { sql, close } = await (hasOwn ? sharedPool(place)(1) : pool(POOL_SIZE));
+      return {
+        transfer: async (key, from, to, amount) =>
+          (await sql`select transfer(${key}, ${from}, ${to}, ${amount})`.values())[0]?.[0],
+        close,
+      };
     },
     balances,
   };
@@ -106,8 +98,24 @@ async function createBank(place: Place): Promise<Bank["balances"]> {
   return async () => (await sql`select balance from accounts order by id`.values()).map(Number);
 }
 
+/** Returns a function that gives every caller the same pool, until one of them closes it. */
+export function sharedPool(place: Place): (size: number) => Promise<{ sql: Sql; close(): Promise<void> }> {
+  let pool: Promise<Sql> | undefined;
+  return async (size) => {
+    pool ??= connect(place, size);
+    const sql = await pool;
+    return {
+      sql,
+      close() {
+        pool = undefined;
+        return sql.end();
+      },
+    };
+  };
+}
+
 /** Opens `max` connections, and makes sure that their commits are flushed. */
-async function connect({ ports: [port = 0] }: Place, max: number): Promise<Sql> {
+export async function connect({ ports: [port = 0] }: Place, max: number): Promise<Sql> {
   const sql = postgres({ host: HOST, port, user: "bench", database: "postgres", max });
   await Promise.all(
     range(max).map(async () => {

@@ -82,7 +82,7 @@ type Connect = (port: number, sha: string, inFlight: number) => Promise<BankConn
 async function bankWith(place: Place, connect: Connect): Promise<Bank> {
   const admin = await connectToDurableRedis(place);
   await admin.mset(NAMES.flatMap((name) => [name, OPENING_BALANCE]));
-  const sha = String(await admin.script("LOAD", SCRIPT));
+  const sha = String(await admin.script("LOAD", script(place.shortKeyMs ?? KEY_LIFETIME_MS)));
   return {
     connect: ({ inFlight }) => connect(place.ports[0] ?? 0, sha, inFlight),
     balances: async () => (await admin.mget(NAMES)).map(Number),
@@ -98,7 +98,7 @@ const NAMES = range(ACCOUNTS).map((account) => `a${account}`);
 const readBuffer = Buffer.alloc(65_536);
 
 /** An overdraft is rare, so the script takes the amount first and gives it back then. That saves a call. */
-const SCRIPT = `
+const script = (keyLifetimeMs: number) => `
 local kept = redis.call('GET', KEYS[1])
 if kept then return tonumber(kept) end
 local answer = redis.call('DECRBY', KEYS[2], ARGV[1])
@@ -108,5 +108,5 @@ else
   redis.call('INCRBY', KEYS[2], ARGV[1])
   answer = ${REFUSED}
 end
-redis.call('SET', KEYS[1], answer, 'PX', '${KEY_LIFETIME_MS}')
+redis.call('SET', KEYS[1], answer, 'PX', '${keyLifetimeMs}')
 return answer`;

@@ -1,22 +1,26 @@
 /** The bank as hawser's two kinds of state machine. */
 import { type StateMachine, typed } from "hawser/server";
-import { service } from "hawser/service";
+import { type ServiceContext, service } from "hawser/service";
 import { OPENING_BALANCE } from "../task.ts";
 import { rowMessageCodec, serverCodec } from "./generated/codec.ts";
-import type { QueryResultMessage, ResultMessage } from "./generated/messages.ts";
-import { definition } from "./generated/service.ts";
+import type {
+  Account,
+  Balance,
+  GetBalance,
+  Moved,
+  Overdraft,
+  QueryResultMessage,
+  ResultMessage,
+  Transfer,
+} from "./generated/messages.ts";
+import { definition, type Types } from "./generated/service.ts";
 
-/** A service with tables, which does transfers and jobs. */
-export function bankOnTables(): StateMachine {
+/** A service with tables, which does transfers and jobs. Its hook is called for both accounts of a transfer. */
+export function bankOnTables(hooks: "with a hook" | "without hooks"): StateMachine {
   return service(definition, {
+    ...(hooks === "with a hook" && { changed: { accounts: ({ row }) => assertCovered(row) } }),
     commands: {
-      Transfer({ from, to, amount }, { tables: { accounts } }) {
-        const balance = (accounts.get(from)?.balance ?? OPENING_BALANCE) - amount;
-        if (balance < 0) return { type: "Overdraft" };
-        accounts.put({ id: from, balance });
-        accounts.put({ id: to, balance: (accounts.get(to)?.balance ?? OPENING_BALANCE) + amount });
-        return { type: "Moved", balance };
-      },
+      Transfer: transfer,
       Enqueue({ key, text }, { work }) {
         work.add({ type: "Job", key, text });
         return { type: "Enqueued" };
@@ -33,13 +37,27 @@ export function bankOnTables(): StateMachine {
       },
     },
     queries: {
-      GetBalance: ({ id }, { tables }) => ({
-        type: "Balance",
-        balance: tables.accounts.get(id)?.balance ?? OPENING_BALANCE,
-      }),
+      GetBalance: getBalance,
       GetProgress: (_, { tables }) => ({ type: "Progress", completed: tables.queues.get(0)?.completed ?? 0 }),
     },
   });
+}
+
+export function transfer({ from, to, amount }: Transfer, { tables: { accounts } }: Context): Moved | Overdraft {
+  const balance = (accounts.get(from)?.balance ?? OPENING_BALANCE) - amount;
+  if (balance < 0) return { type: "Overdraft" };
+  accounts.put({ id: from, balance });
+  accounts.put({ id: to, balance: (accounts.get(to)?.balance ?? OPENING_BALANCE) + amount });
+  return { type: "Moved", balance };
+}
+
+export function getBalance({ id }: GetBalance, { tables }: Context<"get">): Balance {
+  return { type: "Balance", balance: tables.accounts.get(id)?.balance ?? OPENING_BALANCE };
+}
+
+/** What a handler needs of its context. The bank with claims has that too. */
+interface Context<Method extends "get" | "put" = "get" | "put"> {
+  readonly tables: { readonly accounts: Pick<ServiceContext<Types>["tables"]["accounts"], Method> };
 }
 
 /** A state machine by hand, which does only transfers. */
@@ -69,6 +87,10 @@ export function bankOnMap(): StateMachine {
       },
     },
   );
+}
+
+function assertCovered({ id, balance }: Account): void {
+  if (balance < 0) throw new Error(`account ${id} is overdrawn`);
 }
 
 function rowsOf(balances: ReadonlyMap<number, number>) {

@@ -1,0 +1,40 @@
+# yaml-language-server: $schema=../../../../schema/meta-schema.json
+protocol: bank
+doc: The transfers of the benchmark `stores`, for callers with claims.
+
+imports:
+  ../bank.yaml:
+    - Account
+    - AccountId
+    - command.Transfer
+    - result.Moved
+    - result.Overdraft
+    - query.GetBalance
+    - queryResult.Balance
+
+versions:
+  1: { status: draft, packing: byte, doc: "The only version." }
+
+frame: { version: u8, tag: u8, maxSize: 64KiB }
+systemTables: { since: 1 }
+caller: Claims
+
+types:
+  Tenant: { type: string<u8>, length: 1..36, example: acme, doc: "Names a tenant." }
+
+  Role:
+    doc: What a caller may do.
+    enum: u8
+    unknown: reject
+    values:
+      Teller: { tag: 1, doc: "Moves money." }
+      Visitor: { tag: 2, doc: "May do nothing." }
+
+  Claims: { doc: "What is proven about a caller.", struct: { role: Role, tenant: Tenant } }
+  Suspension: { doc: "A tenant that is shut out.", struct: { tenant: Tenant } }
+  Freeze: { doc: "An account that may not pay.", struct: { id: AccountId } }
+
+tables:
+  accounts: { tag: 1, row: Account, key: [id] }
+  suspensions: { tag: 2, row: Suspension, key: [tenant] }
+  freezes: { tag: 3, row: Freeze, key: [id] }

@@ -1,0 +1,41 @@
+/** Finds cells in the figures, and their titles in the plan. */
+import type { Cell, Position, StoresFigures } from "./figures.ts";
+import { type Stack, type WorkloadName, workloads } from "./plan.ts";
+
+export function cellOf(
+  { cells }: StoresFigures,
+  workload: WorkloadName,
+  stack: string,
+  shape: string,
+): Cell | undefined {
+  return cells.find((cell) => isAt(cell, { workload, stack, shape }));
+}
+
+export function fastest(
+  figures: StoresFigures,
+  workload: WorkloadName,
+  shape: string,
+  stacks: readonly Stack[],
+): Cell | undefined {
+  const cells = stacks.flatMap(({ name }) => cellOf(figures, workload, name, shape) ?? []);
+  return cells.toSorted((a, b) => b.perSecond - a.perSecond)[0];
+}
+
+export function isAt(one: Position, other: Position): boolean {
+  return one.workload === other.workload && one.shape === other.shape && one.stack === other.stack;
+}
+
+export function isOurs({ name }: Stack): boolean {
+  return name.startsWith("hawser");
+}
+
+export function shapeTitle({ workload, shape }: Position): string {
+  return workloads[workload].shapes.find(({ name }) => name === shape)?.title ?? shape;
+}
+
+export function stackTitle({ workload, stack }: Position): string {
+  return workloads[workload].stacks.find(({ name }) => name === stack)?.title ?? stack;
+}
+
+/** The workloads in which hawser's rate is compared with those of other stores. */
+export const CONTESTED: readonly WorkloadName[] = ["tpcb-hot", "tpcb-spread", "transfers", "jobs", "row", "range"];

@@ -1,0 +1,74 @@
+/** Measures latencies at a fixed rate of arrivals, by turns that are long enough to hold snapshots. */
+import { progress } from "../report.ts";
+import type { PacedTurn } from "./client.child.ts";
+import type { Tail } from "./figures.ts";
+import type { Player } from "./heat.ts";
+import type { NamedShape } from "./plan.ts";
+import type { Measured } from "./ratios.ts";
+import { type Effort, inOrderOf, timeOf } from "./turns.ts";
+
+/** Goes on beyond `rounds` until each server that counts snapshots has stored enough of them. Throws if a result is wrong. */
+export async function measureTails(
+  shape: NamedShape,
+  perSecond: number,
+  players: readonly Player[],
+  effort: Effort,
+): Promise<Measured<Tail>[]> {
+  const turns = new Map(players.map((player) => [player, [] as MeteredTurn[]]));
+  const counted = players.filter(({ server }) => server.read !== undefined);
+  const fewestSnapshots = () => Math.min(...counted.map((player) => sumOf(turns.get(player) ?? [], "snapshots")));
+  for (const { client } of players) await client.call("connect", shape);
+  for (let round = 0; round < effort.rounds || fewestSnapshots() < effort.snapshots; round++) {
+    for (const player of inOrderOf(round, players)) {
+      turns.get(player)?.push(await meteredTurn(player, perSecond, round, effort));
+    }
+    const snapshots = counted.length > 0 ? `, ${fewestSnapshots()} snapshots of at least ${effort.snapshots}` : "";
+    progress(`${shape.title}: round ${round + 1}${snapshots}`);
+  }
+  const tails: Measured<Tail>[] = [];
+  for (const [{ stack, client, server }, own] of turns) {
+    const p99s = own.map(({ p99Ms }) => p99Ms);
+    const summary: Tail = {
+      workload: "open",
+      stack: stack.name,
+      shape: shape.name,
+      seconds: (own.length * effort.turnMs) / 1_000,
+      ...(await client.call("takeTail")),
+      p99MinMs: Math.min(...p99s),
+      p99MaxMs: Math.max(...p99s),
+      serverUs: sumOf(own, "serverUs") / sumOf(own, "count"),
+      ...(server.read && { snapshots: sumOf(own, "snapshots"), snapshotBytes: (await server.read()).snapshotBytes }),
+    };
+    await client.call("disconnect");
+    await client.call("check");
+    tails.push({ summary, rounds: own.map(({ p99Ms }) => ({ p99Ms })) });
+  }
+  return tails;
+}
+
+interface MeteredTurn extends PacedTurn {
+  readonly serverUs: number;
+  readonly snapshots: number;
+}
+
+/**
+ * A turn begins with load that does not count, for as long as a key lives. After that as many keys expire as arrive, and the
+ * keys of the stack before have expired, so that its server is idle.
+ */
+async function meteredTurn(
+  { client, server }: Player,
+  perSecond: number,
+  round: number,
+  { turnMs, shortKeyMs }: Effort,
+): Promise<MeteredTurn> {
+  const snapshots = async () => (await server.read?.())?.snapshots ?? 0;
+  const seed = round + 1;
+  await client.call("leadIn", { perSecond, durationMs: shortKeyMs, seed });
+  const [snapshotsBefore, usBefore] = [await snapshots(), timeOf(server)];
+  const turn = await client.call("pacedTurn", { perSecond, durationMs: turnMs, seed });
+  return { ...turn, serverUs: timeOf(server) - usBefore, snapshots: (await snapshots()) - snapshotsBefore };
+}
+
+function sumOf(turns: readonly MeteredTurn[], name: keyof MeteredTurn): number {
+  return turns.reduce((total, turn) => total + turn[name], 0);
+}
