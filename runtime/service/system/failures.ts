@@ -79,12 +79,20 @@ export class Failures {
   }
 }
 
-export function storedSession({ user, claims, createdAtUnixMs, ...session }: SessionInfo): Session {
-  return { ...session, createdAt: createdAtUnixMs };
+// These two run for each job, and a spread with a rest takes microseconds.
+export function storedSession({ sessionId, capabilities, owner, sessionIndex, createdAtUnixMs }: SessionInfo): Session {
+  return { sessionId, capabilities, owner, sessionIndex, createdAt: createdAtUnixMs };
 }
 
-export function sessionInfoOf({ createdAt, owner, ...session }: Session): SessionInfo {
-  return Object.freeze({ ...session, owner, user: userOf(owner), createdAtUnixMs: createdAt });
+export function sessionInfoOf({ sessionId, capabilities, owner, sessionIndex, createdAt }: Session): SessionInfo {
+  return Object.freeze({
+    sessionId,
+    capabilities,
+    owner,
+    user: userOf(owner),
+    sessionIndex,
+    createdAtUnixMs: createdAt,
+  });
 }
 
 /** A closed table is no fault of the handler, and opens soon. */

@@ -139,7 +139,7 @@ export class KeptJobs {
     const piece = messages.codec("work").decode(job.piece.slice()).message;
     const answer = messages.codec("workResult").decode(result.slice()).message;
     const session = sessionInfoOf(worker);
-    const caller = this.#callerOf(piece, { ...session, claims: claims && textOfClaims(claims) });
+    const caller = this.#callerOf(piece, claims === undefined ? session : { ...session, claims: textOfClaims(claims) });
     const context = Object.assign(own, { workId, attempt, session, reject, caller });
     this.#forget(workId);
     refusePromise(handlers.work?.[piece.type]?.done?.(piece, answer, context), "a handler");

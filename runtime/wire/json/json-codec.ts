@@ -41,13 +41,15 @@ export function jsonCodec<Message, Read extends Message = Message>(
   versions: () => readonly JsonCheck<Message>[],
 ): JsonCodec<Message, Read> {
   const union = shapes[family] as JsonUnionShape;
+  let checks: readonly JsonCheck<Message>[] | undefined;
   const fromJsonValue: JsonCodec<Message, Read>["fromJsonValue"] = (
     json,
     { type, bytesAsText = false, missingAsNull = false } = {},
   ) => {
     const reader = new JsonReader(shapes, bytesAsText, missingAsNull);
     const message = reader.message(json, union, type) as Read;
-    const decode = encoded<Message>(message, versions());
+    checks ??= versions();
+    const decode = encoded<Message>(message, checks);
     const readBack = reader.ownPlaces.length === 0 ? undefined : decode();
     for (const { keys, path, value } of reader.ownPlaces) {
       const found = keys.reduce<unknown>(propertyOf, readBack);

@@ -169,7 +169,22 @@ class Parser {
     }
   }
 
+  /** Most numbers are short and whole. Up to 15 digits are always exact. */
   #number(): number | RoundedNumber {
+    const text = this.#text;
+    const start = this.#at;
+    let number = 0;
+    let at = start;
+    let unit = text.charCodeAt(at);
+    for (; unit >= 0x30 && unit <= 0x39; unit = text.charCodeAt(++at)) number = number * 10 + (unit - 0x30);
+    const digits = at - start;
+    const goesOn = unit === 0x2e || unit === 0x45 || unit === 0x65;
+    if (goesOn || digits === 0 || digits > 15 || (digits > 1 && text[start] === "0")) return this.#anyNumber();
+    this.#at = at;
+    return number;
+  }
+
+  #anyNumber(): number | RoundedNumber {
     numberPattern.lastIndex = this.#at;
     const found = numberPattern.exec(this.#text);
     if (found === null) throw this.#expected("a value");

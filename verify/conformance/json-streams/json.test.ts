@@ -65,6 +65,13 @@ test("a program can lower the limits, and bytes must be UTF-8", () => {
   expect(() => json.fromJson(Buffer.from('{"type":"Text","value":"é"}', "latin1"))).toThrow("json is not valid UTF-8");
 });
 
+test("numbers around the end of the short whole ones are read as JSON.parse reads them, or refused", () => {
+  const right = "[0,7,10,-0,-7,1e2,1E2,1.5,0.5,0e0,999999999999999,1000000000000000,9007199254740991]";
+  expect(parseJson(right)).toEqual(JSON.parse(right));
+  expect(parseJson("9007199254740993")).toEqual({ text: "9007199254740993" });
+  for (const wrong of ["00", "01", "1.", "1e", "1x", "+1", "-"]) expect(() => parseJson(wrong)).toThrow("expected");
+});
+
 test("the writer refuses values of other types, and one that contains itself", () => {
   expect(() => json.toJson({ type: "Wide", value: 1 })).toThrow("Wide.value is 1, expected a bigint");
   expect(() => json.toJson({ type: "Order", value: new Array(1) })).toThrow("Order.value[0] is missing");
