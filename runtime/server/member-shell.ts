@@ -36,7 +36,7 @@ import { inMicrotask, inNextTurn } from "../shell/next-turn.ts";
 import { Traffic } from "../shell/traffic.ts";
 import { ownZones } from "../shell/zone-rules.ts";
 import { limits as transportLimits } from "../transport/limits.ts";
-import type { Listener, ListenerHandlers, LongFrame, RoutingId } from "../transport/transport.ts";
+import type { ClientIdentity, Listener, ListenerHandlers, LongFrame, RoutingId } from "../transport/transport.ts";
 import { WireError } from "../wire/index.ts";
 import { type Authorize, askHook, kindsOfWork } from "./access.ts";
 import { Shipper } from "./archive/shipper.ts";
@@ -292,8 +292,7 @@ export class MemberShell {
   async #listen(): Promise<readonly string[]> {
     const { transport, address, alsoAt, onReport } = this.#options;
     const handlers: ListenerHandlers = {
-      connected: (connectionId, client) =>
-        this.step({ type: "connected", connectionId, client, pass: this.#gated.connected(connectionId, client) }),
+      connected: (connectionId, client) => this.#connected(connectionId, client),
       received: (connectionId, frame) => this.#received(connectionId, frame),
       progressed: (connectionId) => this.step({ type: "progressed", connectionId }),
       tooLong: (connectionId, frame) => this.#tooLong(connectionId, frame),
@@ -316,6 +315,12 @@ export class MemberShell {
       () => this.step({ type: "look" }),
       this.#options.limits.endpoint.deadlineLookMs,
     ).unref();
+  }
+
+  #connected(connectionId: RoutingId, client: ClientIdentity): void {
+    if (this.door.mayBeMember(connectionId, client))
+      this.listener?.widenQueue?.(connectionId, transportLimits.gatewayQueueBytesMax);
+    this.step({ type: "connected", connectionId, client, pass: this.#gated.connected(connectionId, client) });
   }
 
   #lost(connectionId: RoutingId): void {

@@ -153,6 +153,11 @@ class MemoryListener implements Listener {
     });
   }
 
+  widenQueue(routingId: RoutingId, bytesMax: number): void {
+    const lane = this.#connections.get(routingId)?.lane;
+    if (lane !== undefined) lane.bytesMax = Math.max(lane.bytesMax, bytesMax);
+  }
+
   drop(routingId: RoutingId): void {
     this.#connections.get(routingId)?.connection.lose("the server ended the connection");
     this.#connections.delete(routingId);
@@ -180,6 +185,7 @@ const UNKNOWN: ClientIdentity = { address: undefined, publicKey: undefined };
 
 /** One direction of a connection. */
 class Lane {
+  bytesMax: number = limits.connectionQueueBytesMax;
   readonly #deliver: (frame: Uint8Array) => void;
   #waitingBytes = 0;
 
@@ -195,7 +201,7 @@ class Lane {
   /** Sends a frame. Returns false if it is too long or if too many bytes would wait. */
   carry(frame: Uint8Array): boolean {
     if (frame.byteLength > limits.frameBytesMax) return false;
-    if (this.#waitingBytes + frame.byteLength > limits.connectionQueueBytesMax) return false;
+    if (this.#waitingBytes + frame.byteLength > this.bytesMax) return false;
     this.#waitingBytes += frame.byteLength;
     const copy = frame.slice();
     later(() => {

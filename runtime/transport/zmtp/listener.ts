@@ -78,6 +78,10 @@ class ZmtpListener implements Listener {
     return this.#clients.get(routingId)?.isSending === true;
   }
 
+  widenQueue(routingId: RoutingId, bytesMax: number): void {
+    this.#clients.get(routingId)?.widenQueue(bytesMax);
+  }
+
   drop(routingId: RoutingId): void {
     const client = this.#clients.get(routingId);
     if (client === undefined) return;

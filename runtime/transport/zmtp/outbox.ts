@@ -8,14 +8,14 @@ import type { Seal } from "./mechanism.ts";
  * must not wait behind megabytes.
  */
 export class Outbox {
-  readonly #bytesMax: number;
+  /** The limit of `bytes`. */
+  bytesMax: number;
   #commands: Uint8Array[] = [];
   readonly #messages = new Fifo<Uint8Array>();
   #bytes = 0;
 
-  /** Limits `bytes` to `bytesMax`. */
   constructor(bytesMax: number) {
-    this.#bytesMax = bytesMax;
+    this.bytesMax = bytesMax;
   }
 
   get isEmpty(): boolean {
@@ -30,7 +30,7 @@ export class Outbox {
   /** Adds a message. Returns false if too many bytes would wait. */
   add(message: Uint8Array): boolean {
     const bytes = this.#bytes + message.byteLength + limits.waitingFrameOverheadBytes;
-    if (bytes > this.#bytesMax) return false;
+    if (bytes > this.bytesMax) return false;
     this.#bytes = bytes;
     this.#messages.push(message);
     return true;
@@ -39,7 +39,7 @@ export class Outbox {
   /** Adds a whole frame that holds a command, or the greeting. Returns false if too many bytes would wait. */
   addCommand(frame: Uint8Array): boolean {
     const bytes = this.#bytes + frame.byteLength + limits.waitingFrameOverheadBytes;
-    if (bytes > this.#bytesMax) return false;
+    if (bytes > this.bytesMax) return false;
     this.#bytes = bytes;
     this.#commands.push(frame);
     return true;

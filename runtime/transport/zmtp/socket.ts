@@ -108,15 +108,20 @@ export class ZmtpSocket {
     return this.#isThrottled;
   }
 
+  /** Like `Listener.widenQueue`. Reading still pauses at half of the usual limit. */
+  widenQueue(bytesMax: number): void {
+    this.#outbox.bytesMax = Math.max(this.#outbox.bytesMax, bytesMax);
+  }
+
   /** Sends one message once the handshake is complete. The bytes must not change afterwards. */
   send(message: Uint8Array): void {
     if (this.#phase !== "open") return;
-    const { frameBytesMax, queueBytesMax } = this.#settings;
+    const { frameBytesMax } = this.#settings;
     this.#peer.noteMessage(message);
     if (message.byteLength > frameBytesMax) {
       this.#lose(`a frame of ${message.byteLength} bytes was to be sent, at most ${frameBytesMax} are allowed`);
     } else if (!this.#outbox.add(message)) {
-      this.#lose(`more than ${queueBytesMax} bytes wait for the peer, which does not read`);
+      this.#lose(`more than ${this.#outbox.bytesMax} bytes wait for the peer, which does not read`);
     } else if (this.#outbox.bytes < limits.sendEarlyBytes) {
       if (!this.#isFlushDue) this.#flushSoon();
     } else {
@@ -226,7 +231,7 @@ export class ZmtpSocket {
 
   #sendCommand(frame: Uint8Array): void {
     if (!this.#outbox.addCommand(frame)) {
-      this.#lose(`more than ${this.#settings.queueBytesMax} bytes wait for the peer, which does not read`);
+      this.#lose(`more than ${this.#outbox.bytesMax} bytes wait for the peer, which does not read`);
       return;
     }
     this.#flushSoon();
