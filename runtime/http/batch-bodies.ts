@@ -34,7 +34,8 @@ export function itemsOf(body: Body, name: "commands" | "reports"): readonly unkn
 export function beginningOf(body: Body): Beginning {
   const fields = fieldsOfBody(body, ["reservation", "workIds"]);
   const { reservation } = fields;
-  if (typeof reservation !== "string") throw wrong("reservation", "must be the text that came with the jobs");
+  if (typeof reservation !== "string" || !RESERVATION.test(reservation))
+    throw wrong("reservation", "must be the text that came with the jobs");
   return { reservation, workIds: listIn(fields, "workIds") };
 }
 
@@ -70,7 +71,7 @@ function fieldsOfBody({ format, bytes }: Body, names: readonly string[]): Fields
     const detail = `the header Content-Type must be ${mediaTypes.json}; each item can have a frame`;
     throw new Problem(415, "ERR_MEDIA_TYPE", detail);
   }
-  return fieldsOf(jsonOf(bytes), "the body", names);
+  return fieldsOf(bytes.length === 0 ? {} : jsonOf(bytes), "the body", names);
 }
 
 function fieldsOf(json: unknown, what: string, names: readonly string[]): Fields {
@@ -117,4 +118,5 @@ function wrong(field: string, rule: string): Problem {
 
 const COMMAND_FIELDS = ["command", "frame", "idempotencyKey"];
 const REPORT_FIELDS = ["workId", "attempt", "result", "frame", "problem"];
+const RESERVATION = /^[0-9a-f-]{36}\.[0-9a-f-]{36}$/;
 const NAME_CHARACTERS_MAX = 60;

@@ -1,4 +1,5 @@
 import type { FlowDefinition } from "../service/definition.ts";
+import { shortened } from "../wire/json/parse-json.ts";
 import type { Allowances } from "./allowances.ts";
 import { beginningOf, commandItemOf, itemsOf, reportItemOf, workIdOf } from "./batch-bodies.ts";
 import { outcomeOf, replyWithOutcomes } from "./batch-replies.ts";
@@ -53,9 +54,9 @@ export class Batches {
     const inForce = version.known ?? (await version.learn());
     return this.#answer(batch, items, (json) => {
       const { content, key } = commandItemOf(json);
-      const flow = this.#commandFlows.get(messages.typeOfCommand(content));
-      if (flow === undefined)
-        throw new Problem(400, "ERR_BAD_REQUEST", "type must name a command of this service", { field: "type" });
+      const type = messages.typeOfCommand(content);
+      const flow = this.#commandFlows.get(type);
+      if (flow === undefined) throw noSuchCommand(type);
       const answer = (caller: Caller) => {
         const sent = messages.read(content, "command", [flow.ask], inForce);
         return commands.answer({ flow, sent, key }, caller, content.format);
@@ -108,6 +109,11 @@ export class Batches {
     observer.end(observed, reply);
     return reply;
   }
+}
+
+function noSuchCommand(type: unknown): Problem {
+  const given = typeof type === "string" ? `, not ${JSON.stringify(shortened(type))}` : "";
+  return new Problem(400, "ERR_BAD_REQUEST", `type must name a command of this service${given}`, { field: "type" });
 }
 
 /** An item that cannot be read is charged and counted all the same. */

@@ -42,7 +42,7 @@ export class HttpLimits {
   readonly httpPollMaxMs: number = 300_000;
   /** Number of the commands, jobs or reports of one batch. Each counts as a request against the other limits too. */
   readonly httpBatchItemsMax: number = 256;
-  /** How long a reserved job waits for its worker to begin it, before it goes to another. At most half of its time limit is used. */
+  /** How long a reserved job waits for its worker to begin it, before it goes to another. At most half of its own time limit is used. */
   readonly httpReservationMs: number = 5_000;
   /** Number of begun jobs of one kind that a member remembers, for workers that repeat their request. Each takes 150 bytes. */
   readonly httpBegunJobsMax: number = 65_536;

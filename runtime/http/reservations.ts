@@ -30,14 +30,11 @@ export class Reservations {
     this.#handlers = handlers;
   }
 
-  /** `name` must be new. */
+  /** `name` must be new, and no job may be there twice. */
   add(name: string, account: string, jobs: readonly TakenJob[]): void {
-    const waitMs = Math.min(limits.httpReservationMs, ...jobs.map(({ timeout = 0 }) => timeout / 2));
-    const timer = setTimeout(() => this.#end(name), waitMs).unref();
     const waiting = new Map(jobs.map((job) => [job.workId, job]));
-    this.#open.set(name, { account, waiting, madeAt: performance.now(), timer });
-    // The cluster may have taken a job back and sent it again while the poll was filled.
-    this.#handlers.released(account, jobs.length - waiting.size);
+    this.#open.set(name, { account, waiting, madeAt: performance.now(), longestMs: limits.httpReservationMs });
+    this.#lapse(name, 0);
   }
 
   /** Returns the milliseconds that the attempt has left; `undefined` if the worker must not begin. A repetition is safe. */
@@ -52,7 +49,7 @@ export class Reservations {
       this.#remember(workId, { name, attempt: job.attempt, endsAt });
       reservation.waiting.delete(workId);
       this.#handlers.released(reservation.account, 1);
-      if (reservation.waiting.size === 0) this.#end(name);
+      if (reservation.waiting.size === 0) this.#lapse(name, Number.POSITIVE_INFINITY);
     }
     const begun = this.#newer.get(workId) ?? this.#older.get(workId);
     return begun?.name === name && begun.endsAt - now >= 1 ? Math.floor(begun.endsAt - now) : undefined;
@@ -65,16 +62,26 @@ export class Reservations {
 
   /** Hands back all jobs that have not been begun. */
   stop(): void {
-    for (const name of this.#open.keys()) this.#end(name);
+    for (const name of this.#open.keys()) this.#lapse(name, Number.POSITIVE_INFINITY);
   }
 
-  #end(name: string): void {
-    const { account, waiting, timer } = this.#open.get(name) as Reservation;
-    clearTimeout(timer);
-    this.#open.delete(name);
-    if (waiting.size === 0) return;
-    this.#handlers.released(account, waiting.size);
-    this.#handlers.handBack([...waiting.values()]);
+  /** Hands back the jobs that may wait no longer than `ageMs`. Each has its own time, so that a short one takes no other with it. */
+  #lapse(name: string, ageMs: number): void {
+    const reservation = this.#open.get(name) as Reservation;
+    const { account, waiting, madeAt, longestMs } = reservation;
+    clearTimeout(reservation.timer);
+    const lapsed: TakenJob[] = [];
+    let nextMs = Number.POSITIVE_INFINITY;
+    for (const job of waiting.values()) {
+      const waitMs = Math.min(longestMs, (job.timeout ?? 0) / 2);
+      if (waitMs > ageMs) nextMs = Math.min(nextMs, waitMs);
+      else if (waiting.delete(job.workId)) lapsed.push(job);
+    }
+    if (waiting.size === 0) this.#open.delete(name);
+    else reservation.timer = setTimeout(() => this.#lapse(name, nextMs), madeAt + nextMs - performance.now()).unref();
+    if (lapsed.length === 0) return;
+    this.#handlers.released(account, lapsed.length);
+    this.#handlers.handBack(lapsed);
   }
 
   #remember(workId: WorkId, begun: Begun): void {
@@ -90,7 +97,8 @@ interface Reservation {
   /** The jobs that have not been begun. */
   readonly waiting: Map<WorkId, TakenJob>;
   readonly madeAt: number;
-  readonly timer: NodeJS.Timeout;
+  readonly longestMs: number;
+  timer?: NodeJS.Timeout;
 }
 
 interface Begun {

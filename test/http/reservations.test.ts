@@ -110,6 +110,16 @@ test("wrong parameters are refused", async () => {
     expect((await post(`${url}/work/Letter/reserve?${query}`)).body).toMatchObject({ status: 400, field });
 });
 
+test("a name that no member can have made is refused for good, and one name does not give the next away", async () => {
+  const { url } = await startWithJobs(3);
+  for (const reservation of ["", "nonsense"]) {
+    const { body } = await post(`${url}/work/Letter/begin`, { reservation, workIds: [1] });
+    expect(body).toMatchObject({ status: 400, field: "reservation" });
+  }
+  const [first, second] = [(await reserve(url, 1)).reservation, (await reserve(url, 1)).reservation];
+  expect([...first].filter((character, at) => character !== second[at]).length).toBeGreaterThan(16);
+});
+
 describe("a job that was never begun keeps its only attempt", () => {
   /** A way to the API that is cut when an answer comes. Resolves with the text of that answer. */
   async function postAndCut(url: string, path: string, body?: object): Promise<string> {
@@ -230,7 +240,7 @@ describe("by the clock", () => {
         "ann",
         workIds.map((workId) => ({ ...job, workId, timeout })),
       );
-    return { reservations, returned, add };
+    return { reservations, returned, add, job };
   }
 
   test("a reservation takes at most half of a job's time, and a begun job has the rest", () => {
@@ -242,6 +252,18 @@ describe("by the clock", () => {
     expect([reservations.begin("r", 1), reservations.begin("r", 2), returned]).toEqual([500, undefined, [2]]);
     vi.advanceTimersByTime(500);
     expect(reservations.begin("r", 1)).toBeUndefined();
+  });
+
+  test("a job with a short limit takes no other back with it", () => {
+    const { reservations, returned, job } = start();
+    const jobs = [200, 600, 300_000, 300_000].map((timeout, at) => ({ ...job, workId: at + 1, timeout }));
+    reservations.add("r", "ann", jobs);
+    vi.advanceTimersByTime(120);
+    expect([reservations.begin("r", 1), reservations.begin("r", 3), returned]).toEqual([undefined, 299_880, [1]]);
+    vi.advanceTimersByTime(4_879);
+    expect(returned).toEqual([1, 2]);
+    vi.advanceTimersByTime(1);
+    expect([returned, vi.getTimerCount()]).toEqual([[1, 2, 4], 0]);
   });
 
   test("only the newest begun jobs are remembered", () => {
