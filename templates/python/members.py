@@ -12,11 +12,12 @@ import ssl
 import sys
 import threading
 import time
-from collections.abc import Iterator, Mapping, Sequence
-from concurrent.futures import FIRST_COMPLETED, ThreadPoolExecutor, wait
+from collections import deque
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
+from contextlib import suppress
 from contextvars import ContextVar
 from dataclasses import dataclass
-from functools import partial
 from typing import Any, Protocol, TypeVar
 from urllib.parse import urlsplit
 
@@ -26,14 +27,18 @@ JSON = "application/json"
 ATTEMPT_SECONDS = 15
 # Servers and proxies close idle connections, so only one that was used this recently is used again.
 IDLE_SECONDS = 1
-POLL_MS = 10_000
+# A request cannot be interrupted, so a worker notices only between two polls that it should stop.
+POLL_MS = 1000
 # With these statuses a later attempt, or another member, may succeed.
 PASSING = (421, 429, 502, 503, 504)
-# A reservation lasts for 5 s at most, but the answer of a member that has agreed in time may have been lost.
-BEGIN_SECONDS = ATTEMPT_SECONDS + 5
-# A server takes this many items in one request, and a body of 4 MiB.
+# A reservation lasts for 5 s at most. One more second is for an agreement whose answer is lost.
+BEGIN_SECONDS = 6
+# A server takes this many items in one request.
 BATCH_ITEMS_MAX = 256
-BATCH_BYTES_MAX = 3 * 1024 * 1024
+# By default nginx refuses a body of more than 1 MB. This leaves room for what surrounds the items.
+BATCH_BYTES_MAX = 990_000
+# A service keeps no more of the text that says why a job has failed.
+PROBLEM_LENGTH_MAX = 1000
 
 Worker = TypeVar("Worker", contravariant=True)
 Fields = Mapping[str, Any]
@@ -65,10 +70,13 @@ class ServiceError(Exception):
 
     `code` is ERR_UNAUTHORIZED for a wrong token, ERR_FORBIDDEN for a call that a rule forbids, and ERR_OVERLOADED
     if the caller's share of a limit is used up. `retry_after_seconds` is the pause that the server has asked for.
+    `status` is that of HTTP, or 0 if none has arrived.
     """
 
-    def __init__(self, detail: str, code: str, outcome: str, retry_after_seconds: float = 0) -> None:
+    def __init__(self, detail: str, code: str, outcome: str, retry_after_seconds: float = 0, status: int = 0) -> None:
         super().__init__(f"{detail} ({outcome})")
+        self.detail = detail
+        self.status = status
         self.code = code
         self.outcome = outcome
         self.retry_after_seconds = retry_after_seconds
@@ -109,30 +117,49 @@ def current_attempt() -> Attempt:
 class _Patience:
     """Decides whether a request is repeated, and remembers whether it may have been applied."""
 
-    def __init__(self, seconds: float, has_keys: bool = False) -> None:
+    def __init__(self, seconds: float, has_keys: bool = False, stop: threading.Event | None = None) -> None:
         self._ends_at = time.monotonic() + seconds
         # A key also ages while this machine is suspended, which only the wall clock shows.
         self._repeat_by = time.time() + seconds if has_keys else math.inf
+        self._stop = stop or threading.Event()
         self._pause = 0.05
         self._is_unknown = False
+        self.gave_up_after: ServiceError | None = None
 
     @property
     def send_by(self) -> float:
         return self._repeat_by if self._is_unknown else math.inf
 
-    def error(self, detail: str, code: str, outcome: str, asked: float = 0) -> ServiceError:
+    @property
+    def attempt_seconds(self) -> float:
+        return ATTEMPT_SECONDS
+
+    def error(self, detail: str, code: str, outcome: str, asked: float = 0, status: int = 0) -> ServiceError:
         """The error of an attempt, with the outcome of all attempts so far."""
-        return ServiceError(detail, code, "unknown" if self._is_unknown and outcome != "applied" else outcome, asked)
+        outcome = "unknown" if self._is_unknown and outcome != "applied" else outcome
+        return ServiceError(detail, code, outcome, asked, status)
 
     def waits_after(self, errors: Sequence[ServiceError]) -> bool:
-        """Pauses before the next attempt. Returns False if there is no time for one."""
+        """Pauses before the next attempt. Returns False if there is no time for one, or the worker stops."""
         self._is_unknown = self._is_unknown or any(error.outcome == "unknown" for error in errors)
         seconds = max(random.uniform(0, self._pause), *(error.retry_after_seconds for error in errors))
         self._pause = min(2 * self._pause, 2.0)
-        if time.monotonic() + seconds > self._ends_at:
-            return False
-        time.sleep(seconds)
-        return True
+        until = time.monotonic() + seconds
+        while until <= self._ends_at and not self._stop.is_set():
+            if (left := until - time.monotonic()) <= 0:
+                return True
+            # `Event.wait` takes a lock, for which a signal handler that sets the event could wait forever.
+            time.sleep(min(left, 0.1))
+        self.gave_up_after = errors[0]
+        return False
+
+
+class _BeginPatience(_Patience):
+    """A member answers `begin` from memory while the jobs' time runs, so a late answer is taken as lost."""
+
+    @property
+    def attempt_seconds(self) -> float:
+        return 2 if self._is_unknown else 1
 
 
 class Members:
@@ -145,7 +172,7 @@ class Members:
         self._headers = {"Authorization": f"Bearer {token.strip()}"} if token else {}
         self._patience_seconds = patience_seconds
         self._next = random.randrange(len(urls))
-        self._thread = threading.local()
+        self._idle: list[tuple[http.client.HTTPConnection, tuple[int, int], float]] = []
 
     @staticmethod
     def from_environment() -> Members:
@@ -163,26 +190,61 @@ class Members:
         """Carries commands in few requests, and applies each once. Returns an answer's frame or an error for each.
 
         They are no transaction. They keep their order, except that one which must be repeated comes after others.
+        Once the patience has run out for one request, the later commands are not sent.
         """
         items = [{"frame": command.frame.hex(), "idempotencyKey": self._key_of(command)} for command in commands]
-        outcomes = self._post_all("/commands/batch", {}, "commands", items, self._patience_seconds)
+        outcomes = self._post_all(
+            "/commands/batch", {}, "commands", items, lambda: _Patience(self._patience_seconds, has_keys=True)
+        )
         return [one if isinstance(one, ServiceError) else bytes.fromhex(one["frame"]) for one in outcomes]
 
-    def work(self, service: Service[Worker], kind: str, worker: Worker, count: int = 1) -> None:
-        """Waits for up to `count` jobs, and does them at once, in threads if `count` is above 1.
+    def work(
+        self, service: Service[Worker], kind: str, worker: Worker, count: int = 1, stop: threading.Event | None = None
+    ) -> None:
+        """Does up to `count` jobs at once, in threads if `count` is above 1, and takes more as places become free.
 
-        Returns when all have ended, or after a while without any.
+        Returns when it has no job left, so call it in a loop. Once `stop` is set it takes no more jobs, but finishes
+        and reports those that it has. Raises ServiceError if it has no job and cannot ask for one.
         """
-        jobs = self._begin(service, kind, count)
+        stop = stop or threading.Event()
+        ended: deque[Fields] = deque()
+        reporting = threading.Lock()
+
+        def run(attempt: Attempt, frame: bytes) -> None:
+            ended.append(_do(service, worker, attempt, frame))
+            # The jobs that end while a report is under way share the next request. They wait only briefly,
+            # because its answer may be lost, and their own time runs.
+            has_turn = reporting.acquire(timeout=1)
+            reports = []
+            with suppress(IndexError):
+                while True:
+                    reports.append(ended.popleft())
+            try:
+                self._report(kind, reports)
+            finally:
+                if has_turn:
+                    reporting.release()
+
         if count == 1:
-            self._report(kind, [_do(service, worker, *job) for job in jobs])
+            for job in self._begin(service, kind, 1, stop):
+                run(*job)
             return
+        running: set[Future[None]] = set()
         with ThreadPoolExecutor(count) as pool:
-            running = {pool.submit(partial(_do, service, worker, *job)) for job in jobs}
-            while running:
-                # The report on a quick job must not wait for a slow one.
-                ended, running = wait(running, return_when=FIRST_COMPLETED)
-                self._report(kind, [future.result() for future in ended])
+            while not stop.is_set():
+                try:
+                    for job in self._begin(service, kind, count - len(running), stop):
+                        running.add(pool.submit(run, *job))
+                except ServiceError as error:
+                    if not running:
+                        raise
+                    _warn(str(error))
+                    time.sleep(1)
+                reported, running = wait(running, None if len(running) == count else 0, FIRST_COMPLETED)
+                for future in reported:
+                    future.result()
+                if not running:
+                    return
 
     def extend(self, attempt: Attempt, seconds: float) -> float:
         """Lets an attempt last at least this long from now, and returns the seconds that it has left.
@@ -197,38 +259,58 @@ class Members:
         kept_seconds = 2 * max(self._patience_seconds, 60)
         return command.idempotency_key or f"hawser-ttl-{kept_seconds:.0f}s:{secrets.token_urlsafe(16)}"
 
-    def _begin(self, service: Service[Worker], kind: str, count: int) -> list[tuple[Attempt, bytes]]:
+    def _begin(
+        self, service: Service[Worker], kind: str, count: int, stop: threading.Event
+    ) -> list[tuple[Attempt, bytes]]:
         """Reserves jobs, and returns those that may begin. The others go to other workers, and lose no attempt."""
+        path = f"/work/{kind}/reserve?count={count}&waitMs={POLL_MS}&frames=true"
         versions = {"Work-Versions": ", ".join(map(str, service.WORK_VERSIONS))}
-        reply = self._post(f"/work/{kind}/reserve?count={count}&waitMs={POLL_MS}&frames=true", b"", versions)
-        if reply.status == 204:
+        try:
+            reply = self._post(path, b"", versions, _Patience(self._patience_seconds, stop=stop))
+        except ServiceError:
+            if stop.is_set():
+                return []
+            raise
+        if reply.status == 204 or stop.is_set():
             return []
         taken = json.loads(reply.body)
         fields, work_ids = {"reservation": taken["reservation"]}, [job["workId"] for job in taken["jobs"]]
-        outcomes = self._post_all(f"/work/{kind}/begin", fields, "workIds", work_ids, BEGIN_SECONDS)
+        outcomes = self._post_all(
+            f"/work/{kind}/begin", fields, "workIds", work_ids, lambda: _BeginPatience(BEGIN_SECONDS, stop=stop)
+        )
         begun = []
         for job, outcome in zip(taken["jobs"], outcomes, strict=True):
             if isinstance(outcome, ServiceError):
-                print(f"{kind} {job['workId']} is not begun: {outcome}", file=sys.stderr)
+                _warn(f"{kind} {job['workId']} is not begun: {outcome}")
             else:
                 attempt = Attempt(job["workId"], job["attempt"], job.get("workKey"), kind)
                 begun.append((attempt, bytes.fromhex(job["frame"])))
         return begun
 
     def _report(self, kind: str, reports: Sequence[Fields]) -> None:
-        outcomes = self._post_all(f"/work/{kind}/report", {}, "reports", reports, self._patience_seconds)
+        path = f"/work/{kind}/report"
+        outcomes = self._post_all(path, {}, "reports", reports, lambda: _Patience(self._patience_seconds))
         for report, outcome in zip(reports, outcomes, strict=True):
             # With this code an earlier report has counted, or the job has gone to another worker.
-            if isinstance(outcome, ServiceError) and outcome.code != "ERR_ATTEMPT_OVER":
-                print(f"the report on {kind} {report['workId']} has failed: {outcome}", file=sys.stderr)
+            if not isinstance(outcome, ServiceError) or outcome.code == "ERR_ATTEMPT_OVER":
+                continue
+            is_refused = outcome.status in (400, 413)
+            if is_refused and len(reports) > 1:
+                # The cause may be another report of the same request.
+                self._report(kind, [report])
+            elif is_refused and "frame" in report:
+                problem = f"the result is refused: {outcome.detail}"
+                self._report(kind, [_failure(kind, report["workId"], report["attempt"], problem)])
+            else:
+                _warn(f"the report on {kind} {report['workId']} has failed: {outcome}")
 
     def _post_all(
-        self, path: str, fields: Fields, name: str, items: Sequence[object], seconds: float
+        self, path: str, fields: Fields, name: str, items: Sequence[object], new_patience: Callable[[], _Patience]
     ) -> list[Fields | ServiceError]:
         """Sends items as the list `name`, and repeats those that may yet succeed. Returns the outcome of each."""
         outcomes: dict[int, Fields | ServiceError] = {}
         for batch in _batches_of(items):
-            pending, patience = batch, _Patience(seconds, has_keys=name == "commands")
+            pending, patience = batch, new_patience()
             while pending:
                 body = json.dumps({**fields, name: [items[at] for at in pending]}).encode()
                 try:
@@ -240,14 +322,20 @@ class Members:
                 for at, outcome in zip(pending, json.loads(reply.body)["outcomes"], strict=True):
                     outcomes[at] = outcome
                     if problem := outcome.get("problem"):
-                        asked = outcome.get("retryAfterSeconds", 0)
-                        failure = patience.error(problem["detail"], problem["code"], problem["outcome"], asked)
+                        asked, status = outcome.get("retryAfterSeconds", 0), outcome["status"]
+                        said = problem["detail"], problem["code"], problem["outcome"]
+                        failure = patience.error(*said, asked, status)
                         outcomes[at] = failure
-                        if outcome["status"] in PASSING:
+                        if status in PASSING:
                             again[at] = failure
                 if any(failure.code != "ERR_OVERLOADED" for failure in again.values()):
                     self._next = (self._next + 1) % len(self._urls)
                 pending = list(again) if again and patience.waits_after(list(again.values())) else []
+            if cause := patience.gave_up_after:
+                detail = f"not sent, because an earlier request has failed: {cause.detail}"
+                unsent = ServiceError(detail, cause.code, "not-applied", cause.retry_after_seconds)
+                outcomes.update(dict.fromkeys(range(len(outcomes), len(items)), unsent))
+                break
         return [outcomes[at] for at in range(len(items))]
 
     def _post(
@@ -260,7 +348,7 @@ class Members:
         while True:
             at = self._next
             try:
-                reply = self._once(at, path, body, headers, patience.send_by)
+                reply = self._once(at, path, body, headers, patience)
             except ssl.SSLCertVerificationError as error:
                 detail = f"{self._urls[at].geturl()}: {error}; SSL_CERT_FILE can name a certificate to trust"
                 untrusted.add(at)
@@ -273,50 +361,70 @@ class Members:
                 if reply.status == 204 or content_type == BYTES or (reply.status, content_type) == (200, JSON):
                     return reply
                 after = reply.headers.get("Retry-After", "")
-                failure = patience.error(*_problem_of(reply), float(after) if after.isdecimal() else 0.0)
+                asked = float(after) if after.isdecimal() else 0.0
+                failure = patience.error(*_problem_of(reply), asked, reply.status)
                 if reply.status not in PASSING:
                     raise failure
             self._next = (at + 1) % len(self._urls)
             if len(untrusted) == len(self._urls) or not patience.waits_after([failure]):
                 raise failure
 
-    def _once(self, at: int, path: str, body: bytes, headers: Mapping[str, str], send_by: float) -> Reply:
+    def _once(self, at: int, path: str, body: bytes, headers: Mapping[str, str], patience: _Patience) -> Reply:
         connection = self._connection(at)
         try:
             if connection.sock is None:
+                connection.timeout = patience.attempt_seconds
                 connection.connect()
-            if time.time() > send_by:
+            connection.sock.settimeout(patience.attempt_seconds)
+            if time.time() > patience.send_by:
                 raise ServiceError("the command is not repeated, because its key may have expired", "", "unknown")
-            connection.request("POST", self._urls[at].path.rstrip("/") + path, body, dict(headers))
+            # A server may refuse a long body and hang up before it has all of it. Its answer can still be read.
+            with suppress(ConnectionError, ssl.SSLEOFError):
+                connection.request("POST", self._urls[at].path.rstrip("/") + path, body, dict(headers))
             response = connection.getresponse()
             reply = Reply(response.status, response.headers, response.read())
         except BaseException:
             connection.close()
             raise
-        self._thread.idle = (connection, (os.getpid(), at), time.time())
+        if reply.status == 413:
+            # The rest of the body may not have been read, and would be taken for the next request.
+            connection.close()
+        else:
+            self._idle.append((connection, (os.getpid(), at), time.time()))
         return reply
 
     def _connection(self, at: int) -> http.client.HTTPConnection:
-        """Each thread keeps its last connection. A forked process must not use that of its parent."""
-        idle, ends, since = vars(self._thread).pop("idle", (None, None, 0))
-        if isinstance(idle, http.client.HTTPConnection):
-            if ends == (os.getpid(), at) and time.time() - since < IDLE_SECONDS:
-                return idle
-            idle.close()
+        """Threads share the idle connections. A forked process must not use those of its parent."""
+        with suppress(IndexError):
+            while True:
+                idle, ends, since = self._idle.pop()
+                if ends == (os.getpid(), at) and time.time() - since < IDLE_SECONDS:
+                    return idle
+                idle.close()
         url = self._urls[at]
         connect = http.client.HTTPSConnection if url.scheme == "https" else http.client.HTTPConnection
-        return connect(url.netloc, timeout=ATTEMPT_SECONDS)
+        return connect(url.netloc)
 
 
 def _do(service: Service[Worker], worker: Worker, attempt: Attempt, frame: bytes) -> Fields:
     """Does a job, and returns the report on it."""
     _attempt.set(attempt)
-    report = {"workId": attempt.work_id, "attempt": attempt.number}
     try:
-        return {**report, "frame": service.do_work(worker, frame).hex()}
+        return {"workId": attempt.work_id, "attempt": attempt.number, "frame": service.do_work(worker, frame).hex()}
     except Exception as error:
-        print(f"{attempt.kind} has failed: {error!r}", file=sys.stderr)
-        return {**report, "problem": repr(error)}
+        return _failure(attempt.kind, attempt.work_id, attempt.number, repr(error))
+
+
+def _failure(kind: str, work_id: int, attempt: int, problem: str) -> Fields:
+    """Prints why a job has failed, and returns the report that says so."""
+    problem = problem[:PROBLEM_LENGTH_MAX]
+    _warn(f"{kind} {work_id} has failed: {problem}")
+    return {"workId": work_id, "attempt": attempt, "problem": problem}
+
+
+def _warn(text: str) -> None:
+    # `print` writes the line's end by itself, so the lines of threads would mix.
+    sys.stderr.write(f"{text}\n")
 
 
 def _batches_of(items: Sequence[object]) -> Iterator[list[int]]:
@@ -324,7 +432,7 @@ def _batches_of(items: Sequence[object]) -> Iterator[list[int]]:
     batch: list[int] = []
     size = 0
     for at, item in enumerate(items):
-        length = len(json.dumps(item))
+        length = len(json.dumps(item)) + len(", ")
         if batch and (len(batch) == BATCH_ITEMS_MAX or size + length > BATCH_BYTES_MAX):
             yield batch
             batch, size = [], 0
@@ -335,9 +443,9 @@ def _batches_of(items: Sequence[object]) -> Iterator[list[int]]:
 
 
 def _problem_of(reply: Reply) -> tuple[str, str, str]:
-    """The detail, code and outcome of an error. The error of a proxy says nothing about the outcome."""
+    """The detail, code and outcome of an error. Of the errors of a proxy, only 413 tells the outcome."""
     try:
         problem = json.loads(reply.body)
         return problem["detail"], problem["code"], problem["outcome"]
     except (ValueError, TypeError, KeyError):
-        return f"the answer has the status {reply.status}", "", "unknown"
+        return f"the answer has the status {reply.status}", "", "not-applied" if reply.status == 413 else "unknown"

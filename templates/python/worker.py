@@ -1,8 +1,11 @@
-"""Fetches ordered items until Ctrl+C: npm run worker:python"""
+"""Fetches ordered items until Ctrl+C or SIGTERM: npm run worker:python"""
 
 from __future__ import annotations
 
+import os
+import signal
 import sys
+import threading
 import time
 
 from generated import stock
@@ -21,11 +24,31 @@ class Supplier:
         return stock.Fetched(job.count)
 
 
+def stop_on_signals() -> threading.Event:
+    """The first signal sets the event, so that running jobs can finish. A second one ends the process."""
+    stop = threading.Event()
+    first_at: float | None = None
+
+    def handle(number: int, _frame: object) -> None:
+        nonlocal first_at
+        if first_at is None:
+            first_at = time.monotonic()
+            stop.set()
+        # One Ctrl+C can arrive twice: from the terminal, and passed on by npm.
+        elif time.monotonic() - first_at > 0.5:
+            os._exit(128 + number)
+
+    signal.signal(signal.SIGINT, handle)
+    signal.signal(signal.SIGTERM, handle)
+    return stop
+
+
 def main() -> None:
     members = Members.from_environment()
-    while True:
+    stop = stop_on_signals()
+    while not stop.is_set():
         try:
-            members.work(service, "Fetch", Supplier(), count=8)
+            members.work(service, "Fetch", Supplier(), count=8, stop=stop)
         except ServiceError as error:
             print(error, file=sys.stderr)
             time.sleep(1)
@@ -36,5 +59,3 @@ if __name__ == "__main__":
         main()
     except ValueError as error:
         sys.exit(str(error))
-    except KeyboardInterrupt:
-        pass

@@ -13,10 +13,11 @@ import (
 	"time"
 )
 
-// A server takes this many items in one request, and a body of 4 MiB.
 const (
+	// A server takes this many items in one request.
 	batchItemsMax = 256
-	batchBytesMax = 3 << 20
+	// By default nginx refuses a body of more than 1 MB. This leaves room for what surrounds the items.
+	batchBytesMax = 990_000
 )
 
 // Command is one of the commands of SendAll.
@@ -35,6 +36,7 @@ type Result struct {
 
 // SendAll carries commands in few requests, and returns a result for each. Each is applied once.
 // They are no transaction. They keep their order, except that one which must be repeated comes after others.
+// Once the patience has run out for one request, the later commands are not sent.
 func (m *Members) SendAll(ctx context.Context, commands []Command) []Result {
 	items := make([]any, len(commands))
 	for at, command := range commands {
@@ -47,9 +49,9 @@ func (m *Members) SendAll(ctx context.Context, commands []Command) []Result {
 type list struct {
 	path, name string
 	// others are the other fields of the body.
-	others  map[string]any
-	limit   time.Duration
-	hasKeys bool
+	others           map[string]any
+	limit            time.Duration
+	hasKeys, isBegin bool
 }
 
 // frame is written in JSON as hexadecimal digits.
@@ -72,22 +74,37 @@ type outcome struct {
 // postAll divides items into requests, and returns the result of each item.
 func (m *Members) postAll(ctx context.Context, to list, items []any) []Result {
 	var results []Result
-	var batch []json.RawMessage
-	size := 0
-	for _, item := range items {
-		text, _ := json.Marshal(item)
-		if len(batch) == batchItemsMax || (len(batch) > 0 && size+len(text) > batchBytesMax) {
-			results, batch, size = append(results, m.postBatch(ctx, to, batch)...), nil, 0
+	for _, batch := range batchesOf(items) {
+		ended, cause := m.postBatch(ctx, to, batch)
+		results = append(results, ended...)
+		if cause != nil {
+			detail := "not sent, because an earlier request has failed: " + cause.Detail
+			unsent := &Error{Detail: detail, Code: cause.Code, Outcome: "not-applied", RetryAfter: cause.RetryAfter}
+			return append(results, slices.Repeat([]Result{{Err: unsent}}, len(items)-len(results))...)
 		}
-		batch, size = append(batch, text), size+len(text)
 	}
-	return append(results, m.postBatch(ctx, to, batch)...)
+	return results
 }
 
-// postBatch sends items in one request, and repeats those that may yet succeed.
-func (m *Members) postBatch(ctx context.Context, to list, items []json.RawMessage) []Result {
+// batchesOf divides items so that each list fits into a request.
+func batchesOf(items []any) (batches [][]json.RawMessage) {
+	size := 0
+	for at, item := range items {
+		text, _ := json.Marshal(item)
+		length := len(text) + len(",")
+		if at == 0 || len(batches[len(batches)-1]) == batchItemsMax || size+length > batchBytesMax {
+			batches, size = append(batches, nil), 0
+		}
+		batches[len(batches)-1], size = append(batches[len(batches)-1], text), size+length
+	}
+	return batches
+}
+
+// postBatch sends items in one request, and repeats those that may yet succeed. If its time runs out, it also returns the cause.
+func (m *Members) postBatch(ctx context.Context, to list, items []json.RawMessage) ([]Result, *Error) {
 	ctx, tries, stop := startTries(ctx, to.limit, to.hasKeys)
 	defer stop()
+	tries.isBegin = to.isBegin
 	results, pending := make([]Result, len(items)), make([]int, len(items))
 	for at := range pending {
 		pending[at] = at
@@ -104,6 +121,7 @@ func (m *Members) postBatch(ctx context.Context, to list, items []json.RawMessag
 				results[at] = Result{Frame: outcome.Frame}
 			} else {
 				outcome.Problem.RetryAfter = time.Duration(outcome.RetryAfterSeconds) * time.Second
+				outcome.Problem.status = outcome.Status
 				tries.settle(outcome.Problem)
 				results[at] = Result{Err: outcome.Problem}
 				if slices.Contains(passing, outcome.Status) {
@@ -119,7 +137,7 @@ func (m *Members) postBatch(ctx context.Context, to list, items []json.RawMessag
 		}
 		pending = again
 	}
-	return results
+	return results, tries.gaveUpAfter
 }
 
 func (m *Members) outcomesOf(ctx context.Context, tries *tries, to list, items []json.RawMessage, chosen []int) ([]outcome, error) {

@@ -56,6 +56,7 @@ type Error struct {
 	// RetryAfter is the pause that the server has asked for.
 	RetryAfter time.Duration `json:"-"`
 
+	status               int
 	isFinal, isUntrusted bool
 }
 
@@ -105,9 +106,25 @@ func (m *Members) Send(ctx context.Context, request Request) ([]byte, error) {
 
 // tries remembers what the attempts at one request have shown.
 type tries struct {
-	hasKeys, isUnknown bool
-	repeatBy           time.Time
-	pause              time.Duration
+	hasKeys, isBegin, isUnknown bool
+	repeatBy                    time.Time
+	pause                       time.Duration
+	// gaveUpAfter is the error after which there was no time for another attempt.
+	gaveUpAfter *Error
+}
+
+// limitAttempt returns the context of one attempt.
+func (t *tries) limitAttempt(ctx context.Context) (context.Context, context.CancelFunc) {
+	if !t.isBegin {
+		return context.WithTimeout(ctx, attemptTimeout)
+	}
+	// A member answers begin from memory while the jobs' time runs, so a late answer is taken as lost.
+	timeout := time.Second
+	if t.isUnknown {
+		timeout *= 2
+	}
+	// The member may agree although the worker stops meanwhile, and the attempts then count.
+	return context.WithTimeout(context.WithoutCancel(ctx), timeout)
 }
 
 // startTries also returns a context that ends with the time for all attempts.
@@ -130,16 +147,19 @@ func (t *tries) waitAfter(ctx context.Context, problems ...*Error) bool {
 	for _, problem := range problems {
 		t.isUnknown = t.isUnknown || problem.Outcome == "unknown"
 		if deadline, _ := ctx.Deadline(); problem.RetryAfter > time.Until(deadline) {
+			t.gaveUpAfter = problem
 			return false
 		}
 		pause = max(pause, problem.RetryAfter)
 	}
 	select {
 	case <-time.After(pause):
-		return true
 	case <-ctx.Done():
-		return false
 	}
+	if ctx.Err() != nil {
+		t.gaveUpAfter = problems[0]
+	}
+	return t.gaveUpAfter == nil
 }
 
 // post sends a request without a body.
@@ -159,7 +179,9 @@ func (m *Members) repeat(ctx context.Context, tries *tries, path string, header 
 		if tries.isUnknown && tries.hasKeys {
 			content = repetition{content, tries.repeatBy}
 		}
-		response, answer, problem := m.once(ctx, url, header, content)
+		attempt, cancel := tries.limitAttempt(ctx)
+		response, answer, problem := m.once(attempt, url, header, content)
+		cancel()
 		if problem == nil {
 			return response, answer, nil
 		}
@@ -197,8 +219,6 @@ func (r repetition) Read(target []byte) (int, error) {
 }
 
 func (m *Members) once(ctx context.Context, url string, header http.Header, content sizedReader) (*http.Response, []byte, *Error) {
-	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
-	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, url, content)
 	if err != nil || !strings.HasPrefix(request.URL.Scheme, "http") {
 		return nil, nil, &Error{Detail: url + " is no URL like http://127.0.0.1:8080", Outcome: "not-applied", isFinal: true}
@@ -228,8 +248,11 @@ func (m *Members) once(ctx context.Context, url string, header http.Header, cont
 	if status == http.StatusNoContent || contentType == bytesType || (status == http.StatusOK && contentType == jsonType) {
 		return response, body, nil
 	}
-	// The error of a proxy is no JSON, and says nothing about the outcome.
-	problem := &Error{Detail: "the answer has the status " + response.Status, Outcome: "unknown"}
+	// The error of a proxy is no JSON, and only 413 tells the outcome.
+	problem := &Error{Detail: "the answer has the status " + response.Status, Outcome: "unknown", status: status}
+	if status == http.StatusRequestEntityTooLarge {
+		problem.Outcome = "not-applied"
+	}
 	_ = json.Unmarshal(body, problem)
 	seconds, _ := strconv.Atoi(response.Header.Get("Retry-After"))
 	problem.RetryAfter, problem.isFinal = time.Duration(seconds)*time.Second, !slices.Contains(passing, status)

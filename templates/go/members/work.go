@@ -7,14 +7,17 @@ import (
 	"fmt"
 	"log"
 	"net/http"
+	"runtime/debug"
 	"strconv"
 	"time"
 )
 
 const (
 	pollMs = 10_000
-	// A reservation lasts for 5 s at most, but the answer of a member that has agreed in time may have been lost.
-	beginPatience = attemptTimeout + 5*time.Second
+	// A reservation lasts for 5 s at most. One more second is for an agreement whose answer is lost.
+	beginPatience = 6 * time.Second
+	// A service keeps no more of the text that says why a job has failed.
+	problemLengthMax = 1000
 )
 
 // Attempt is one attempt at a job.
@@ -39,41 +42,115 @@ func AttemptOf(ctx context.Context) Attempt {
 	return attempt
 }
 
-// Work waits for up to count jobs, and does each in a goroutine. It returns when all have ended, or after a while without any.
+// Work does up to count jobs at once, each in a goroutine, and takes more as places become free.
+// It returns when it has no job left, so call it in a loop. The error says why it could not ask for one.
+// Once ctx ends it takes no more jobs, but finishes and reports those that it has. Their contexts do not end.
 // versions is the generated WorkVersions(), and do calls the generated DoWork.
 func (m *Members) Work(ctx context.Context, kind string, versions []int, count int, do func(context.Context, []byte) ([]byte, error)) error {
-	jobs, err := m.begin(ctx, kind, versions, count)
-	ended := make(chan map[string]any, len(jobs))
-	for _, job := range jobs {
-		go func() {
-			report := map[string]any{"workId": job.WorkID, "attempt": job.Attempt}
-			attempt := Attempt{WorkID: job.WorkID, Number: job.Attempt, WorkKey: job.WorkKey, kind: kind}
-			if result, err := do(context.WithValue(ctx, attemptName{}, attempt), job.Frame); err == nil {
-				report["frame"] = frame(result)
-			} else {
-				log.Printf("%s has failed: %v", kind, err)
-				report["problem"] = err.Error()
-			}
-			ended <- report
-		}()
-	}
-	for left := len(jobs); left > 0; {
-		// The report on a quick job must not wait for a slow one.
-		reports := []any{<-ended}
-		for len(ended) > 0 {
-			reports = append(reports, <-ended)
+	lasting := context.WithoutCancel(ctx)
+	ended, reported := make(chan report, count), make(chan struct{}, count)
+	turn := make(chan struct{}, 1)
+	run := func(job reservedJob) {
+		ended <- doJob(lasting, Attempt{WorkID: job.WorkID, Number: job.Attempt, WorkKey: job.WorkKey, kind: kind}, job.Frame, do)
+		// The jobs that end while a report is under way share the next request. They wait only briefly,
+		// because its answer may be lost, and their own time runs.
+		select {
+		case turn <- struct{}{}:
+			defer func() { <-turn }()
+		case <-time.After(time.Second):
 		}
-		left -= len(reports)
-		// A job that is done is reported even if the worker stops meanwhile.
-		to := list{path: "/work/" + kind + "/report", name: "reports", limit: patience}
-		for _, result := range m.postAll(context.WithoutCancel(ctx), to, reports) {
-			// With this code an earlier report has counted, or the job has gone to another worker.
-			if problem := (*Error)(nil); !errors.As(result.Err, &problem) || problem.Code != "ERR_ATTEMPT_OVER" {
-				err = errors.Join(err, result.Err)
-			}
+		reports := drain(ended)
+		m.report(lasting, kind, reports...)
+		for range reports {
+			reported <- struct{}{}
 		}
 	}
-	return err
+	for running := 0; ; {
+		jobs, err := m.begin(ctx, kind, versions, count-running)
+		if err != nil && ctx.Err() == nil {
+			if running == 0 {
+				return err
+			}
+			log.Print(err)
+			time.Sleep(time.Second)
+		}
+		for _, job := range jobs {
+			running++
+			go run(job)
+		}
+		for running > 0 && (running == count || len(reported) > 0 || ctx.Err() != nil) {
+			<-reported
+			running--
+		}
+		if running == 0 {
+			return nil
+		}
+	}
+}
+
+// drain takes the reports that are there now.
+func drain(ended <-chan report) (reports []any) {
+	for {
+		select {
+		case one := <-ended:
+			reports = append(reports, one)
+		default:
+			return reports
+		}
+	}
+}
+
+// report has either a Frame or a Problem.
+type report struct {
+	WorkID  uint64  `json:"workId"`
+	Attempt uint64  `json:"attempt"`
+	Frame   *frame  `json:"frame,omitempty"`
+	Problem *string `json:"problem,omitempty"`
+}
+
+// failed prints why a job has failed, and returns the report that says so.
+func (r report) failed(kind, problem string) report {
+	problem = fmt.Sprintf("%.*s", problemLengthMax, problem)
+	log.Printf("%s %d has failed: %s", kind, r.WorkID, problem)
+	return report{WorkID: r.WorkID, Attempt: r.Attempt, Problem: &problem}
+}
+
+// doJob returns the report on a job. A panic fails only this job.
+func doJob(ctx context.Context, attempt Attempt, job []byte, do func(context.Context, []byte) ([]byte, error)) (ended report) {
+	ended = report{WorkID: attempt.WorkID, Attempt: attempt.Number}
+	defer func() {
+		if cause := recover(); cause != nil {
+			ended = ended.failed(attempt.kind, fmt.Sprintf("panic: %v\n%s", cause, debug.Stack()))
+		}
+	}()
+	result, err := do(context.WithValue(ctx, attemptName{}, attempt), job)
+	if err != nil {
+		return ended.failed(attempt.kind, err.Error())
+	}
+	ended.Frame = (*frame)(&result)
+	return ended
+}
+
+func (m *Members) report(ctx context.Context, kind string, reports ...any) {
+	to := list{path: "/work/" + kind + "/report", name: "reports", limit: patience}
+	for at, result := range m.postAll(ctx, to, reports) {
+		var problem *Error
+		// With this code an earlier report has counted, or the job has gone to another worker.
+		if !errors.As(result.Err, &problem) || problem.Code == "ERR_ATTEMPT_OVER" {
+			continue
+		}
+		sent := reports[at].(report)
+		isRefused := problem.status == http.StatusBadRequest || problem.status == http.StatusRequestEntityTooLarge
+		switch {
+		case isRefused && len(reports) > 1:
+			// The cause may be another report of the same request.
+			m.report(ctx, kind, sent)
+		case isRefused && sent.Frame != nil:
+			m.report(ctx, kind, sent.failed(kind, "the result is refused: "+problem.Detail))
+		default:
+			log.Printf("the report on %s %d has failed: %v", kind, sent.WorkID, problem)
+		}
+	}
 }
 
 // Extend lets the attempt of this context last at least this long from now, and returns the time that it has left.
@@ -100,7 +177,7 @@ func (m *Members) begin(ctx context.Context, kind string, versions []int, count 
 		header.Add("Work-Versions", strconv.Itoa(version))
 	}
 	response, body, err := m.post(ctx, fmt.Sprintf("/work/%s/reserve?count=%d&waitMs=%d&frames=true", kind, count, pollMs), header)
-	if err != nil || response.StatusCode == http.StatusNoContent {
+	if err != nil || response.StatusCode == http.StatusNoContent || ctx.Err() != nil {
 		return nil, err
 	}
 	var taken struct {
@@ -115,10 +192,9 @@ func (m *Members) begin(ctx context.Context, kind string, versions []int, count 
 		workIDs[at] = job.WorkID
 	}
 	others := map[string]any{"reservation": taken.Reservation}
-	to := list{path: "/work/" + kind + "/begin", name: "workIds", others: others, limit: beginPatience}
+	to := list{path: "/work/" + kind + "/begin", name: "workIds", others: others, limit: beginPatience, isBegin: true}
 	var begun []reservedJob
-	// The member may agree although the worker stops meanwhile, and the attempts then count.
-	for at, result := range m.postAll(context.WithoutCancel(ctx), to, workIDs) {
+	for at, result := range m.postAll(ctx, to, workIDs) {
 		if result.Err == nil {
 			begun = append(begun, taken.Jobs[at])
 		} else {

@@ -1,4 +1,4 @@
-// Command worker fetches ordered items until Ctrl+C: npm run worker:go
+// Command worker fetches ordered items until Ctrl+C or SIGTERM: npm run worker:go
 package main
 
 import (
@@ -28,11 +28,13 @@ func (supplier) Fetch(ctx context.Context, job *stock.Fetch) (*stock.Fetched, er
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
+	// The first signal lets running jobs finish, and after stop a second one ends the process.
+	// The pause is there because one Ctrl+C can arrive twice: from the terminal, and passed on by npm.
+	context.AfterFunc(ctx, func() { time.AfterFunc(500*time.Millisecond, stop) })
 	service := members.FromEnvironment()
 	do := func(ctx context.Context, frame []byte) ([]byte, error) { return stock.DoWork(ctx, supplier{}, frame) }
 	for ctx.Err() == nil {
-		if err := service.Work(ctx, "Fetch", stock.WorkVersions(), jobsAtOnce, do); err != nil && ctx.Err() == nil {
+		if err := service.Work(ctx, "Fetch", stock.WorkVersions(), jobsAtOnce, do); err != nil {
 			log.Print(err)
 			time.Sleep(time.Second)
 		}
