@@ -16,7 +16,9 @@ flows:
   print: { ask: Print, answer: [Page] }
 `);
 const TEXT = "a".repeat(1_000_000);
-const printer = () => ({ stateMachine: stateMachine({ commands: { Print: () => ({ type: "Page", text: TEXT }) } }) });
+const printer = () => ({
+  stateMachine: stateMachine({ commands: { Print: () => ({ type: "Page", text: TEXT }) }, queries: {} }),
+});
 
 /** Together the answers are longer than the queue of an ordinary connection, and than the results that a session keeps. */
 async function expectAllAnswers(url: string): Promise<void> {
