@@ -319,7 +319,7 @@ export class MemberShell {
 
   #connected(connectionId: RoutingId, client: ClientIdentity): void {
     if (this.door.mayBeMember(connectionId, client))
-      this.listener?.widenQueue?.(connectionId, transportLimits.gatewayQueueBytesMax);
+      this.listener?.widenQueue?.(connectionId, limits.gatewayQueueBytesMax);
     this.step({ type: "connected", connectionId, client, pass: this.#gated.connected(connectionId, client) });
   }
 

@@ -26,11 +26,6 @@ export class TransportLimits {
    */
   readonly connectionQueueBytesMax: number = 16 * MiB;
   /**
-   * The same for the connection of a member's HTTP API, which carries the answers of all its callers. One batch alone can have
-   * 256 of the longest answers.
-   */
-  readonly gatewayQueueBytesMax: number = 512 * MiB;
-  /**
    * Bytes that each waiting frame counts in addition to its length, so that the number of empty frames is limited too.
    */
   readonly waitingFrameOverheadBytes: number = 64;

@@ -17,7 +17,7 @@ flows:
 `);
 const TEXT = "a".repeat(1_000_000);
 const printer = () => ({
-  stateMachine: stateMachine({ commands: { Print: () => ({ type: "Page", text: TEXT }) }, queries: {} }),
+  stateMachine: stateMachine({ commands: { Print: () => ({ type: "Page", text: TEXT }) }, queries: {}, work: {} }),
 });
 
 /** Together the answers are longer than the queue of an ordinary connection, and than the results that a session keeps. */
