@@ -102,7 +102,7 @@ const OPTIONS = {
   help: { type: "boolean" },
 } as const;
 
-export const usage: string = `npm run bench -- stores [OPTIONS]    compares hawser with durable stores, for about 25 minutes
+export const usage: string = `npm run bench -- stores [OPTIONS]    compares hawser with durable stores
 
   --workloads A,B      ${Object.keys(workloads).join(", ")}, idle
   --stacks A,B         ${Object.entries(workloads)

@@ -14,7 +14,7 @@ export interface Measured<Summary extends Position = Position> {
 export interface Comparison extends Position {
   readonly title: string;
   readonly field: Field;
-  /** Of several, the one counts that makes hawser look worst. */
+  /** The ratio uses the rival against which hawser does worst, so that the choice cannot flatter it. */
   readonly rivals: readonly string[];
 }
 
@@ -37,7 +37,7 @@ export function ratiosOf(measured: readonly Measured[]): Ratio[] {
 
 const POSTGRES = ["postgres-statements", "postgres-function"];
 
-/** Those with other stores. */
+/** These comparisons put hawser beside other stores. */
 export const comparisons: readonly Comparison[] = [
   compare("p99 in an open loop, 2,000 a second", "p99Ms", ["open", "64@2000", "hawser-tables"], "valkey"),
   compare("p99 in an open loop, 10,000 a second", "p99Ms", ["open", "64@10000", "hawser-tables"], "valkey"),
@@ -56,7 +56,7 @@ export const comparisons: readonly Comparison[] = [
   compare("Jobs by hawser's client, 1,000 open", "perSecond", ["jobs", "1x1000", "hawser-tables"], "bullmq"),
 ];
 
-/** Those of a service that has a feature with one that has none. */
+/** These comparisons put a service with a feature beside one without it, which shows what the feature costs. */
 const costs: readonly Comparison[] = (["features", "backup"] as const).flatMap((workload) => {
   const { shapes, stacks } = workloads[workload];
   const fields = ["perSecond", "serverUs"] as const;

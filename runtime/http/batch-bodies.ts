@@ -34,8 +34,7 @@ export function itemsOf(body: Body, name: "commands" | "reports"): readonly unkn
 export function beginningOf(body: Body): Beginning {
   const fields = fieldsOfBody(body, ["reservation", "workIds"]);
   const { reservation } = fields;
-  if (typeof reservation !== "string" || !RESERVATION.test(reservation))
-    throw wrong("reservation", "must be the text that came with the jobs");
+  if (typeof reservation !== "string") throw wrong("reservation", "must be the text that came with the jobs");
   return { reservation, workIds: listIn(fields, "workIds") };
 }
 
@@ -118,5 +117,4 @@ function wrong(field: string, rule: string): Problem {
 
 const COMMAND_FIELDS = ["command", "frame", "idempotencyKey"];
 const REPORT_FIELDS = ["workId", "attempt", "result", "frame", "problem"];
-const RESERVATION = /^[0-9a-f-]{36}\.[0-9a-f-]{36}$/;
 const NAME_CHARACTERS_MAX = 60;

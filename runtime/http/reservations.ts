@@ -77,8 +77,10 @@ export class Reservations {
       if (waitMs > ageMs) nextMs = Math.min(nextMs, waitMs);
       else if (waiting.delete(job.workId)) lapsed.push(job);
     }
+    // Newer versions of Node warn of a negative delay.
+    const leftMs = Math.max(0, madeAt + nextMs - performance.now());
     if (waiting.size === 0) this.#open.delete(name);
-    else reservation.timer = setTimeout(() => this.#lapse(name, nextMs), madeAt + nextMs - performance.now()).unref();
+    else reservation.timer = setTimeout(() => this.#lapse(name, nextMs), leftMs).unref();
     if (lapsed.length === 0) return;
     this.#handlers.released(account, lapsed.length);
     this.#handlers.handBack(lapsed);

@@ -110,11 +110,11 @@ test("wrong parameters are refused", async () => {
     expect((await post(`${url}/work/Letter/reserve?${query}`)).body).toMatchObject({ status: 400, field });
 });
 
-test("a name that no member can have made is refused for good, and one name does not give the next away", async () => {
+test("any unknown name counts as that of another member, and one name does not give the next away", async () => {
   const { url } = await startWithJobs(3);
   for (const reservation of ["", "nonsense"]) {
     const { body } = await post(`${url}/work/Letter/begin`, { reservation, workIds: [1] });
-    expect(body).toMatchObject({ status: 400, field: "reservation" });
+    expect(body).toMatchObject({ status: 421, code: "ERR_OTHER_MEMBER" });
   }
   const [first, second] = [(await reserve(url, 1)).reservation, (await reserve(url, 1)).reservation];
   expect([...first].filter((character, at) => character !== second[at]).length).toBeGreaterThan(16);

@@ -20,7 +20,7 @@ export interface ZmtpOptions {
    * `limits.answerFrameBytesMax` for a client, because a client chooses its server.
    */
   readonly frameBytesMax?: number;
-  /** Bytes that may wait on one connection. Default: `limits.connectionQueueBytesMax`. */
+  /** Bytes that may wait on one connection. Default: `limits.connectionQueueBytesMax`. A member's HTTP API gets more. */
   readonly queueBytesMax?: number;
   /** Time limit for establishing a connection, including the handshake. Default: `limits.handshakeTimeoutMs`. */
   readonly handshakeTimeoutMs?: number;
