@@ -1,6 +1,6 @@
 /**
  * Entry point `hawser`: what most programs need to write a service, to run it and to call it. The entry points
- * `hawser/service`, `hawser/run` and `hawser/client` have the same functions and all of their types.
+ * `hawser/service`, `hawser/run`, `hawser/client` and `hawser/transport/websocket` have the same functions and all of their types.
  *
  * @module
  */
