@@ -1,6 +1,7 @@
 import { hash } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Visitor } from "../access/visitor.ts";
+import { RecentMap } from "../protocol/collections/recent-map.ts";
 import { Shares } from "../protocol/server/shares/shares.ts";
 import { TokenBucket } from "../protocol/server/token-bucket.ts";
 import type { GatewayRoute } from "../server/gateway-door.ts";
@@ -62,9 +63,7 @@ export class Quota {
  */
 export class WrongTokens {
   readonly #rates: CallerRates;
-  /** Hashes of valid tokens. When the newer set is full, it replaces the older one. */
-  #newer = new Set<string>();
-  #older = new Set<string>();
+  readonly #validDigests = new RecentMap<string, true>(limits.httpValidTokensMax);
 
   constructor(route: GatewayRoute) {
     const what = "requests with a wrong token";
@@ -75,19 +74,16 @@ export class WrongTokens {
   check(address: string, { token, headers }: Visitor, now: number): string {
     // Without a token, `user` may find the proof in a cookie.
     const digest = hash("sha256", token || String(headers["cookie"] ?? ""), "base64");
-    if (!this.#newer.has(digest) && !this.#older.has(digest)) this.#rates.check(address, now);
+    if (this.#validDigests.get(digest) === undefined) this.#rates.check(address, now);
     return digest;
   }
 
   valid(digest: string): void {
-    if (this.#newer.add(digest).size < limits.httpValidTokensMax / 2) return;
-    this.#older = this.#newer;
-    this.#newer = new Set();
+    this.#validDigests.set(digest, true);
   }
 
   wrong(address: string, digest: string, now: number): void {
-    this.#newer.delete(digest);
-    this.#older.delete(digest);
+    this.#validDigests.delete(digest);
     this.#rates.count(address, now);
   }
 }

@@ -1,5 +1,6 @@
 import type { WorkId } from "../../generated/protocol/messages.ts";
 import type { TakenJob } from "../client/gateway.ts";
+import { RecentMap } from "../protocol/collections/recent-map.ts";
 import { limits } from "./limits.ts";
 import type { Attempt } from "./routes.ts";
 
@@ -22,9 +23,8 @@ export interface ReservationHandlers {
 export class Reservations {
   readonly #handlers: ReservationHandlers;
   readonly #open = new Map<string, Reservation>();
-  /** The begun jobs, for a worker that repeats its request. When the newer map is full, it replaces the older one. */
-  #newer = new Map<WorkId, Begun>();
-  #older = new Map<WorkId, Begun>();
+  /** The begun jobs, for a worker that repeats its request. */
+  readonly #begun = new RecentMap<WorkId, Begun>(limits.httpBegunJobsMax);
 
   constructor(handlers: ReservationHandlers) {
     this.#handlers = handlers;
@@ -46,18 +46,18 @@ export class Reservations {
       const endsAt = reservation.madeAt + (job.timeout ?? 0);
       // The timer is late if this process has stood still.
       if (endsAt - now < 1) return undefined;
-      this.#remember(workId, { name, attempt: job.attempt, endsAt });
+      this.#begun.set(workId, { name, attempt: job.attempt, endsAt });
       reservation.waiting.delete(workId);
       this.#handlers.released(reservation.account, 1);
       if (reservation.waiting.size === 0) this.#lapse(name, Number.POSITIVE_INFINITY);
     }
-    const begun = this.#newer.get(workId) ?? this.#older.get(workId);
+    const begun = this.#begun.get(workId);
     return begun?.name === name && begun.endsAt - now >= 1 ? Math.floor(begun.endsAt - now) : undefined;
   }
 
   /** Forgets an attempt that has ended. The next one at the job may have begun already. */
   reported({ workId, attempt }: Attempt): void {
-    for (const begun of [this.#newer, this.#older]) if (begun.get(workId)?.attempt === attempt) begun.delete(workId);
+    if (this.#begun.get(workId)?.attempt === attempt) this.#begun.delete(workId);
   }
 
   /** Hands back all jobs that have not been begun. */
@@ -84,12 +84,6 @@ export class Reservations {
     if (lapsed.length === 0) return;
     this.#handlers.released(account, lapsed.length);
     this.#handlers.handBack(lapsed);
-  }
-
-  #remember(workId: WorkId, begun: Begun): void {
-    if (this.#newer.set(workId, begun).size < limits.httpBegunJobsMax / 2) return;
-    this.#older = this.#newer;
-    this.#newer = new Map();
   }
 }
 

@@ -1,12 +1,13 @@
 import { createHash } from "node:crypto";
 import type * as Jose from "jose";
 import type { WebSocketUser } from "../../access/visitor.ts";
+import { RecentMap } from "../../protocol/collections/recent-map.ts";
 import { limits as telemetryLimits } from "../../telemetry/limits.ts";
 import type { Logger } from "../../telemetry/logging.ts";
+import { limits } from "../limits.ts";
 import type { ClaimMapping } from "./claim-mapping.ts";
 import type { KeySource } from "./key-sources.ts";
 import type { SigningKey } from "./signing-keys.ts";
-import { TokenCache } from "./token-cache.ts";
 
 /** What a JWT must be like. */
 export interface JwtRules {
@@ -29,7 +30,7 @@ export class JwtUsers {
   readonly #jose: typeof Jose;
   readonly #rules: JwtRules;
   readonly #logger: Logger;
-  readonly #verified = new TokenCache<Verified>();
+  readonly #verified = new RecentMap<string, Verified>(limits.jwtCacheBytesMax, (token) => token.length);
   /** When the next line about each kind of problem may be logged. */
   readonly #quietUntil = new Map<string, number>();
 

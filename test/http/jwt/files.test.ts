@@ -5,7 +5,6 @@ import { parseClaims } from "../../../runtime/run/claims-file.ts";
 import { type ClaimsType, claimsTypeOf } from "../../../runtime/run/claims-type.ts";
 import { ClaimMapping } from "../../../runtime/run/jwt/claim-mapping.ts";
 import { parseSigningKeys } from "../../../runtime/run/jwt/signing-keys.ts";
-import { TokenCache } from "../../../runtime/run/jwt/token-cache.ts";
 import { encodeZ85 } from "../../../runtime/security/z85.ts";
 import { definition } from "./generated/service.ts";
 import { jwks, Signer, setLimits } from "./stage.ts";
@@ -103,17 +102,4 @@ test("a claim is found under any names, with dots or without", () => {
       expect([mapping.valueOf("tenant", Object(payload)), mapping.valueOf("tenant", {})]).toEqual(["acme", undefined]);
     }),
   );
-});
-
-test("the cache of tokens stays within its limit, and keeps a token that is in use", () => {
-  setLimits({ jwtCacheBytesMax: 1_000 });
-  const cache = new TokenCache<number>();
-  const tokens = Array.from({ length: 1_000 }, (_, index) => String(index).padStart(10, "0"));
-  cache.set("in use", -1);
-  for (const [index, token] of tokens.entries()) {
-    cache.set(token, index);
-    expect(cache.get("in use")).toBe(-1);
-  }
-  expect(tokens.slice(0, -100).filter((token) => cache.get(token) !== undefined)).toEqual([]);
-  expect(cache.get("0000000999")).toBe(999);
 });
