@@ -1,5 +1,5 @@
 import { Fifo } from "../protocol/collections/fifo.ts";
-import { inMicrotask, inNextTurn } from "../shell/next-turn.ts";
+import { inMicrotask, nextTurn } from "../shell/next-turn.ts";
 import type { Entry } from "./consensus.ts";
 import { limits } from "./limits.ts";
 
@@ -103,9 +103,4 @@ export class EntryDelivery {
       this.#watchers.shift()?.resolve();
     }
   }
-}
-
-/** Gives timers and sockets their turn. */
-export function nextTurn(): Promise<void> {
-  return new Promise((resolve) => inNextTurn(resolve));
 }

@@ -13,7 +13,8 @@ import {
   UnavailableError,
 } from "./consensus.ts";
 import { checkSnapshot, payloadProblem } from "./engine-arguments.ts";
-import { EntryDelivery, nextTurn } from "./entry-delivery.ts";
+import { nextTurn } from "../shell/next-turn.ts";
+import { EntryDelivery } from "./entry-delivery.ts";
 import { limits } from "./limits.ts";
 import { type LogStore, type StoreListener, StoreWriteError } from "./log-store.ts";
 import { RoomForSnapshot } from "./room-for-snapshot.ts";

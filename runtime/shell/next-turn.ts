@@ -19,6 +19,7 @@ export function inNextTurn(run: () => void, schedule: typeof setImmediate | unde
   return turn;
 }
 
+/** Gives timers and sockets their turn. */
 export function nextTurn(): Promise<void> {
   return new Promise((resolve) => inNextTurn(resolve));
 }

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { EngineError, type Entry } from "../consensus.ts";
 import { errorCodeOf, isShortage, prepareDataDirectory, unusableDirectory } from "../data-directory.ts";
 import { type DirectoryLock, lockDirectory } from "../directory-lock.ts";
-import { nextTurn } from "../entry-delivery.ts";
+import { nextTurn } from "../../shell/next-turn.ts";
 import { type StoredLog, StoreWriteError } from "../log-store.ts";
 import * as records from "../stored-records.ts";
 import { lmdbLimits } from "./limits.ts";

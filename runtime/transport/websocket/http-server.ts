@@ -2,7 +2,7 @@ import type { IncomingMessage, Server } from "node:http";
 import type { Socket } from "node:net";
 import { isPassingAcceptError, listenOn } from "../../network/listen.ts";
 import { addressInUse } from "../../network/listen-error.ts";
-import { inMicrotask, inNextTurn } from "../../shell/next-turn.ts";
+import { inMicrotask, nextTurn } from "../../shell/next-turn.ts";
 import { limits } from "../limits.ts";
 import type { Listener, ListenerHandlers } from "../transport.ts";
 import { answer, ignoreErrors, type ListenerSettings, takenByAnother, WebSocketListener } from "./listener.ts";
@@ -25,7 +25,7 @@ export async function listenOnHttp(
 ): Promise<Listener> {
   const given = parseListeningAddress(address, isEncrypted ? "wss" : "ws");
   // The program may just have called `listen`, which takes effect a moment later.
-  if (!isOwn) await new Promise<void>((resolve) => inNextTurn(resolve));
+  if (!isOwn) await nextTurn();
   if (!http.listening) await listenOn(http, given, address);
   const paths = servedPaths.get(http) ?? new Set();
   if (paths.has(given.path)) {

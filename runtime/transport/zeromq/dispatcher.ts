@@ -1,4 +1,4 @@
-import { inNextTurn } from "../../shell/next-turn.ts";
+import { inNextTurn, nextTurn } from "../../shell/next-turn.ts";
 import type { Linger } from "./linger.ts";
 import type { Outbox } from "./outbox.ts";
 import type { FrameSocket } from "./socket.ts";
@@ -86,7 +86,7 @@ export class Dispatcher {
         burst += 1;
         if (burst > sendBurstMax) {
           burst = 1;
-          await new Promise<void>((resolve) => inNextTurn(resolve));
+          await nextTurn();
         }
         await this.#sendFirst(outbox);
       }

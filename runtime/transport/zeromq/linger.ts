@@ -1,3 +1,5 @@
+import { withTimeout } from "../../shell/with-timeout.ts";
+
 /** The time that closing something may still take, for all of its steps together. */
 export class Linger {
   readonly #endsAt: number;
@@ -13,11 +15,6 @@ export class Linger {
 
   /** Resolves when `step` resolves or the time is over. */
   async wait(step: Promise<void>): Promise<void> {
-    let timer: NodeJS.Timeout | undefined;
-    const over = new Promise<void>((resolve) => {
-      timer = setTimeout(resolve, this.remainingMs);
-    });
-    await Promise.race([step, over]);
-    clearTimeout(timer);
+    await withTimeout(step, this.remainingMs);
   }
 }

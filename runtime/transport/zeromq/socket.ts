@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { inNextTurn } from "../../shell/next-turn.ts";
+import { nextTurn } from "../../shell/next-turn.ts";
 import type { RoutingId } from "../transport.ts";
 import type { Doorbell } from "./doorbell.ts";
 import { withDoorbell } from "./doorbell.ts";
@@ -143,7 +143,7 @@ export class FrameSocket {
     while (!this.isClosed) {
       if (burst === receiveBurstMax) {
         burst = 0;
-        await new Promise<void>((resolve) => inNextTurn(resolve));
+        await nextTurn();
         continue;
       }
       const mustWait = !this.#socket.readable;
@@ -175,7 +175,7 @@ export class FrameSocket {
     const idleSince = performance.now();
     for (let pauseMs = 1; !this.isClosed && !this.#socket.readable; ) {
       if (performance.now() - idleSince < pollBusyMs) {
-        await new Promise<void>((resolve) => inNextTurn(resolve));
+        await nextTurn();
       } else {
         await delay(pauseMs);
         pauseMs = Math.min(pauseMs * 2, pollPauseMaxMs);
