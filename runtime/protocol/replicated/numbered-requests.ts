@@ -17,7 +17,8 @@ import type { StateEffect } from "./state-effect.ts";
 import type { SessionInfo, StateMachine } from "./state-machine.ts";
 import { isBug } from "./state-machine-report.ts";
 import type { WorkAttempts } from "./work-attempts.ts";
-import { allowsExtensions, extensionIn } from "./work-extensions.ts";
+import { hasSystemTables } from "./migrator.ts";
+import { extensionIn } from "./work-extensions.ts";
 import type { WorkQueue } from "./work-queue.ts";
 
 /** A record whose requests have ids in the session's sequence of commands. */
@@ -182,7 +183,8 @@ export class NumberedRequests {
   #extension(report: LogRecord & { type: "FinishWork" }, answers: RunAnswers): boolean {
     const { machine, service, attempts } = this.#parts;
     const extension = extensionIn(report);
-    if (extension === undefined || !allowsExtensions(machine, service.version)) return false;
+    // Without system tables there may be members that know no extensions.
+    if (extension === undefined || !hasSystemTables(machine, service.version)) return false;
     const answer = encodeExtensionMessage(attempts.extend(report, extension), 1);
     this.#digest.result(answer);
     answers.applied(report.requestId, answer);

@@ -3,8 +3,6 @@ import { decodeExtensionMessage } from "../../../generated/work-extension/codec.
 import type { Extend } from "../../../generated/work-extension/messages.ts";
 import { WireError } from "../../wire/index.ts";
 import { extensionWorkId } from "../shared/work-notices.ts";
-import { hasSystemTables } from "./migrator.ts";
-import type { StateMachine } from "./state-machine.ts";
 
 /** The request for more time that a report carries; `undefined` for any other report. */
 export function extensionIn({ workId, outcome }: Pick<FinishWork, "workId" | "outcome">): Extend | undefined {
@@ -16,9 +14,4 @@ export function extensionIn({ workId, outcome }: Pick<FinishWork, "workId" | "ou
     if (error instanceof WireError) return undefined;
     throw error;
   }
-}
-
-/** Whether time limits may move in a version. In other versions there may be members that know no extensions. */
-export function allowsExtensions(machine: StateMachine | undefined, version: number): boolean {
-  return machine !== undefined && hasSystemTables(machine, version);
 }

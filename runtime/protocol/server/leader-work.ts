@@ -2,7 +2,7 @@ import type { FinishWork, SessionId, TakeWork, WorkId } from "../../../generated
 import type { Job } from "../replicated/job.ts";
 import { askingOf } from "../replicated/session.ts";
 import type { RunningAttempt, StateEffect } from "../replicated/state-effect.ts";
-import { allowsExtensions, extensionIn } from "../replicated/work-extensions.ts";
+import { extensionIn } from "../replicated/work-extensions.ts";
 import { lineOf } from "../replicated/work-lines.ts";
 import { askedWorkVersions, takesNotices } from "../shared/negotiation.ts";
 import { cancelNotice, readsIn, recallNotice } from "../shared/work-notices.ts";
@@ -229,7 +229,7 @@ export class LeaderWork {
     if (this.#parked.size === 0 || !this.#own.isSettled) return;
     for (const group of this.#parked.groups) {
       let room = this.#roomFor(group);
-      for (const workId of group.attempts.keys()) {
+      for (const workId of group.workIds) {
         if (room-- <= 0) break;
         this.#handBack(this.#attempts.get(workId) as Followed, now);
       }
@@ -317,11 +317,10 @@ export class LeaderWork {
   }
 
   #reported(session: LiveSession, report: FinishWork, now: number): FinishWork {
-    const { replicated, options } = this.#parts;
     const { workId, outcome } = report;
     const extension = extensionIn(report);
     if (extension !== undefined) {
-      if (allowsExtensions(options.stateMachine, replicated.service.version)) this.#heardOf(session, extension, now);
+      if (this.#parts.replicated.hasSystemTables) this.#heardOf(session, extension, now);
       return report;
     }
     this.#lingering.get(session.sessionId)?.delete(workId);
@@ -611,9 +610,9 @@ export class LeaderWork {
   }
 
   /** How many of these jobs would reach a worker that reads them. */
-  #roomFor({ capability, versions, unanswered, attempts }: ParkedGroup): number {
+  #roomFor({ capability, versions, unanswered, workIds }: ParkedGroup): number {
     const { replicated, sessionOf } = this.#parts;
-    const [workId = 0] = attempts.keys();
+    const [workId = 0] = workIds;
     const line = lineOf(replicated.work.get(workId) as Job);
     let room = 0;
     for (const worker of replicated.work.routes.takersOf(capability)) {

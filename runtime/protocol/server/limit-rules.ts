@@ -17,7 +17,7 @@ export interface Naming {
   epoch(): number;
 }
 
-/** Returns the limits for the next entry: those that it is given, or a changed copy. It must have no other effect. */
+/** Returns the limits for the next entry: those that it is given, or a changed copy. It is also called for entries that are never proposed. */
 export type LimitRule = (limits: LoggedValues, entry: NextEntry) => LoggedValues;
 
 /** What the record `Limits` says about the leader's wall clock. */
@@ -30,13 +30,13 @@ export type ClockNote = Pick<EntryClock, "note" | "isNoteDue">;
 export class LeaderLimits {
   readonly #replicated: ReplicatedState;
   readonly #rules: readonly LimitRule[];
-  readonly #own: Naming | undefined;
-  readonly #clock: ClockNote | undefined;
+  readonly #own: Naming;
+  readonly #clock: ClockNote;
   /** The values of this leader's last record, which the replicated state may not have applied yet. */
   #proposed: LoggedValues | undefined;
 
-  /** `rules`: the last one has the last word. Without `own`, a store gets no identity. */
-  constructor(replicated: ReplicatedState, rules: readonly LimitRule[], own?: Naming, clock?: ClockNote) {
+  /** `rules`: the last one has the last word. */
+  constructor(replicated: ReplicatedState, rules: readonly LimitRule[], own: Naming, clock: ClockNote) {
     this.#replicated = replicated;
     this.#rules = rules;
     this.#own = own;
@@ -54,12 +54,12 @@ export class LeaderLimits {
   next(entry: NextEntry): Readonly<Record<string, number>> | undefined {
     const limits = this.of(entry);
     const { identity, epochs } = this.#replicated.service;
-    const service = this.#own?.service ?? identity?.service;
-    const storeId = identity?.storeId ?? (this.#own && storeIdOf(epochs[0]?.epoch ?? this.#own.epoch()));
-    const isNamed = storeId === identity?.storeId && service === identity?.service;
+    const service = this.#own.service ?? identity?.service;
+    const storeId = identity?.storeId ?? storeIdOf(epochs[0]?.epoch ?? this.#own.epoch());
+    const isNamed = identity !== undefined && service === identity.service;
     const isLogged = areSame(limits, this.#replicated.limits.logged) && areSame(limits, this.#proposed ?? limits);
-    if (isNamed && isLogged && this.#clock?.isNoteDue !== true) return undefined;
+    if (isNamed && isLogged && !this.#clock.isNoteDue) return undefined;
     this.#proposed = limits;
-    return { ...limits, ...this.#clock?.note, ...(storeId !== undefined && identityValues({ storeId, service })) };
+    return { ...limits, ...this.#clock.note, ...identityValues({ storeId, service }) };
   }
 }

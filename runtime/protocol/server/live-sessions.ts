@@ -102,7 +102,7 @@ export class LiveSessions {
   }
 
   /** Whether an account has its share of sessions. `free`: how many more the cluster may have. */
-  hasShare(account: string | undefined, free: number): boolean {
+  isBeyondShare(account: string | undefined, free: number): boolean {
     return this.#shares.exceeds(account, 1, free);
   }
 

@@ -8,7 +8,7 @@ export interface ParkedGroup {
   /** The versions of the schema that say these jobs. */
   readonly versions: readonly number[];
   readonly unanswered: Unanswered | undefined;
-  readonly attempts: Map<WorkId, RunningAttempt>;
+  readonly workIds: Set<WorkId>;
 }
 
 /** The workers that have done a job, and whose results the service could not read while `version` was in force. */
@@ -46,8 +46,8 @@ export class ParkedWork {
   ): void {
     const { workId, capability } = attempt;
     const name = `${versions} ${unanswered?.version} ${unanswered?.by} ${capability}`;
-    const group = this.#groups.get(name) ?? { capability, versions, unanswered, attempts: new Map() };
-    group.attempts.set(workId, attempt);
+    const group = this.#groups.get(name) ?? { capability, versions, unanswered, workIds: new Set() };
+    group.workIds.add(workId);
     this.#groups.set(name, group);
     this.#groupOf.set(workId, name);
     this.#releases.set(workId, releaseAt);
@@ -58,9 +58,9 @@ export class ParkedWork {
     if (name === undefined) return;
     this.#groupOf.delete(workId);
     this.#releases.delete(workId);
-    const { attempts } = this.#groups.get(name) as ParkedGroup;
-    attempts.delete(workId);
-    if (attempts.size === 0) this.#groups.delete(name);
+    const { workIds } = this.#groups.get(name) as ParkedGroup;
+    workIds.delete(workId);
+    if (workIds.size === 0) this.#groups.delete(name);
   }
 
   /** A job whose time has come. The caller must delete it. */
