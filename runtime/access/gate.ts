@@ -151,7 +151,7 @@ export class Gate {
     const denial = work && (present.denial ?? this.#byRules(present, work, reader));
     if (denial?.type === "forbidden") return denial;
     // A rule that fails allows nothing. The client's next attempt brings the error to the operator.
-    const hasFailed = denial !== undefined && !isClosedTable(textOfThrown(denial.error));
+    const hasFailed = denial !== undefined && !isClosedTable(denial.error);
     const hasChanged = present.caller !== entrant.caller || present.denial?.type !== entrant.denial?.type;
     if (hasFailed) return { type: "outdated", failure: denial };
     return hasChanged ? { type: "outdated" } : undefined;

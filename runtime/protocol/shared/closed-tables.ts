@@ -1,10 +1,22 @@
 /** The error of a call that uses a table while a migration has it. The call has changed nothing, and may be repeated. */
 export function closedTableError(table: string): Error {
-  return new Error(`the table ${table}${CLOSED}`);
+  return Object.defineProperty(new Error(`the table ${table}${CLOSED}`), MARK, { value: true });
 }
 
-/** A refusal is only a text in the log and on the wire. */
-export function isClosedTable(refusal: string): boolean {
+/** Also true for an error that a handler has wrapped. The text proves nothing, because it may end in a caller's words. */
+export function isClosedTable(error: unknown): boolean {
+  try {
+    for (let cause = error, depth = 0; cause instanceof Error && depth < DEPTH_MAX; cause = cause.cause, depth++) {
+      if (MARK in cause) return true;
+    }
+  } catch {
+    // A handler may throw anything, also an object whose properties throw.
+  }
+  return false;
+}
+
+/** A client has only the text of a refusal. */
+export function saysClosedTable(refusal: string): boolean {
   return refusal.endsWith(CLOSED);
 }
 
@@ -12,3 +24,6 @@ export function isClosedTable(refusal: string): boolean {
 export const closedRetryMs = 250;
 
 const CLOSED = " is being migrated: try again later";
+/** A service and its server may come from two copies of the package. */
+const MARK = "hawser.closedTable";
+const DEPTH_MAX = 8;

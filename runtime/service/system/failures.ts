@@ -37,7 +37,8 @@ export class Failures {
     } catch (error) {
       if (error instanceof Rejection && where.event === "workDone") throw error;
       this.#calls.run(context, () => keep(error));
-      if (!awaitsMigration(error)) systemCallsOf(context).report({ ...where, isKept: true }, error);
+      // A closed table is no fault of the handler, and opens soon.
+      if (!isClosedTable(error)) systemCallsOf(context).report({ ...where, isKept: true }, error);
     }
   }
 
@@ -48,7 +49,7 @@ export class Failures {
   tryLater(name: string, throws: number, failedCount: number, error: unknown): void {
     const { context } = this.#calls;
     const { problems } = this.#tables;
-    const longestMs = awaitsMigration(error) ? CLOSED_PAUSE_MAX_MS : PAUSE_MAX_MS;
+    const longestMs = isClosedTable(error) ? CLOSED_PAUSE_MAX_MS : PAUSE_MAX_MS;
     const grownMs = Math.min(FIRST_PAUSE_MS * 2 ** Math.min(throws - 1, 32), longestMs);
     const pauseMs = Math.max(grownMs, Math.floor(failedCount / TRIES_PER_MS));
     // An entry is refused because its handler ends the process, which the next try would do too.
@@ -93,11 +94,6 @@ export function sessionInfoOf({ sessionId, capabilities, owner, sessionIndex, cr
     sessionIndex,
     createdAtUnixMs: createdAt,
   });
-}
-
-/** A closed table is no fault of the handler, and opens soon. */
-function awaitsMigration(error: unknown): boolean {
-  return isClosedTable(textOfThrown(error));
 }
 
 function shortened(text: string): string {

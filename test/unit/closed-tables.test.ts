@@ -1,0 +1,20 @@
+import { expect, test } from "vitest";
+import { closedTableError, isClosedTable } from "../../runtime/protocol/shared/closed-tables.ts";
+
+const closed = closedTableError("users");
+
+test("a closed table is recognized, also as the cause of another error", () => {
+  expect([closed, new Error("no user", { cause: closed })].map(isClosedTable)).toEqual([true, true]);
+});
+
+test("an error that only repeats its words, or cannot be read, is no closed table", () => {
+  const circle = new Error("round");
+  circle.cause = circle;
+  const unreadable = Object.defineProperty(new Error("odd"), "cause", {
+    get() {
+      throw new Error("no cause");
+    },
+  });
+  const thrown = [new Error(`no item ${closed.message}`), closed.message, circle, unreadable, undefined];
+  expect(thrown.filter(isClosedTable)).toEqual([]);
+});
