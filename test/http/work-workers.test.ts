@@ -319,13 +319,46 @@ test("the error of a decoder, as a worker in Python reports it, costs no attempt
   expect([ends, job.headers.get("work-attempt")]).toEqual([[], "1"]);
 });
 
-test("a handler that fails to decode something else has had its attempt", async () => {
+test.each([
+  "Charge.currency is no field, expected name",
+  "WireError('ERR_WIRE_INVALID_VALUE', 'Charge.currency', 0, 'is no field, expected name')",
+])("a worker that refuses a field of its job's JSON costs no attempt: %s", async (problem) => {
+  const { url, add, ends, unreadable } = await startShop(second);
+  await add("a");
+  await post(`${url}/work/Charge`);
+  await post(`${url}/work/Charge/1/1/failed`, { problem });
+  await until(() => unreadable().length + ends.length > 0);
+  expect(ends).toEqual([]);
+});
+
+test.each([
+  "frame.version is 77, expected 5",
+  "Order.amuont is no field, expected amount",
+  "Order.Charge.amuont is no field, expected amount",
+  "no such user zraft-recall",
+])("a handler that fails for another reason has had its attempt: %s", async (problem) => {
   const { url, add, ends } = await startShop(second);
   await add("a");
   await post(`${url}/work/Charge`);
-  await post(`${url}/work/Charge/1/1/failed`, { problem: "frame.version is 77, expected 5" });
-  expect(ends).toEqual(["a failed: frame.version is 77, expected 5"]);
+  await post(`${url}/work/Charge/1/1/failed`, { problem });
+  expect(ends).toEqual([`a failed: ${problem}`]);
 });
+
+test.each(["Charge.amuont is no field, expected amount", "ERR_WIRE_UNSUPPORTED_VERSION", "no such user zraft-recall"])(
+  "a client that names its versions has had its attempt, and gets the next job: %s",
+  async (problem) => {
+    const { server, add, ends } = await startShop(second);
+    const handler = ({ name }: AnyMessage) => (name === "a" ? Promise.reject(new Error(problem)) : { type: "Charged" });
+    const members = { a: server.address };
+    const worker = await connect({ members, codec: second.clientCodec(2), work: { Charge: handler } as never });
+    onTestFinished(() => worker.disconnect());
+    await add("a");
+    await until(() => ends.length === 1);
+    await add("b");
+    await until(() => ends.length === 2);
+    expect(ends).toEqual([expect.stringContaining(problem), "b done"]);
+  },
+);
 
 test("a job that waits for a new worker outlives its time limit and a restart", async () => {
   const directory = newDirectory();

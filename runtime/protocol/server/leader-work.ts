@@ -336,7 +336,9 @@ export class LeaderWork {
       this.#couldNotAnswer(session, followed);
     }
     if (outcome.type === "Failed") {
-      const isRecall = outcome.problem.endsWith(recallNotice);
+      // An earlier leader may have sent the notice. Without one, the words may be a caller's.
+      const mayBeRecalled = followed.isRecalled === true || followed.state === "inherited";
+      const isRecall = mayBeRecalled && outcome.problem.endsWith(recallNotice);
       if (!isRecall && !this.#couldNotDecode(session, followed, outcome.problem)) return report;
       followed.isRecalled = true;
     }
@@ -382,10 +384,14 @@ export class LeaderWork {
   #couldNotDecode(session: LiveSession, followed: Followed, problem: string): boolean {
     const { attempt } = followed;
     const wording = followed.wording ?? this.#wordingFor(session, attempt);
-    const before = session.isGateway
+    const { isGateway, sessionId } = session;
+    // A client that names its versions has got one of them, so its handler has failed to decode something else.
+    if (!isGateway && askedWorkVersions(this.#parts.replicated.sessions.get(sessionId)?.capabilities ?? {})) return false;
+    const before = isGateway
       ? this.#troubles.get(attempt.workId)?.unnamedRead
       : this.#wording.knownVersions(session, attempt.capability);
-    const read = wording && this.#wording.readAfter(problem, wording, before);
+    const refusesJson = isGateway && this.#wording.refusesJson(problem, attempt.capability);
+    const read = wording && (refusesJson ? [] : this.#wording.readAfter(problem, wording, before));
     if (read === undefined) return false;
     const trouble = this.#troubleOf(attempt.workId);
     if (session.isGateway) {

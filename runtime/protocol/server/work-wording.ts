@@ -93,13 +93,17 @@ export class WorkWording {
    */
   readAfter(problem: string, { payload, version }: Wording, before?: readonly number[]): readonly number[] | undefined {
     if (this.#schema === undefined || version === undefined) return undefined;
-    if (UNKNOWN_FIELD.test(problem)) return [];
     const others = (before ?? this.#schema.definition.versions).filter((other) => other !== version);
     const [, found, expected = ""] = WRONG_VERSION.exec(problem) ?? [];
     if (found === undefined) return problem.includes("ERR_WIRE_UNSUPPORTED_VERSION") ? others : undefined;
     if (Number(found) === version) return others.filter((other) => expected.split(", ").includes(`${other}`));
     // A schema may give a version another number on the wire. Otherwise the handler has failed to decode something else.
     return payload.subarray(0, FRAME_HEAD_BYTES).includes(Number(found) % 256) ? others : undefined;
+  }
+
+  /** Whether a worker over HTTP has refused a field of this job's JSON, which has all fields of the newest version. */
+  refusesJson(problem: string, capability: string): boolean {
+    return this.#schema !== undefined && UNKNOWN_FIELD.exec(problem)?.[1] === capability;
   }
 
   /**
@@ -169,8 +173,8 @@ export class WorkWording {
 
 /** `frame.version is 2, expected 1`, also as Python's `repr` shows it. */
 const WRONG_VERSION = /frame\.version(?: |', \d+, ')is (\d+), expected (\d+(?:, \d+)*)/;
-/** What the generated readers of JSON say about a field of a later version. */
-const UNKNOWN_FIELD = /\bis no field, (?:expected|there are none)/;
+/** What the generated readers of JSON say about a field of a later version. The path begins with the message's name. */
+const UNKNOWN_FIELD = /(?<![\w.])(\w{1,256})\.[\w.[\]]{1,256}(?: |', \d+, ')is no field, (?:expected|there are none)/;
 /** A greater number in the place of the version is taken for wrong bytes, and not for a later release. */
 const VERSIONS_AHEAD_MAX = 8;
 /** The magic and the version of a frame are within these bytes. */
