@@ -104,7 +104,7 @@ export class Stays {
     for (const [position, stay] of [...this.#all].entries()) {
       if (position % this.#limits.callersReviewedAtOnce === 0 && position > 0) await nextTurn();
       const { proof } = stay;
-      if (proof === undefined || proof.recheck === false) this.judge(stay);
+      if (!this.#rechecks(proof)) this.judge(stay);
       else if (this.#all.has(stay)) checks.push(this.#ask(stay, proof));
     }
     await withTimeout(Promise.all(checks), this.#limits.callerReviewMs);

@@ -46,7 +46,7 @@ export class HttpLimits {
   readonly httpReservationMs: number = 5_000;
   /** Number of begun jobs of one kind that a member remembers, for workers that repeat their request. Each takes 150 bytes. */
   readonly httpBegunJobsMax: number = 65_536;
-  /** Time after which a silent watch sends a comment, so that proxies and clients keep it open, and checks its token again. */
+  /** Time after which a silent watch sends a comment, so that proxies and clients keep it open. */
   readonly httpHeartbeatMs: number = 8_000;
   /** Time limit for receiving a request with its body. */
   readonly httpReceiveTimeoutMs: number = 60_000;

@@ -122,7 +122,7 @@ test("without rules a token is checked again only if it is known not to be for o
   await vi.advanceTimersByTimeAsync(60_000);
   expect(Object.keys(endings())).toEqual(["asked for", "of the API"]);
   await stays.review();
-  expect(Object.keys(endings())).toEqual(["asked for", "of the API", "unknown"]);
+  expect(Object.keys(endings())).toEqual(["asked for", "of the API"]);
 });
 
 test("a stay that has left is never ended, and leaves no timer", async () => {
