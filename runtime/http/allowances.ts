@@ -34,10 +34,10 @@ export class Allowances {
 
   /** Counts a request against the rates that its caller has at all doors, and against the API's own. */
   charge(caller: Caller): void {
-    const shortage = this.#route.charge(caller, caller.rates);
-    if (shortage !== undefined) throw overloaded(shortageText(shortage), shortage.retryAfterMs);
     const now = performance.now();
     this.#rates.check(caller.account, now);
+    const shortage = this.#route.charge(caller, caller.rates);
+    if (shortage !== undefined) throw overloaded(shortageText(shortage), shortage.retryAfterMs);
     this.#rates.count(caller.account, now);
   }
 

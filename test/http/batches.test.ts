@@ -133,6 +133,13 @@ describe("a batch is no way round", () => {
     expect(await submit(url, six)).toMatchObject([{ status: 200 }, ...Array(5).fill(refused)]);
   });
 
+  test("what the API's rate refuses takes nothing of the caller's other rates", async () => {
+    const limits = { requestsPerSecond: 1e-4, burstSeconds: 25_000 };
+    const { url } = await startBank({ requestsPerSecond: 1e-4 }, { authorize: () => ({ allow: true, limits }) });
+    const byApi = { problem: { detail: expect.stringContaining("a caller may send 0.0001 requests") } };
+    expect(await submit(url, six)).toMatchObject([{ status: 200 }, ...Array(5).fill(byApi)]);
+  });
+
   test("the rate that `authorize` gives", async () => {
     const limits = { requestsPerSecond: 1e-4, burstSeconds: 25_000 };
     const { url } = await startBank({}, { authorize: () => ({ allow: true, limits }) });

@@ -2,7 +2,8 @@ import { BasicTracerProvider, InMemorySpanExporter, SimpleSpanProcessor } from "
 import fc from "fast-check";
 import { openTelemetry } from "hawser/opentelemetry";
 import { prometheus } from "hawser/prometheus";
-import { expect, test } from "vitest";
+import { memoryEngine } from "hawser/server/memory";
+import { expect, test, vi } from "vitest";
 import { parseTraceparent } from "../../runtime/http/traceparent.ts";
 import { as, post, startBank, user } from "./stage.ts";
 
@@ -41,6 +42,15 @@ test("watches and polls show while they are open", async () => {
   expect(watches.map(({ status }) => status)).toEqual([200, 200]);
   caller.abort();
   await expect.poll(open).toEqual(['"watch"} 0', '"poll"} 0']);
+});
+
+test("a watch whose caller leaves before its first answer is no failure of the member", async () => {
+  const [telemetry, engine, caller] = [prometheus(), memoryEngine(), new AbortController()];
+  const { url } = await startBank({}, { telemetry, engine });
+  await post(`${url}/commands/Sign`, {});
+  vi.spyOn(engine, "readBarrier").mockImplementation(() => new Promise(() => caller.abort()));
+  await fetch(`${url}/watch/GetMine`, { signal: caller.signal }).catch(() => {});
+  await expect.poll(() => /route="\/watch\/GetMine",status="(\d+)"/.exec(telemetry.text())?.[1]).toBe("400");
 });
 
 test("the log of requests has the caller and the outcome, and none of the caller's data", async () => {

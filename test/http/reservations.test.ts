@@ -86,6 +86,19 @@ test("a worker reserves, begins and ends several jobs, each with its own outcome
   expect([await balanceOf(url, "postage"), await balanceOf(url, "lost")]).toEqual([3, 1]);
 });
 
+test("a job that the member cannot decode holds up no other job of its reservation", async () => {
+  withLimits({ httpReservationMs: LONG_MS });
+  const { codecs } = api.definition;
+  const decode = (frame: Uint8Array) => codecs.work.decode(Buffer.from(frame).includes("bad") ? frame.slice(1) : frame);
+  const definition = { ...api.definition, codecs: { ...codecs, work: { ...codecs.work, decode } } };
+  const { url } = await startBank({ api: { ...api, definition } });
+  const commands = ["ann", "bad", "bob"].map((account) => ({ command: { type: "Post", account } }));
+  await outcomes(`${url}/commands/batch`, { commands });
+  const taken = await reserve(url, 3);
+  expect(taken.jobs.map(({ workId }) => workId)).toEqual([1, 3]);
+  expect(await begin(url, taken)).toEqual([200, 200]);
+});
+
 test("a poll for many jobs does not wait for more than the first, and leaves the later ones to others", async () => {
   const { url } = await startWithJobs(0);
   expect(await reserve(url, 64, 0)).toBeUndefined();

@@ -232,6 +232,11 @@ test("settings give idempotency keys their time and their room", async () => {
   expect(second).toMatchObject({ code: "ERR_IDEMPOTENCY_KEYS_FULL" });
 });
 
+test("a list of workers is refused if the program has its own", async () => {
+  const settings = { ...(await place()), httpWorkers: "b" };
+  await expect(start(settings, { user: () => "a", workers: ["a"] })).rejects.toThrow("names its workers itself");
+});
+
 test("a worker who is no user is named, and so is a list without commas", async () => {
   const httpUsers = join(directory, "users");
   writeFileSync(httpUsers, `w1 ${"a".repeat(16)}\n`);

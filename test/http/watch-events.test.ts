@@ -21,7 +21,7 @@ test("a stream's time without answers counts from the first notice, and begins a
     firstTimeoutMs: 1,
     unanswered: () => noLeader(),
     jsonOf: () => "{}",
-    problemOf: () => noLeader(),
+    ended: () => noLeader(),
   });
   void (async () => {
     for await (const _ of body as AsyncIterable<string>);

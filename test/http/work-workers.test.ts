@@ -348,10 +348,13 @@ test.each(["Charge.amuont is no field, expected amount", "ERR_WIRE_UNSUPPORTED_V
   "a client that names its versions has had its attempt, and gets the next job: %s",
   async (problem) => {
     const { server, add, ends } = await startShop(second);
-    const handler = ({ name }: AnyMessage) => (name === "a" ? Promise.reject(new Error(problem)) : { type: "Charged" });
+    const handler = ({ name }: AnyMessage): AnyMessage => {
+      if (name === "a") throw new Error(problem);
+      return { type: "Charged" };
+    };
     const members = { a: server.address };
-    const worker = await connect({ members, codec: second.clientCodec(2), work: { Charge: handler } as never });
-    onTestFinished(() => worker.disconnect());
+    const worker = await connect({ members, codec: second.clientCodec(2), work: { Charge: handler } });
+    onTestFinished(() => worker.close());
     await add("a");
     await until(() => ends.length === 1);
     await add("b");

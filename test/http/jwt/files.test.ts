@@ -7,7 +7,7 @@ import { ClaimMapping } from "../../../runtime/run/jwt/claim-mapping.ts";
 import { parseSigningKeys } from "../../../runtime/run/jwt/signing-keys.ts";
 import { encodeZ85 } from "../../../runtime/security/z85.ts";
 import { definition } from "./generated/service.ts";
-import { jwks, Signer, setLimits } from "./stage.ts";
+import { jwks, Signer } from "./stage.ts";
 
 const type = claimsTypeOf({ definition } as never) as ClaimsType;
 
