@@ -19,6 +19,8 @@ export interface GateParts {
   readonly hasAuthorize: boolean;
   /** The version of the state machine that is in force. */
   version(): number;
+  /** Whether the tables and the version say nothing about the service at present, as during a load. Default: never. */
+  lacksState?(): boolean;
 }
 
 /** A client, and what the gate has made of its claims. */
@@ -32,11 +34,11 @@ export interface Entrant extends Pass {
 
 /**
  * Why a client may not come in. `undecided`: a later attempt may pass, and only the operator sees `error`.
- * `isOfRule`: the service has thrown it, and not a source of claims.
+ * `isOfRule`: the service has thrown it, and not a source of claims. `lacksState`: no rule was asked, and nothing has failed.
  */
 export type Denial =
   | { readonly type: "forbidden"; readonly reason: string }
-  | { readonly type: "undecided"; readonly error: unknown; readonly isOfRule?: boolean };
+  | { readonly type: "undecided"; readonly error: unknown; readonly isOfRule?: boolean; readonly lacksState?: boolean };
 
 /** What a door has found when it has checked a token again. `undecided`: it cannot check tokens at present. */
 export type Finding =
@@ -121,7 +123,8 @@ export class Gate {
     capabilities: readonly string[],
     workers: readonly string[] | undefined = this.#workers,
   ): Denial | undefined {
-    if (this.hasRules) return entrant.denial ?? this.#byRules(entrant, capabilities);
+    if (this.hasRules)
+      return this.#parts.lacksState?.() ? WITHOUT_STATE : (entrant.denial ?? this.#byRules(entrant, capabilities));
     const { user } = entrant.client;
     if (user === undefined || workers === undefined || workers.includes(user)) return undefined;
     if (this.workIn(capabilities).length === 0) return undefined;
@@ -130,7 +133,7 @@ export class Gate {
 
   /**
    * Why a client that has come in must leave; `undefined` if it may stay. An outage of the source of tokens or claims ends
-   * nothing, and neither does a table that is being migrated.
+   * nothing, and neither does a table that is being migrated or loaded.
    *
    * `work`: the kinds that it does; `undefined` before its handshake. `found`: absent if its token was not checked again.
    * `reader` learns which rows the rules have read.
@@ -145,7 +148,7 @@ export class Gate {
     if (found !== undefined && "cause" in found && found.cause !== "undecided")
       return { type: found.cause === "ended" ? "outdated" : "unproven" };
     if (user !== undefined && user.name !== entrant.client.user) return { type: "unproven" };
-    if (!this.hasRules) return undefined;
+    if (!this.hasRules || this.#parts.lacksState?.()) return undefined;
     const fresh = this.enter(entrant.client, user === undefined ? entrant.proven : user.claims);
     const present = fresh.denial?.type === "undecided" ? entrant : fresh;
     const denial = work && (present.denial ?? this.#byRules(present, work, reader));
@@ -179,3 +182,5 @@ export class Gate {
     }
   }
 }
+
+const WITHOUT_STATE: Denial = { type: "undecided", error: new Error("the state is not loaded"), lacksState: true };

@@ -123,6 +123,7 @@ export class MemberShell {
         replicated.appliedIndex > 0
           ? Math.max(replicated.service.version, state.versions.oldestVersion)
           : state.versions.version,
+      lacksState: () => this.core.lacksState,
     });
     this.stays = new Stays(this.gate, limits);
     this.#gated = new GatedConnections(this.gate, this.stays, {
@@ -309,6 +310,7 @@ export class MemberShell {
     const service = migratorOf(this.#state.stateMachine);
     if (service !== undefined && service.system === undefined) this.#options.logLackOfSystemTables?.();
     this.loading.ended();
+    this.stays.applied(undefined);
     this.#updateShipper();
     // This timer does not keep the process alive.
     this.#looking = setInterval(

@@ -99,6 +99,20 @@ test("a table that is being migrated ends nothing, and any other error of a rule
   expect(endings()).toEqual({ ann: "outdated" });
 });
 
+test("a member without its state asks no rule, but still ends a stay whose token is gone", async () => {
+  let lacksState = false;
+  const { state, stays, keep, same, endings } = begin({ lacksState: () => lacksState });
+  keep("ann", same("ann"));
+  keep("deleted", () => ({ cause: "refused" }));
+  lacksState = true;
+  state.bans.add("ann");
+  await vi.advanceTimersByTimeAsync(5_000);
+  expect(endings()).toEqual({ deleted: "unproven" });
+  lacksState = false;
+  stays.applied(undefined);
+  expect(endings()).toEqual({ deleted: "unproven", ann: "forbidden" });
+});
+
 test("the option claims is asked again, and its outage ends nothing", async () => {
   const claims = vi.fn(() => "worker");
   const { keep, endings } = begin({ claims });

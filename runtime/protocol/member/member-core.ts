@@ -89,6 +89,14 @@ export class MemberCore {
     return this.#member.phase;
   }
 
+  /** Whether the state is not that of the service: it is being loaded, or the member has stopped. */
+  get lacksState(): boolean {
+    const { phase } = this.#member;
+    const { leadership, snapshots } = this.#parts;
+    // A leader may take handshakes before its engine's start has returned.
+    return snapshots.isRestoring || phase === "stopped" || (phase === "starting" && !leadership.isReady);
+  }
+
   /** The state's index minus the engine's. */
   get indexBase(): number {
     return this.#member.indexBase;

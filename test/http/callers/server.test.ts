@@ -1,12 +1,13 @@
 import { connect } from "hawser/client";
 import { type HttpApiOptions, httpApi, type Visitor } from "hawser/http";
 import { prometheus } from "hawser/prometheus";
-import { type ServerOptions, type ServerReport, startServer } from "hawser/server";
+import { type Application, type ServerOptions, type ServerReport, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { webSocket } from "hawser/transport/websocket";
 import { webSocketServer } from "hawser/transport/websocket/server";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { connectGateway } from "../../../runtime/client/gateway.ts";
+import { createServer } from "../../../runtime/server/server.ts";
 import { deferred } from "../../../runtime/shell/deferred.ts";
 import { buildOffice, office, type rules, SENT } from "../../support/office.ts";
 import { SharedLog } from "../../support/shared-log.ts";
@@ -106,6 +107,82 @@ describe("a row that takes access away", () => {
   test("still lets the command that has written it be answered", async () => {
     const { open } = await start();
     expect(await (await open("bea.boss")).submit({ type: "Dismiss", user: "bea" })).toEqual({ type: "Done" });
+  });
+});
+
+describe("a member that loads its state", () => {
+  /** Admits a clerk only if a note has its name, and no ban. */
+  const caller: typeof rules.caller = (proven, { user = "", tables }) =>
+    proven?.role === "boss" || (tables.notes.has(user) && !tables.bans.has(user)) ? proven : undefined;
+  const members = () => office(guarded, { caller });
+  const later = ({ status, headers }: Awaited<ReturnType<typeof post>>) => [status, headers.has("retry-after")];
+
+  test("at its start tells a caller to try again", async () => {
+    const log = new SharedLog("a");
+    const first = await start(guarded, { engine: log.member("a"), stateMachine: members() });
+    await first.order(note("ann"));
+    await first.server.stop();
+    const engine = log.member("a");
+    const server = createServer({ memberId: "a", address: "tcp://127.0.0.1:0", engine, stateMachine: members() });
+    const http = httpApi({ server, api: guarded.api, user: () => ({ name: "ann", claims: { role: "clerk" } }) });
+    onTestFinished(() => http.stop().then(() => server.stop()));
+    const url = await http.listen({ address: "http://127.0.0.1:0" });
+    const ask = () => post(`${url}/queries/Who`, undefined, as("ann"));
+    expect(later(await ask())).toEqual([503, true]);
+    await server.start();
+    expect((await ask()).status).toBe(200);
+  });
+
+  test("from a snapshot keeps its watches, and judges them afterwards", async () => {
+    const log = new SharedLog("a");
+    const [leading, following] = [log.member("a"), log.member("b")];
+    const saved = { index: 0, chunks: [] as Uint8Array[] };
+    leading.saveSnapshot = async (index, chunks) => {
+      saved.index = index;
+      for await (const chunk of chunks) saved.chunks.push(chunk.slice());
+    };
+    let application: Application | undefined;
+    let isBehind = false;
+    const begin = following.start.bind(following);
+    following.start = (given) => {
+      application = given;
+      return begin({ ...given, onEntry: (entry) => (isBehind ? undefined : given.onEntry(entry)) });
+    };
+    const stateMachine = members();
+    const leader = await start(guarded, { engine: leading, stateMachine: members() });
+    const follower = await start(guarded, { memberId: "b", engine: following, stateMachine });
+    for (const { server } of [leader, follower])
+      server.setMembers({ a: leader.server.address, b: follower.server.address });
+    for (const name of ["ann", "max"]) await leader.order(note(name));
+    await leader.order(note("reader of a", "ann"));
+    const ann = await watch(`${follower.url}/watch/Read?id=a`, as("ann.clerk"));
+    await ann.next();
+    const max = await watch(`${follower.url}/watch/Who`, as("max.clerk"));
+    await max.next();
+    isBehind = true;
+    await leader.order({ type: "Dismiss", user: "max" });
+    await leader.server.snapshot();
+
+    const [reached, rest] = [deferred(), deferred()];
+    const restore = stateMachine.restore.bind(stateMachine);
+    stateMachine.restore = (...given) => {
+      reached.resolve();
+      return rest.promise.then(() => restore(...given));
+    };
+    async function* chunks(): AsyncGenerator<Uint8Array> {
+      yield* saved.chunks;
+    }
+    const loaded = application?.onSnapshot({ index: saved.index, chunks: chunks() });
+    await reached.promise;
+    await follower.server.reviewCallers();
+    const meanwhile = await follower.call("ann.clerk", "queries/Who");
+    rest.resolve();
+    await loaded;
+    expect(later(meanwhile)).toEqual([503, true]);
+    expect(await max.next()).toMatchObject({ status: 403 });
+    await leader.order(note("a", "", "new"));
+    expect(await ann.next()).toMatchObject({ text: "new" });
+    expect(follower.reports.filter(({ type }) => type === "authorizationFailed")).toEqual([]);
   });
 });
 
