@@ -75,7 +75,13 @@ export class KeptTimers {
       this.#failures.forgetTimer(name);
       if (failed?.events !== undefined) return this.#tell(failed.events, own);
       if (schedule !== undefined) {
-        schedule = schedule.awaitsZone ? this.#inZone(schedule) : schedule;
+        // The time has gone back, and a restore that moves timers with it leaves the rows alone. Cron keeps to its calendar.
+        if (schedule.at > own.atUnixMs) {
+          const isDue = schedule.rule.type === "Every" || (failed !== undefined && !schedule.awaitsZone);
+          const at = Math.min(dueAtUnixMs, own.atUnixMs);
+          schedule = isDue ? { ...schedule, at } : this.#after(schedule, own.atUnixMs);
+        }
+        schedule = schedule?.awaitsZone ? this.#inZone(schedule) : schedule;
         if (schedule === undefined || schedule.at > own.atUnixMs) return this.#plan(name, schedule);
         dueAtUnixMs = schedule.at;
         // The next time is set first, so that the handler can move or cancel it.
@@ -175,7 +181,8 @@ export class KeptTimers {
 /** `atUnixMs`: the time of the timer in the replicated state. */
 export function timerStateOf(tables: SystemTables | undefined, name: string, atUnixMs: number): TimerState {
   const [failed, schedule] = [tables?.failedTimers.get(name), tables?.schedules.get(name)];
-  const dueAtUnixMs = schedule?.awaitsZone ? undefined : (schedule?.at ?? failed?.dueAt ?? atUnixMs);
+  const plannedAt = schedule === undefined ? (failed?.dueAt ?? atUnixMs) : Math.min(schedule.at, atUnixMs);
+  const dueAtUnixMs = schedule?.awaitsZone ? undefined : plannedAt;
   return { dueAtUnixMs, repeats: schedule && repetitionOf(schedule.rule), throws: failed?.throws ?? 0 };
 }
 
