@@ -107,6 +107,11 @@ export class Gate {
     let isOfRule = false;
     try {
       const claims = proven ?? this.#parts.claims?.(client);
+      if (claims instanceof Promise) {
+        // No code awaits this promise, so its rejection would end the process.
+        claims.catch(() => {});
+        throw new TypeError("claims must not be async: the function returned a promise");
+      }
       isOfRule = true;
       if (claims === undefined || claims === null) return plain;
       const caller = this.#stamp(guard, owner, claims);

@@ -158,6 +158,12 @@ describe("lines", () => {
     expect(await drain()).toEqual(["1", "2+3+4", "5", "6+7"]);
   });
 
+  test("a job runs alone if combine is async, and the rejection does not end the process", async () => {
+    const { run, drain } = await begin(built, withMail({ combine: () => Promise.reject(new Error("late")) as never }));
+    await run(({ work }) => [1, 2, 3].map((n) => work.inOrder("a", mail(n))));
+    expect(await drain()).toEqual(["1", "2", "3"]);
+  });
+
   test("no id of a part cancels a combined job", async () => {
     const { run, drain } = await begin(built, withMail({ combine: (all) => mail(all.map(({ to }) => to).join("+")) }));
     await run(({ work }) => [1, 2, 3].map((n) => work.inOrder("a", mail(n))));

@@ -1,4 +1,4 @@
-import { copyOfPayload } from "../../protocol/replicated/application-bytes.ts";
+import { copyOfPayload, refusePromise } from "../../protocol/replicated/application-bytes.ts";
 import { planOf } from "../../protocol/replicated/job.ts";
 import type { WorkId } from "../../protocol/replicated/state-machine.ts";
 import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
@@ -99,6 +99,7 @@ export class JobLines {
     if (pieces.length === 1) return alone;
     try {
       const combined: Message = handler.combine(pieces);
+      refusePromise(combined, "a handler");
       const bytes = copyOfPayload(codec.encode(combined, schemaVersion), "the combined job");
       return { capability: combined.type, payload: bytes, workIds };
     } catch (cause) {

@@ -1,7 +1,7 @@
 import type { Handlers } from "hawser/service";
 import { testService } from "hawser/testing";
 import { describe, expect, test } from "vitest";
-import { buildOffice, type Claims, office, rules, SENT, type Types } from "../../support/office.ts";
+import { buildOffice, office, rules, SENT, type Types } from "../../support/office.ts";
 
 const built = await buildOffice();
 const FORBIDDEN = { code: "ERR_FORBIDDEN", outcome: "not-applied" };
@@ -36,7 +36,7 @@ describe("calls", () => {
     expect(machine.jobs()).toHaveLength(2);
   });
 
-  test.each([1, "true", {}, Promise.resolve(true), undefined])(
+  test.each([1, "true", {}, undefined])(
     "a rule that returns %o allows nothing",
     async (value) => {
       const rule = () => value as boolean;
@@ -46,11 +46,6 @@ describe("calls", () => {
       await expect(boss.takeWork("Mail")).rejects.toMatchObject(FORBIDDEN);
     },
   );
-
-  test("a handler `caller` that returns a promise admits nobody", async () => {
-    const { boss } = await begin({ caller: (async (proven: Claims) => proven) as never });
-    await expect(boss.query({ type: "Who" })).rejects.toThrow("does not admit");
-  });
 
   test("without claims a caller gets only what `caller` gives a guest, whatever its name is", async () => {
     const user = "with AQEEYm9zcw user bea";

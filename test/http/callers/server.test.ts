@@ -9,7 +9,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { connectGateway } from "../../../runtime/client/gateway.ts";
 import { createServer } from "../../../runtime/server/server.ts";
 import { deferred } from "../../../runtime/shell/deferred.ts";
-import { buildOffice, office, type rules, SENT } from "../../support/office.ts";
+import { buildOffice, office, rules, SENT } from "../../support/office.ts";
 import { SharedLog } from "../../support/shared-log.ts";
 import { until } from "../../support/until.ts";
 import { type Outcome, post, watch, withLimits } from "../stage.ts";
@@ -382,6 +382,32 @@ test.each(["caller", "shareOf"])("a bug in %s is 500, and neither an outage nor 
   expect([status, JSON.stringify(body).includes("secret")]).toEqual([500, false]);
   expect(reports).toContainEqual({ type: "authorizationFailed", error: expect.any(TypeError) });
   expect((await call("ann.clerk", "queries/Who")).status).toBe(200);
+});
+
+describe.each([
+  ["resolves", async (claims: unknown) => claims],
+  ["rejects", () => Promise.reject(new Error("no role"))],
+])("a promise that %s allows nothing, and is named as the mistake", (_, late) => {
+  const allow = { ...rules.allow, Put: late, Who: late, Mail: late };
+  const named = (reports: readonly ServerReport[]) =>
+    reports.filter((report) => "error" in report && String(report.error).includes("must not be async"));
+
+  test.each([
+    ["caller", { caller: late }, "queries/Who"],
+    ["shareOf", { shareOf: late }, "queries/Who"],
+    ["the rule of a query", { allow }, "queries/Who"],
+    ["the rule of a command", { allow }, "commands/Put"],
+    ["the rule of a job", { allow }, "work/Mail?waitMs=0"],
+  ])("in %s", async (_, own, route) => {
+    const { call, reports } = await start(guarded, { stateMachine: office(guarded, own as never) });
+    const { status } = await call("bea.boss", route, route === "commands/Put" ? { note: note("a").note } : undefined);
+    expect([status, named(reports).length]).toEqual([500, 1]);
+  });
+
+  test("in the option claims", async () => {
+    const { call, reports } = await start(guarded, { claims: late }, { user: () => "bea" });
+    expect([(await call("bea", "queries/Who")).status, named(reports).length]).toEqual([503, 1]);
+  });
 });
 
 test("a watch whose function `caller` meets a bug ends with 500", async () => {
