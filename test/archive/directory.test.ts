@@ -4,6 +4,7 @@ import { limits, type ServerOptions, type ServerReport, startServer } from "haws
 import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
 import { beforeEach, describe, expect, test, vi } from "vitest";
+import { Archive } from "../../runtime/server/archive/archive.ts";
 import { cleanup, open, serve } from "../support/admin-stage.ts";
 import { bytes, desk, text } from "../support/desk.ts";
 import { operator, order } from "../support/operator-stage.ts";
@@ -231,6 +232,28 @@ test("a place that cannot be written delays no command, shows in the metrics, an
   await until(() => server.status().continuousBackup?.problem === undefined);
   await stop();
   expect(await restored()).toBe("a,b,c");
+});
+
+test("a snapshot whose last write fails and still takes effect is not complete while it is repeated", async () => {
+  const { write } = Archive.prototype;
+  const marks = () => files().filter((path) => path.includes("/snapshot-")).length;
+  const marksAtParts: number[] = [];
+  let client: Awaited<ReturnType<typeof open>> | undefined;
+  const spy = vi.spyOn(Archive.prototype, "write").mockImplementation(async function (this: Archive, path, content) {
+    if (content.type === "BackupPart") marksAtParts.push(marks());
+    await write.call(this, path, content);
+    if (content.type !== "BackupComplete" || marksAtParts.length > 1) return;
+    await until(() => client !== undefined);
+    if (client !== undefined) await order(client, "a");
+    throw new Error("the answer is lost");
+  });
+  cleanup(() => spy.mockRestore());
+  const served = await start("data");
+  client = served.client;
+  await until(() => served.reports.some(({ type }) => type === "backupResumed"));
+  await served.stop();
+  expect([marksAtParts, marks()]).toEqual([[0, 0], 1]);
+  expect(await restored()).toBe("a");
 });
 
 test("old chains are removed, but not the one that a restore to the oldest kept time needs", async () => {

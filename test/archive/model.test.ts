@@ -24,14 +24,29 @@ import { seededRandom } from "../support/seeded-random.ts";
 const STORE = "00000001-0000-8000-8000-000000000000";
 const START = Date.UTC(2030, 0, 1);
 
+type Fate = "stored" | "lost" | "unanswered" | "late";
+
 class World implements Listing {
   now = 0;
   isAway = false;
+  /** What becomes of the next write. `unanswered` and `late` fail, and take effect at once or after the next snapshot. */
+  fate = (): Fate => "stored";
   readonly paths = new Set<string>();
+  /** The entry whose state the parts of each chain have. */
+  readonly parts = new Map<string, number>();
+  readonly late: string[] = [];
   #count = 0;
 
   next(): number {
     return ++this.#count;
+  }
+
+  /** Returns whether the writer hears of a success. */
+  write(path: string): boolean {
+    const fate = this.fate();
+    if (fate === "late") this.late.push(path);
+    else if (fate !== "lost") this.paths.add(path);
+    return fate === "stored";
   }
 
   async chains(): Promise<readonly Chain[]> {
@@ -53,6 +68,7 @@ class World implements Listing {
   /** The epoch of each entry that a restore would apply, after those of its snapshot. */
   async restored(wanted: Wanted = {}) {
     const plan = await planRestore(this, wanted);
+    expect(plan?.snapshot.index).toBe(plan && this.parts.get(plan.snapshot.chain.name));
     const entries = plan?.logs.flatMap(({ file, from, to }) =>
       Array.from({ length: to - from + 1 }, (_, at) => ({ index: from + at, epoch: file.epoch })),
     );
@@ -110,7 +126,8 @@ class Leader {
   #outcomeOf(task: Task, state: ShippedEntry): ShipperEvent {
     const world = this.#world;
     const writer = this.#epoch.toString(16).padStart(12, "0");
-    if (world.isAway) return { type: "failed", task, problem: "away" };
+    const failed = { type: "failed", task, problem: "away" } as const;
+    if (world.isAway) return failed;
     if (task.type === "open") {
       const number = (world.chainsNow()[0]?.number ?? 0) + 1;
       return { type: "opened", task, chain: chainOf(number, START + world.now, STORE, writer) };
@@ -118,14 +135,16 @@ class Leader {
     if (task.type === "storeLog") {
       const [first, last] = [task.entries[0], task.entries.at(-1)] as [ShippedEntry, ShippedEntry];
       const start = { firstIndex: first.index, firstAtUnixMs: first.atUnixMs, epochBefore: first.epochBefore };
-      world.paths.add(logPath({ ...last, ...start, chain: task.chain }));
-      return { type: "logStored", task };
+      return world.write(logPath({ ...last, ...start, chain: task.chain })) ? { type: "logStored", task } : failed;
     }
     if (task.type === "look") {
       const hasRival = world.chainsNow().some((chain) => chain.number >= task.chain.number && chain.writer !== writer);
       return { type: "looked", task, finding: hasRival ? "rival" : undefined };
     }
-    world.paths.add(snapshotPath({ ...state, chain: task.chain, partCount: 1 }));
+    for (const path of world.paths) if (path.startsWith(`${task.chain.name}/snapshot-`)) world.paths.delete(path);
+    world.parts.set(task.chain.name, state.index);
+    if (!world.write(snapshotPath({ ...state, chain: task.chain, partCount: 1 }))) return failed;
+    for (const path of world.late.splice(0)) world.paths.add(path);
     return { type: "snapshotStored", task, byteLength: 1_000 };
   }
 }
@@ -166,6 +185,24 @@ test("over kills and restores, the archive gives the newest history, and lacks a
       leader = new Leader(world, leader.log.slice(0, kept), limits);
       if (choice >= 0.8) pass(world, 4_000, [leader]);
     }
+  }
+});
+
+test("writes that fail and still take effect, at once or later, spoil no restore", async () => {
+  const random = seededRandom(anySeed());
+  const fates: readonly Fate[] = ["stored", "stored", "stored", "lost", "unanswered", "late"];
+  for (let round = 0; round < 6; round++) {
+    const world = new World();
+    const leader = new Leader(world, [], { archiveChainMs: 8_000 });
+    pass(world, 4_000, [leader]);
+    world.fate = () => fates[Math.floor(random() * fates.length)] as Fate;
+    for (let turn = 0; turn < 100; turn++) {
+      pass(world, 1_000, [leader]);
+      expect(await restoredOf(world, leader.log)).toBeGreaterThan(0);
+    }
+    world.fate = () => "stored";
+    pass(world, 130_000, [], [leader]);
+    expect(await restoredOf(world, leader.log)).toBe(leader.log.length);
   }
 });
 

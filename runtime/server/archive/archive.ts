@@ -60,10 +60,16 @@ export class Archive {
 
   /** The mark of the snapshot goes first, so that a chain which is half removed does not look complete. */
   async remove(chain: Chain): Promise<void> {
-    for (const prefix of [SNAPSHOT_PREFIX, ""]) {
-      const names = await this.#place.files(chain.name, prefix).catch(this.#unavailable);
-      await this.#place.remove(chain.name, names).catch(this.#unavailable);
-    }
+    await this.unmark(chain);
+    const names = await this.#place.files(chain.name).catch(this.#unavailable);
+    await this.#place.remove(chain.name, names).catch(this.#unavailable);
+  }
+
+  /** Removes the marks that call the chain's snapshot complete. */
+  async unmark(chain: Chain): Promise<void> {
+    const names = await this.#place.files(chain.name, SNAPSHOT_PREFIX).catch(this.#unavailable);
+    // An empty folder must stay, because a log may be about to be written into it.
+    if (names.length > 0) await this.#place.remove(chain.name, names).catch(this.#unavailable);
   }
 
   close(): void {

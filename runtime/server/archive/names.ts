@@ -87,7 +87,8 @@ export function filesIn(chain: Chain, names: readonly string[]): ChainFiles {
     if (!numbers.every((number) => Number.isSafeInteger(number))) continue;
     if (/^snapshot(-\d+){4}$/.test(name)) {
       const [index = 0, epoch = 0, atUnixMs = 0, partCount = 0] = numbers;
-      snapshot = { chain, index, epoch, atUnixMs, partCount };
+      // The mark of a failed attempt can arrive late. The parts are those of the last attempt.
+      if (index >= (snapshot?.index ?? 0)) snapshot = { chain, index, epoch, atUnixMs, partCount };
     } else if (/^log(-\d+){6}$/.test(name)) {
       const [firstIndex = 0, index = 0, epochBefore = 0, epoch = 0, firstAtUnixMs = 0, atUnixMs = 0] = numbers;
       if (firstIndex <= index) logs.push({ chain, firstIndex, index, epochBefore, epoch, firstAtUnixMs, atUnixMs });

@@ -2,7 +2,7 @@
 export interface Place {
   /** For messages. It has no secret. */
   readonly name: string;
-  /** Stores a whole file durably, or nothing. */
+  /** Stores a whole file durably, or nothing. A write that rejects may have stored it, or may yet do so. */
   write(path: string, bytes: Uint8Array): Promise<void>;
   /** Resolves with `undefined` if there is no such file. */
   read(path: string): Promise<Uint8Array | undefined>;

@@ -160,6 +160,8 @@ export class Shipper {
   }
 
   async #storeSnapshot(chain: Chain): Promise<number> {
+    // An attempt that has failed may have left its mark all the same, and this one overwrites its parts.
+    await this.#archive.unmark(chain);
     let point: Point | undefined;
     let [partCount, byteLength] = [0, 0];
     const bytes = this.#member.backup((chunk) => {
