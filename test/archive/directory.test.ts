@@ -202,6 +202,24 @@ test("one line of a start script fits the first start, a restart, a lost disk, a
   expect(await restore(at("elsewhere"), "--data", at("data"))).toEqual(saying(2, "the store is not empty"));
 });
 
+test("a store that retires ships the entries that wait, and begins no chain at its next start", async () => {
+  Object.assign(limits, { archiveEveryMs: 3_600_000 });
+  const { server, client } = await start("data");
+  await until(() => files().some((path) => path.includes("/snapshot-")));
+  const { index } = await order(client, "a");
+  await client.disconnect();
+  await server.retire();
+  await expect.poll(() => files().join()).toMatch(new RegExp(`/log-\\d+-${index}-`));
+  await server.stop();
+  const before = files();
+  const options = { engine: lmdbEngine({ directory: at("data") }), continuousBackup: { to: at("archive") } };
+  const again = await serve({}, { ...options, stateMachine: desk({ version: 1 }) });
+  expect(again.server.status().continuousBackup).toBeUndefined();
+  await again.server.stop();
+  expect(files()).toEqual(before);
+  expect(await restored()).toBe("a");
+});
+
 test("a server that begins empty leaves the archive of the lost store alone", async () => {
   const lost = await start("data");
   await lost.ship("a");

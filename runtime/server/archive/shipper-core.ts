@@ -13,7 +13,7 @@ export type ShipperEvent =
   /** The state was replaced by a snapshot, so the next entry does not follow the last one. */
   | { readonly type: "restored" }
   | { readonly type: "role"; readonly isLeading: boolean }
-  /** The server stops: what waits is shipped at once, and nothing else begins. */
+  /** The server stops, or its store is retired: what waits is shipped at once, and nothing else begins. */
   | { readonly type: "stop" }
   | { readonly type: "deadline" }
   | { readonly type: "opened"; readonly task: Task; readonly chain: Chain }

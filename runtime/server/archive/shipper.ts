@@ -73,10 +73,14 @@ export class Shipper {
     this.#step({ type: "restored" });
   }
 
-  /** An empty store has nothing to ship, and a retired one would be a rival of its successor. */
+  /** An empty store has nothing to ship. A retired one ships only what waits, or it would be a rival of its successor. */
   setLeading(leads: boolean): void {
     const { appliedIndex, service } = this.#member.replicated;
-    const isLeading = leads && appliedIndex > 0 && !service.isRetired;
+    const isLeading = leads && appliedIndex > 0;
+    if (isLeading && service.isRetired) {
+      this.#step({ type: "stop" });
+      return;
+    }
     if (isLeading === (this.#writer !== undefined)) return;
     this.#writer = isLeading ? randomBytes(6).toString("hex") : undefined;
     this.#step({ type: "role", isLeading });
