@@ -60,6 +60,12 @@ export class ServiceInspection implements Inspection {
     return decoded(table, order.walk(range));
   }
 
+  read<Value>(run: (tables: object) => Value): Value {
+    const copy = this.#database.copy();
+    copy.trialRoom = undefined;
+    return copy.read(undefined, () => run(copy.tables));
+  }
+
   jobs({ onlyFailed = false }: { readonly onlyFailed?: boolean } = {}): Iterable<JobSummary> {
     return this.#jobs(this.#database.copy().system, onlyFailed ? undefined : this.#scheduled.work());
   }

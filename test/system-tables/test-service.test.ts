@@ -28,7 +28,9 @@ describe("the service of the guide to exports", () => {
     expect(tables.orders.byAge.count({ prefix: [true] })).toBe(2);
     expect(tables.orders.range({ before: [5], reverse: true, limit: 2 })).toEqual([order(4, true), order(3)]);
     // @ts-expect-error A part of the key is missing.
-    expect(() => tables.orders.get()).toThrow("the key of orders has 1 parts, not 0");
+    expect(() => tables.orders.get()).toThrow("the key of orders is [id], but the number of parts is 0");
+    // @ts-expect-error A bound is misspelt.
+    expect(() => tables.orders.range({ prefx: [1] })).toThrow('there is no option "prefx"');
   });
 
   test("exports what an operator changes, but not what it cleans up", async () => {
@@ -51,6 +53,14 @@ async function club(own: Own, options: { readonly expectedErrors?: RegExp } = {}
   const session = await machine.session();
   return { machine, session, run: runner((command) => session.submit(command)) };
 }
+
+test("an index may have the name count, as in a query", async () => {
+  const renamed = await build(schemaOf(1).replace("byMail:", "count:"));
+  const row = count(1, { mail: "a" });
+  const { tables } = await testService(() => clubOf(renamed), { rows: { counts: [row] } });
+  const index = tables.counts.count as unknown as typeof tables.counts.byMail;
+  expect([index.range(), index.get("a"), index.count()]).toEqual([[row], row, 1]);
+});
 
 describe("a handler that throws", () => {
   const fail = () => JSON.parse("{");

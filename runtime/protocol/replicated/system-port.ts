@@ -91,6 +91,8 @@ export interface Inspection {
   tables(): readonly TableSummary[];
   /** Throws `InvalidArgumentError` for an unknown table or index, and `TypeError` for a bound that does not fit its key. */
   rows(table: string, selection?: RowSelection): Iterable<Readonly<Record<string, unknown>>>;
+  /** Passes the tables to `run` as a query has them, except that no migration closes them. */
+  read<Value>(run: (tables: object) => Value): Value;
   /** Failed jobs come first. */
   jobs(selection?: { readonly onlyFailed?: boolean }): Iterable<JobSummary>;
   /** Failed timers come first. */
