@@ -24,7 +24,7 @@ export class Transactions implements Transactor {
     this.system = database.system && new SystemRules(this, database.system);
     this.actions = new ServiceActions(this, this.system);
     for (const table of database.stored)
-      table.isFollowed = code.handlers.changed?.[table.definition.name] !== undefined;
+      table.isFollowed = this.system !== undefined && code.handlers.changed?.[table.definition.name] !== undefined;
   }
 
   get context(): ApplyContext {

@@ -310,8 +310,20 @@ describe("a mistake gets a message that names it", () => {
     [{ work: { Job: { done: nothing, failed: nothing, attempts: 3 } } }, "work.Job: work has no option attempts"],
     [{ work: { Job: { done: nothing, failed: nothing, attemptsMax: 0 } } }, "attemptsMax"],
     [{ sessionEnd: nothing }, 'there is no option "sessionEnd"'],
+    [{ changed: { notes: nothing } }, "changed needs systemTables in the schema"],
+    [{ migrations: { 2: { up: {} } } }, "migrations needs systemTables"],
+    [{ work: { Job: { done: nothing, failed: nothing, combine: nothing } } }, "work.Job.combine needs systemTables"],
+    [{ work: { Job: { done: nothing, failed: nothing, combineMax: 2 } } }, "work.Job.combineMax needs systemTables"],
   ])("handlers with %j", async (own, message) => {
     const { handlers } = await start();
     expect(() => service(definition, { ...handlers, ...own })).toThrow(message);
+  });
+
+  test("without systemTables, the classes of handlers may have methods with the names that those bring", async () => {
+    const { handlers } = await start();
+    const inheriting = (own: object) =>
+      Object.assign(Object.create(new (class { changed() {} migrations() {} combine() {} })()), own);
+    const work = { Job: inheriting({ done: nothing, failed: nothing }) };
+    expect(() => service(definition, inheriting({ ...handlers, work }))).not.toThrow();
   });
 });
