@@ -164,6 +164,6 @@ function unauthorized(name: "token" | "operator's token", { headers }: IncomingM
   };
 }
 
-const CLOSED = "backups and releases are closed, because startAdminEndpoint has no operatorToken";
+const CLOSED = "the paths for operators are closed, because the server has no operatorToken";
 const READING: readonly string[] = ["GET", "HEAD"];
 const METHODS: Readonly<Record<string, string>> = { Allow: "GET, HEAD" };
