@@ -7,6 +7,7 @@ import type { Server } from "../server/server.ts";
 import type { LeaderAnswer } from "./answers.ts";
 import { type Answer, HEADERS, json, messageOf, refusal } from "./http-answer.ts";
 import { limits } from "./limits.ts";
+import { checkParameters } from "./state-lists.ts";
 
 /** A route that needs the operator's token. It returns nothing if it has written the response itself. */
 export interface OperatorRoute {
@@ -39,10 +40,14 @@ export function operatorRoutes(server: Server): Readonly<Record<string, Operator
     "/api/time": route("GET", async () =>
       json(200, { wallUnixMs: Date.now(), aheadMs: server.status().timeAheadMs ?? 0 }),
     ),
-    "/api/set-time": route("POST", async (parameters) => json(200, await server.setTime(forceOf(parameters)))),
-    "/api/move-leader": route("POST", async (parameters) =>
-      json(200, await server.moveLeadership(targetOf(parameters))),
-    ),
+    "/api/set-time": route("POST", async (parameters) => {
+      checkParameters(parameters, [], ["force"]);
+      return json(200, await server.setTime({ force: parameters.has("force") }));
+    }),
+    "/api/move-leader": route("POST", async (parameters) => {
+      checkParameters(parameters, ["to"], []);
+      return json(200, await server.moveLeadership({ to: parameters.get("to") ?? undefined }));
+    }),
     "/api/retire": route("POST", async () => json(200, await server.retire())),
   };
 }
@@ -83,26 +88,11 @@ function leaderOf(server: Server): LeaderAnswer {
   };
 }
 
-/** A misspelt parameter must not put another version in force than the operator meant. */
 function upgradeOf(parameters: URLSearchParams): { readonly version?: number; readonly acceptLoss: boolean } {
-  const version = /^\d{1,10}$/.exec(parameters.get("version") ?? "")?.[0];
-  const acceptLoss = parameters.get("accept-loss") === "";
-  if (parameters.size === Number(version !== undefined) + Number(acceptLoss)) {
-    return { ...(version !== undefined && { version: Number(version) }), acceptLoss };
-  }
-  throw new InvalidArgumentError("the only parameters are version, a whole number, and accept-loss, without a value");
-}
-
-function targetOf(parameters: URLSearchParams): { readonly to: string | undefined } {
-  const to = parameters.get("to") ?? undefined;
-  if (parameters.size === (to === undefined ? 0 : 1)) return { to };
-  throw new InvalidArgumentError("the only parameter is to, the name of a member");
-}
-
-function forceOf(parameters: URLSearchParams): { readonly force: boolean } {
-  const force = parameters.get("force") === "";
-  if (parameters.size === (force ? 1 : 0)) return { force };
-  throw new InvalidArgumentError("the only parameter is force, without a value");
+  checkParameters(parameters, ["version"], ["accept-loss"]);
+  const version = parameters.get("version");
+  if (version !== null && !/^\d{1,10}$/.test(version)) throw new InvalidArgumentError("version must be a whole number");
+  return { ...(version !== null && { version: Number(version) }), acceptLoss: parameters.has("accept-loss") };
 }
 
 /** A backup that fails halfway ends without HTTP's last chunk, so that every client of HTTP notices. */

@@ -45,6 +45,17 @@ describe("the operator's routes", () => {
     expect(await statusAt(served, asOperator)).toBe(200);
   });
 
+  test.each([
+    ["upgrade?version=one", "version must be a whole number"],
+    ["upgrade?version=1&version=2", "version is given twice"],
+    ["try-upgrade?accept-loss=no", "takes version=…, accept-loss"],
+    ["set-time?forse", "takes force"],
+    ["move-leader?member=b", "takes to=…"],
+  ])("%s is refused", async (target, problem) => {
+    const answer = await ask((await start()).admin, `/api/${target}`, { method: "POST", headers: asOperator });
+    expect(answer).toMatchObject({ status: 400, body: expect.stringContaining(problem) });
+  });
+
   test("hawser upgrade changes the version, and goes back", async () => {
     const { upgrade } = operator();
     const served = await start({ stateMachine: desk({ version: 2, oldestVersion: 1 }) });
