@@ -1,7 +1,8 @@
+import { existsIn } from "./definition.ts";
 import type { Database } from "./database.ts";
 import type { Findings } from "./findings.ts";
 import type { TreeKey } from "./keys.ts";
-import { ACCEPT_LOSS, hasTable, lostInPut, rowName } from "./row-fit.ts";
+import { ACCEPT_LOSS, lostInPut, rowName } from "./row-fit.ts";
 import type { RowText } from "./row-text.ts";
 import type { Row, StoredTable } from "./stored-table.ts";
 import type { Index } from "./table-types.ts";
@@ -55,7 +56,7 @@ export class CarriedRows {
     this.#change = change;
     this.#findings = findings;
     this.#uses = database.stored.map((table) => {
-      return { table, isOld: !hasTable(change.to, table.definition), read: new Map(), unseen: new Map(), copies: 0 };
+      return { table, isOld: !existsIn(change.to, table.definition), read: new Map(), unseen: new Map(), copies: 0 };
     });
     this.tables = Object.fromEntries(this.#uses.map((use) => [use.table.definition.name, this.#follow(use)]));
   }
@@ -69,7 +70,7 @@ export class CarriedRows {
   /** Call it when the handler has returned. */
   check(): void {
     const { from, to, isRewriting } = this.#change;
-    const addsTable = this.#uses.some(({ table, isOld }) => !isOld && !hasTable(from, table.definition));
+    const addsTable = this.#uses.some(({ table, isOld }) => !isOld && !existsIn(from, table.definition));
     for (const use of this.#uses) {
       const { name, since, removed = Number.POSITIVE_INFINITY } = use.table.definition;
       // Earlier releases let a change pass whose handler had thrown, and kept the rows until the next one.

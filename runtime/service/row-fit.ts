@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { nextTurn } from "../shell/next-turn.ts";
 import { checkRowLength } from "./database.ts";
-import type { FamilyCodec, TableDefinition } from "./definition.ts";
+import { existsIn, type FamilyCodec } from "./definition.ts";
 import { shown } from "./findings.ts";
 import type { TreeKey } from "./keys.ts";
 import { bytesOf, type RowText } from "./row-text.ts";
@@ -50,7 +50,7 @@ export function misfitOf(
 
 /** The field of a row that the newer version `from` would have stored, and that its stored `text` has dropped. */
 export function lostInPut(table: StoredTable, row: Row, text: RowText, from: number): string | undefined {
-  if (!hasTable(from, table.definition)) return undefined;
+  if (!existsIn(from, table.definition)) return undefined;
   let whole: Row;
   try {
     whole = table.decodeBytes(table.encode(row, from));
@@ -65,10 +65,6 @@ export function lostInPut(table: StoredTable, row: Row, text: RowText, from: num
       !isDeepStrictEqual(row[name], stored[name]) &&
       row[name] !== undefined,
   );
-}
-
-export function hasTable(version: number, { since, removed = Number.POSITIVE_INFINITY }: TableDefinition): boolean {
-  return since <= version && version < removed;
 }
 
 /** Names a row in a message. */

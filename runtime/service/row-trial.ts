@@ -1,9 +1,10 @@
+import { existsIn } from "./definition.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { CarriedRows, type SchemaChange } from "./carried-rows.ts";
 import type { Database } from "./database.ts";
 import { Findings } from "./findings.ts";
 import type { TreeKey } from "./keys.ts";
-import { fitOf, hasTable, misfitOf, type RowTarget, rowName, visitRows } from "./row-fit.ts";
+import { fitOf, misfitOf, type RowTarget, rowName, visitRows } from "./row-fit.ts";
 import type { StoredTable } from "./stored-table.ts";
 
 /** Runs `versionChanged` on a database, and gives the handler these tables. */
@@ -66,7 +67,7 @@ export class RowTrial {
     carried.check();
     for (const [position, table] of copy.stored.entries()) {
       if (this.#isChecked(table)) this.#recheck(table, seen[position] as SeenTable, findings);
-      else if (!hasTable(change.to, table.definition)) this.#leave(table, findings);
+      else if (!existsIn(change.to, table.definition)) this.#leave(table, findings);
     }
     const bytes = copy.sums.bytes + this.#growth + passGrowth;
     if (bytes <= Math.max(bytesMax, database.sums.bytes)) return findings.texts;
@@ -74,7 +75,7 @@ export class RowTrial {
   }
 
   #isChecked({ definition }: StoredTable): boolean {
-    return hasTable(this.#target.version, definition) && !this.#passed.has(definition.name);
+    return existsIn(this.#target.version, definition) && !this.#passed.has(definition.name);
   }
 
   #recheck(table: StoredTable, seen: SeenTable, findings: Findings): void {

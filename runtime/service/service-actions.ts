@@ -1,6 +1,6 @@
 import { jobsOf } from "../protocol/replicated/jobs-of.ts";
 import type { WorkId, WorkOptions } from "../protocol/replicated/state-machine.ts";
-import type { Message, TimerDefinition } from "./definition.ts";
+import { existsIn, type Message, type TimerDefinition } from "./definition.ts";
 import type { Context } from "./service-code.ts";
 import { tooMuchWork } from "./system/kept-jobs.ts";
 import type { SystemRules } from "./system/system-rules.ts";
@@ -58,9 +58,8 @@ export class ServiceActions implements Actions {
   /** The name of a timer that the version in force has. */
   #settable(timer: TimerDefinition, key: unknown): string {
     const { schemaVersion } = this.#calls;
-    const { name, since = 1, removed = Number.POSITIVE_INFINITY } = timer;
-    if (schemaVersion < since || schemaVersion >= removed) {
-      throw new TypeError(`the timer ${name} cannot be set: version ${schemaVersion} of the schema lacks it`);
+    if (!existsIn(schemaVersion, timer)) {
+      throw new TypeError(`the timer ${timer.name} cannot be set: version ${schemaVersion} of the schema lacks it`);
     }
     return timerName(timer, key);
   }

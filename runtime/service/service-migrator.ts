@@ -12,10 +12,10 @@ import type { ApplyContext } from "../protocol/replicated/state-machine.ts";
 import type { Inspection, ScheduledState, SystemPort } from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { Database } from "./database.ts";
-import type { FamilyCodec } from "./definition.ts";
+import { existsIn, type FamilyCodec } from "./definition.ts";
 import { Findings } from "./findings.ts";
 import { keptProblems } from "./kept-message-checks.ts";
-import { hasTable, rowName, visitRows } from "./row-fit.ts";
+import { rowName, visitRows } from "./row-fit.ts";
 import { bytesOf, textOf } from "./row-text.ts";
 import { RowTrial } from "./row-trial.ts";
 import type { Context, ServiceCode } from "./service-code.ts";
@@ -79,7 +79,7 @@ export class ServiceMigrator implements Migrator {
     if (this.#code.definition.versions.at(-1) === 1) return kept;
     const findings = new Findings();
     for (const table of this.#database.copy().stored) {
-      const isInVersion = hasTable(version, table.definition);
+      const isInVersion = existsIn(version, table.definition);
       await visitRows(table, (text) => {
         const stored = this.#rowCodec.decode(bytesOf(text));
         if (isInVersion && stored.version === version) return;

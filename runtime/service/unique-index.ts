@@ -1,4 +1,4 @@
-import type { KeyField } from "./definition.ts";
+import { existsIn, type KeyField, type VersionSpan } from "./definition.ts";
 import type { TreeKey } from "./keys.ts";
 import type { RowOrder } from "./row-order.ts";
 
@@ -23,14 +23,14 @@ export class UniqueIndex {
   readonly fields: readonly string[];
   readonly #table: string;
   readonly #order: RowOrder;
-  readonly #versions: { readonly since: number; readonly removed?: number };
+  readonly #versions: VersionSpan;
 
   constructor(
     table: string,
     name: string,
     order: RowOrder,
     fields: readonly KeyField[],
-    versions: { readonly since: number; readonly removed?: number },
+    versions: VersionSpan,
   ) {
     this.name = name;
     this.fields = fields.map((field) => field.name);
@@ -40,8 +40,7 @@ export class UniqueIndex {
   }
 
   holdsIn(version: number): boolean {
-    const { since, removed = Number.POSITIVE_INFINITY } = this.#versions;
-    return since <= version && version < removed;
+    return existsIn(version, this.#versions);
   }
 
   /** Throws `TypeError` unless these are as many values as the index has fields. */

@@ -1,4 +1,4 @@
-import { hasTable } from "../row-fit.ts";
+import { existsIn } from "../definition.ts";
 import type { Transactions } from "../transactions.ts";
 import { versionsBetween } from "./passes.ts";
 import type { SystemRules } from "./system-rules.ts";
@@ -10,7 +10,7 @@ export function changeProblems({ code, database, system }: Transactions, from: n
   // Commands have changed the copies of such rows since, so a deleted row would return.
   const outdated = database.stored.find(
     ({ definition, bytes }) =>
-      bytes > 0 && !hasTable(code.schemaVersionOf(from), definition) && hasTable(code.schemaVersionOf(to), definition),
+      bytes > 0 && !existsIn(code.schemaVersionOf(from), definition) && existsIn(code.schemaVersionOf(to), definition),
   );
   if (outdated !== undefined && system?.migrations.present !== undefined) {
     const { name } = outdated.definition;

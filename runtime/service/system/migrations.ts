@@ -1,3 +1,4 @@
+import { existsIn } from "../definition.ts";
 import { isDeepStrictEqual } from "node:util";
 import type { Step } from "../../../generated/tables/messages.ts";
 import { refusePromise } from "../../protocol/replicated/application-bytes.ts";
@@ -6,7 +7,6 @@ import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
 import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
 import type { TreeKey } from "../keys.ts";
-import { hasTable } from "../row-fit.ts";
 import { rewriteRow } from "../row-rewriting.ts";
 import { bytesOf, type RowText } from "../row-text.ts";
 import type { Context } from "../service-code.ts";
@@ -77,7 +77,7 @@ export class Migrations {
     const to = context.version;
     const passes = passesOf(code, from, to);
     const comesOrGoes = ({ definition }: StoredTable) =>
-      hasTable(code.schemaVersionOf(from), definition) !== hasTable(code.schemaVersionOf(to), definition);
+      existsIn(code.schemaVersionOf(from), definition) !== existsIn(code.schemaVersionOf(to), definition);
     const closed = database.stored
       .filter((table) => comesOrGoes(table) || passes.some((pass) => pass.table === table.definition))
       .map(({ definition }) => definition.tag);
@@ -136,7 +136,7 @@ export class Migrations {
     this.#calls.followChanges(own);
     database.followsChanges = false;
     for (const { definition } of database.stored)
-      if (hasTable(schemaVersion, definition)) closed.delete(definition.tag);
+      if (existsIn(schemaVersion, definition)) closed.delete(definition.tag);
   }
 
   #rewrite(table: StoredTable, text: RowText): void {
@@ -145,7 +145,7 @@ export class Migrations {
       database.put(table, this.#jobs.reword(table.decode(text) as { readonly piece: Uint8Array }));
       return;
     }
-    const problem = rewriteRow(database, table, text, schemaVersion, !hasTable(schemaVersion, table.definition));
+    const problem = rewriteRow(database, table, text, schemaVersion, !existsIn(schemaVersion, table.definition));
     if (problem !== undefined) systemCallsOf(context).report(TIMER_FIRED, problem);
   }
 

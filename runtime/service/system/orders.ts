@@ -7,9 +7,9 @@ import { type Order, OrderError, type RowOrder } from "../../protocol/replicated
 import { closedTableError } from "../../protocol/shared/closed-tables.ts";
 import { limits as sharedLimits } from "../../protocol/shared/limits.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
-import type { FamilyCodec } from "../definition.ts";
+import { existsIn, type FamilyCodec } from "../definition.ts";
 import { shown } from "../findings.ts";
-import { hasTable, rowName } from "../row-fit.ts";
+import { rowName } from "../row-fit.ts";
 import { rowIn, type StoredTable } from "../stored-table.ts";
 import { keyInJson, keyOfJson } from "../timer-names.ts";
 import type { Transactions } from "../transactions.ts";
@@ -61,7 +61,7 @@ function messageOf(calls: Transactions, order: Order, version: number): OrderMes
 /** A migration that has stopped at a row of a removed table needs that row mended, in the version before. */
 function versionOfRows({ code, system }: Transactions, { definition }: StoredTable, version: number): number {
   const own = code.schemaVersionOf(version);
-  return hasTable(own, definition) ? own : code.schemaVersionOf(system?.migrations.present?.from ?? version);
+  return existsIn(own, definition) ? own : code.schemaVersionOf(system?.migrations.present?.from ?? version);
 }
 
 /** Returns false if the row stays as it is. */
@@ -78,7 +78,7 @@ function changeRow(calls: Transactions, system: SystemRules, change: RowChange, 
     const table = open(database.tableTagged(change.table));
     const parts = keyOfJson(table.definition.key, change.key);
     const isCopied = system.migrations.isPassing && !system.migrations.isAhead(table, table.rows.keys.ofParts(parts));
-    if (isCopied && !hasTable(schemaVersion, table.definition)) throw migratedError();
+    if (isCopied && !existsIn(schemaVersion, table.definition)) throw migratedError();
     return database.delete(table, parts);
   }
   const { message } = (code.definition.codecs.row as FamilyCodec).decode(change.row);
@@ -90,7 +90,7 @@ function changeRow(calls: Transactions, system: SystemRules, change: RowChange, 
   if ((onlyNew && stored !== undefined) || isDeepStrictEqual(stored, row)) return false;
   if (change.was !== undefined && !isDeepStrictEqual(stored, table.decodeBytes(change.was)))
     throw new Error(`${rowName(table, row)} has changed meanwhile`);
-  if (!hasTable(schemaVersion, table.definition) && !system.migrations.isAhead(table, key))
+  if (!existsIn(schemaVersion, table.definition) && !system.migrations.isAhead(table, key))
     throw system.migrations.isPassing
       ? migratedError()
       : new Error(`version ${schemaVersion} of the schema lacks ${table.definition.name}`);

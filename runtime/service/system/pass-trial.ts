@@ -1,10 +1,11 @@
+import { existsIn } from "../definition.ts";
 import type { TriedChange } from "../../protocol/replicated/migrator.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { nextTurn } from "../../shell/next-turn.ts";
 import type { Database } from "../database.ts";
 import { Findings } from "../findings.ts";
 import type { TreeKey } from "../keys.ts";
-import { ACCEPT_LOSS, fitOf, hasTable, lostInPut, misfitOf, type RowTarget, rowName } from "../row-fit.ts";
+import { ACCEPT_LOSS, fitOf, lostInPut, misfitOf, type RowTarget, rowName } from "../row-fit.ts";
 import type { RowText } from "../row-text.ts";
 import type { Context, ServiceCode } from "../service-code.ts";
 import type { StoredTable } from "../stored-table.ts";
@@ -56,7 +57,7 @@ export class PassTrial {
   finish(database: Database): { readonly problems: readonly string[]; readonly growth: number } {
     if (this.#findings.isEmpty) Array.from(this.#untilThrown(this.#catchUp(database)));
     const bytesOf = ({ stored }: Database) =>
-      stored.reduce((sum, { bytes, definition }) => sum + (hasTable(this.#target.version, definition) ? bytes : 0), 0);
+      stored.reduce((sum, { bytes, definition }) => sum + (existsIn(this.#target.version, definition) ? bytes : 0), 0);
     const growth = bytesOf(this.#tried.database) - bytesOf(database) + this.#growth;
     // The change itself needs the heap that the copies take.
     this.#seen = database;
@@ -137,7 +138,7 @@ export class PassTrial {
 
   #checkFit(table: StoredTable, key: TreeKey): void {
     const text = table.rows.tree.get(key);
-    if (text === undefined || !hasTable(this.#target.version, table.definition)) return;
+    if (text === undefined || !existsIn(this.#target.version, table.definition)) return;
     const fit = fitOf(table, text, this.#target);
     const problem = misfitOf(table, text, fit, this.#target);
     if (problem !== undefined) this.#findings.add(`misfit ${table.definition.name}`, problem);

@@ -2,9 +2,9 @@ import { refusePromise } from "../../protocol/replicated/application-bytes.ts";
 import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import type { RowGuard } from "../database.ts";
-import type { TableDefinition } from "../definition.ts";
+import { existsIn, type TableDefinition } from "../definition.ts";
 import type { TreeKey } from "../keys.ts";
-import { hasTable, rowName } from "../row-fit.ts";
+import { rowName } from "../row-fit.ts";
 import type { RowText } from "../row-text.ts";
 import type { Context, ServiceCode } from "../service-code.ts";
 import type { Row, StoredTable } from "../stored-table.ts";
@@ -51,7 +51,7 @@ export function runPass(calls: Transactor, pass: Pass, key: TreeKey, own: Contex
   database.guard = guard;
   try {
     refusePromise(pass.run(table.decode(text), { ...own, id: systemCallsOf(context).nextId() }), "a migration");
-    if (!guard.hasPut && !hasTable(schemaVersion, pass.table) && table.rows.tree.has(key))
+    if (!guard.hasPut && !existsIn(schemaVersion, pass.table) && table.rows.tree.has(key))
       throw new Error("the row would be lost with its table: put a copy into another table, or delete it");
   } catch (cause) {
     throw new Error(`${pass.name} fails at ${rowName(table, table.decode(text))}: ${textOfThrown(cause)}`, { cause });
