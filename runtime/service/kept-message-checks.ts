@@ -1,3 +1,4 @@
+import { DATE_MS_MAX } from "../protocol/shared/limits.ts";
 import type { KeptMessages } from "../protocol/replicated/migrator.ts";
 import type { ApplyContext, WorkId } from "../protocol/replicated/state-machine.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
@@ -128,7 +129,7 @@ function keyProblems(
     }
   }
   if (retiredUntil === undefined) return findings.texts;
-  const until = new Date(Math.min(retiredUntil, DATE_MAX)).toISOString();
+  const until = new Date(Math.min(retiredUntil, DATE_MS_MAX)).toISOString();
   return [
     `idempotency keys keep answers in a version of the schema that this code lacks: keep that version until ${until}`,
     ...findings.texts,
@@ -150,4 +151,3 @@ function lossOf(
 type JobFamily = keyof typeof PARTS;
 
 const PARTS = { work: "", workResult: "the result of ", callerClaims: "the worker's identity for " } as const;
-const DATE_MAX = 8.64e15;

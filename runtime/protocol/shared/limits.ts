@@ -40,3 +40,6 @@ const KiB = 1024;
 const MiB = 1024 * KiB;
 
 export const limits: SharedLimits = new SharedLimits();
+
+/** The last time that a `Date` can have. */
+export const DATE_MS_MAX = 8.64e15;

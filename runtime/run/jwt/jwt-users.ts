@@ -1,3 +1,4 @@
+import { DATE_MS_MAX } from "../../protocol/shared/limits.ts";
 import { createHash } from "node:crypto";
 import type * as Jose from "jose";
 import type { WebSocketUser } from "../../access/visitor.ts";
@@ -158,5 +159,4 @@ function shown(value: unknown): string {
 /** From an `until` that has passed, a client learns that a new token will help. */
 const ENDED: WebSocketUser = { name: "ended", until: new Date(0) };
 
-const DATE_MS_MAX = 8.64e15;
 const SHOWN_LENGTH_MAX = 200;

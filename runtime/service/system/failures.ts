@@ -1,3 +1,4 @@
+import { DATE_MS_MAX } from "../../protocol/shared/limits.ts";
 import type { Session, SessionEvents } from "../../../generated/tables/messages.ts";
 import { userOf } from "../../protocol/replicated/session.ts";
 import type { ApplyContext, SessionInfo } from "../../protocol/replicated/state-machine.ts";
@@ -100,8 +101,8 @@ function shortened(text: string): string {
   return (text.length > PROBLEM_LENGTH_MAX ? `${text.slice(0, PROBLEM_LENGTH_MAX)}…` : text).toWellFormed();
 }
 
-/** The time of a try that only an operator brings about: the last that a `Date` can have. */
-export const NEVER: number = 8.64e15;
+/** The time of a try that only an operator brings about. */
+export const NEVER: number = DATE_MS_MAX;
 
 const FIRST_PAUSE_MS = 1_000;
 const PAUSE_MAX_MS = 5 * 60_000;
