@@ -1,4 +1,4 @@
-import { randomInt, randomUUID } from "node:crypto";
+import { randomUUID } from "node:crypto";
 import { encodeLogMessage } from "../../generated/log/codec.ts";
 import { decodeClientMessage } from "../../generated/protocol/codec.ts";
 import type { ClientMessage, Member } from "../../generated/protocol/messages.ts";
@@ -39,6 +39,7 @@ import { limits as transportLimits } from "../transport/limits.ts";
 import type { ClientIdentity, Listener, ListenerHandlers, LongFrame, RoutingId } from "../transport/transport.ts";
 import { WireError } from "../wire/index.ts";
 import { type Authorize, askHook, kindsOfWork } from "./access.ts";
+import { newEpoch } from "./archive/names.ts";
 import { Shipper } from "./archive/shipper.ts";
 import { backupFrames } from "./backup/backup-file.ts";
 import { spooled } from "./backup/spool.ts";
@@ -164,7 +165,7 @@ export class MemberShell {
       heap: this.#heap,
       clocks: new MachineClocks().read,
       zones: ownZones,
-      newEpoch: () => randomInt(1, 2 ** 48),
+      newEpoch,
       engine: {
         hasNotes: engine.notes !== undefined,
         hasFollowerBarrier: engine.followerBarrier !== undefined,

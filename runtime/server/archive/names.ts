@@ -11,6 +11,8 @@
  * each other, and files of two histories never fit together.
  */
 
+import { randomInt } from "node:crypto";
+
 export interface Chain {
   readonly name: string;
   /** Higher than that of all chains which the archive had when this one began. So the order depends on no clock. */
@@ -39,6 +41,11 @@ export interface LogFile extends Point {
   readonly firstIndex: number;
   readonly firstAtUnixMs: number;
   readonly epochBefore: number;
+}
+
+/** The epoch of a leadership or a restore. Names have it as a safe integer, and 0 stands for format 1. */
+export function newEpoch(): number {
+  return randomInt(1, 2 ** 48);
 }
 
 export function chainOf(number: number, nowUnixMs: number, storeId: string, writer: string): Chain {

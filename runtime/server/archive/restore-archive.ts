@@ -1,5 +1,4 @@
 /** Reads the files of a plan, and fills a store with them. */
-import { randomInt } from "node:crypto";
 import { encodeLogMessage, encodeSnapshotMessage } from "../../../generated/log/codec.ts";
 import type { ConsensusEngine } from "../../engine/consensus.ts";
 import { readLogEntry } from "../../engine/log-reading.ts";
@@ -7,7 +6,7 @@ import { readBackup } from "../backup/backup-file.ts";
 import { fillStore } from "../backup/fill-store.ts";
 import { idGapSince } from "../backup/restored-head.ts";
 import type { Archive } from "./archive.ts";
-import { logPath, type Point, partPath, snapshotPath } from "./names.ts";
+import { logPath, newEpoch, type Point, partPath, snapshotPath } from "./names.ts";
 import type { RestorePlan } from "./restore-plan.ts";
 import { damagedArchive } from "./sealing.ts";
 
@@ -37,7 +36,7 @@ export async function restorePlan(engine: ConsensusEngine, archive: Archive, pla
     const nowUnixMs = Date.now();
     const service = [{ type: "EndSessions", idGap: owedGap + idGapSince(reached.atUnixMs, nowUnixMs) }] as const;
     const proposedAt = Math.max(nowUnixMs, reached.atUnixMs);
-    yield encodeLogMessage({ type: "LogEntry", proposedAt, records: [], service, epoch: randomInt(1, 2 ** 48) }, 2);
+    yield encodeLogMessage({ type: "LogEntry", proposedAt, records: [], service, epoch: newEpoch() }, 2);
   }
   try {
     // The store is not touched before the key is known to fit.
