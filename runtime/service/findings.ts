@@ -1,4 +1,6 @@
 import { inspect } from "node:util";
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import type { ServiceDefinition, TableDefinition } from "./definition.ts";
 
 /** What speaks against a version or a start. Each kind is named once, with its first case and the number of the others. */
 export class Findings {
@@ -23,4 +25,16 @@ export class Findings {
 /** A value of users on one line, with its control characters escaped. */
 export function shown(value: unknown): string {
   return inspect(value, { breakLength: Number.POSITIVE_INFINITY, compact: true, maxStringLength: 100 });
+}
+
+export function unknownName(what: string, name: unknown, names: readonly string[]): InvalidArgumentError {
+  return new InvalidArgumentError(`${what} ${shown(name)}${names.length > 0 ? `, only ${names.join(", ")}` : ""}`);
+}
+
+/** Throws `InvalidArgumentError` if there is no such table. */
+export function tableNamed({ tables }: ServiceDefinition, name: string): TableDefinition {
+  const names = tables.map((table) => table.name);
+  const table = tables[names.indexOf(name)];
+  if (table === undefined) throw unknownName("the service has no table", name, names);
+  return table;
 }

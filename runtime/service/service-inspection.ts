@@ -10,9 +10,10 @@ import type {
   TimerSummary,
 } from "../protocol/replicated/system-port.ts";
 import type { Database } from "./database.ts";
+import { unknownName } from "./findings.ts";
 import type { RowText } from "./row-text.ts";
 import type { ServiceMessages } from "./service-messages.ts";
-import { stateJsonOf, unknownName } from "./state-json.ts";
+import { stateJsonOf } from "./state-json.ts";
 import type { Row, StoredTable } from "./stored-table.ts";
 import { NEVER } from "./system/failures.ts";
 import { jobTimer } from "./system/kept-jobs.ts";
@@ -47,14 +48,7 @@ export class ServiceInspection implements Inspection {
   }
 
   rows(name: string, { index, ...range }: RowSelection = {}): Iterable<Row> {
-    const { stored } = this.#database;
-    const table = stored.find(({ definition }) => definition.name === name);
-    if (table === undefined)
-      throw unknownName(
-        "the service has no table",
-        name,
-        stored.map(({ rows }) => rows.name),
-      );
+    const table = this.#database.table(name);
     const order = index === undefined ? table.rows : table.indexes.get(index);
     if (order === undefined) throw unknownName(`${name} has no index`, index, [...table.indexes.keys()]);
     return decoded(table, order.walk(range));

@@ -10,7 +10,6 @@ import type {
 } from "../protocol/replicated/migrator.ts";
 import type { ApplyContext } from "../protocol/replicated/state-machine.ts";
 import type { Inspection, ScheduledState, SystemPort } from "../protocol/replicated/system-port.ts";
-import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { Database } from "./database.ts";
 import { existsIn, type FamilyCodec } from "./definition.ts";
 import { Findings } from "./findings.ts";
@@ -158,8 +157,7 @@ export class ServiceMigrator implements Migrator {
     const database = new Database(this.#code.definition);
     const version = this.#code.schemaVersionOf(serviceVersion);
     for (const [name, given] of Object.entries(rows)) {
-      const table = database.stored.find(({ definition }) => definition.name === name);
-      if (table === undefined) throw new InvalidArgumentError(`the schema has no table ${name}`);
+      const table = database.table(name);
       for (const row of given) {
         const bytes = table.encode(row, version);
         const key = table.keyOf(table.decodeBytes(bytes));

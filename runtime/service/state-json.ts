@@ -5,7 +5,7 @@ import { parseJson } from "../wire/json/parse-json.ts";
 import { hexBytes, hexText } from "../wire/json/scalar-texts.ts";
 import type { JsonShapes } from "../wire/json/shapes.ts";
 import type { KeyField, Message, ServiceDefinition, ServiceFamily } from "./definition.ts";
-import { shown } from "./findings.ts";
+import { tableNamed, unknownName } from "./findings.ts";
 import { checkPart } from "./keys.ts";
 import type { ServiceCatalog } from "./layouts.ts";
 import { indexKey } from "./stored-table.ts";
@@ -18,10 +18,6 @@ export function stateJsonOf(definition: ServiceDefinition): StateJson {
   const json = known.get(definition) ?? new CatalogJson(definition, catalog);
   known.set(definition, json);
   return json;
-}
-
-export function unknownName(what: string, name: unknown, names: readonly string[]): InvalidArgumentError {
-  return new InvalidArgumentError(`${what} ${shown(name)}${names.length > 0 ? `, only ${names.join(", ")}` : ""}`);
 }
 
 class CatalogJson implements StateJson {
@@ -48,12 +44,12 @@ class CatalogJson implements StateJson {
   }
 
   rowText(table: string, row: object): string {
-    const message = { type: this.#table(table).message, row };
+    const message = { type: tableNamed(this.#definition, table).message, row };
     return this.#rows.toJson(message).slice(`{"type":"${message.type}","row":`.length, -1);
   }
 
   readRow(table: string, text: string): object {
-    const type = this.#table(table).message;
+    const type = tableNamed(this.#definition, table).message;
     try {
       return Reflect.get(this.#rows.fromJsonValue({ type, row: parseJson(text) }), "row");
     } catch (cause) {
@@ -94,19 +90,8 @@ class CatalogJson implements StateJson {
     return plainJson(timer);
   }
 
-  #table(name: string): ServiceDefinition["tables"][number] {
-    const { tables } = this.#definition;
-    const table = tables.find((one) => one.name === name);
-    if (table !== undefined) return table;
-    throw unknownName(
-      "the service has no table",
-      name,
-      tables.map((one) => one.name),
-    );
-  }
-
   #keyFields(table: string, index: string | undefined): readonly KeyField[] {
-    const { key, indexes } = this.#table(table);
+    const { key, indexes } = tableNamed(this.#definition, table);
     if (index === undefined) return key;
     const own = Object.hasOwn(indexes, index) ? indexes[index] : undefined;
     if (own === undefined) throw unknownName(`${table} has no index`, index, Object.keys(indexes));

@@ -8,7 +8,6 @@ import { closedTableError } from "../../protocol/shared/closed-tables.ts";
 import { limits as sharedLimits } from "../../protocol/shared/limits.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { existsIn, type FamilyCodec } from "../definition.ts";
-import { shown } from "../findings.ts";
 import { rowName } from "../row-fit.ts";
 import { rowIn, type StoredTable } from "../stored-table.ts";
 import { keyInJson, keyOfJson } from "../timer-names.ts";
@@ -43,8 +42,7 @@ export function obey(calls: Transactions, system: SystemRules, payload: Uint8Arr
 
 function messageOf(calls: Transactions, order: Order, version: number): OrderMessage {
   if (order.type !== "ChangeRows") return order;
-  const table = calls.database.stored.find(({ definition }) => definition.name === order.table);
-  if (table === undefined) throw new Error(`the schema has no table ${shown(order.table)}`);
+  const table = calls.database.table(order.table);
   const schemaVersion = versionOfRows(calls, table, version);
   const changeOf = (change: RowOrder): RowChange =>
     "put" in change
