@@ -1,6 +1,9 @@
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { PassThrough } from "node:stream";
+import { buffer } from "node:stream/consumers";
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { writeFrames } from "../../cli/encode-lines.ts";
 import { type FamilyCodec, FamilyCodecs } from "../../cli/family-codecs.ts";
 import { renderDiagnostics } from "../../codegen/schema/diagnostics.ts";
@@ -70,6 +73,32 @@ test("a timeout and a break lose no byte", async () => {
   }
   expect(await reader.read()).toEqual({ type: "Pingresp" });
   await expect(reader.read()).rejects.toMatchObject({ code: "ERR_WIRE_TRUNCATED" });
+});
+
+test("a socket can answer after the end of its input, until its reader is closed", async () => {
+  const server = createServer({ allowHalfOpen: true }).listen(0, "127.0.0.1");
+  onTestFinished(() => void server.close());
+  await once(server, "listening");
+  const peer = connect((server.address() as AddressInfo).port, "127.0.0.1").end(hex("c000"));
+  onTestFinished(() => void peer.destroy());
+  const [socket] = (await once(server, "connection")) as [Socket];
+  const reader = new MessageReader(socket, packets);
+  expect([await reader.read(), await reader.read()]).toEqual([{ type: "Pingreq" }, undefined]);
+  await new Promise((resolve) => socket.write(hex("d000"), resolve));
+  reader.close();
+  expect(socket.destroyed).toBe(true);
+  expect(await buffer(peer)).toEqual(Buffer.from("d000", "hex"));
+});
+
+test("closing a reader releases a source whose chunk it has refused, and a web stream that has ended", async () => {
+  const texts = new PassThrough().setEncoding("utf8");
+  const web = new ReadableStream<Uint8Array>({ start: (queue) => queue.close() });
+  const [failed, ended] = [new MessageReader(texts, packets), new MessageReader(web, packets)];
+  texts.write("a");
+  await expect(failed.read()).rejects.toThrow("expected a Uint8Array");
+  expect(await ended.read()).toBeUndefined();
+  for (const reader of [failed, ended, failed, ended]) reader.close();
+  expect([texts.destroyed, web.locked]).toEqual([true, false]);
 });
 
 test("a program chooses the family of each frame, also after another one has read a part", () => {

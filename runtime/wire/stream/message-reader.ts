@@ -44,9 +44,12 @@ export class MessageReader<Message> implements AsyncIterable<Message> {
     return this.#decoder.rest();
   }
 
-  /** Closes the source. Calls that wait, and all later ones, give `undefined`. */
+  /**
+   * Closes the source, also one that has ended or failed. This destroys a stream of Node, so let your writes finish first. Calls that
+   * wait, and all later ones, give `undefined`.
+   */
   close(): void {
-    if (this.#state === "open") this.#source.close();
+    if (this.#state !== "closed") this.#source.close();
     this.#state = "closed";
     this.#wake();
   }
