@@ -263,7 +263,7 @@ class Members:
         self, service: Service[Worker], kind: str, count: int, stop: threading.Event
     ) -> list[tuple[Attempt, bytes]]:
         """Reserves jobs, and returns those that may begin. The others go to other workers, and lose no attempt."""
-        path = f"/work/{kind}/reserve?count={count}&waitMs={POLL_MS}&frames=true"
+        path = f"/work/{kind}/reserve?count={min(count, BATCH_ITEMS_MAX)}&waitMs={POLL_MS}&frames=true"
         versions = {"Work-Versions": ", ".join(map(str, service.WORK_VERSIONS))}
         try:
             reply = self._post(path, b"", versions, _Patience(self._patience_seconds, stop=stop))

@@ -121,7 +121,9 @@ beforeAll(async () => {
   }
   replaceIn(join(python, "worker.py"), "return stock.Fetched(job.count)", PYTHON_JOB);
   replaceIn(join(go, "worker/main.go"), "return &stock.Fetched{Count: job.Count}, nil", GO_JOB);
-  replaceIn(join(go, "worker/main.go"), '"log"', '"log"; "net/http"; "strings"');
+  replaceIn(join(go, "worker/main.go"), '"log"', '"log"; "net/http"; "strconv"; "strings"');
+  replaceIn(join(python, "worker.py"), "count=8", 'count=int(os.environ["PLACES"])');
+  replaceIn(join(go, "worker/main.go"), "const jobsAtOnce = 8", 'var jobsAtOnce, _ = strconv.Atoi(os.Getenv("PLACES"))');
   writeFileSync(join(python, "notes.py"), PYTHON_NOTES);
   mkdirSync(join(go, "notes"));
   writeFileSync(join(go, "notes/main.go"), GO_NOTES);
@@ -234,9 +236,10 @@ describe.each([
   ["Python", (name: string) => ["python3", join(python, `${name}.py`)]],
   ["Go", (name: string) => [join(go, "bin", name)]],
 ])("in %s", (_, programOf) => {
-  function startWorker(URLS: string) {
+  function startWorker(URLS: string, places = 8) {
     const [program = "", ...args] = programOf("worker");
-    const child = spawn(program, args, { env: { ...process.env, URLS }, stdio: ["ignore", "ignore", "pipe"] });
+    const env = { ...process.env, URLS, PLACES: `${places}` };
+    const child = spawn(program, args, { env, stdio: ["ignore", "ignore", "pipe"] });
     onTestFinished(() => void child.kill("SIGKILL"));
     let errors = "";
     child.stderr.setEncoding("utf8").on("data", (text) => {
@@ -356,6 +359,17 @@ describe.each([
     ).toBe(7);
     release("held");
     await soon(() => ends["held"]).toBe("done");
+  });
+
+  test("a worker fills more places than one reservation can have", async () => {
+    const { URLS, ends, order, held, release } = await startProxied();
+    const items = named("held", 300);
+    await order(...items.slice(0, 150));
+    await order(...items.slice(150));
+    const worker = startWorker(URLS, items.length);
+    await soon(() => [held.size, worker.errors()]).toEqual([items.length, ""]);
+    release(...items);
+    await soon(() => ends).toEqual(allDone(items));
   });
 
   test("jobs that end while a report is under way share a request", async () => {

@@ -176,7 +176,8 @@ func (m *Members) begin(ctx context.Context, kind string, versions []int, count 
 	for _, version := range versions {
 		header.Add("Work-Versions", strconv.Itoa(version))
 	}
-	response, body, err := m.post(ctx, fmt.Sprintf("/work/%s/reserve?count=%d&waitMs=%d&frames=true", kind, count, pollMs), header)
+	path := fmt.Sprintf("/work/%s/reserve?count=%d&waitMs=%d&frames=true", kind, min(count, batchItemsMax), pollMs)
+	response, body, err := m.post(ctx, path, header)
 	if err != nil || response.StatusCode == http.StatusNoContent || ctx.Err() != nil {
 		return nil, err
 	}
