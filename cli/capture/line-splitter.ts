@@ -63,7 +63,6 @@ class LineSplitter implements Splitter {
     this.#count += bytes.length;
     this.#cutter.push(bytes);
     for (let piece = this.#cutter.next(); piece !== undefined; piece = this.#cutter.next()) this.#read(piece);
-    this.#cutter.shrink();
   }
 
   gap(count: number, stamp: Stamp, cause: string): void {

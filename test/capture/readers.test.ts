@@ -3,7 +3,7 @@ import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { PassThrough } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import fc from "fast-check";
-import { expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { writeFrames } from "../../cli/encode-lines.ts";
 import { type FamilyCodec, FamilyCodecs } from "../../cli/family-codecs.ts";
 import { renderDiagnostics } from "../../codegen/schema/diagnostics.ts";
@@ -141,6 +141,45 @@ test.each([
       decoder.end();
     }),
   );
+});
+
+describe.each([
+  ["a length", "head: { size: length<u8> }"],
+  ["a line with an escaping", "line: { escaping: slip }"],
+  ["a line with a delimiter", "line: { delimiter: [13, 10] }"],
+])("with %s", async (_, frame) => {
+  const hello = "Hello: { doc: First., fields: { name: { type: string<rest>, example: a, doc: Any. } } }";
+  const codecs = await codecsOf(`{ openings: { usual: [opening] }, ${frame} }`, `, opening: { ${hello} }`);
+  const [usual, opening] = [streamOf(codecs.named("usual")), streamOf(codecs.named("opening"))];
+  const bytesOf = (family: string, message: unknown) => {
+    const [bytes, { line }] = [codecs.named(family).encode(message, undefined), codecs.model];
+    return line === undefined ? bytes : frameOnLine(line, bytes);
+  };
+  const first = { type: "Hello", name: "a device" };
+  const messages = [1, 2, 3].map((byte) => ({ type: "Data", data: new Uint8Array(5 * byte).fill(byte) }));
+
+  test.each([
+    [false, false],
+    [false, true],
+    [true, false],
+    [true, true],
+  ])("a program can read all chunks into one buffer (onSkip: %s, opening: %s)", (skips, hasOpening) => {
+    const frames = messages.map((message) => bytesOf("usual", message));
+    const bytes = Buffer.concat(hasOpening ? [bytesOf("opening", first), ...frames] : frames);
+    for (let size = 1; size <= 20; size++) {
+      const read: unknown[] = [];
+      const decoder = usual.decoder(skips ? { onSkip: (count) => read.push(count) } : {});
+      const next = () => (hasOpening && read.length === 0 ? decoder.readAs(opening) : decoder.read());
+      const memory = Buffer.alloc(size);
+      for (const piece of piecesOf(bytes, [size])) {
+        memory.set(piece);
+        decoder.push(memory.subarray(0, piece.length));
+        for (let message = next(); message !== undefined; message = next()) read.push(structuredClone(message));
+        memory.fill(0xee);
+      }
+      expect(read).toEqual(hasOpening ? [first, ...messages] : messages);
+    }
+  });
 });
 
 test("a writer refuses a frame that would not be read back", () => {

@@ -29,7 +29,7 @@ export class ByteQueue {
     if (this.length === 0) this.#use(nothing, 0, false);
   }
 
-  /** Lets go of memory that the remaining bytes do not need, because they may have to wait for long. */
+  /** Prepares the remaining bytes for a wait: they leave the piece, whose owner may reuse it, and memory that they do not need. */
   shrink(): void {
     if (this.#isBorrowed || this.#store.length > 4 * this.length) this.#move(this.length);
   }

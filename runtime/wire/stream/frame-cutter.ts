@@ -57,7 +57,7 @@ export class FrameCutter {
     if (frameEnd !== this.#followed && !this.#isRefused) this.#changeFamily();
   }
 
-  /** Adds the next bytes of the stream. They must not change while a frame or message of them is in use. */
+  /** Adds the next bytes of the stream. They must not change until `read` gives `undefined`, nor while a frame or message of them is in use. */
   push(chunk: Uint8Array): void {
     if (!isBytes(chunk)) throw invalidValue("chunk", 0, chunk, "a Uint8Array");
     if (this.#line !== undefined) this.#line.push(chunk);
@@ -124,6 +124,17 @@ export class FrameCutter {
       at += piece.length;
     }
     return rest;
+  }
+
+  /**
+   * Copies the unread bytes, so that the memory of their chunks can be reused.
+   * @internal
+   */
+  releaseChunks(): void {
+    this.#line?.releaseChunks();
+    this.#chunk = this.#chunk.slice(this.#at);
+    this.#at = 0;
+    for (const chunk of this.#waiting.splice(this.#waitingAt)) this.#waiting.push(new Uint8Array(chunk));
   }
 
   /** The new family reads the collected bytes again, also those that the other one has refused. */

@@ -50,6 +50,7 @@ export class LineCutter {
       if (end === -1) {
         this.#searched = Math.max(0, bytes.length - this.#delimiter.length + 1);
         if (this.#dropped + this.#searched > 2 * this.maxSize) this.#drop(this.#searched);
+        this.releaseChunks();
         return undefined;
       }
       const count = this.#dropped + end;
@@ -88,8 +89,8 @@ export class LineCutter {
     return this.#queue.view().slice();
   }
 
-  /** Lets go of memory that the remaining bytes do not need. */
-  shrink(): void {
+  /** Like `FrameCutter.releaseChunks`. */
+  releaseChunks(): void {
     this.#queue.shrink();
   }
 

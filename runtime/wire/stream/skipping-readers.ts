@@ -22,6 +22,8 @@ export interface SkippingReader {
   push(chunk: Uint8Array): void;
   read<Message>(family: StreamFamily<Message>, end: End): Message | undefined;
   rest(): Uint8Array;
+  /** Like `FrameCutter.releaseChunks`. */
+  releaseChunks(): void;
 }
 
 /** For frames that end where their fields do. After damage it searches the next frame. */
@@ -49,7 +51,8 @@ export class SearchingReader implements SkippingReader {
   }
 
   push(chunk: Uint8Array): void {
-    this.#walk.append(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length));
+    // A walk keeps views of frames that it has not decided yet, and the caller may reuse the chunk meanwhile.
+    this.#walk.append(new Uint8Array(chunk));
   }
 
   read<Message>(family: StreamFamily<Message>, end: End): Message | undefined {
@@ -65,6 +68,9 @@ export class SearchingReader implements SkippingReader {
   rest(): Uint8Array {
     return this.#walk.bytes.slice();
   }
+
+  /** `push` has copied them. */
+  releaseChunks(): void {}
 
   /** The next bytes are a frame that the caller has read. */
   pass(count: number): void {
@@ -111,6 +117,10 @@ export class SkippingLineReader implements SkippingReader {
 
   rest(): Uint8Array {
     return this.#cutter.rest();
+  }
+
+  releaseChunks(): void {
+    this.#cutter.releaseChunks();
   }
 }
 

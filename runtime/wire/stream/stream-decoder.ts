@@ -44,11 +44,15 @@ export class StreamDecoder<Message> implements Iterable<Message> {
     else this.#frames = new SkippingLineReader(frameEnd.line, onSkip, options);
   }
 
-  /** Adds the next bytes of the stream. Payloads are views of them, so they must not change while messages are in use. */
+  /**
+   * Adds the next bytes of the stream. They must not change until reading gives `undefined`. Payloads are views of them, so neither
+   * while messages are in use.
+   */
   push(chunk: Uint8Array): this {
     if (!isBytes(chunk)) throw invalidValue("chunk", 0, chunk, "a Uint8Array");
     if (chunk.length > 0) this.#end = "arrival";
-    this.#frames.push(chunk);
+    // The frames stay unread while an opening is awaited, which can take longer than the chunk lasts.
+    this.#frames.push(this.#trial === undefined ? chunk : new Uint8Array(chunk));
     this.#trial?.cutter.push(chunk);
     return this;
   }
@@ -118,6 +122,7 @@ export class StreamDecoder<Message> implements Iterable<Message> {
     const message = cutter.take(family.decode);
     if (message === undefined) {
       if (this.#end === "stream") cutter.end();
+      if (known === undefined) this.#frames.releaseChunks();
       this.#trial = { family, cutter };
       return undefined;
     }
