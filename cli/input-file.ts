@@ -1,4 +1,8 @@
-import { createReadStream, fstatSync, statSync } from "node:fs";
+import { createReadStream, fstatSync, open } from "node:fs";
+import { Socket } from "node:net";
+import type { Readable } from "node:stream";
+import { isatty, ReadStream as TerminalStream } from "node:tty";
+import { promisify } from "node:util";
 import { reasonOf } from "../codegen/output.ts";
 import { CommandError } from "./command.ts";
 
@@ -12,13 +16,13 @@ export interface InputFile {
   close(): void;
 }
 
-/** `-` is standard input. With `endsAtInterrupt`, Ctrl+C ends a pipe or a device like a file, and not the process. */
+/** `-` is standard input. With `endsAtInterrupt`, Ctrl+C ends a pipe or a serial port like a file, and not the process. */
 export function inputFile(
   path: string,
   { endsAtInterrupt = false }: { readonly endsAtInterrupt?: boolean } = {},
 ): InputFile {
   const name = path === "-" ? "standard input" : path;
-  let stream: NodeJS.ReadStream | ReturnType<typeof createReadStream> | undefined;
+  let stream: Readable | undefined;
   let isInterrupted = false;
   const interrupt = () => {
     // The writer of a pipe gets the signal too, and sends what it has left.
@@ -29,9 +33,8 @@ export function inputFile(
   };
   async function* chunks(): AsyncGenerator<Uint8Array> {
     try {
-      if (endsAtInterrupt && !(path === "-" ? fstatSync(0) : statSync(path)).isFile())
-        process.once("SIGINT", interrupt);
-      stream = path === "-" ? process.stdin : createReadStream(path);
+      stream = path === "-" ? process.stdin : await streamOf(path);
+      if (endsAtInterrupt && stream instanceof Socket) process.once("SIGINT", interrupt);
       yield* stream;
     } catch (error) {
       if (isInterrupted) return;
@@ -41,6 +44,15 @@ export function inputFile(
     }
   }
   return { name, chunks: chunks(), close: () => stream?.destroy() };
+}
+
+/** Nothing ends a file's stream while its read waits for a silent sender. So pipes and terminals get a kind of `Socket`. */
+async function streamOf(path: string): Promise<Readable> {
+  const fd = await promisify(open)(path, "r");
+  if (isatty(fd)) return new TerminalStream(fd);
+  // On macOS a `Socket` would miss the end of a named pipe.
+  const isPipe = process.platform === "linux" && fstatSync(fd).isFIFO();
+  return isPipe ? new Socket({ fd, writable: false }) : createReadStream(path, { fd });
 }
 
 const lastBytesMs = 200;

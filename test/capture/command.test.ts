@@ -1,6 +1,7 @@
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { open } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -94,6 +95,23 @@ test("Ctrl+C ends a pipe like a file, so what waits for a missing segment is sho
   child.stdin.write(pcap([ipv4({ sequence: 1, payload: publish(1) }), ipv4({ sequence: 15, payload: publish(3) })]));
   await expect.poll(() => lines).toHaveLength(1);
   child.kill("SIGINT");
+  expect([await closed, lines.length]).toEqual([[1, null], 2]);
+});
+
+test.each(["Ctrl+C", "its writer"])("%s ends a silent pipe that is named by its path", async (ender) => {
+  const path = join(mkdtempSync(join(folder, "pipe-")), "pipe");
+  execFileSync("mkfifo", [path]);
+  const child = spawn(process.execPath, [...sourceFlags, main, "decode", "--schema", mqtt, path]);
+  onTestFinished(() => void child.kill());
+  const closed = once(child, "close");
+  const lines: string[] = [];
+  createInterface(child.stdout).on("line", (line) => lines.push(line));
+  const pipe = await open(path, "r+");
+  onTestFinished(() => pipe.close());
+  await pipe.write(pcap([ipv4({ sequence: 1, payload: publish(1) }), ipv4({ sequence: 15, payload: publish(3) })]));
+  await expect.poll(() => lines).toHaveLength(1);
+  if (ender === "Ctrl+C" && process.platform === "linux") child.kill("SIGINT");
+  else await pipe.close();
   expect([await closed, lines.length]).toEqual([[1, null], 2]);
 });
 
