@@ -18,8 +18,8 @@ export interface Command {
   /** The text that `hawser NAME --help` prints. */
   readonly usage: string;
   /**
-   * `args` are the arguments after the command's name, without `--help`. Throws a CommandError if the command cannot do
-   * its work.
+   * `args` are the arguments after the command's name, without the option `--help`. Throws a CommandError if the command
+   * cannot do its work.
    */
   run(args: readonly string[], output: CommandOutput): Promise<ExitCode>;
 }

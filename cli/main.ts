@@ -23,7 +23,8 @@ async function run(args: readonly string[], output: CommandOutput): Promise<Exit
   }
   const command = allCommands.find((candidate) => candidate.name === name);
   if (command === undefined) throw new CommandError(unknownCommand(name));
-  if (rest.includes("--help") || rest.includes("-h")) {
+  const options = rest.includes("--") ? rest.slice(0, rest.indexOf("--")) : rest;
+  if (options.includes("--help") || options.includes("-h")) {
     output.print(command.usage);
     return 0;
   }

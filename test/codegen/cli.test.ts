@@ -61,6 +61,8 @@ describe("hawser", () => {
     [["generate", "a", "b"], "generate takes one schema, got a b"],
     [["check", "--frob", "a"], "unknown option '--frob' (see hawser check --help)"],
     [["check", "none.yaml"], "cannot read none.yaml: no such file or directory"],
+    [["check", "--", "-h"], "cannot read -h: no such file or directory"],
+    [["check", "--", "--help"], "cannot read --help: no such file or directory"],
     [["check", "."], "cannot read .: it is a directory"],
     [["check", "latin1.yaml"], "cannot read latin1.yaml: it is not UTF-8 text"],
     [["generate", "small.yaml"], "generate needs --out DIR (see hawser generate --help)"],
