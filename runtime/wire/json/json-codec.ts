@@ -13,16 +13,16 @@ export interface JsonCodec<Message, Read = Message> {
   /** The message of a JSON text. An encoder accepts the result, in the newest version that has a place for it. */
   readonly fromJson: (text: string | Uint8Array, options?: JsonOptions) => Read;
   /** The same for JSON that `parseJson` has parsed, or `JSON.parse`, which does not notice duplicate keys. */
-  readonly fromJsonValue: (
-    json: unknown,
-    options?: Pick<JsonOptions, "type" | "bytesAsText" | "missingAsNull">,
-  ) => Read;
+  readonly fromJsonValue: (json: unknown, options?: Omit<JsonOptions, keyof JsonLimits>) => Read;
 }
 
 export interface JsonOptions extends JsonLimits {
   /** The only message to accept. The JSON may then leave `type` out. */
   readonly type?: string | undefined;
-  /** Takes bytes as `hawser decode --text` prints them: as their text in UTF-8, or as `{"$bytes": "00ff"}`. */
+  /**
+   * Takes bytes as `hawser decode --text` prints them: as their text in UTF-8, or as `{"$bytes": "00ff"}`.
+   * @internal
+   */
   readonly bytesAsText?: boolean | undefined;
   /** Takes a missing field of the type `null<n, T>` for null, because some encoders never write null. */
   readonly missingAsNull?: boolean | undefined;
