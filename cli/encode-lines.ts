@@ -10,7 +10,6 @@ export interface EncodeOptions {
   readonly version: string | undefined;
   readonly prefixBytes: number | undefined;
   readonly isHex: boolean;
-  readonly isText?: boolean;
 }
 
 /** Writes the frames of JSON lines, up to the first line that is no message. */
@@ -34,7 +33,7 @@ export async function writeFrames(
       number++;
       if (line.every((byte) => byte <= space)) continue;
       try {
-        frames.push(inStream(frameOf(line, codecs, family, version, options.isText === true), codecs, options));
+        frames.push(inStream(frameOf(line, codecs, family, version), codecs, options));
       } catch (error) {
         if (!(error instanceof WireError || error instanceof CommandError)) throw error;
         write(frames);
@@ -53,7 +52,6 @@ function frameOf(
   codecs: FamilyCodecs,
   given: FamilyCodec | undefined,
   version: number | undefined,
-  isText: boolean,
 ): Uint8Array {
   const json = parseJson(line);
   const own = isLineOfDecode(json) ? json : { message: json };
@@ -64,8 +62,7 @@ function frameOf(
   if (family === undefined)
     throw new CommandError(`--family must say which it is: ${codecs.all.map(({ name }) => name).join(", ")}`);
   const ownVersion = own.version === undefined ? undefined : versionNamed(codecs, String(own.version));
-  // A line of decode without the key has hexadecimal digits, whatever the option says.
-  const bytesAsText = own.family === undefined ? isText : own.text === true;
+  const bytesAsText = own.text === true;
   return family.encode(family.json.fromJsonValue(own.message, { bytesAsText }), version ?? ownVersion);
 }
 

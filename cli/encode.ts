@@ -17,7 +17,6 @@ Options:
   --family NAME        the family of the messages (default: that of each line, or the only one)
   --version N          the version to write, if frames have one (default: that of each line, or the newest)
   --length-prefix N    write the length of each frame before it, in N bytes, big-endian
-  --text               bytes are given as text, or as {"$bytes":"00ff"}; the lines of decode --text say so themselves
   --hex                write a line of hexadecimal digits for each frame, in place of its bytes
 
 If the schema has a line, frames get its escaping and delimiters, unless --length-prefix is given.
@@ -35,7 +34,6 @@ Examples:
       version: text,
       "length-prefix": text,
       hex: { type: "boolean" },
-      text: { type: "boolean" },
     } as const;
     const { values, positionals } = parseOptions("encode", args, options);
     const [path = "-", ...more] = positionals;
@@ -50,7 +48,7 @@ Examples:
     const { writeFrames } = await import("./encode-lines.ts");
     const codecs = await FamilyCodecs.load(document, values.schema);
     const file = inputFile(path);
-    const { family, version, hex: isHex = false, text: isText = false } = values;
-    return writeFrames(file, codecs, { family, version, prefixBytes, isHex, isText }, output).finally(file.close);
+    const { family, version, hex: isHex = false } = values;
+    return writeFrames(file, codecs, { family, version, prefixBytes, isHex }, output).finally(file.close);
   },
 };

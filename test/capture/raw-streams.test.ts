@@ -106,7 +106,7 @@ describe("encode", () => {
     [{ $bytes: "ff" }, "ff"],
   ])("with --text the payload %j is the bytes %s, in both directions", async (payload, digits) => {
     const message = { type: "Publish", duplicate: false, qos: 0, retain: false, topicName: "a", payload };
-    const [frame = ""] = (await encoded(mqtt, JSON.stringify(message), { isText: true })).printed;
+    const [frame = ""] = (await encoded(mqtt, JSON.stringify({ text: true, message }))).printed;
     expect(frame.slice(10)).toBe(digits);
     expect((await decoded(mqtt, hex(frame), {}, true)).lines).toMatchObject([{ message }]);
   });
