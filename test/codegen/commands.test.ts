@@ -298,6 +298,13 @@ messages:
   });
 });
 
+test.each(["typescript", "python", "manual", "vectors"])("generate warns as check does, for %s", async (emit) => {
+  write("idle.yaml", minimalSchema({}).replace("tag: u8", 'tag: u8, trailer: { sum: "check<u32, crc32>" }'));
+  const out = join(directory, `idle-${emit}`);
+  const { status, stderr } = await hawser("generate", "idle.yaml", "--out", out, "--emit", emit);
+  expect([status, stderr.match(/warning L\d+/g)]).toEqual([0, ["warning L023"]]);
+});
+
 describe.each(allCommands)("hawser $name", ({ name, summary, usage }) => {
   test("explains itself", () => {
     expect(summary).toMatch(/^[a-z].*[^.]$/);
