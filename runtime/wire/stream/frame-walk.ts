@@ -27,7 +27,8 @@ export interface WalkHost {
 
 /**
  * Goes through a stream that may be damaged. Each byte becomes a part of a frame, or is reported as skipped. The readers of
- * streams and `hawser decode` both use it. stream_search.py and stream_search.go have the same rules for one family.
+ * streams and `hawser decode` both use it. The runtimes in codegen/emit have the same rules for one family: stream_search.py,
+ * stream_search.go, stream_search.rs and stream.c.
  */
 export class FrameWalk {
   readonly #host: WalkHost;
