@@ -31,17 +31,8 @@ export interface FrameSigns {
   readonly instructions?: readonly Instruction[];
 }
 
-export interface FrameEndOptions {
-  /** Also cuts frames with an unknown tag, if the header has their length. Otherwise such a tag is refused at once. */
-  readonly skipsTags?: boolean | undefined;
-}
-
 /** Plans the way to the end of a frame, or says why the frames of a family have none. */
-export function frameEnd(
-  model: Model,
-  family: Family,
-  options: FrameEndOptions = {},
-): FrameEnd | { readonly reason: string } {
+export function frameEnd(model: Model, family: Family): FrameEnd | { readonly reason: string } {
   const { line, maxSize, all } = model;
   const limit = maxSize === undefined ? {} : { maxSize: byteCount(maxSize) };
   const isOpening = Object.values(model.openings ?? {}).some((names) => names.includes(family.name));
@@ -49,8 +40,8 @@ export function frameEnd(
   const bits = { checkedBits: checkedBits(family, all) };
   if (line !== undefined) return { instructions: [], ...traits, line, search: bits };
   try {
-    const instructions = instructionsOf(model, family, options);
-    const lenient = instructionsOf(model, family, { skipsTags: true });
+    const instructions = instructionsOf(model, family, false);
+    const lenient = instructionsOf(model, family, true);
     const [marker, unlisted] = [frameMarker(family, all), unlistedOf(family, all)];
     const search = {
       ...(marker && { marker }),
@@ -65,12 +56,13 @@ export function frameEnd(
   }
 }
 
-function instructionsOf(model: Model, family: Family, options: FrameEndOptions): readonly Instruction[] {
+/** `skipsTags`: also cuts frames with an unknown tag, if the header has their length. Otherwise such a tag is refused at once. */
+function instructionsOf(model: Model, family: Family, skipsTags: boolean): readonly Instruction[] {
   const routines = new Map<string, Block>();
   const { magic, version: number, size } = headerOf(model);
   const cases = model.versions.map((version) => ({
     ranges: only(wireNumberOf(version)),
-    body: versionBlock(version, family, size, routines, options),
+    body: versionBlock(version, family, size, routines, skipsTags),
   }));
   const signature: Block = [{ op: "expect", bytes: magic, code: "ERR_WIRE_BAD_SIGNATURE", path: "frame.signature" }];
   const unknown = refusal(
@@ -108,10 +100,10 @@ function versionBlock(
   family: Family,
   headerSize: number,
   routines: Map<string, Block>,
-  options: FrameEndOptions,
+  skipsTags: boolean,
 ): Block {
   const plan = (references: References, into: Map<string, Block>) =>
-    new FrameBlocks(version, family, new ValueBlocks(version, references, into), options).frame(headerSize);
+    new FrameBlocks(version, family, new ValueBlocks(version, references, into), skipsTags).frame(headerSize);
   const references = referencesIn(bodyIn(version, family), version);
   const trial = new Map<string, Block>();
   const loaded = new Set([plan(references, trial), ...trial.values()].flatMap((block) => registersIn(block, "load")));
@@ -123,13 +115,13 @@ class FrameBlocks {
   readonly #version: VersionModel;
   readonly #family: Family;
   readonly #values: ValueBlocks;
-  readonly #options: FrameEndOptions;
+  readonly #skipsTags: boolean;
 
-  constructor(version: VersionModel, family: Family, values: ValueBlocks, options: FrameEndOptions) {
+  constructor(version: VersionModel, family: Family, values: ValueBlocks, skipsTags: boolean) {
     this.#version = version;
     this.#family = family;
     this.#values = values;
-    this.#options = options;
+    this.#skipsTags = skipsTags;
   }
 
   frame(headerSize: number): Block {
@@ -176,7 +168,7 @@ class FrameBlocks {
       choice,
       path,
       bodyOf,
-      (shown) => (this.#options.skipsTags ? this.#anyHeader(choice, hasLength) : undefined) ?? refused(shown),
+      (shown) => (this.#skipsTags ? this.#anyHeader(choice, hasLength) : undefined) ?? refused(shown),
     );
   }
 

@@ -142,9 +142,9 @@ test("frames can follow a length of their own, and a cutter can pass over unknow
   const decoder = messageStream(lengthPrefix(2), open.codec.decode).decoder();
   const messages = chunks(bytes("00020107 000101"), 3).flatMap((chunk) => [...decoder.push(chunk)]);
   expect(messages).toEqual([Uint8Array.of(7), Uint8Array.of()].map((value) => ({ type: "Rest", value })));
-  const end = frameEnd(counted.schema.model, counted.family, { skipsTags: true });
+  const end = frameEnd(counted.schema.model, counted.family);
   if ("reason" in end) throw new Error(end.reason);
-  expect(frameMeasurer(end)(bytes("cafe7f0009"))).toBe(130);
+  expect(frameMeasurer({ instructions: end.search.instructions ?? [] })(bytes("cafe7f0009"))).toBe(130);
 });
 
 const size = 16 * 2 ** 20;
