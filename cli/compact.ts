@@ -1,6 +1,7 @@
 import type { Finding } from "../runtime/engine/compaction/index.ts";
 import { forPeople } from "./backup-progress.ts";
 import { type Command, CommandError, parseOptions } from "./command.ts";
+import { countText } from "./schema-file.ts";
 import { selectedStore, storeOptions, storeUsage } from "./store-options.ts";
 
 export const compactCommand: Command = {
@@ -63,7 +64,7 @@ function lineOf(finding: Finding, isMemberNamed: boolean): string {
     case "snapshot":
       return `It keeps the snapshot of entry ${finding.index}, with every row that existed then.`;
     case "laterEntries":
-      return `Deleted rows may remain, because no snapshot contains ${counted(finding.count, "entry", "entries")} of the log. Start the server, stop it cleanly, which takes a snapshot, and compact again.`;
+      return `Deleted rows may remain, because no snapshot contains ${countText(finding.count, "entry", "entries")} of the log. Start the server, stop it cleanly, which takes a snapshot, and compact again.`;
     case "severalSnapshots":
       return `Deleted rows may remain, because ${finding.count} snapshots stay. ${
         isMemberNamed
@@ -71,7 +72,7 @@ function lineOf(finding: Finding, isMemberNamed: boolean): string {
           : "Only etcd knows which of them the cluster needs: give --etcd and --member."
       }`;
     case "hardLinks":
-      return `Deleted rows may remain, because the former data.mdb has ${counted(finding.count, "hard link")} elsewhere. Delete every such copy.`;
+      return `Deleted rows may remain, because the former data.mdb has ${countText(finding.count, "hard link")} elsewhere. Delete every such copy.`;
     case "foreignFile":
       return `${quoted(finding.path)} does not belong to hawser, and stays as it is.`;
     case "notSearched":
@@ -79,7 +80,7 @@ function lineOf(finding: Finding, isMemberNamed: boolean): string {
     case "inFile":
       return `Found in the file ${quoted(finding.path)}.`;
     case "inEntries":
-      return `Found in ${counted(finding.count, "entry", "entries")} of the log, from entry ${finding.firstIndex} on.`;
+      return `Found in ${countText(finding.count, "entry", "entries")} of the log, from entry ${finding.firstIndex} on.`;
     case "inSnapshot":
       return `Found in the snapshot of entry ${finding.index}, in ${placeOf(finding)}.`;
   }
@@ -90,42 +91,38 @@ function placeOf({ record, count, expiresAt }: Finding & { readonly type: "inSna
     case "State":
       return "the state: a row still has it";
     case "Response":
-      return `${counted(count, "kept answer")}: the client's next command or the end of its session removes an answer`;
+      return `${countText(count, "kept answer")}: the client's next command or the end of its session removes an answer`;
     case "Key":
-      return `${counted(count, "idempotency key")}, kept until ${new Date(expiresAt).toJSON()}`;
+      return `${countText(count, "idempotency key")}, kept until ${new Date(expiresAt).toJSON()}`;
     case "Work":
-      return counted(count, "job");
+      return countText(count, "job");
     case "Queued":
-      return `${counted(count, "queued job")}: let the line go on, or end a job with hawser work --cancel`;
+      return `${countText(count, "queued job")}: let the line go on, or end a job with hawser work --cancel`;
     case "Head":
-      return `the name of ${counted(count, "line")} of jobs: it ends with its last job`;
+      return `the name of ${countText(count, "line")} of jobs: it ends with its last job`;
     case "FailedJob":
-      return `${counted(count, "failed job")}: find them with hawser work --failed, and use --retry or --drop`;
+      return `${countText(count, "failed job")}: find them with hawser work --failed, and use --retry or --drop`;
     case "HandledJob":
-      return `${counted(count, "handled job")}, listed for a week: find them with hawser work --failed, and use --drop`;
+      return `${countText(count, "handled job")}, listed for a week: find them with hawser work --failed, and use --drop`;
     case "FailedTimer":
-      return `${counted(count, "failed timer")}: find them with hawser timers --failed, and use --retry or --cancel`;
+      return `${countText(count, "failed timer")}: find them with hawser timers --failed, and use --retry or --cancel`;
     case "Schedule":
-      return `the key of ${counted(count, "repeating timer")}: hawser timers --cancel ends one`;
+      return `the key of ${countText(count, "repeating timer")}: hawser timers --cancel ends one`;
     case "Problem":
-      return `${counted(count, "error")} of handlers: each ends with its failure, which hawser timers --failed or hawser work --failed lists`;
+      return `${countText(count, "error")} of handlers: each ends with its failure, which hawser timers --failed or hawser work --failed lists`;
     case "Migration":
       return "the row that a migration has last looked at: let the migration end";
     case "Catalog":
       return "the stored schema";
     case "Timer":
-      return `the key of ${counted(count, "timer")}`;
+      return `the key of ${countText(count, "timer")}`;
     case "ServerRequest":
-      return `${counted(count, "server request")} that no client has acknowledged`;
+      return `${countText(count, "server request")} that no client has acknowledged`;
     case "Session":
-      return counted(count, "session");
+      return countText(count, "session");
     default:
-      return `${counted(count, "record")} of the type ${record}`;
+      return `${countText(count, "record")} of the type ${record}`;
   }
-}
-
-function counted(count: number, one: string, many = `${one}s`): string {
-  return `${count} ${count === 1 ? one : many}`;
 }
 
 /** The name of a file can have control characters. */

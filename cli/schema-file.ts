@@ -45,6 +45,6 @@ export async function readBinaryFile(path: string): Promise<Uint8Array> {
 }
 
 /** `1 error`, `2 errors` */
-export function countText(count: number, noun: string): string {
-  return count === 1 ? `1 ${noun}` : `${count} ${noun}s`;
+export function countText(count: number, one: string, many = `${one}s`): string {
+  return `${count} ${count === 1 ? one : many}`;
 }
