@@ -1,5 +1,6 @@
 import type { BackupInfo } from "../runtime/server/backup/backup-file.ts";
 import { CommandError, type CommandOutput } from "./command.ts";
+import { escaped } from "./log-lines.ts";
 
 /** Shows how far a step has come: a line on standard error every two seconds, so short work prints nothing. */
 export class Progress {
@@ -39,7 +40,7 @@ export function describeStore(
   identity: { readonly service?: string | null | undefined; readonly storeId?: string | null | undefined } = {},
 ): string {
   const quoted = (name: string | null | undefined) =>
-    typeof name === "string" ? JSON.stringify(name).replace(/\p{C}/gu, " ") : "unknown";
+    typeof name === "string" ? escaped(JSON.stringify(name)) : "unknown";
   return `service: ${quoted(identity.service)}, store: ${quoted(identity.storeId)}`;
 }
 

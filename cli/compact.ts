@@ -1,6 +1,7 @@
 import type { Finding } from "../runtime/engine/compaction/index.ts";
 import { forPeople } from "./backup-progress.ts";
 import { type Command, CommandError, parseOptions } from "./command.ts";
+import { escaped } from "./log-lines.ts";
 import { countText } from "./schema-file.ts";
 import { selectedStore, storeOptions, storeUsage } from "./store-options.ts";
 
@@ -127,7 +128,7 @@ function placeOf({ record, count, expiresAt }: Finding & { readonly type: "inSna
 
 /** The name of a file can have control characters. */
 function quoted(path: string): string {
-  return `"${path.replace(/\p{C}/gu, "?")}"`;
+  return escaped(JSON.stringify(path));
 }
 
 function usageError(problem: string): CommandError {

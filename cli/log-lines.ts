@@ -213,7 +213,7 @@ function valueText(value: Value | undefined): string {
   return `{${fields.map(([name, item]) => `${/^\w+$/.test(name) ? name : JSON.stringify(name)}: ${valueText(item)}`).join(", ")}}`;
 }
 
-/** Writes characters that a terminal would obey, or that reverse a line, as escapes of JSON. They occur only in quotes. */
+/** Writes characters that a terminal would obey, or that reverse a line, as escapes of JSON. So JSON keeps its meaning. */
 export function escaped(line: string): string {
   return line.replace(obeyed, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }

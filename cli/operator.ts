@@ -3,6 +3,7 @@ import { request as requestHttps } from "node:https";
 import { setTimeout as delay } from "node:timers/promises";
 import { describeStore } from "./backup-progress.ts";
 import { CommandError } from "./command.ts";
+import { escaped } from "./log-lines.ts";
 import { secretIn, secretOfServer } from "./store-options.ts";
 
 /** The options of the commands that ask a service's admin endpoints, for `parseOptions`. */
@@ -43,7 +44,7 @@ export class Refusal extends CommandError {
     status: number | undefined,
     { error, reason: ofProbe, position }: Readonly<Record<string, unknown>>,
   ) {
-    const reason = String(error ?? ofProbe).replace(/\p{Cc}/gu, " ");
+    const reason = escaped(String(error ?? ofProbe));
     super(`${origin} answers: ${reason}`);
     this.status = status;
     this.reason = reason;

@@ -1,6 +1,7 @@
 import { roughDuration } from "../../runtime/protocol/shared/rough-duration.ts";
 import { type Command, parseOptions } from "../command.ts";
 import { discreet } from "../discreet-command.ts";
+import { escaped } from "../log-lines.ts";
 import { endpointsOf, getJson, noEndpoint, operatorOptions, timeoutOf, tokenOf } from "../operator.ts";
 import { type Asked, reportOf, type ServiceReport, type StatusAnswer } from "./service-report.ts";
 
@@ -32,9 +33,9 @@ Example:
     const asked = await Promise.all(endpoints.map((endpoint) => askStatus(endpoint, token, timeoutMs)));
     const report = reportOf(asked);
     const hasAnswers = asked.some((each) => "answer" in each);
-    if (values.json) output.print(JSON.stringify(report));
-    else if (hasAnswers) for (const line of linesOf(report)) output.print(line.replace(/\p{C}/gu, " "));
-    else for (const { text } of report.problems) output.printError(text);
+    if (values.json) output.print(escaped(JSON.stringify(report)));
+    else if (hasAnswers) for (const line of linesOf(report)) output.print(escaped(line));
+    else for (const { text } of report.problems) output.printError(escaped(text));
     if (!hasAnswers) return 2;
     return report.problems.length === 0 ? 0 : 1;
   },

@@ -1,4 +1,7 @@
+import { once } from "node:events";
 import { writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { connect } from "hawser/client";
 import { startService } from "hawser/run";
 import { expect, test } from "vitest";
@@ -99,4 +102,13 @@ test("a certificate that ends soon and a full room for keys are problems", async
     { code: "warning", text: expect.stringContaining("ends soon") },
     { code: "keysFull" },
   ]);
+});
+
+test("it escapes the characters of an error that a terminal would obey", async () => {
+  const error = "one\u001b[2J\u202etwo";
+  const server = createServer((_, response) => response.writeHead(500).end(JSON.stringify({ error })));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  cleanup(() => void server.close());
+  const { code, printed } = await operator().status(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  expect([code, printed]).toEqual([2, expect.stringContaining("answers: one\\u001b[2J\\u202etwo")]);
 });

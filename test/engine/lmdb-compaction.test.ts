@@ -102,7 +102,7 @@ test("files of others stay, and are searched to their end", async () => {
   const { exitCode, stdout } = await compact(directory, "--find", mark);
   expect(exitCode).toBe(1);
   expect(stdout).toMatch(/old" does not belong to hawser/);
-  expect(stdout).toMatch(/link" was not searched: it is a link.\nFound in the file ".*old\/export\?".\n$/);
+  expect(stdout).toMatch(/link" was not searched: it is a link.\nFound in the file ".*old\/export\\u001b".\n$/);
   expect(markedFiles(directory)).toEqual(["old/export\x1b"]);
 });
 
