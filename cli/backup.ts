@@ -2,7 +2,7 @@ import { createReadStream } from "node:fs";
 import type { BackupInfo } from "../runtime/server/backup/backup-file.ts";
 import { type BackupPlace, dropsOutput, intoPlace, type Write } from "./backup-place.ts";
 import { describeBackup, describeStore, forPeople, Progress } from "./backup-progress.ts";
-import { type Command, CommandError, type CommandOutput, parseOptions } from "./command.ts";
+import { type Command, CommandError, type CommandOutput, parseOptions, usageError } from "./command.ts";
 import { discreet } from "./discreet-command.ts";
 import { findLeader, type Leader, operatorOptions, operatorUsage } from "./operator.ts";
 
@@ -32,7 +32,7 @@ Example:
     const options = { ...operatorOptions, out: { type: "string" }, final: { type: "boolean" } } as const;
     const { values, positionals } = parseOptions("backup", args, options);
     const { out, final: isFinal = false } = values;
-    if (out === undefined || out === "") throw new CommandError("backup needs --out FILE (see hawser backup --help)");
+    if (out === undefined || out === "") throw usageError("backup", "backup needs --out FILE");
     if (out === "-" && process.stdout.isTTY)
       throw new CommandError("a backup is no text, so it is not written to a terminal");
     if (out === "-" && isFinal && dropsOutput()) {

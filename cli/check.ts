@@ -4,7 +4,7 @@ import type { Lock } from "../codegen/evolution/lock.ts";
 import type { Permissions } from "../codegen/evolution/permissions.ts";
 import type { Diagnostic } from "../codegen/schema/diagnostics.ts";
 import { isLibrary } from "../codegen/schema/document.ts";
-import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions } from "./command.ts";
+import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions, usageError } from "./command.ts";
 import { countText, printDiagnostics, readTextFile } from "./schema-file.ts";
 import { type LoadedSchema, loadSchemaState, loadSchemaText, readLockOf, writeTextFile } from "./schema-state.ts";
 
@@ -43,7 +43,7 @@ Examples:
       "allow-source": { type: "boolean" },
     });
     const [schema, old, ...more] = positionals;
-    if (schema === undefined) throw new CommandError("check needs the path of a schema (see hawser check --help)");
+    if (schema === undefined) throw usageError("check", "check needs the path of a schema");
     if (more.length > 0) {
       throw new CommandError(`check takes a schema and an older one, got ${positionals.join(" ")}`);
     }

@@ -41,6 +41,11 @@ export class CommandError extends Error {
   override readonly name = "CommandError";
 }
 
+/** The error for wrong arguments, which points to the command's help. */
+export function usageError(command: string, problem: string, options?: ErrorOptions): CommandError {
+  return new CommandError(`${problem} (see hawser ${command} --help)`, options);
+}
+
 /** Runs a command, and prints a CommandError as one line on standard error. */
 export async function runCommand(
   program: string,
@@ -87,7 +92,7 @@ export function parseOptions<Options extends OptionConfigs>(
       dashed === undefined
         ? complaint.charAt(0).toLowerCase() + complaint.slice(1)
         : `--${dashed} has no value, or one that begins with a dash: write --${dashed}=VALUE`;
-    throw new CommandError(`${message} (see hawser ${command} --help)`, { cause: error });
+    throw usageError(command, message, { cause: error });
   }
 }
 
@@ -112,7 +117,7 @@ const dashedKey = /^-[\w.\-:+=^!/*?&<>()[\]{}@%$#]{39}$/;
 export function onlySchema(command: string, operands: readonly string[]): string {
   const [schema, ...more] = operands;
   if (schema === undefined) {
-    throw new CommandError(`${command} needs the path of a schema (see hawser ${command} --help)`);
+    throw usageError(command, `${command} needs the path of a schema`);
   }
   if (more.length > 0) throw new CommandError(`${command} takes one schema, got ${operands.join(" ")}`);
   return schema;
@@ -121,5 +126,5 @@ export function onlySchema(command: string, operands: readonly string[]): string
 /** Returns the schemas of a command that takes one or more, or throws a CommandError. */
 export function someSchemas(command: string, operands: readonly string[]): readonly string[] {
   if (operands.length > 0) return operands;
-  throw new CommandError(`${command} needs the path of a schema, or of several (see hawser ${command} --help)`);
+  throw usageError(command, `${command} needs the path of a schema, or of several`);
 }

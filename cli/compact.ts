@@ -1,6 +1,6 @@
 import type { Finding } from "../runtime/engine/compaction/index.ts";
 import { forPeople } from "./backup-progress.ts";
-import { type Command, CommandError, parseOptions } from "./command.ts";
+import { type Command, parseOptions, usageError } from "./command.ts";
 import { escaped } from "./log-lines.ts";
 import { countText } from "./schema-file.ts";
 import { selectedStore, storeOptions, storeUsage } from "./store-options.ts";
@@ -37,10 +37,10 @@ Example:
     const { values, positionals } = parseOptions("compact", args, { ...storeOptions, ...own });
     const { data, find: texts = [], member: memberId } = values;
     const [directory, ...more] = data === undefined ? positionals : [data, ...positionals];
-    if (!directory || more.length > 0) throw usageError("compact needs one directory");
-    if (texts.includes("")) throw usageError("--find is empty");
+    if (!directory || more.length > 0) throw usageError("compact", "compact needs one directory");
+    if (texts.includes("")) throw usageError("compact", "--find is empty");
     const store = selectedStore({ ...values, data: undefined });
-    if ((store === undefined) !== (memberId === undefined)) throw usageError("--etcd and --member belong together");
+    if ((store === undefined) !== (memberId === undefined)) throw usageError("compact", "--etcd and --member belong together");
     const member = store?.kind === "etcd" && memberId !== undefined ? { ...store.options, memberId } : undefined;
     const { compactDirectory } = await import("../runtime/engine/compaction/index.ts");
     const findings: Finding[] = [];
@@ -129,8 +129,4 @@ function placeOf({ record, count, expiresAt }: Finding & { readonly type: "inSna
 /** The name of a file can have control characters. */
 function quoted(path: string): string {
   return escaped(JSON.stringify(path));
-}
-
-function usageError(problem: string): CommandError {
-  return new CommandError(`${problem} (see hawser compact --help)`);
 }

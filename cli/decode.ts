@@ -1,4 +1,4 @@
-import { type Command, CommandError, parseOptions } from "./command.ts";
+import { type Command, parseOptions, usageError } from "./command.ts";
 import { inputFile } from "./input-file.ts";
 import { loadSchemaFile } from "./schema-file.ts";
 import { parseTrafficOptions, trafficOptions, trafficOptionsHelp } from "./traffic-options.ts";
@@ -41,9 +41,7 @@ Examples:
     });
     const [path, ...more] = positionals;
     if (values.schema === undefined || path === undefined || more.length > 0)
-      throw new CommandError(
-        "decode needs --schema FILE and one input, or - for standard input (see hawser decode --help)",
-      );
+      throw usageError("decode", "decode needs --schema FILE and one input, or - for standard input");
     const options = { ...parseTrafficOptions(values), isText: values.text === true };
     const document = await loadSchemaFile(values.schema, output);
     if (document === undefined) return 1;

@@ -1,4 +1,4 @@
-import { type Command, CommandError, parseOptions } from "./command.ts";
+import { type Command, parseOptions, usageError } from "./command.ts";
 import { loadSchemaState } from "./schema-state.ts";
 
 export const diffCommand: Command = {
@@ -23,7 +23,7 @@ Examples:
     const { positionals } = parseOptions("diff", args, {});
     const [old, current, ...more] = positionals;
     if (old === undefined || current === undefined || more.length > 0) {
-      throw new CommandError("diff needs two states of a schema, the older one first (see hawser diff --help)");
+      throw usageError("diff", "diff needs two states of a schema, the older one first");
     }
     const fileOf = (operand: string) => (operand.startsWith("git:") ? undefined : operand);
     const before = await loadSchemaState(old, fileOf(current), output);

@@ -6,7 +6,7 @@ import { readKeyPair, readPublicKey } from "../runtime/security/key-file.ts";
 import { KeyFileError } from "../runtime/security/key-file-error.ts";
 import type { KeyPair } from "../runtime/security/key-pair.ts";
 import { decodeZ85 } from "../runtime/security/z85.ts";
-import { type Command, CommandError, type CommandOutput, parseOptions } from "./command.ts";
+import { type Command, CommandError, type CommandOutput, parseOptions, usageError } from "./command.ts";
 import { discreet } from "./discreet-command.ts";
 import type { Examination, ExaminationOptions } from "./doctor/index.ts";
 import { conclusion, stepLine } from "./doctor-report.ts";
@@ -93,9 +93,7 @@ async function examineEndpoint(
 function onlyEndpoint(operands: readonly string[]): string {
   const [endpoint, ...more] = operands;
   if (endpoint === undefined) {
-    throw new CommandError(
-      "doctor needs the address of a server, such as tcp://10.0.0.1:7000 (see hawser doctor --help)",
-    );
+    throw usageError("doctor", "doctor needs the address of a server, such as tcp://10.0.0.1:7000");
   }
   if (more.length > 0) throw new CommandError(`doctor takes one address, got ${operands.join(" ")}`);
   return endpoint;

@@ -1,4 +1,4 @@
-import { type Command, CommandError, parseOptions } from "./command.ts";
+import { type Command, CommandError, parseOptions, usageError } from "./command.ts";
 import { inputFile } from "./input-file.ts";
 import { loadSchemaFile } from "./schema-file.ts";
 import { parsePrefix } from "./traffic-options.ts";
@@ -38,7 +38,7 @@ Examples:
     const { values, positionals } = parseOptions("encode", args, options);
     const [path = "-", ...more] = positionals;
     if (values.schema === undefined || more.length > 0)
-      throw new CommandError("encode needs --schema FILE and at most one input (see hawser encode --help)");
+      throw usageError("encode", "encode needs --schema FILE and at most one input");
     if (values.hex !== true && process.stdout.isTTY)
       throw new CommandError("frames would garble the terminal: redirect the output, or add --hex");
     const prefixBytes = parsePrefix(values["length-prefix"]);

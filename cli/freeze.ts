@@ -2,7 +2,7 @@ import type { Finding } from "../codegen/evolution/findings.ts";
 import type { Lock } from "../codegen/evolution/lock.ts";
 import { isLibrary } from "../codegen/schema/document.ts";
 import { printFindings } from "./check.ts";
-import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions } from "./command.ts";
+import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions, usageError } from "./command.ts";
 import { readTextFile } from "./schema-file.ts";
 import { type LoadedSchema, loadSchemaText, readLockOf, writeTextFile } from "./schema-state.ts";
 
@@ -32,7 +32,7 @@ Example:
     const { values, positionals } = parseOptions("freeze", args, { write: { type: "boolean" } });
     const [number, schema, ...more] = positionals;
     if (number === undefined || schema === undefined || more.length > 0) {
-      throw new CommandError("freeze needs a version and the path of a schema (see hawser freeze --help)");
+      throw usageError("freeze", "freeze needs a version and the path of a schema");
     }
     if (!/^[1-9][0-9]*$/.test(number)) {
       throw new CommandError(`freeze needs the number of a version first, such as 1, not "${number}"`);

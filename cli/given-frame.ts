@@ -1,7 +1,7 @@
 import { buffer } from "node:stream/consumers";
 import { HexError } from "../codegen/hex/hex-error.ts";
 import { parseHex, resemblesHex, textOfFile } from "../codegen/hex/parse-hex.ts";
-import { CommandError } from "./command.ts";
+import { CommandError, usageError } from "./command.ts";
 import { readBinaryFile } from "./schema-file.ts";
 
 /** The frame that the operands of `hawser explain` give. */
@@ -16,7 +16,7 @@ export interface GivenFrame {
 
 export async function givenFrame(operands: readonly string[], isRaw: boolean): Promise<GivenFrame> {
   const [first] = operands;
-  if (first === undefined) throw new CommandError("explain needs a frame: HEX, FILE or - (see hawser explain --help)");
+  if (first === undefined) throw usageError("explain", "explain needs a frame: HEX, FILE or -");
   if (first === "-" && operands.length === 1) return frameOfFile(await buffer(process.stdin), "standard input", isRaw);
   if (isRaw && operands.length > 1) throw new CommandError("--raw needs one file, or - for standard input");
   if (isRaw) return frameOfFile(await readBinaryFile(first), first, isRaw);

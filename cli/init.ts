@@ -1,7 +1,7 @@
 import { readdir } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
 import { reasonOf } from "../codegen/output.ts";
-import { type Command, CommandError, parseOptions } from "./command.ts";
+import { type Command, CommandError, parseOptions, usageError } from "./command.ts";
 import { NewFiles } from "./init/new-files.ts";
 import { type OtherLanguage, otherLanguages } from "./init/other-languages.ts";
 import { pack, packageRoot } from "./init/own-package.ts";
@@ -34,7 +34,7 @@ Example:
     const options = { with: { type: "string" }, protocol: { type: "boolean" } } as const;
     const { positionals, values } = parseOptions("init", args, options);
     const [directory, ...more] = positionals;
-    if (!directory) throw new CommandError("init needs a directory (see hawser init --help)");
+    if (!directory) throw usageError("init", "init needs a directory");
     if (more.length > 0) throw new CommandError(`init takes one directory, got ${positionals.join(" ")}`);
     const kind = values.protocol ? "protocol" : "service";
     const languages = parseLanguages(values.with, kind === "protocol" ? "a package" : "a client");

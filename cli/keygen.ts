@@ -1,7 +1,7 @@
 import { KeyFileError } from "../runtime/security/key-file-error.ts";
 import { type KeyFilePlace, type KeyFiles, writeKeyFiles } from "../runtime/security/key-file-writing.ts";
 import { generateKeyPair, type KeyPair } from "../runtime/security/key-pair.ts";
-import { type Command, CommandError, parseOptions } from "./command.ts";
+import { type Command, CommandError, parseOptions, usageError } from "./command.ts";
 import { discreet } from "./discreet-command.ts";
 
 export const keygenCommand: Command = discreet({
@@ -39,7 +39,7 @@ Example:
 function onlyName(operands: readonly string[]): string {
   const [name, ...more] = operands;
   if (name === undefined || more.length > 0) {
-    throw new CommandError("keygen needs one name for the keys (see hawser keygen --help)");
+    throw usageError("keygen", "keygen needs one name for the keys");
   }
   // The name becomes a file name and must not lead to another directory.
   if (/^[A-Za-z0-9_][A-Za-z0-9._-]*$/.test(name)) return name;

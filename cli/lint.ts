@@ -1,5 +1,5 @@
 import { type LintId, lints } from "../codegen/schema/lint/lints.ts";
-import { type Command, CommandError, type CommandOutput, parseOptions, someSchemas } from "./command.ts";
+import { type Command, type CommandOutput, parseOptions, someSchemas, usageError } from "./command.ts";
 import { countText, printDiagnostics, readTextFile } from "./schema-file.ts";
 
 export const lintCommand: Command = {
@@ -47,6 +47,6 @@ async function lint(path: string, allowed: readonly LintId[], output: CommandOut
 
 function lintNamed(id: string): LintId {
   const known = Object.keys(lints).find((name): name is LintId => name === id);
-  if (known === undefined) throw new CommandError(`there is no lint "${id}" (see hawser lint --help)`);
+  if (known === undefined) throw usageError("lint", `there is no lint "${id}"`);
   return known;
 }

@@ -5,7 +5,7 @@ import type { Model } from "../codegen/model/model.ts";
 import { reasonOf } from "../codegen/output.ts";
 import type { SnapshotRecord } from "../runtime/engine/inspection/index.ts";
 import { InvalidArgumentError } from "../runtime/protocol/shared/errors.ts";
-import { type Command, CommandError, type CommandOutput, parseOptions } from "./command.ts";
+import { type Command, CommandError, type CommandOutput, parseOptions, usageError } from "./command.ts";
 import {
   jsonText,
   type LogLine,
@@ -86,7 +86,7 @@ async function sourceOf(store: SelectedStore | undefined, operands: readonly str
   const [path] = operands;
   if (store !== undefined && path === undefined) return store;
   if (store !== undefined || !path || operands.length > 1) {
-    throw new CommandError("log needs one data directory, one backup, or --etcd (see hawser log --help)");
+    throw usageError("log", "log needs one data directory, one backup, or --etcd");
   }
   const stats = await stat(path).catch((cause: unknown) => {
     throw new CommandError(`cannot read ${path}: ${reasonOf(cause)}`, { cause });

@@ -2,7 +2,7 @@ import { type IncomingMessage, request as requestHttp } from "node:http";
 import { request as requestHttps } from "node:https";
 import { setTimeout as delay } from "node:timers/promises";
 import { describeStore } from "./backup-progress.ts";
-import { CommandError } from "./command.ts";
+import { CommandError, usageError } from "./command.ts";
 import { escaped } from "./log-lines.ts";
 import { secretIn, secretOfServer } from "./store-options.ts";
 
@@ -243,7 +243,7 @@ export function noEndpoint({ origin }: URL): CommandError {
 /** The endpoints of a command line, each once. */
 export function endpointsOf(command: string, urls: readonly string[]): readonly URL[] {
   if (urls.length === 0) {
-    throw new CommandError(`${command} needs the URL of an admin endpoint (see hawser ${command} --help)`);
+    throw usageError(command, `${command} needs the URL of an admin endpoint`);
   }
   const given = urls.flatMap((list) => list.split(",")).map(endpointOf);
   return [...new Map(given.map((endpoint) => [endpoint.href, endpoint])).values()];

@@ -5,7 +5,7 @@ import { roughDuration } from "../runtime/protocol/shared/rough-duration.ts";
 import { cleaned } from "../runtime/run/variables.ts";
 import type { BackupInfo } from "../runtime/server/backup/backup-file.ts";
 import { describeBackup, forPeople, Progress, sizeOf } from "./backup-progress.ts";
-import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions } from "./command.ts";
+import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions, usageError } from "./command.ts";
 import { fileOf, type SelectedStore, selectedStore, storeOptions, storeUsage } from "./store-options.ts";
 
 export const restoreCommand: Command = {
@@ -83,10 +83,10 @@ async function restore(args: readonly string[], output: CommandOutput): Promise<
   );
   const { values, positionals } = parseOptions("restore", asSettings, options);
   const [source, ...more] = positionals;
-  if (!source || more.length > 0) throw usageError("restore needs the path of one backup");
+  if (!source || more.length > 0) throw usageError("restore", "restore needs the path of one backup");
   const store = selectedStore(values);
-  if (!values.check && !values.list && store === undefined) throw usageError("restore needs --data, --etcd or --check");
-  if (values.move && values["end-sessions"]) throw usageError("give either --move or --end-sessions, not both");
+  if (!values.check && !values.list && store === undefined) throw usageError("restore", "restore needs --data, --etcd or --check");
+  if (values.move && values["end-sessions"]) throw usageError("restore", "give either --move or --end-sessions, not both");
   const engine = values.check || values.list || store === undefined ? undefined : await engineOf(store, values);
   const skip = (): ExitCode => {
     output.print("The store has data, so nothing is restored.");
@@ -96,7 +96,7 @@ async function restore(args: readonly string[], output: CommandOutput): Promise<
   if (values["if-empty"] && engine !== undefined && store !== undefined && (await hasData(store))) return skip();
   try {
     if (!(await isArchive(source, values))) return await restoreFile(source, engine, values, output);
-    if (values.move) throw usageError("--move needs a file from hawser backup --final");
+    if (values.move) throw usageError("restore", "--move needs a file from hawser backup --final");
     const { restoreArchive } = await import("./restore-archive.ts");
     return await restoreArchive(source, engine, values, output);
   } catch (error) {
@@ -118,7 +118,7 @@ async function isArchive(source: string, values: Values): Promise<boolean> {
   if (values["if-archived"] && !existsSync(source)) return true;
   if ((await stat(source)).isDirectory()) return true;
   const stray = (["at", "chain", "list", "if-archived"] as const).find((name) => values[name] !== undefined);
-  if (stray !== undefined) throw usageError(`--${stray} needs an archive, and ${source} is a file`);
+  if (stray !== undefined) throw usageError("restore", `--${stray} needs an archive, and ${source} is a file`);
   return false;
 }
 
@@ -173,24 +173,24 @@ function checkSize({ byteLength }: BackupInfo, { snapshotBytesMax = Number.POSIT
   // A backup is longer than its snapshot by the heads of its frames. Near the limit the engine decides.
   if (byteLength <= 1.01 * snapshotBytesMax) return;
   const problem = `the backup has ${sizeOf(byteLength)}, and etcd takes a state of up to ${sizeOf(snapshotBytesMax)}`;
-  throw usageError(`${problem}: keep it on a member's disk, with --snapshots`);
+  throw usageError("restore", `${problem}: keep it on a member's disk, with --snapshots`);
 }
 
 async function engineOf(store: SelectedStore, values: Values): Promise<ConsensusEngine> {
   const { snapshots: directory, member, "snapshots-address": address } = values;
   const isOnDisk = directory !== undefined && member !== undefined && address !== undefined && store.kind === "etcd";
   if (!isOnDisk && (directory ?? member ?? address) !== undefined) {
-    throw usageError("--snapshots, --member and --snapshots-address belong together, and to --etcd");
+    throw usageError("restore", "--snapshots, --member and --snapshots-address belong together, and to --etcd");
   }
   const [cert, key] = (["snapshots-cert", "snapshots-key"] as const).map((name) => fileOf(name, values[name]));
   const isEncrypted = address?.startsWith("https:") === true;
   if ((cert === undefined) !== (key === undefined) || (cert !== undefined && !isEncrypted)) {
-    throw usageError(
+    throw usageError("restore", 
       "--snapshots-cert and --snapshots-key belong together, and to a --snapshots-address with https://",
     );
   }
   if (isEncrypted && (cert ?? values.cert) === undefined) {
-    throw usageError("a --snapshots-address with https:// needs --snapshots-cert and --snapshots-key");
+    throw usageError("restore", "a --snapshots-address with https:// needs --snapshots-cert and --snapshots-key");
   }
   if (store.kind === "directory") {
     const { lmdbEngine } = await import("../runtime/engine/lmdb/index.ts");
@@ -200,8 +200,4 @@ async function engineOf(store: SelectedStore, values: Values): Promise<Consensus
   const tls = cert === undefined ? undefined : { cert, key };
   const snapshots = isOnDisk ? { directory, address, tls, inEtcd: false } : undefined;
   return etcdEngine({ ...store.options, memberId: member ?? "hawser-restore", snapshots });
-}
-
-function usageError(problem: string): CommandError {
-  return new CommandError(`${problem} (see hawser restore --help)`);
 }

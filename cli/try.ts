@@ -4,7 +4,7 @@ import type { SchemaDocument } from "../codegen/schema/document.ts";
 import { decodeText } from "../codegen/text-file.ts";
 import type { FramesFile } from "../codegen/trial/frames-file.ts";
 import type { Trial } from "../codegen/trial/try-frame.ts";
-import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions } from "./command.ts";
+import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions, usageError } from "./command.ts";
 import { inputFile } from "./input-file.ts";
 import { ownFunctions } from "./own-functions.ts";
 import { countText, loadSchemaFile } from "./schema-file.ts";
@@ -55,7 +55,7 @@ Examples:
     const { values, positionals } = parseOptions("try", args, { json: { type: "boolean" }, ...trafficOptions });
     const [schema, path, ...more] = positionals;
     if (schema === undefined || path === undefined || more.length > 0)
-      throw new CommandError("try needs a schema and a file with frames (see hawser try --help)");
+      throw usageError("try", "try needs a schema and a file with frames");
     const options = { ...parseTrafficOptions(values), isJson: values.json === true };
     const document = await loadSchemaFile(schema, output);
     if (document === undefined) return 1;
@@ -117,7 +117,7 @@ async function readFrames(file: string, chunks: AsyncIterable<Uint8Array>): Prom
     return parseFramesFile(text);
   } catch (error) {
     if (!(error instanceof FramesFileError)) throw error;
-    throw new CommandError(`${file} ${error.message} (see hawser try --help)`, { cause: error });
+    throw usageError("try", `${file} ${error.message}`, { cause: error });
   }
 }
 

@@ -1,7 +1,7 @@
 import { userInfo } from "node:os";
-import type { CommandOutput } from "../command.ts";
+import { type CommandOutput, usageError } from "../command.ts";
 import { findLeader, type Leader, Refusal } from "../operator.ts";
-import { type Source, type StateValues, usageError } from "./source.ts";
+import type { Source, StateValues } from "./source.ts";
 
 /** One line of an order. `name` says where it is from, in errors. */
 export interface OrderLine {

@@ -1,12 +1,12 @@
 import { limits } from "../../runtime/admin/limits.ts";
-import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions } from "../command.ts";
+import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions, usageError } from "../command.ts";
 import { discreet } from "../discreet-command.ts";
 import { type InputFile, inputFile } from "../input-file.ts";
 import { escaped } from "../log-lines.ts";
 import { countText } from "../schema-file.ts";
 import { printList } from "./lists.ts";
 import { type OrderLine, Orders, RefusedLine } from "./orders.ts";
-import { parametersOf, refuseOptions, sourceIn, stateOptions, stateUsage, usageError } from "./source.ts";
+import { parametersOf, refuseOptions, sourceIn, stateOptions, stateUsage } from "./source.ts";
 import { LineError, LineSplitter, type TextLine } from "./text-lines.ts";
 
 export const rowsCommand: Command = discreet({

@@ -1,4 +1,4 @@
-import { CommandError } from "../command.ts";
+import { usageError } from "../command.ts";
 import { operatorOptions, operatorUsage } from "../operator.ts";
 
 /** The options that `hawser rows`, `work` and `timers` share, for `parseOptions`. */
@@ -37,10 +37,6 @@ export function sourceIn(command: string, operands: readonly string[]): [Source,
 export function refuseOptions(command: string, values: object, names: readonly string[], where: string): void {
   const stray = names.find((name) => Reflect.get(values, name) !== undefined);
   if (stray !== undefined) throw usageError(command, `--${stray} has no meaning ${where}`);
-}
-
-export function usageError(command: string, problem: string): CommandError {
-  return new CommandError(`${problem} (see hawser ${command} --help)`);
 }
 
 /** `true` is a parameter without a value. */

@@ -1,11 +1,11 @@
 import type { JobSummary, TimerSummary } from "../../runtime/protocol/replicated/system-port.ts";
-import { type Command, type CommandOutput, type ExitCode, parseOptions } from "../command.ts";
+import { type Command, type CommandOutput, type ExitCode, parseOptions, usageError } from "../command.ts";
 import { discreet } from "../discreet-command.ts";
 import { escaped } from "../log-lines.ts";
 import { countText } from "../schema-file.ts";
 import { linesAt, printList } from "./lists.ts";
 import { type OrderLine, Orders, RefusedLine } from "./orders.ts";
-import { parametersOf, refuseOptions, sourceIn, stateOptions, stateUsage, usageError } from "./source.ts";
+import { parametersOf, refuseOptions, sourceIn, stateOptions, stateUsage } from "./source.ts";
 
 const EXIT_CODES =
   "Exit codes: 0 done; 1 the change was refused, or does not apply to all that you named; 2 the command could not run.";
