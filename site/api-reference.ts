@@ -24,6 +24,8 @@ export async function writeApiReference(pages: string): Promise<SidebarGroup> {
     excludeExternals: true,
     excludeInternal: true,
     validation: { notExported: true, invalidLink: true },
+    // No program needs these names.
+    intentionallyNotExported: ["InternalClientEvents", "InternalServerEvents"],
     outputs: [{ name: "markdown", path: join(pages, "api") }],
     router: "module",
     entryFileName: "index",

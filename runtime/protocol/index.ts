@@ -44,14 +44,28 @@ export {
 export type { LogFormat, ServiceState } from "./replicated/service-state.ts";
 export type { CommandState, PendingServerRequest, Session, SessionOrigin } from "./replicated/session.ts";
 export type { AttemptEnded, RunningAttempt } from "./replicated/state-effect.ts";
-export type * from "./replicated/state-machine.ts";
-export type { WorkId } from "./replicated/state-machine.ts";
+export type {
+  ApplyContext,
+  CommandContext,
+  KeyRange,
+  QueryContext,
+  SessionEndReason,
+  SessionInfo,
+  SnapshotContext,
+  StateMachine,
+  Timers,
+  Work,
+  WorkContext,
+  WorkDoneContext,
+  WorkId,
+  WorkOptions,
+} from "./replicated/state-machine.ts";
 export type { StateMachineReport } from "./replicated/state-machine-report.ts";
 export type { StateView as TableView } from "./replicated/state-view.ts";
 export type { StoreIdentity } from "./replicated/store-identity.ts";
 export type { WorkCounts } from "./replicated/work-queue.ts";
 export type * from "./server/authorization.ts";
-export type { ClientIdentity, Pass } from "./server/client-identity.ts";
+export type { ClientIdentity } from "./server/client-identity.ts";
 export type { ServerEndpointLimits } from "./server/limits.ts";
 export type * from "./server/rates.ts";
 export { ServerEndpoint } from "./server/server-endpoint.ts";

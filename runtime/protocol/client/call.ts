@@ -18,7 +18,7 @@ export interface CallExtras {
     | Omit<FinishWork, "requestId" | "lowestPendingRequestId">
     | Omit<TakeWork, "requestId" | "lowestPendingRequestId">
     | undefined;
-  /** The trace of the request that a gateway passes on. */
+  /** @internal The trace of the request that a gateway passes on. */
   readonly trace?: TraceContext | undefined;
   /** Tells the caller that the result was kept under the key. Only the shell uses this. */
   readonly repeated?: (() => void) | undefined;

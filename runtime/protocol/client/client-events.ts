@@ -17,6 +17,7 @@ import type { RequestError, SessionError } from "../shared/errors.ts";
 import type { AnswerHead, FrameLengths } from "../shared/message-head.ts";
 import type { Call } from "./call.ts";
 import type { CircuitState } from "./circuit-breaker.ts";
+import type { Extension } from "./extension-calls.ts";
 import type { ClientSessionLimits } from "./limits.ts";
 import type { SavedSession } from "./request-id-reserve.ts";
 
@@ -68,9 +69,9 @@ export interface ClientSessionOptions {
    * on every job that arrives, as a gateway needs it.
    */
   readonly workMax?: number | undefined;
-  /** The versions of the application's schema in which a worker reads its jobs. */
+  /** @internal The versions of the application's schema in which a worker reads its jobs. */
   readonly workVersions?: readonly number[] | undefined;
-  /** Whether the client is a gateway that follows the notices about work. It confirms each job by a keep-alive. */
+  /** @internal Whether the client is a gateway that follows the notices about work. It confirms each job by a keep-alive. */
   readonly takesNotices?: boolean | undefined;
   /** Whether the shell performs the effects `ask` and `stopAsking`. Without them a silent leader costs half a minute. */
   readonly asksForLeader?: boolean;
@@ -114,13 +115,6 @@ export type ClientEvent =
   | { readonly type: "unwatch"; readonly watchId: WatchId }
   /** The handler of a job from `startWork` has ended. */
   | { readonly type: "workEnded"; readonly request: WorkRequest; readonly outcome: WorkOutcome }
-  /** That handler asks for more time. `settle` gets the milliseconds that are left, or an error. It must not call the session. */
-  | {
-      readonly type: "extendWork";
-      readonly request: WorkRequest;
-      readonly extension: Extension;
-      readonly settle: (answer: number | Error) => void;
-    }
   /** The application wants no more work: close the client when the running jobs are reported. */
   | { readonly type: "drain" }
   /** A message from the server has arrived. */
@@ -144,7 +138,22 @@ export type ClientEvent =
   /** The client must end, but its session belongs to others too and continues. `reason` is told to its callers. */
   | { readonly type: "leave"; readonly reason: string }
   /** The application closes the client: end the session and every call in it. */
-  | { readonly type: "close" };
+  | { readonly type: "close" }
+  | InternalClientEvents[keyof InternalClientEvents];
+
+/** The events that only hawser's own shell makes. They are properties, because the build cannot leave out a part of a union. */
+interface InternalClientEvents {
+  /**
+   * @internal The handler of a job asks for more time. `settle` gets the milliseconds that are left, or an error. It must not
+   * call the session.
+   */
+  readonly extendWork: {
+    readonly type: "extendWork";
+    readonly request: WorkRequest;
+    readonly extension: Extension;
+    readonly settle: (answer: number | Error) => void;
+  };
+}
 
 /** An action that a client must perform. Actions are performed in order. */
 export type ClientEffect =
@@ -188,7 +197,7 @@ export type ClientEffect =
       readonly request: WorkRequest;
       /** The store that the job belongs to, if the server has named it. */
       readonly storeId?: string | undefined;
-      /** For a gateway: the server has shown that this is no repetition after a handshake. */
+      /** @internal For a gateway: the server has shown that this is no repetition after a handshake. */
       readonly isNew?: boolean | undefined;
     }
   /** Tell the handler of a job that the job was cancelled, or that the cluster has ended the attempt. `workEnded` or `stopWork` still follows. */
@@ -275,14 +284,4 @@ export type ClientStatus =
  */
 export function isLastStatus({ type }: ClientStatus): boolean {
   return type === "sessionExpired" || type === "sessionRejected" || type === "closed";
-}
-
-/** A request for more time. It brings its own encoding, so that a page which never asks does not load that code. */
-export interface Extension {
-  readonly report: { readonly type: "FinishWork"; readonly outcome: WorkOutcome } & Pick<
-    WorkRequest,
-    "workId" | "attempt"
-  >;
-  /** Reads the report's result or error; `undefined` if the attempt was over before. Returns milliseconds, or the worker's error. */
-  timeLeftIn(answer: Uint8Array | Error | undefined): number | Error;
 }

@@ -1,9 +1,18 @@
-import type { WorkRequest } from "../../../generated/protocol/messages.ts";
+import type { WorkOutcome, WorkRequest } from "../../../generated/protocol/messages.ts";
 import { decodeExtensionMessage, encodeExtensionMessage } from "../../../generated/web-work-extension/codec.ts";
 import { InvalidArgumentError, RequestError } from "../shared/errors.ts";
 import { limits } from "../shared/limits.ts";
 import { extensionWorkId } from "../shared/work-notices.ts";
-import type { Extension } from "./client-events.ts";
+
+/** A request for more time. It brings its own encoding, so that a page which never asks does not load that code. */
+export interface Extension {
+  readonly report: { readonly type: "FinishWork"; readonly outcome: WorkOutcome } & Pick<
+    WorkRequest,
+    "workId" | "attempt"
+  >;
+  /** Reads the report's result or error; `undefined` if the attempt was over before. Returns milliseconds, or the worker's error. */
+  timeLeftIn(answer: Uint8Array | Error | undefined): number | Error;
+}
 
 /** A symbol, so that a handler may come from another copy of hawser. */
 export const EXTEND: unique symbol = Symbol.for("hawser.extend");
