@@ -157,6 +157,7 @@ export interface CheckedConnectOptions extends CheckedObservation {
   readonly closing?: () => void;
   readonly handlers: CheckedHandlers;
   readonly workMax: number | undefined;
+  /** @internal */
   readonly workVersions?: readonly number[] | undefined;
   /** Gets the jobs of a gateway, with their repetitions. */
   readonly takeWork?: (arrival: ClientEffect & { readonly type: "startWork" }) => void;

@@ -47,8 +47,8 @@ export interface ConsensusEngine {
    */
   readBarrier(): Promise<{ readonly index: number }>;
   /**
-   * Like `readBarrier`, but it also resolves on a member that does not lead. With this method followers answer queries over
-   * HTTP themselves. After a rejection they ask the leader.
+   * @internal Like `readBarrier`, but it also resolves on a member that does not lead. With this method followers answer
+   * queries over HTTP themselves. After a rejection they ask the leader.
    */
   followerBarrier?(): Promise<{ readonly index: number }>;
   /** Whether each member stores its own snapshots. Otherwise the leader stores them for all. */
@@ -59,7 +59,7 @@ export interface ConsensusEngine {
    * the previous snapshot and the log are unchanged.
    */
   saveSnapshot(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void>;
-  /** The value of `performance.now()` at the last sign of life of the leader. Without it, the leader counts as alive. */
+  /** @internal The value of `performance.now()` at the last sign of life of the leader. Without it, the leader counts as alive. */
   readonly leaderHeardAt?: number | undefined;
   /** The present figures of the store, for metrics. The call must not wait for anything, and may come before `start`. */
   figures?(): EngineFigures;
@@ -73,26 +73,26 @@ export interface ConsensusEngine {
    */
   handOver?(timeoutMs: number): Promise<MemberId | undefined>;
   /**
-   * Asks another member to claim the leadership. This member leads until that happens, and may lead again later. The promise
-   * resolves with the new leader, or with `undefined` if none is known soon after `timeoutMs`. It never rejects.
+   * @internal Asks another member to claim the leadership. This member leads until that happens, and may lead again later. The
+   * promise resolves with the new leader, or with `undefined` if none is known soon after `timeoutMs`. It never rejects.
    *
    * The server makes one such call at a time, and holds its commands back meanwhile. It also needs `notes` for a move.
    */
   invite?(memberId: MemberId, timeoutMs: number): Promise<MemberId | undefined>;
   /**
-   * Says that this member's state is wrong from entry `index` on. Until it stops, it claims no leadership and stores no
+   * @internal Says that this member's state is wrong from entry `index` on. Until it stops, it claims no leadership and stores no
    * snapshot, and it deletes its own snapshots that contain the entry. The server calls this within `onEntry` of a later
    * entry, and only if there are other members. The promise never rejects.
    */
   standAside?(index: number): Promise<void>;
   /**
-   * Says that the leader's event loop may stand still for this long from now on, so that its silence is no reason for an
-   * election. The server calls this within `onEntry` on every member, and with 0 when the pause is over.
+   * @internal Says that the leader's event loop may stand still for this long from now on, so that its silence is no reason
+   * for an election. The server calls this within `onEntry` on every member, and with 0 when the pause is over.
    */
   expectPause?(forMs: number): void;
   /**
-   * A text that is equal for the members that share a log at present, and differs for all others, also for a restored copy.
-   * `undefined` until it is known.
+   * @internal A text that is equal for the members that share a log at present, and differs for all others, also for a
+   * restored copy. `undefined` until it is known.
    */
   readonly logId?: string | undefined;
   /** One short note of each member, outside the log. An engine of one member leaves the property out. */
@@ -135,8 +135,8 @@ export interface Application {
    */
   snapshotNeedsEntry?(): boolean;
   /**
-   * The payload of entry 1, if this start creates the store. The engine writes both at once, so that no kill leaves an empty
-   * store. An engine that cannot do this ignores the property.
+   * @internal The payload of entry 1, if this start creates the store. The engine writes both at once, so that no kill leaves
+   * an empty store. An engine that cannot do this ignores the property.
    */
   readonly firstPayload?: Uint8Array | undefined;
   /** Called when another process already runs under this member's name, and again when it no longer does. */

@@ -27,6 +27,10 @@ export interface FamilyJson {
   toJson(message: never): string;
   fromJsonValue(
     json: unknown,
-    options: { readonly type: string | undefined; readonly missingAsNull?: boolean },
+    options: {
+      readonly type: string | undefined;
+      /** @internal */
+      readonly missingAsNull?: boolean;
+    },
   ): Message;
 }
