@@ -54,12 +54,15 @@ export interface ServiceAnswer {
   readonly workFailed: number;
   /** Newest first. */
   readonly failedAttempts: readonly FailureRow[];
-  /** Only a state machine that `service()` has made has this. */
+  /** @internal Only a state machine that `service()` has made has this. */
   readonly tableSizes?: readonly { readonly name: string; readonly rows: number; readonly bytes: number }[] | undefined;
+  /** @internal */
   readonly handlers?: readonly HandlerRow[] | undefined;
+  /** @internal */
   readonly systemTables?:
     | Readonly<Record<"failedTimers" | "failedJobs" | "lines" | "queuedJobs" | "repeatingTimers", number>>
     | undefined;
+  /** @internal */
   readonly isMigrationStalled?: boolean | undefined;
 }
 

@@ -2,7 +2,6 @@
 export type {
   AdminStatus,
   FailureRow,
-  HandlerRow,
   MemberStatus,
   Readiness,
   Sample,

@@ -62,7 +62,6 @@ export type {
 } from "./replicated/state-machine.ts";
 export type { StateMachineReport } from "./replicated/state-machine-report.ts";
 export type { StateView as TableView } from "./replicated/state-view.ts";
-export type { StoreIdentity } from "./replicated/store-identity.ts";
 export type { WorkCounts } from "./replicated/work-queue.ts";
 export type * from "./server/authorization.ts";
 export type { ClientIdentity } from "./server/client-identity.ts";

@@ -40,7 +40,6 @@ export type {
   WorkOptions,
 } from "../protocol/replicated/state-machine.ts";
 export type { StateMachineReport } from "../protocol/replicated/state-machine-report.ts";
-export type { SystemFigures } from "../protocol/replicated/system-port.ts";
 export type { WorkCounts } from "../protocol/replicated/work-queue.ts";
 export type { AuthorizationRequest, Decision } from "../protocol/server/authorization.ts";
 export type { EngineReport } from "../protocol/server/engine-report.ts";
@@ -94,11 +93,9 @@ export type {
 } from "../transport/transport.ts";
 export type { AdmissionOptions, Authorize } from "./access.ts";
 export type { ContinuousBackupOptions } from "./archive/options.ts";
-export type { ContinuousBackupStatus } from "./archive/shipper-core.ts";
 export { type BackupBytes, type BackupInfo, verifyBackup } from "./backup/backup-file.ts";
 export { type RestoredBackup, type RestoreOptions, restoreBackup } from "./backup/restore.ts";
 export type { TimeRepair } from "./backup/restored-time.ts";
-export type { HandlerFigures } from "./call-meter.ts";
 export { checkSnapshotView, type SnapshotSource } from "./check-snapshot-view.ts";
 export type { GatewayRoute } from "./gateway-door.ts";
 export type { GivenLimits } from "./limit-option.ts";

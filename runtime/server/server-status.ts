@@ -1,5 +1,6 @@
 import type { Leadership, LoadProgress } from "../engine/consensus.ts";
-import type { Member, MemberId, StoreIdentity } from "../protocol/index.ts";
+import type { Member, MemberId } from "../protocol/index.ts";
+import type { StoreIdentity } from "../protocol/replicated/store-identity.ts";
 import type { SessionStatus } from "../protocol/server/session-status.ts";
 import type { ContinuousBackupStatus } from "./archive/shipper-core.ts";
 
@@ -38,13 +39,13 @@ export interface ServerStatus {
   readonly version?: number;
   /** Whether the rows of a service are still being written in that version. Left out otherwise. */
   readonly isRewriting?: boolean;
-  /** The newest version that this member's code has. Left out if the server does not know. */
+  /** @internal The newest version that this member's code has. Left out if the server does not know. */
   readonly newestVersion?: number;
-  /** Whose data the store has. A restored copy has the same. Left out until the log names it. */
+  /** @internal Whose data the store has. A restored copy has the same. Left out until the log names it. */
   readonly identity?: StoreIdentity;
-  /** Equal on the members that share a log at present, and different on all others. Left out if the engine has none. */
+  /** @internal Equal on the members that share a log at present, and different on all others. Left out if the engine has none. */
   readonly logId?: string;
-  /** Whether this member's HTTP API cannot reach the leader, although there is one. Left out otherwise. */
+  /** @internal Whether this member's HTTP API cannot reach the leader, although there is one. Left out otherwise. */
   readonly isCutOff?: boolean;
   /** The format of the log. Outcomes are checked from format 2 on. Left out if the server does not know. */
   readonly logFormat?: number;
@@ -53,15 +54,15 @@ export interface ServerStatus {
   /** Whether the service has moved to another store, so that it serves no client. Left out otherwise. */
   readonly isRetired?: boolean;
   /**
-   * By how much the service's time is ahead of this member's wall clock; negative if it is behind. Left out while the time
-   * follows that clock.
+   * @internal By how much the service's time is ahead of this member's wall clock; negative if it is behind. Left out while
+   * the time follows that clock.
    */
   readonly timeAheadMs?: number;
   /** @internal Whether the member has the option `continuousBackup`. Left out otherwise. */
   readonly hasContinuousBackup?: boolean;
   /** @internal When this member last refused an idempotency key for lack of room. */
   readonly keyRefusedAtUnixMs?: number;
-  /** Left out unless the member leads, has the option `continuousBackup`, and has something to back up. */
+  /** @internal Left out unless the member leads, has the option `continuousBackup`, and has something to back up. */
   readonly continuousBackup?: ContinuousBackupStatus;
   /** Index of the last log entry that the member has applied. */
   readonly appliedIndex: number;

@@ -22,17 +22,17 @@ export interface ServiceStatus extends WatchLoad {
   readonly keyBytes: number;
   /** The memory of the rows, and its limit. Only the state machine of `service()` has tables. */
   readonly tables: { readonly bytes: number; readonly bytesMax: number } | undefined;
-  /** Only a service whose schema has `systemTables` has them. */
+  /** @internal Only a service whose schema has `systemTables` has them. */
   readonly systemTables?: SystemFigures | undefined;
-  /** Whether the last batch of the migration that is under way has thrown. */
+  /** @internal Whether the last batch of the migration that is under way has thrown. */
   readonly isMigrationStalled?: boolean | undefined;
-  /** Each table of a service. `bytes` counts as `limits.tablesBytesMax` does. */
+  /** @internal Each table of a service. `bytes` counts as `limits.tablesBytesMax` does. */
   readonly tableSizes?: readonly { readonly name: string; readonly rows: number; readonly bytes: number }[] | undefined;
-  /** Each command and query of a service, if the server has a telemetry. */
+  /** @internal Each command and query of a service, if the server has a telemetry. */
   readonly handlers?: readonly HandlerFigures[] | undefined;
-  /** How often each rule has refused a caller in this process. Only a service whose schema has `caller` has rules. */
+  /** @internal How often each rule has refused a caller in this process. Only a service whose schema has `caller` has rules. */
   readonly refusalsByRule?: Readonly<Record<string, number>> | undefined;
-  /** The heap that this member uses, and the size at which it would refuse new rows, timers and work as the leader. */
+  /** @internal The heap that this member uses, and the size at which it would refuse new rows, timers and work as the leader. */
   readonly heap?: { readonly bytes: number; readonly bytesMax: number } | undefined;
   /** The unfinished work of each capability that has some. */
   readonly work: readonly UnfinishedWork[];

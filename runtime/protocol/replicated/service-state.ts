@@ -40,7 +40,7 @@ export class ServiceState {
     return this.#format;
   }
 
-  /** Whose data this is. A store of an earlier release gets an identity with its next entry in format 2. */
+  /** @internal Whose data this is. A store of an earlier release gets an identity with its next entry in format 2. */
   get identity(): StoreIdentity | undefined {
     return this.#identity;
   }

@@ -26,7 +26,7 @@ export interface BackupInfo {
   /** Number of jobs that are not done. */
   readonly workCount: number;
   readonly byteLength: number;
-  /** Whose data it is. Left out if it is from a release that did not record that. */
+  /** @internal Whose data it is. Left out if it is from a release that did not record that. */
   readonly identity?: StoreIdentity;
 }
 
