@@ -94,13 +94,12 @@ export type {
 export type { AdmissionOptions, Authorize } from "./access.ts";
 export type { ContinuousBackupOptions } from "./archive/options.ts";
 export { type BackupBytes, type BackupInfo, verifyBackup } from "./backup/backup-file.ts";
-export { type RestoredBackup, type RestoreOptions, restoreBackup } from "./backup/restore.ts";
-export type { TimeRepair } from "./backup/restored-time.ts";
+export { type RestoreOptions, restoreBackup } from "./backup/restore.ts";
 export { checkSnapshotView, type SnapshotSource } from "./check-snapshot-view.ts";
 export type { GatewayRoute } from "./gateway-door.ts";
 export type { GivenLimits } from "./limit-option.ts";
 export type { ListeningPlace } from "./listening.ts";
-export type { MoveLeadershipOptions, SetTimeOptions, TimeSet, Upgrade, UpgradeOptions } from "./operations.ts";
+export type { MoveLeadershipOptions, Upgrade, UpgradeOptions } from "./operations.ts";
 export type { ServerOptions } from "./options.ts";
 export { createServer, type Server, startServer } from "./server.ts";
 export type { Loading, ServedSession, ServerStatus } from "./server-status.ts";

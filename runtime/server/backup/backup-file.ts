@@ -9,6 +9,7 @@ import { identityIn, type StoreIdentity } from "../../protocol/replicated/store-
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { isBytes } from "../../protocol/shared/own-bytes.ts";
 import { WireError } from "../../wire/index.ts";
+import type { TimeRepair } from "./restored-time.ts";
 
 /** The bytes of a backup in pieces of any length, such as a stream from `createReadStream`. */
 export type BackupBytes = Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
@@ -28,6 +29,8 @@ export interface BackupInfo {
   readonly byteLength: number;
   /** @internal Whose data it is. Left out if it is from a release that did not record that. */
   readonly identity?: StoreIdentity;
+  /** @internal Only `restoreBackup` gives it, if the backup's time was ahead of this machine's clock. */
+  readonly timeRepair?: TimeRepair;
 }
 
 /** The records of one chunk of a backup. */

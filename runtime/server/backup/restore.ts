@@ -6,7 +6,7 @@ import { checkKeys, flag, withMethods } from "../../shell/check-options.ts";
 import { type BackupBytes, type BackupInfo, type BackupPart, readBackup } from "./backup-file.ts";
 import { fillStore } from "./fill-store.ts";
 import { restoredHead } from "./restored-head.ts";
-import { repaired, type TimeRepair, timeRepair } from "./restored-time.ts";
+import { repaired, timeRepair } from "./restored-time.ts";
 
 /** Options of `restoreBackup`. */
 export interface RestoreOptions {
@@ -15,12 +15,6 @@ export interface RestoreOptions {
    * Default: false, so all sessions end, and indexes and ids jump ahead.
    */
   readonly keepSessions?: boolean | undefined;
-}
-
-/** What `restoreBackup` has restored. */
-export interface RestoredBackup extends BackupInfo {
-  /** Left out unless the backup's time was ahead of this machine's clock. */
-  readonly timeRepair?: TimeRepair;
 }
 
 /**
@@ -38,7 +32,7 @@ export async function restoreBackup(
   engine: ConsensusEngine,
   backup: BackupBytes,
   options: RestoreOptions = {},
-): Promise<RestoredBackup> {
+): Promise<BackupInfo> {
   withMethods("engine", engine, ["start", "propose", "saveSnapshot", "stop"]);
   checkKeys(options, ["keepSessions"], "the options of restoreBackup");
   const keepSessions = options.keepSessions !== undefined && flag("keepSessions", options.keepSessions);
