@@ -11,8 +11,8 @@ export interface CurveOptions {
   /** This side's own keys. */
   readonly keys: KeyPair;
   /**
-   * For a server with the transport `zmtp`: its next or its previous keys. It proves whichever key a client expects, so the keys
-   * can be changed without a gap.
+   * @internal For a server with the transport `zmtp`: its next or its previous keys. It proves whichever key a client expects,
+   * so the keys can be changed without a gap.
    */
   readonly otherKeys?: KeyPair | undefined;
   /**

@@ -92,7 +92,6 @@ export type {
   Transport,
 } from "../transport/transport.ts";
 export type { AdmissionOptions, Authorize } from "./access.ts";
-export type { ContinuousBackupOptions } from "./archive/options.ts";
 export { type BackupBytes, type BackupInfo, verifyBackup } from "./backup/backup-file.ts";
 export { type RestoreOptions, restoreBackup } from "./backup/restore.ts";
 export { checkSnapshotView, type SnapshotSource } from "./check-snapshot-view.ts";
