@@ -24,8 +24,16 @@ export async function writeApiReference(pages: string): Promise<SidebarGroup> {
     excludeExternals: true,
     excludeInternal: true,
     validation: { notExported: true, invalidLink: true },
-    // No program needs these names.
-    intentionallyNotExported: ["InternalClientEvents", "InternalServerEvents"],
+    // These only compute other types, and vanish in those that a program gets.
+    intentionallyNotExported: [
+      "CallerOf",
+      "IfCaller",
+      "InternalClientEvents",
+      "InternalServerEvents",
+      "SystemTablesOf",
+      "TimerSection",
+      "UniqueIndexesOf",
+    ],
     outputs: [{ name: "markdown", path: join(pages, "api") }],
     router: "module",
     entryFileName: "index",

@@ -16,7 +16,7 @@ export type {
   ResultOf,
   ServerRequestOf,
 } from "../client/codec.ts";
-export type { JobSummary, TimerSummary } from "../protocol/replicated/system-port.ts";
+export type { TimerSummary } from "../protocol/replicated/system-port.ts";
 export { StateMachineFault } from "./fault.ts";
 export { type Replay, type Replayed, type ReplayOptions, replay } from "./replay.ts";
 export { type TestMachine, type TestMachineOptions, type TestSessionOptions, testMachine } from "./test-machine.ts";

@@ -1,7 +1,6 @@
 import type { GivenLimits } from "hawser/server";
 import { type Handlers, type Service, type ServiceCommandContext, type ServiceOptions, service } from "hawser/service";
 import {
-  type JobSummary,
   type TestAttempt,
   type TestOperator,
   type TestService,
@@ -9,6 +8,7 @@ import {
   type TimerSummary,
   testService,
 } from "hawser/testing";
+import type { JobSummary } from "../../runtime/protocol/replicated/system-port.ts";
 import { type AnyCodec, type AnyMessage, type AnyTypes, type BuiltService, buildService } from "./build-service.ts";
 
 // A service with system tables whose command and query run the functions of a test.
