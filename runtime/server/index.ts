@@ -21,7 +21,6 @@ export {
   UnavailableError,
 } from "../engine/consensus.ts";
 export { type Limits, limits } from "../limits.ts";
-export type { MemberLimits } from "../protocol/member/limits.ts";
 export { type Jobs, jobsOf } from "../protocol/replicated/jobs-of.ts";
 export type {
   ApplyContext,

@@ -5,12 +5,10 @@ import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { count, describe } from "../shell/check-options.ts";
 
 /** The limits that one server can have of its own. The others belong to parts that it shares with its process. */
-export type GivenLimits = Partial<
-  Omit<
-    MemberLimits & ReplicatedLimits & ServerEndpointLimits,
-    "authorizationTimeoutMs" | "connectionsPerSecond" | "sessionsPerSecond" | "admissionBurstSeconds"
-  >
->;
+export interface GivenLimits
+  extends Partial<
+    Omit<MemberLimits & ReplicatedLimits & ServerEndpointLimits, (typeof SHARED | typeof OPTIONS)[number]>
+  > {}
 
 /** The limits of a server's three cores. */
 export interface OwnLimits {
@@ -23,9 +21,12 @@ export interface OwnLimits {
 export function checkLimits(given: GivenLimits = {}): OwnLimits {
   if (typeof given !== "object" || given === null || Array.isArray(given))
     throw wrongOption("limits", `is ${describe(given)}, it must be an object such as { sessionsMax: 100 }`);
-  const values = Object.entries<unknown>(given).filter(([, value]) => value !== undefined);
+  const values: [string, unknown][] = Object.entries(given).filter(([, value]) => value !== undefined);
   for (const [name, value] of values) {
-    if (SHARED.includes(name) || ![member, replicated, endpoint].some((part) => Object.hasOwn(part, name))) {
+    const isName = (one: string) => one === name;
+    if (OPTIONS.some(isName))
+      throw wrongOption(`limits.${name}`, `is an option of its own: write ${name} beside limits`);
+    if (SHARED.some(isName) || ![member, replicated, endpoint].some((part) => Object.hasOwn(part, name))) {
       const advice = "if it is a limit of the whole process, set it in the exported object limits";
       throw wrongOption(`limits.${name}`, `is no limit of one server: ${advice}`);
     }
@@ -48,4 +49,7 @@ const MOST: Readonly<Record<string, number>> = {
 };
 
 /** The HTTP API reads the first of these too, and the option `admission` sets the others. */
-const SHARED = ["authorizationTimeoutMs", "connectionsPerSecond", "sessionsPerSecond", "admissionBurstSeconds"];
+const SHARED = ["authorizationTimeoutMs", "connectionsPerSecond", "sessionsPerSecond", "admissionBurstSeconds"] as const;
+
+/** These are the defaults of options with the same names. */
+const OPTIONS = ["idempotencyKeptMs", "snapshotEntries", "snapshotBytes"] as const;

@@ -39,13 +39,20 @@ test.each([
   [{ sessionsMax: Number.NaN }, "limits.sessionsMax"],
   [{ batchBytesMax: 2 ** 30 }, "limits.batchBytesMax"],
   [{ runBytesMax: 2 ** 30 }, "limits.runBytesMax"],
-  [{ idempotencyKeptMs: Number.POSITIVE_INFINITY }, "limits.idempotencyKeptMs"],
-  [{ idempotencyKeptMs: 0.5 }, "limits.idempotencyKeptMs"],
+  [{ drainTimeoutMs: Number.POSITIVE_INFINITY }, "limits.drainTimeoutMs"],
+  [{ drainTimeoutMs: 0.5 }, "limits.drainTimeoutMs"],
   [{ deadlinesPerEntryMax: 0 }, "limits.deadlinesPerEntryMax"],
   [{ deadlineLookMs: 2 ** 31 }, "limits.deadlineLookMs"],
   [5, "limits"],
 ])("the limits %j are refused", async (given, option) => {
   await expect(start({ limits: given as never })).rejects.toMatchObject({ name: "InvalidArgumentError", option });
+});
+
+test.each(["idempotencyKeptMs", "snapshotEntries", "snapshotBytes"])("%s is only an option", async (name) => {
+  const options = { limits: { [name]: 60_000 } };
+  const message = `limits.${name} is an option of its own: write ${name} beside limits`;
+  await expect(start(options)).rejects.toThrow(message);
+  expect(() => testMachine(timerMachine, options)).toThrow(message);
 });
 
 function timerMachine(): StateMachine {
