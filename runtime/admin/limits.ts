@@ -41,11 +41,11 @@ export class AdminLimits {
   readonly adminScansWaitingMax: number = 8;
   /** Number of capabilities whose unfinished work the page lists. A service may have one for each customer. */
   readonly adminWorkRowsMax: number = 20;
-  /** Number of rows, jobs or timers in a page, unless the request has a `limit`. */
+  /** @internal Number of rows, jobs or timers in a page, unless the request has a `limit`. */
   readonly adminItemsPerPage: number = 100;
   /** Greatest `limit` of a page. A page is written without a pause, so longer lists are streams. */
   readonly adminItemsPerPageMax: number = 1_000;
-  /** Number of characters of JSON after which a page takes no further item. */
+  /** @internal Number of characters of JSON after which a page takes no further item. */
   readonly adminPageCharactersMax: number = 1024 * KiB;
   /** Number of whole lists that are sent at the same time. Each keeps the rows that change meanwhile in memory. */
   readonly adminStreamsMax: number = 4;

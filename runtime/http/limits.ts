@@ -20,15 +20,15 @@ export class HttpLimits {
   readonly httpRequestsPerSecond: number = 10_000;
   /** Rate of requests with a wrong token from one address. Ten seconds' worth of them may come at once. */
   readonly httpWrongTokensPerSecond: number = 100;
-  /** Rate at which one caller gets the status 429 without a pause. Ten seconds' worth of them may come at once. */
+  /** @internal Rate at which one caller gets the status 429 without a pause. Ten seconds' worth of them may come at once. */
   readonly httpRefusalsPerSecond: number = 20;
   /**
-   * The mean pause before each 429 beyond `httpRefusalsPerSecond`. It keeps a caller who ignores `Retry-After` to ten
+   * @internal The mean pause before each 429 beyond `httpRefusalsPerSecond`. It keeps a caller who ignores `Retry-After` to ten
    * requests a second on a connection.
    */
   readonly httpRefusalPauseMs: number = 100;
   /**
-   * Number of recent valid tokens that still pass from an address beyond `httpWrongTokensPerSecond`. The hash of each
+   * @internal Number of recent valid tokens that still pass from an address beyond `httpWrongTokensPerSecond`. The hash of each
    * takes 100 bytes.
    */
   readonly httpValidTokensMax: number = 131_072;
@@ -44,7 +44,10 @@ export class HttpLimits {
   readonly httpBatchItemsMax: number = 256;
   /** How long a reserved job waits for its worker to begin it, before it goes to another. At most half of its own time limit is used. */
   readonly httpReservationMs: number = 5_000;
-  /** Number of begun jobs of one kind that a member remembers, for workers that repeat their request. Each takes 150 bytes. */
+  /**
+   * @internal Number of begun jobs of one kind that a member remembers, for workers that repeat their request. Each takes
+   * 150 bytes.
+   */
   readonly httpBegunJobsMax: number = 65_536;
   /** Time after which a silent watch sends a comment, so that proxies and clients keep it open. */
   readonly httpHeartbeatMs: number = 8_000;

@@ -2,7 +2,10 @@
 export class RunLimits {
   /** Time between two fetches of a provider's keys. A key that the provider withdraws works for so long. */
   readonly jwtKeysRefreshMs: number = 60_000;
-  /** Pause after a fetch that a token with an unknown key has caused. Anybody can make such tokens, and must not flood the provider. */
+  /**
+   * @internal Pause after a fetch that a token with an unknown key has caused. Anybody can make such tokens, and must not
+   * flood the provider.
+   */
   readonly jwtKeysPauseMs: number = 5_000;
   /** Longest time for a fetch of keys. A request that waits for it must be answered within `authorizationTimeoutMs`. */
   readonly jwtKeysTimeoutMs: number = 3_000;

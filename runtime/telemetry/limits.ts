@@ -3,16 +3,16 @@ export class TelemetryLimits {
   /** Shortest time between two log lines about the same kind of event, if a hostile peer could cause it at will. */
   readonly logIntervalMs: number = 1_000;
   /**
-   * Number of lines in `logIntervalMs` about failed attempts, and about errors that have no caller. Further ones are
+   * @internal Number of lines in `logIntervalMs` about failed attempts, and about errors that have no caller. Further ones are
    * only counted. This is as many timers as fire in one entry.
    */
   readonly logSubjectLinesMax: number = 1_000;
   /**
-   * Number of lines in `logIntervalMs` about failures that a service keeps. Few lines suffice, because a command lists
+   * @internal Number of lines in `logIntervalMs` about failures that a service keeps. Few lines suffice, because a command lists
    * all, and each is tried again and again.
    */
   readonly logKeptLinesMax: number = 10;
-  /** Number of characters of an application's or a worker's text in a line of the log. */
+  /** @internal Number of characters of an application's or a worker's text in a line of the log. */
   readonly logTextLengthMax: number = 1_024;
 }
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { limits } from "hawser/server";
-import { Project } from "ts-morph";
+import { Project, type PropertyDeclaration } from "ts-morph";
 
 const root = join(import.meta.dirname, "../..");
 
@@ -18,16 +18,30 @@ export function limitsPage(): { readonly path: string; readonly text: string } {
   return { path, text: `${introduction}${MARK}\n${tables.join("")}` };
 }
 
+/** The limits that neither the page nor the public types have. */
+export function internalLimits(): readonly string[] {
+  const properties = Object.values(PARTS).flat().flatMap(propertiesIn);
+  return properties.filter(isInternal).map((property) => property.getName());
+}
+
 function limitsIn(folder: string): readonly { readonly name: string; readonly meaning: string }[] {
-  const project = new Project({ skipLoadingLibFiles: true });
-  const classes = project.addSourceFileAtPath(join(root, "runtime", folder, "limits.ts")).getClasses();
-  return classes
-    .flatMap((declaration) => declaration.getProperties())
+  return propertiesIn(folder)
+    .filter((property) => !isInternal(property))
     .map((property, index, all) => {
       // A limit without a comment shares that of the limit before it.
       const comment = property.getJsDocs()[0]?.getDescription() ?? `See \`${all[index - 1]?.getName()}\`.`;
       return { name: property.getName(), meaning: summaryOf(comment).replaceAll("|", "\\|") };
     });
+}
+
+function propertiesIn(folder: string): readonly PropertyDeclaration[] {
+  const project = new Project({ skipLoadingLibFiles: true });
+  const classes = project.addSourceFileAtPath(join(root, "runtime", folder, "limits.ts")).getClasses();
+  return classes.flatMap((declaration) => declaration.getProperties());
+}
+
+function isInternal(property: PropertyDeclaration): boolean {
+  return property.getJsDocs().some((comment) => comment.getText().includes("@internal"));
 }
 
 /** The first sentence of a comment, and those that say what happens beyond the limit. The reasons for the value stay in the code. */

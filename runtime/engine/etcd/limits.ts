@@ -33,7 +33,7 @@ export class EtcdLimits {
   readonly etcdStorageQuotaBytes: number = 2 * 1024 * MiB;
   /** Time between two checks of the size of etcd's store. */
   readonly etcdStorageCheckIntervalMs: number = 10_000;
-  /** A server warns if etcd's store grows steadily, and would reach its quota within this time. */
+  /** @internal A server warns if etcd's store grows steadily, and would reach its quota within this time. */
   readonly etcdQuotaWarningMs: number = 3_600_000;
   /** How long etcd keeps earlier versions of keys. A member that was away for less time need not load the log again. */
   readonly etcdHistoryMs: number = 300_000;

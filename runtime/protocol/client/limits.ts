@@ -21,7 +21,10 @@ export class ClientSessionLimits {
   readonly watchCredit: number = 8;
   /** Age above which a watch without credit asks for a fresh answer, instead of yielding the one that it has kept. */
   readonly watchAnswerFreshMs: number = 50;
-  /** Longest time between the keep-alives of a client with watches, unless it sets `keepAliveIntervalMs`. They find a silent server. */
+  /**
+   * @internal Longest time between the keep-alives of a client with watches, unless it sets `keepAliveIntervalMs`. They find
+   * a silent server.
+   */
   readonly watchKeepAliveMs: number = 5_000;
   /** Time after which a worker gives up one report of an outcome and makes a new one, as long as the attempt lasts. */
   readonly workReportTimeoutMs: number = 60_000;

@@ -55,7 +55,7 @@ export class MemberLimits {
   readonly followerWaitMaxMs: number = 100;
   /** Default of how long a move of the leadership looks for a member that takes over. */
   readonly leadershipMoveTimeoutMs: number = 5_000;
-  /** How long commands wait for a member that was invited to lead. A healthy member needs the time of two commits. */
+  /** @internal How long commands wait for a member that was invited to lead. A healthy member needs the time of two commits. */
   readonly invitationTimeoutMs: number = 1_000;
   /** How long a stopping server waits for its last snapshot. */
   readonly stopSnapshotTimeoutMs: number = 20_000;

@@ -86,8 +86,8 @@ export class ServerEndpointLimits {
   readonly idempotencyKeptMs: number = 86_400_000;
 
   /**
-   * Number of idempotency keys that a leader looks at to find out when a caller has room for another. If more must expire
-   * first, it names the end of the last of these, and a later time when the caller returns.
+   * @internal Number of idempotency keys that a leader looks at to find out when a caller has room for another. If more must
+   * expire first, it names the end of the last of these, and a later time when the caller returns.
    */
   readonly keysForecastMax: number = 32_768;
 
@@ -103,7 +103,10 @@ export class ServerEndpointLimits {
    * answer.
    */
   readonly authorizationTimeoutMs: number = 4_000;
-  /** How long the session of a worker whose token was withdrawn waits for it to return with another. Then others get its work. */
+  /**
+   * @internal How long the session of a worker whose token was withdrawn waits for it to return with another. Then others
+   * get its work.
+   */
   readonly dismissedWorkerLeaseMs: number = 4_000;
   /**
    * Number of handshakes that wait for a decision; further ones are refused. All clients may connect again at once and
