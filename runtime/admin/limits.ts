@@ -49,9 +49,9 @@ export class AdminLimits {
   readonly adminPageCharactersMax: number = 1024 * KiB;
   /** Number of whole lists that are sent at the same time. Each keeps the rows that change meanwhile in memory. */
   readonly adminStreamsMax: number = 4;
-  /** Greatest number of rows, jobs or timers in an order. Commands wait while it is applied. */
+  /** Greatest number of rows, jobs or timers in one change by an operator. Commands wait while it is applied. */
   readonly adminOrderLinesMax: number = 1_000;
-  /** Greatest length of the JSON of an order, in bytes. JSON is several times as long as the row that it describes. */
+  /** Greatest length of the JSON of one change by an operator. JSON is several times as long as the row that it describes. */
   readonly adminOrderBytesMax: number = 16 * 1024 * KiB;
 }
 

@@ -34,7 +34,10 @@ export class HttpLimits {
   readonly httpValidTokensMax: number = 131_072;
   /** How long a request waits for the cluster's answer. This outlasts a change of leader, and not a caller's patience. */
   readonly httpCallTimeoutMs: number = 10_000;
-  /** After this time without a leader, requests wait only a tenth of it, and stale watches end, so that callers can ask another member. */
+  /**
+   * After this time without a leader, a request waits only a tenth of this time, and stale watches end, so that callers can
+   * ask another member.
+   */
   readonly httpLeaderWaitMs: number = 5_000;
   /** How long a worker's poll waits for work, unless it asks for another time. Clients for Java often give up after 10 s. */
   readonly httpPollMs: number = 8_000;

@@ -97,8 +97,8 @@ export class TransportLimits {
    */
   readonly tokenRenewalMs: number = 60_000;
   /**
-   * `tokenRenewalMs` for the first connection, and for a token that was admitted before and is now refused without that
-   * word. It is short because the refusal is probably final.
+   * `tokenRenewalMs` for the first connection, and for a token that was admitted before and is now refused although the
+   * server has not said that it has ended. It is short because the refusal is probably final.
    */
   readonly tokenRetryMs: number = 3_000;
 }

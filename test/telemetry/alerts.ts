@@ -57,7 +57,7 @@ export const alerts: readonly Alert[] = [
     expression: "up == 0 and on (job, instance) max_over_time(hawser_server_leader[7d])",
     for: "1m",
     meaning:
-      "A server has stopped, or does not answer. If the others have no majority without it, nothing is committed.",
+      "A server has stopped, or does not answer. In a cluster another member takes over, if etcd still has its majority.",
   },
   {
     name: "LeadersChangeOften",
@@ -328,7 +328,7 @@ export const alerts: readonly Alert[] = [
     expression: `max by (job) (${counted('hawser_server_shares_refused_total{limit="idempotencyKeysBytesMax"}', "10m")})`,
     for: "0s",
     meaning:
-      "A caller's room for idempotency keys is full, so its new commands fail. Raise IDEMPOTENCY_KEYS_BYTES_MAX. A shorter time helps only when the present keys have expired.",
+      "A caller's room for idempotency keys is full, so its new commands fail. Raise IDEMPOTENCY_KEYS_BYTES_MAX. A lower IDEMPOTENCY_KEPT_MS helps only when the present keys have expired.",
   },
   {
     name: "ClientsDoNotRead",

@@ -1,11 +1,9 @@
 /** Limits of a member: batches, snapshots, upgrades and the stop. */
 export class MemberLimits {
-  /**
-   * Greatest number of bytes of records in one batch, even if more records wait. 1 MiB suits the store of every engine.
-   */
+  /** Bytes of the records in one log entry, even if more records wait. 1 MiB suits the store of every engine. */
   readonly batchBytesMax: number = 1 * MiB;
   /**
-   * Number of commands at which a batch is proposed even if more commands wait. This bounds the time to apply one
+   * Number of commands at which a log entry is proposed even if more commands wait. This bounds the time to apply one
    * entry.
    */
   readonly batchRecordsMax: number = 1024;
@@ -27,14 +25,15 @@ export class MemberLimits {
   /** Number of log entries after which the server takes a snapshot. This bounds the time of a restart. */
   readonly snapshotEntries: number = 10_000;
   /**
-   * On one machine, and without the option `snapshotEntries`, a larger state than this waits for as many times more entries,
-   * up to `snapshotStretchMax` times. Otherwise the cost of each entry would grow with the state.
+   * On one machine, a state of n times this size gets a snapshot only after n times `snapshotEntries`, unless the server has
+   * the option `snapshotEntries`. Otherwise the cost of each entry would grow with the state.
    */
   readonly snapshotStretchBytes: number = 4 * MiB;
+  /** Greatest factor by which a large state raises `snapshotEntries` and `snapshotBytes`. */
   readonly snapshotStretchMax: number = 100;
   /**
-   * Bytes of log entries after which the server takes a snapshot; on one machine, and without the option of this name, the log
-   * grows as long as a longer state. This bounds the size of the store.
+   * Bytes of log entries after which the server takes a snapshot; on one machine a larger state raises this to its own size,
+   * unless the server has the option `snapshotBytes`. This bounds the size of the store.
    */
   readonly snapshotBytes: number = 64 * MiB;
   /** A leader that is idle for this time, or at most twice as long, adds an entry with the check of its last outcomes. */

@@ -36,8 +36,8 @@ export class ReplicatedLimits {
   readonly deadlinesPerEntryMax: number = 1_000;
   /**
    * Memory of the kept idempotency keys, each of which counts as its owner, name and result and 192 bytes: about two
-   * million keys with short results. One user gets at most half of what the others leave free, and any other owner
-   * 15/16. Beyond that, the owner's commands with new keys are refused until old keys expire.
+   * million keys with short results. Beyond its share an owner's commands with new keys are refused until old keys
+   * expire: a user gets half of what the others leave free, and any other owner 15/16.
    */
   readonly idempotencyKeysBytesMax: number = 512 * MiB;
   /**

@@ -58,7 +58,7 @@ export class ServerEndpointLimits {
   readonly watchUncheckedBytesMax: number = 16 * KiB;
   /** Number of watches that are served between two looks at the clock. */
   readonly watchesPerTurn: number = 32;
-  /** Bytes of results after which such a turn ends, so that a full connection is noticed before it overflows. */
+  /** Bytes of results after which a turn of watches ends, so that a full connection is noticed before it overflows. */
   readonly watchBytesPerTurn: number = 256 * KiB;
 
   /** How often an idle member reads its wall clock. A timer is this late at most if the service's time jumps. */

@@ -5,9 +5,9 @@ export class SharedLimits {
    * small.
    */
   readonly payloadBytesMax: number = 1 * MiB;
-  /** Greatest number of messages in one batch. Larger batches gain nothing and delay the first message. */
+  /** Greatest number of messages that share one frame. More gain nothing and delay the first message. */
   readonly frameMessagesMax: number = 256;
-  /** Bytes of the messages in one batch. A longer message is sent alone. */
+  /** Bytes of the messages that share one frame. A longer message is sent alone. */
   readonly frameMessageBytesMax: number = 64 * KiB;
   /**
    * Greatest distance of a request id above the session's lowest pending one. This bounds the answers stored for a
