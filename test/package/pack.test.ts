@@ -101,6 +101,17 @@ test("types resolve for every consumer", () => {
   expect(result.status).toBe(0);
 });
 
+test("the declarations of all entry points compile without skipLibCheck", () => {
+  // The build leaves out what has the tag @internal, and does not notice if another declaration names it.
+  const entryPoints = Object.values(exported).flatMap((target) =>
+    typeof target === "string" ? [] : [target.default.replace(/\.js$/, ".d.ts")],
+  );
+  const tsc = join(root, "node_modules/typescript/bin/tsc");
+  const flags = ["--ignoreConfig", "--noEmit", "--strict", "--module", "nodenext", "--types", "node"];
+  const compiled = spawnSync(process.execPath, [tsc, ...flags, ...entryPoints], { cwd: root, encoding: "utf8" });
+  expect(compiled).toMatchObject({ stdout: "", status: 0 });
+});
+
 test("a program in strict TypeScript compiles against it and runs", () => {
   writeFileSync(
     join(consumer, "program.ts"),
