@@ -21,7 +21,6 @@ export {
   UnavailableError,
 } from "../engine/consensus.ts";
 export { type Limits, limits } from "../limits.ts";
-export type { MemberLimits } from "../protocol/member/limits.ts";
 export { type Jobs, jobsOf } from "../protocol/replicated/jobs-of.ts";
 export type {
   ApplyContext,
@@ -40,7 +39,6 @@ export type {
   WorkOptions,
 } from "../protocol/replicated/state-machine.ts";
 export type { StateMachineReport } from "../protocol/replicated/state-machine-report.ts";
-export type { SystemFigures } from "../protocol/replicated/system-port.ts";
 export type { WorkCounts } from "../protocol/replicated/work-queue.ts";
 export type { AuthorizationRequest, Decision } from "../protocol/server/authorization.ts";
 export type { EngineReport } from "../protocol/server/engine-report.ts";
@@ -93,17 +91,13 @@ export type {
   Transport,
 } from "../transport/transport.ts";
 export type { AdmissionOptions, Authorize } from "./access.ts";
-export type { ContinuousBackupOptions } from "./archive/options.ts";
-export type { ContinuousBackupStatus } from "./archive/shipper-core.ts";
 export { type BackupBytes, type BackupInfo, verifyBackup } from "./backup/backup-file.ts";
-export { type RestoredBackup, type RestoreOptions, restoreBackup } from "./backup/restore.ts";
-export type { TimeRepair } from "./backup/restored-time.ts";
-export type { HandlerFigures } from "./call-meter.ts";
+export { type RestoreOptions, restoreBackup } from "./backup/restore.ts";
 export { checkSnapshotView, type SnapshotSource } from "./check-snapshot-view.ts";
 export type { GatewayRoute } from "./gateway-door.ts";
 export type { GivenLimits } from "./limit-option.ts";
 export type { ListeningPlace } from "./listening.ts";
-export type { MoveLeadershipOptions, SetTimeOptions, TimeSet, Upgrade, UpgradeOptions } from "./operations.ts";
+export type { MoveLeadershipOptions, Upgrade, UpgradeOptions } from "./operations.ts";
 export type { ServerOptions } from "./options.ts";
 export { createServer, type Server, startServer } from "./server.ts";
 export type { Loading, ServedSession, ServerStatus } from "./server-status.ts";

@@ -9,6 +9,7 @@ import { identityIn, type StoreIdentity } from "../../protocol/replicated/store-
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { isBytes } from "../../protocol/shared/own-bytes.ts";
 import { WireError } from "../../wire/index.ts";
+import type { TimeRepair } from "./restored-time.ts";
 
 /** The bytes of a backup in pieces of any length, such as a stream from `createReadStream`. */
 export type BackupBytes = Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
@@ -26,8 +27,10 @@ export interface BackupInfo {
   /** Number of jobs that are not done. */
   readonly workCount: number;
   readonly byteLength: number;
-  /** Whose data it is. Left out if it is from a release that did not record that. */
+  /** @internal Whose data it is. Left out if it is from a release that did not record that. */
   readonly identity?: StoreIdentity;
+  /** @internal Only `restoreBackup` gives it, if the backup's time was ahead of this machine's clock. */
+  readonly timeRepair?: TimeRepair;
 }
 
 /** The records of one chunk of a backup. */
