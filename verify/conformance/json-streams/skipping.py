@@ -1,10 +1,13 @@
 """Answers each task of standard input with a line of JSON: python3 skipping.py FOLDER [count]"""
 
 import asyncio
+import contextlib
 import cProfile
+import gc
 import importlib
 import json
 import sys
+import weakref
 from collections.abc import AsyncIterator
 from typing import Any
 
@@ -98,11 +101,52 @@ async def check_timeouts(mqtt: Any, is_generator: bool) -> None:
     assert [packet async for packet in mqtt.read_packet_messages(source)] == [mqtt.Pingresp(), mqtt.Pingreq()]
 
 
+async def check_release(mqtt: Any, data: str, skips: bool, is_reset: bool = False) -> None:
+    """A source is freed after a reader has failed on it, or was left in the middle of it."""
+
+    async def serve() -> weakref.ref[Any]:
+        reader = asyncio.StreamReader()
+        reader.feed_data(bytes.fromhex(data))
+        packets = mqtt.read_packet_messages(reader, on_skip=(lambda *_: None) if skips else None)
+        # The second read meets what the first has left.
+        for _ in range(2):
+            with contextlib.suppress(mqtt.WireError, asyncio.TimeoutError):
+                await asyncio.wait_for(anext(packets), 0.01)
+            packets = mqtt.read_packet_messages(reader, on_skip=(lambda *_: None) if skips else None)
+        if is_reset:
+            reader.set_exception(ConnectionResetError())
+        else:
+            reader.feed_eof()
+        return weakref.ref(reader)
+
+    source = await serve()
+    for _ in range(20):
+        await asyncio.sleep(0)
+    gc.collect()
+    assert source() is None, (data, skips, is_reset)
+
+
+async def check_reset(mqtt: Any) -> None:
+    """An error of the source reaches the next read, also if none was waiting."""
+    reader = asyncio.StreamReader()
+    packets = mqtt.read_packet_messages(reader, on_skip=print)
+    await asyncio.gather(asyncio.wait_for(anext(packets), 0.01), return_exceptions=True)
+    reader.set_exception(ConnectionResetError())
+    await asyncio.sleep(0)
+    for _ in range(2):
+        found = await asyncio.gather(anext(packets), return_exceptions=True)
+        assert isinstance(found[0], ConnectionResetError), found
+
+
 sys.path.insert(0, sys.argv[1])
 for is_generator in (False, True):
     asyncio.run(check_timeouts(importlib.import_module("mqtt"), is_generator))
 asyncio.run(check_turns(importlib.import_module("turns")))
 asyncio.run(check_pause(importlib.import_module("mqtt")))
+asyncio.run(check_reset(importlib.import_module("mqtt")))
+# A wrong tag, a wrong length, a wrong value, and a reset within a frame.
+for case in (("00", False), ("30ffffffffff", True), ("40020000", True), ("40", True, True)):
+    asyncio.run(check_release(importlib.import_module("mqtt"), *case))
 for is_ended in (False, True):
     asyncio.run(check_error(importlib.import_module("turns"), "020107", False, is_ended))
     for skips in (False, True):

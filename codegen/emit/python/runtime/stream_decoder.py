@@ -28,7 +28,10 @@ ChunkSource: TypeAlias = AsyncReader | AsyncIterable[Buffer]
 
 
 class _Stream:
-    """The bytes that no message has taken, and how far a family has got in them."""
+    """The bytes that no message has taken, and how far a family has got in them.
+
+    It keeps no traceback. That would lead to its source, and so keep its entry in ``_streams`` for ever.
+    """
 
     def __init__(self) -> None:
         self.data = bytearray()
@@ -43,7 +46,7 @@ class _Stream:
         self.is_refused = False
         # Reads a copy of the bytes while an opening is awaited, so that a frame of another family stays.
         self.trial: StreamDecoder[Any] | None = None
-        self.pending: asyncio.Future[None] | None = None
+        self.pending: asyncio.Future[Exception | None] | None = None
         # A pause completes these, and so releases the reads that wait for the source.
         self.waiting: set[asyncio.Future[None]] = set()
 
@@ -181,12 +184,12 @@ class StreamDecoder(Generic[Message]):
             stream.family, stream.error, stream.walk = key, None, None
             stream.finder = _EndFinder(family._frame_end["instructions"], stream.data, self._max_size)
         if stream.error is not None:
-            raise stream.error
+            raise WireError(*stream.error.args)
         try:
             size = stream.finder.find() if stream.data else None
         except WireError as error:
             stream.is_refused = stream.finder.size is not None
-            stream.error = None if stream.is_refused else error
+            stream.error = None if stream.is_refused else WireError(*error.args)
             raise
         if size is None or not stream.is_refused:
             return size
@@ -292,7 +295,7 @@ class MessageReader(Generic[Message]):
             # Under asyncio a task waits for the chunk, because a cancellation would finish an asynchronous generator,
             # and because a pause must release this call.
             with contextlib.suppress(RuntimeError):
-                stream.pending = asyncio.get_running_loop().create_task(self._pull())
+                stream.pending = asyncio.get_running_loop().create_task(self._pull_apart(stream))
         if stream.pending is None:
             return await self._pull()
         pending, paused = stream.pending, stream.pending.get_loop().create_future()
@@ -303,7 +306,16 @@ class MessageReader(Generic[Message]):
             stream.waiting.discard(paused)
         if pending.done() and stream.pending is pending:
             stream.pending = None
-            pending.result()
+            if (error := pending.result()) is not None:
+                raise error
+
+    async def _pull_apart(self, stream: _Stream) -> Exception | None:
+        """Returns the error of the source, which stays in the stream if no read waits for it."""
+        try:
+            await self._pull()
+        except Exception as error:
+            return error if stream.waiting else error.with_traceback(None)
+        return None
 
     async def _pull(self) -> None:
         source = self._source

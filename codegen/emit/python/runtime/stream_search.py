@@ -61,7 +61,7 @@ class _Start:
             try:
                 self._finder.find()
             except WireError as error:
-                self.error = error if self._finder.size is None else None
+                self.error = WireError(*error.args) if self._finder.size is None else None
             self.size = self._finder.size
 
     def look(self) -> str:
@@ -100,7 +100,8 @@ class Walk:
         try:
             return self.format.decode(bytes(self.between(start, end)))
         except WireError as error:
-            return error
+            # The walk keeps the error, and must not keep the callers that its traceback has.
+            return WireError(*error.args)
 
     def follow(self, format: Format) -> None:
         """The next frames are of another family. A search begins again, with the bytes that it has kept."""
