@@ -197,7 +197,7 @@ export class ValueWriter {
       return local;
     }
     const raw = this.#names.declare(`${value.name}Raw`);
-    this.#writer.line(`${raw} = ${this.#context.file.scale(scale)}.to_raw(${local}, ${value.path}, ${at})`);
+    this.#writer.line(`${raw} = ${this.#context.file.scale(scale)}._raw(${local}, ${value.path}, ${at})`);
     return raw;
   }
 

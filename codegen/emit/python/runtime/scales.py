@@ -26,7 +26,7 @@ class Scale:
         """The physical value that a decoder gives for a raw number. It does not check the number."""
         return (raw * self._times + self._plus) / self._over
 
-    def to_raw(self, value: float, path: str = "value", offset: int = 0) -> int:
+    def to_raw(self, value: float) -> int:
         """The raw number that an encoder writes for a physical value.
 
         It is the nearest, and of two that are equally near the one further from 0. For a decoded value it is the
@@ -35,6 +35,9 @@ class Scale:
         Raises:
             WireError: The value is NaN, infinite or out of range.
         """
+        return self._raw(value, "value", 0)
+
+    def _raw(self, value: float, path: str, offset: int) -> int:
         if type(value) is not float:
             value = real(value, path, offset)
         if not math.isfinite(value):
