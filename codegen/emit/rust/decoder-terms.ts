@@ -85,7 +85,7 @@ export class DecoderTerms {
         return lengthOf(spelling, this.value(value.number), value.scale);
       case "physical": {
         const raw = spelling.converted(this.value(value.number), signedType);
-        return { text: `${this.#file.scale(value.scale)}.to_physical(${raw})`, type: { kind: "float", bits: 64 } };
+        return { text: `${this.#file.scale(value.scale)}.from_raw(${raw})`, type: { kind: "float", bits: 64 } };
       }
       case "distance":
         return { text: `wire::distance(${x(value.from)}, ${x(value.to)})`, type: lengthType };

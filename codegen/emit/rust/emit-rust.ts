@@ -91,7 +91,7 @@ function rootOf(model: Model, modules: readonly RustModule[], isModule: boolean)
         ...attributes,
         "#![forbid(unsafe_code)]",
         "#![allow(clippy::doc_lazy_continuation, clippy::module_inception)]",
-        "// `to_vec` and `to_json` take a reference, also if a family happens to be `Copy`.",
+        "// `to_vec` and `to_json` take a reference, also if a family is `Copy`, and `from_raw` takes a scale.",
         "#![allow(clippy::wrong_self_convention)]",
       ],
       isModule ? [] : ["extern crate alloc;"],

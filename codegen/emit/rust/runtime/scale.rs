@@ -26,7 +26,7 @@ impl Scale {
 
     /// The physical value that a decoder gives for a raw number. It does not check that the type has this number.
     #[inline]
-    pub fn to_physical(self, raw: i64) -> f64 {
+    pub fn from_raw(self, raw: i64) -> f64 {
         self.physical(raw as f64)
     }
 

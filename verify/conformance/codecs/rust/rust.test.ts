@@ -59,7 +59,8 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     let error = ClientMessage::from(Reading { r#ref: 1, ..reading }).to_vec(ProtocolVersion::V1).unwrap_err();
     println!("{} {} {error}", error.code(), error.offset());
     println!("{:?} {:?}", Kind::try_from(2), Kind::try_from(3));
-    println!("{} {} {}", State::LOW_BATTERY, State(9), meter::scales::READING_HEAT.to_raw(21.5)?);
+    let heat = meter::scales::READING_HEAT;
+    println!("{} {} {} {}", State::LOW_BATTERY, State(9), heat.to_raw(21.5)?, heat.from_raw(3));
     println!("{:?}", ClientMessage::Ping.to_vec(ProtocolVersion::V1)?);
     Ok(())
 }
@@ -105,7 +106,7 @@ test.skipIf(lacks("cargo", "clippy", "--version"))(
       "false",
       "ERR_WIRE_NOT_IN_VERSION 2 Reading.ref is set, version 1 has no place for it",
       "Ok(Gas) Err(3)",
-      "LowBattery 9 215",
+      "LowBattery 9 215 0.3",
       "[1, 1]",
       "",
     ]);
