@@ -27,11 +27,7 @@ export function emitRust(
     ...printed,
     ...emitJson(model, types),
     ...emitStreams(model, types),
-    ...[...codec.runtime].map((file) => ({
-      name: file,
-      text: runtimeSource(`rust/runtime/${file}.rs`),
-      isPublic: file === "wire",
-    })),
+    ...[...codec.runtime].map((file) => ({ name: file, text: runtimeSource(`rust/runtime/${file}.rs`) })),
     ...(rust.functions === undefined ? [] : [{ name: "functions", text: rust.functions, isPublic: true }]),
   ];
   const isModule = rust.isModule === true;
