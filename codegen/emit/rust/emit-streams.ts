@@ -122,7 +122,7 @@ function stepText({ op, ...properties }: Instruction): string {
 function valueText(name: string, value: unknown): string {
   if (Array.isArray(value)) {
     if (name === "bytes") return bytesText(value);
-    return `&[${value.map((one) => (name === "texts" ? bytesText(one) : `(${one.join(", ")})`)).join(", ")}]`;
+    return `&[${value.map((one) => (name === "texts" ? `&[${one.join(", ")}]` : `(${one.join(", ")})`)).join(", ")}]`;
   }
   if (typeof value !== "string") return String(value);
   if (name === "code") return `Code::${value.slice("ERR_WIRE".length).toLowerCase().replaceAll(/_(.)/g, capital)}`;

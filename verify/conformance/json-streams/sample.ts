@@ -167,6 +167,7 @@ export const streamAnswers: readonly (readonly [family: string, hex: string, ans
     "056100 0500 05",
     ['{"type":"Text","value":"a"}', '{"type":"Text","value":""}', "ERR_WIRE_TRUNCATED frame"],
   ],
+  ["values", "0d 021030 07", ['{"type":"Price","currency":"\\u00100","value":7}']],
   ["values", "06 ffffffff", ["ERR_WIRE_TOO_LARGE frame"]],
   ["values", "09 01000000", ["ERR_WIRE_TOO_LARGE frame"]],
   ["values", "0a ffffffff", ["ERR_WIRE_TOO_LARGE frame"]],

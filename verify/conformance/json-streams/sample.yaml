@@ -49,6 +49,13 @@ messages:
     Grow: { tag: 11, doc: "A tree.", fields: { value: Tree } }
     Search: { tag: 12, doc: "Fields that can be absent.", fields: { value: Page } }
 
+    Price:
+      tag: 13
+      doc: Depends on a text that its encoding lacks.
+      fields:
+        currency: { type: string<u8>, encoding: latin1, example: a, doc: "Any." }
+        value: { type: u8, by: currency, cases: { "€": u16 }, example: 1, doc: "Any." }
+
   counted:
     Payload: { tag: 1, doc: "Any bytes.", fields: { value: { type: bytes<rest>, example: a, doc: "Any." } } }
     Flag: { tag: 2, doc: "One byte.", fields: { value: { type: bool, doc: "Any." } } }

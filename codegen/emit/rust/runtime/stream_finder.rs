@@ -40,7 +40,8 @@ pub enum Step {
         path: &'static str,
     },
     Match {
-        texts: &'static [&'static [u8]],
+        /// A text that the encoding lacks has a number that is no byte.
+        texts: &'static [&'static [u16]],
         is_prefix: bool,
     },
     Scale {
@@ -355,7 +356,7 @@ impl Finder {
         }
     }
 
-    fn matched(&mut self, texts: &[&[u8]], is_prefix: bool, data: &[u8]) -> Result<(), Stop> {
+    fn matched(&mut self, texts: &[&[u16]], is_prefix: bool, data: &[u8]) -> Result<(), Stop> {
         self.require(0, data)?;
         let size = ((self.bit - self.mark) / 8) as usize;
         let found = texts.iter().position(|text| {
@@ -363,7 +364,7 @@ impl Finder {
             fits && text
                 .iter()
                 .zip(0..)
-                .all(|(&byte, index)| byte == byte_at(data, self.mark + index * 8))
+                .all(|(&byte, index)| byte == byte_at(data, self.mark + index * 8).into())
         });
         self.number = found.map_or(-1, |index| index as i64);
         Ok(())
