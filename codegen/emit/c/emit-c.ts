@@ -39,7 +39,7 @@ export function emitC(
   const offered = [
     ...["code_name", "bytes", "text", "TEXT"],
     ...(namedScales(model.all).length > 0 ? ["from_raw", "to_raw"] : []),
-    ...(slots > 0 ? ["reader_init", "feed", "end", "buffered"] : []),
+    ...(slots > 0 ? ["reader_init", "feed", "end"] : []),
     ...(slots > 0 && model.line === undefined ? ["reader_search", "pause"] : []),
   ].map((name) => (name === "TEXT" ? file.code(name) : file.runtime(name)));
   const [inHeader, inSource] = [runtimeOf(model, "h", slots), runtimeOf(model, "c", slots)];

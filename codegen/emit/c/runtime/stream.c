@@ -93,10 +93,6 @@ void proto_wire_pause(proto_wire_reader *reader) { reader->is_paused = true; }
 
 void proto_wire_end(proto_wire_reader *reader) { reader->is_ended = true; }
 
-proto_wire_bytes proto_wire_buffered(const proto_wire_reader *reader) {
-  return wire_bytes(reader->buffer + reader->head, reader->end - reader->head);
-}
-
 static proto_wire_code wire_report(const wire_call *call, proto_wire_code code, ptrdiff_t at) {
   wire_codec w;
   wire_begin_decoding(&w, NULL, NULL, call->error);

@@ -60,6 +60,3 @@ void proto_wire_pause(proto_wire_reader *reader);
 
 /** Says that the stream has ended. An unfinished frame is then TRUNCATED, or skipped by the search. */
 void proto_wire_end(proto_wire_reader *reader);
-
-/** Returns the bytes that no message has taken. */
-proto_wire_bytes proto_wire_buffered(const proto_wire_reader *reader);

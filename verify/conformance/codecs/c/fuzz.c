@@ -29,7 +29,7 @@ static void try_stream(const family_table *family, stream_function *next, uint8_
     if (code != CODE(MORE)) {
       errors += code != CODE(OK);
     } else if (is_ended) {
-      REQUIRE(WIRE(buffered)(reader).size == 0);
+      REQUIRE(reader->head == reader->end);
       return;
     } else if ((is_ended = rest.size == 0)) {
       WIRE(end)(reader);
