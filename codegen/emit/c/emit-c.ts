@@ -40,7 +40,7 @@ export function emitC(
     ...["code_name", "bytes", "text", "TEXT"],
     ...(namedScales(model.all).length > 0 ? ["from_raw", "to_raw"] : []),
     ...(slots > 0 ? ["reader_init", "feed", "end"] : []),
-    ...(slots > 0 && model.line === undefined ? ["reader_search", "pause"] : []),
+    ...(slots > 0 && model.line === undefined ? ["pause"] : []),
   ].map((name) => (name === "TEXT" ? file.code(name) : file.runtime(name)));
   const [inHeader, inSource] = [runtimeOf(model, "h", slots), runtimeOf(model, "c", slots)];
   // The other words of the declarations are members, which can have the name of a function of the runtime.
@@ -86,7 +86,7 @@ function runtimeOf({ protocol, line }: Model, extension: "h" | "c", slots: numbe
   return definitionsIn(
     source
       // On a line the delimiters end the frames, so readers need no finder and no search.
-      .replaceAll(/#ifndef PROTO_WIRE_LINE\n([^#]*)#endif\n/g, line === undefined ? "$1" : "")
+      .replaceAll(/#ifndef PROTO_WIRE_LINE\n([^#]*)(?:#else\n([^#]*))?#endif\n/g, line === undefined ? "$1" : "$2")
       .replace("#define PROTO_WIRE_SLOTS 1", `#define PROTO_WIRE_SLOTS ${slots}`)
       .replaceAll("proto_wire", `${protocol}_wire`)
       .replaceAll("PROTO_WIRE", `${protocol.toUpperCase()}_WIRE`),

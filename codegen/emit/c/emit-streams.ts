@@ -37,7 +37,7 @@ function emitReaders(file: CodecFile, family: Family, end: FrameEnd): void {
   );
   emit(
     names.find,
-    `Gives the next valid message of a stream that can be damaged, or ${more}. It skips all other bytes, and counts them in the reader. It also skips a frame for which the arena is too small, and then returns ${file.code("no_room")}.${line ? "" : ` It also returns that before ${file.runtime("reader_search")} was called.`}`,
+    `Gives the next valid message of a stream that can be damaged, or ${more}. It skips all other bytes, and counts them in the reader. It also skips a frame for which the arena is too small, and then returns ${file.code("no_room")}.${line ? "" : ` A reader without candidates gives ${file.code("invalid_value")}.`}`,
     line ? `wire_next_on_line(&call, ${line}, WIRE_SKIPPING)` : "wire_next_valid(&call)",
   );
   if (end.isOpening)

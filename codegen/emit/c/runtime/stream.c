@@ -43,19 +43,19 @@ typedef struct {
 /** So many times it may look at each byte for that, which keeps the work linear where damage is dense. */
 #define WIRE_JUDGED_TIMES 16
 
-void proto_wire_reader_init(proto_wire_reader *reader, uint8_t *buffer, size_t size) {
-  memset(reader, 0, sizeof *reader);
-  reader->buffer = buffer;
-  reader->room = (ptrdiff_t)(size < WIRE_SIZE_MAX ? size : WIRE_SIZE_MAX);
 #ifndef PROTO_WIRE_LINE
-  reader->credit = WIRE_JUDGED_TIMES * WIRE_AHEAD;
-#endif
-}
-
-void proto_wire_reader_search(proto_wire_reader *reader, proto_wire_candidate *candidates, size_t count) {
+void proto_wire_reader_init(proto_wire_reader *reader, uint8_t *buffer, size_t size, proto_wire_candidate *candidates,
+                            size_t count) {
+  memset(reader, 0, sizeof *reader);
   reader->candidates = candidates;
   reader->candidates_max = count;
-  reader->candidate_count = 0;
+  reader->credit = WIRE_JUDGED_TIMES * WIRE_AHEAD;
+#else
+void proto_wire_reader_init(proto_wire_reader *reader, uint8_t *buffer, size_t size) {
+  memset(reader, 0, sizeof *reader);
+#endif
+  reader->buffer = buffer;
+  reader->room = (ptrdiff_t)(size < WIRE_SIZE_MAX ? size : WIRE_SIZE_MAX);
 }
 
 /** Offsets far before the buffer become one, so that they cannot overflow. */
@@ -554,7 +554,7 @@ static bool wire_holds_up_frames(const wire_call *call) {
 static proto_wire_code wire_next_valid(const wire_call *call) {
   proto_wire_reader *reader = call->reader;
   proto_wire_finder *state = &reader->finder;
-  if (reader->candidates_max == 0) return PROTO_WIRE_NO_ROOM;
+  if (reader->candidates_max == 0) return wire_report(call, PROTO_WIRE_INVALID_VALUE, 0);
   // A finder's steps belong to one family, and differ from those of the strict reader.
   if (reader->family != &call->family->measure_any) {
     reader->family = &call->family->measure_any;
@@ -595,7 +595,7 @@ static proto_wire_code wire_next_valid(const wire_call *call) {
     wire_skip(reader, reader->end - reader->head);
     reader->is_lost = false;
   }
-  return PROTO_WIRE_MORE;
+  return wire_report(call, PROTO_WIRE_MORE, 0);
 }
 
 /** What stands between frames, and keeps those bytes out of them. */

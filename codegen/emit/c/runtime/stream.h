@@ -40,14 +40,18 @@ typedef struct {
 #endif
 } proto_wire_reader;
 
-/** Prepares a reader. A frame that does not fit the buffer, as it is in the stream, is TOO_LARGE. */
-void proto_wire_reader_init(proto_wire_reader *reader, uint8_t *buffer, size_t size);
-
+#ifndef PROTO_WIRE_LINE
 /**
- * Gives a reader the memory for its search. If more places wait than `count`, it forgets the least promising. With as
- * many as the buffer has bytes it forgets none.
+ * Prepares a reader. A frame that does not fit the buffer is TOO_LARGE. Only the searching functions need `candidates`.
+ * If more places wait than `count`, they forget the least promising. With as many as the buffer has bytes they forget
+ * none.
  */
-void proto_wire_reader_search(proto_wire_reader *reader, proto_wire_candidate *candidates, size_t count);
+void proto_wire_reader_init(proto_wire_reader *reader, uint8_t *buffer, size_t size, proto_wire_candidate *candidates,
+                            size_t count);
+#else
+/** Prepares a reader. A frame that does not fit the buffer, as it is on the line, is TOO_LARGE. */
+void proto_wire_reader_init(proto_wire_reader *reader, uint8_t *buffer, size_t size);
+#endif
 
 /**
  * Copies bytes into a reader, and returns how many it had room for. Give it the others after it has returned MORE.

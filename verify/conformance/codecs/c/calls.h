@@ -74,9 +74,10 @@ static outcome encode(const family_table *family, const void *message, uint32_t 
 #if HAS_STREAMS
 static WIRE(reader) * new_reader(size_t room, size_t candidates) {
   WIRE(reader) *reader = (void *)memset(reserve(sizeof *reader), 0xa5, sizeof *reader);
+#if HAS_LINE
   WIRE(reader_init)(reader, reserve_odd(room), room);
-#if !HAS_LINE
-  WIRE(reader_search)(reader, reserve(candidates * sizeof(WIRE(candidate))), candidates);
+#else
+  WIRE(reader_init)(reader, reserve_odd(room), room, reserve(candidates * sizeof(WIRE(candidate))), candidates);
 #endif
   return reader;
 }

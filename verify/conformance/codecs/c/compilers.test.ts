@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, describe, expect, test } from "vitest";
 import { lowerSchema } from "../../../../codegen/model/lower.ts";
 import { someCombined } from "../../../../test/support/combinations.ts";
 import { dataSchema } from "../../../../test/support/line-schemas.ts";
@@ -78,42 +78,50 @@ test.skipIf(lacks("arm-none-eabi-gcc", "--version"))(
   },
 );
 
-test.skipIf(lacks("gcc", "--version"))(
-  "a reader that skips says that an arena was too small, and goes on",
-  async () => {
-    const list = "List: { tag: 2, doc: Any., fields: { items: { type: 'list<u8, u8>', example: [1], doc: Any. } } }";
-    for (const [frame, bytes] of [
-      ["tag: u8, line: { escaping: slip }", "2, 3, 7, 8, 9, 0xc0, 1, 7, 8, 9, 10, 0xc0"],
-      ["head: { size: length<u8>, kind: tag<u8> }", "5, 2, 3, 7, 8, 9, 5, 1, 7, 8, 9, 10"],
-    ] as const) {
-      const document = dataSchema("small", frame, list);
-      const program = new Program(folder, {
-        file: "small.yaml",
-        document,
-        model: lowerSchema(document),
-        randomMessages: 0,
-      });
-      const user = `#include <stdio.h>
-      #include "${program.header}"
-      int main(void) {
-        uint8_t buffer[64], bytes[] = {${bytes}};
-        small_wire_reader reader;
-        small_packet_message message;
-        small_wire_reader_init(&reader, buffer, sizeof buffer);
-        ${frame.includes("line") ? "" : "small_wire_candidate all[8]; small_wire_reader_search(&reader, all, 8);"}
-        small_wire_feed(&reader, bytes, sizeof bytes);
-        small_wire_end(&reader);
-        for (small_wire_code code; (code = small_find_packet_message(&reader, NULL, &message, NULL)) != SMALL_WIRE_MORE;)
-          printf("%s ", small_wire_code_name(code));
-        printf("%d", (int)reader.skipped);
-      }\n`;
-      writeFileSync(join(program.folder, "user.c"), user);
-      await expectClean(program, "gcc", "-std=c11", "user.c", program.source, "-o", "user");
-      const { output } = await run(program.folder, [join(program.folder, "user")]);
-      expect(output, frame).toMatch(/^(ERR_WIRE_NO_ROOM )+OK 6$/);
+/** Feeds a reader all bytes, and then runs statements. `CALL(next, packet, arena)` prints its code, and is true unless that is MORE. */
+async function readerOutput(frame: string, bytes: string, statements: string, candidates = 8): Promise<string> {
+  const list = "List: { tag: 2, doc: Any., fields: { items: { type: 'list<u8, u8>', example: [1], doc: Any. } } }";
+  const document = dataSchema("small", `${frame}, openings: { packet: [hello] }`, list, "hello: { Hi: { tag: 3, doc: Any. } }");
+  const program = new Program(folder, { file: "small.yaml", document, model: lowerSchema(document), randomMessages: 0 });
+  const search = frame.includes("line") ? "" : `, (small_wire_candidate[8]){{0}}, ${candidates}`;
+  const user = `#include <stdio.h>
+    #include "${program.header}"
+    small_wire_error error;
+    small_packet_message packet;
+    small_hello_message hello;
+    static bool shown(small_wire_code code) {
+      printf("%s%s ", small_wire_code_name(code), code == error.code ? "" : " without its error");
+      return code != SMALL_WIRE_MORE;
     }
-  },
-);
+    #define CALL(verb, family, arena) shown(small_##verb##_##family##_message(&reader, arena, &family, &error))
+    int main(void) {
+      uint8_t buffer[24], bytes[] = {${[...Buffer.from(bytes.replaceAll(" ", ""), "hex")]}};
+      small_wire_reader reader;
+      small_wire_reader_init(&reader, buffer, sizeof buffer${search});
+      small_wire_feed(&reader, bytes, sizeof bytes);
+      small_wire_end(&reader);
+      ${statements}
+      printf("%d", (int)reader.skipped);
+    }\n`;
+  writeFileSync(join(program.folder, "user.c"), user);
+  await expectClean(program, "gcc", "-std=c11", "user.c", program.source, "-o", "user");
+  return (await run(program.folder, [join(program.folder, "user")])).output.replaceAll("ERR_WIRE_", "");
+}
+
+describe.skipIf(lacks("gcc", "--version"))("a reader", () => {
+  const [slip, sized] = ["tag: u8, line: { escaping: slip }", "head: { size: length<u8>, kind: tag<u8> }"];
+
+  test.each([
+    [slip, "0203070809c0 010708090ac0"],
+    [sized, "050203070809 05010708090a"],
+  ])("that skips says that an arena was too small, and goes on: %s", async (frame, bytes) => {
+    expect(await readerOutput(frame, bytes, "while (CALL(find, packet, NULL));")).toMatch(/^(NO_ROOM )+OK MORE 6$/);
+  });
+
+  test("without candidates does not search, and says so", async () => {
+    expect(await readerOutput(sized, "0101", "CALL(find, packet, NULL); CALL(next, packet, NULL);", 0)).toBe("INVALID_VALUE OK 0");
+  });
+});
 
 test.skipIf(lacks("clang-format", "--version"))("the sources in C are formatted", async () => {
   const files = ["codegen/emit/c/runtime", "schema/protocols", "verify/conformance/codecs/c"].flatMap((path) =>

@@ -25,6 +25,7 @@ static void try_stream(const family_table *family, stream_function *next, uint8_
     WIRE(error) error;
     uint32_t version;
     const WIRE(code) code = next(reader, &arena, message, &version, &error);
+    REQUIRE(code == error.code);
     REQUIRE(next != family->find || code == CODE(OK) || code == CODE(MORE) || code == CODE(NO_ROOM));
     if (code != CODE(MORE)) {
       errors += code != CODE(OK);
