@@ -23,6 +23,7 @@ function emitReaders(file: CodecFile, family: Family, end: FrameEnd): void {
   const [more, line] = [file.code("more"), end.line && lineText(file, end.line)];
   const parameters = [`${file.runtime("reader")} *reader`, ...messageParameters(file, family)];
   const version = isVersioned(file.model) ? "version" : "NULL";
+  const waits = `After ${file.code("no_room")} empty the arena and call again: a frame is passed over only if the arena was empty.`;
   const emit = (name: string, doc: string, call: string) =>
     file.publicFunction(name, doc, parameters, (writer) => {
       writer.line(
@@ -32,12 +33,12 @@ function emitReaders(file: CodecFile, family: Family, end: FrameEnd): void {
     });
   emit(
     names.next,
-    `Gives the next message of a stream, or ${more}. After a bad frame whose end is known the next call goes on. Otherwise it returns the same error.`,
+    `Gives the next message of a stream, or ${more}. After a bad frame whose end is known the next call goes on. Otherwise it returns the same error. ${waits}`,
     line ? `wire_next_on_line(&call, ${line}, WIRE_STRICT)` : "wire_next(&call, false)",
   );
   emit(
     names.find,
-    `Gives the next valid message of a stream that can be damaged, or ${more}. It skips all other bytes, and counts them in the reader. It also skips a frame for which the arena is too small, and then returns ${file.code("no_room")}.${line ? "" : ` A reader without candidates gives ${file.code("invalid_value")}.`}`,
+    `Gives the next valid message of a stream that can be damaged, or ${more}. It skips all other bytes, and counts them in the reader. ${waits}${line ? "" : ` A reader without candidates gives ${file.code("invalid_value")}.`}`,
     line ? `wire_next_on_line(&call, ${line}, WIRE_SKIPPING)` : "wire_next_valid(&call)",
   );
   if (end.isOpening)

@@ -104,6 +104,11 @@ static proto_wire_code wire_decode(const wire_call *call, ptrdiff_t at, ptrdiff_
                               call->error);
 }
 
+/** Says whether a frame stays in the reader, because it may fit the arena when that is empty. */
+static bool wire_waits_for_arena(const wire_call *call, proto_wire_code code) {
+  return code == PROTO_WIRE_NO_ROOM && call->arena != NULL && call->arena->used > 0;
+}
+
 static void wire_skip(proto_wire_reader *reader, ptrdiff_t count) {
   reader->head += count;
   reader->skipped += (uint64_t)count;
@@ -274,7 +279,7 @@ static proto_wire_code wire_next(const wire_call *call, bool is_opening) {
     return wire_report(call, is_cut ? PROTO_WIRE_TRUNCATED : PROTO_WIRE_MORE, 0);
   if (code == PROTO_WIRE_OK) code = wire_decode(call, head, (ptrdiff_t)state->size);
   reader->family = NULL;
-  if (state->size < 0 || (is_opening && code != PROTO_WIRE_OK)) return code;
+  if (state->size < 0 || (is_opening && code != PROTO_WIRE_OK) || wire_waits_for_arena(call, code)) return code;
   const ptrdiff_t taken = (ptrdiff_t)wire_clamped(state->size, reader->end - head);
   reader->head += taken;
   reader->unwanted = state->size - taken;
@@ -512,7 +517,8 @@ static bool wire_is_whole(const wire_call *call, ptrdiff_t size) {
       at += (ptrdiff_t)next;
       continue;
     }
-    if (code == PROTO_WIRE_OK || (code == PROTO_WIRE_MORE && !reader->is_ended)) break;
+    if (code == PROTO_WIRE_OK || wire_waits_for_arena(call, code)) break;
+    if (code == PROTO_WIRE_MORE && !reader->is_ended) break;
     if (size > 2) {
       const ptrdiff_t reach = (ptrdiff_t)wire_clamped(reader->credit, WIRE_AHEAD);
       reader->credit -= reach;
@@ -571,6 +577,7 @@ static proto_wire_code wire_next_valid(const wire_call *call) {
     int64_t size = state->size;
     if (size > left) code = PROTO_WIRE_MORE;
     if (size >= 0 && size <= left) code = wire_check(call, head, (ptrdiff_t)size);
+    if (wire_waits_for_arena(call, code)) return code;
     if (code == PROTO_WIRE_MORE && !reader->is_ended && !wire_holds_up_frames(call)) break;
     reader->is_within = false;
     wire_begin_frame(state);
@@ -661,7 +668,7 @@ static proto_wire_code wire_decode_line(const wire_call *call, const wire_line *
     return wire_outcome(&w, wire_in(&w, WIRE_FAILED, "frame"));
   const proto_wire_code code =
       size > call->family->size_max ? wire_report(call, PROTO_WIRE_TOO_LARGE, 0) : wire_decode(call, at, size);
-  reader->is_kept = manner == WIRE_OPENING && code != PROTO_WIRE_OK;
+  reader->is_kept = (manner == WIRE_OPENING && code != PROTO_WIRE_OK) || wire_waits_for_arena(call, code);
   reader->kept_size = size;
   if (reader->is_kept) reader->head = at;
   return code;
@@ -686,7 +693,7 @@ static proto_wire_code wire_next_on_line(const wire_call *call, const wire_line 
       reader->is_refused = false;
       if (at == head && line->unescape != NULL && !was_refused) continue;
       if (!was_refused) code = wire_decode_line(call, line, manner, head, at - head);
-      if (code == PROTO_WIRE_OK || (!is_skipping && !was_refused)) return code;
+      if (code == PROTO_WIRE_OK || reader->is_kept || (!is_skipping && !was_refused)) return code;
     } else if (reader->end - head == reader->room && at > head) {
       // The rest of this frame is dropped as it comes.
       reader->head = at;

@@ -118,6 +118,21 @@ describe.skipIf(lacks("gcc", "--version"))("a reader", () => {
     expect(await readerOutput(frame, bytes, "while (CALL(find, packet, NULL));")).toMatch(/^(NO_ROOM )+OK MORE 6$/);
   });
 
+  describe.each([
+    [slip, "0202dbdc08c0 01c0 0202090ac0 020401020304c0"],
+    [sized, "040202c008 0101 040202090a 06020401020304"],
+  ])("%s", (frame, bytes) => {
+    test.each(["next", "find"])("%s keeps a frame until the arena is empty", async (verb) => {
+      const statements = `small_wire_arena arena = {(uint8_t[3]){0}, 3, 0};
+        while (CALL(${verb}, packet, &arena)) {
+          if (error.code != SMALL_WIRE_OK) arena.used = 0;
+          else if (packet.type == SMALL_LIST) printf("%d ", packet.as.list.items.items[0]);
+        }`;
+      const skipped = verb === "find" ? 7 : 0;
+      expect(await readerOutput(frame, bytes, statements)).toBe(`OK 192 OK NO_ROOM OK 9 NO_ROOM NO_ROOM MORE ${skipped}`);
+    });
+  });
+
   test("without candidates does not search, and says so", async () => {
     expect(await readerOutput(sized, "0101", "CALL(find, packet, NULL); CALL(next, packet, NULL);", 0)).toBe("INVALID_VALUE OK 0");
   });
