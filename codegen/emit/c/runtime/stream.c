@@ -608,18 +608,25 @@ static proto_wire_code wire_next_valid(const wire_call *call) {
 /** What stands between frames, and keeps those bytes out of them. */
 typedef struct {
   proto_wire_bytes delimiter;
-  /** Turns the bytes between two delimiters into their frame, in place. Returns the frame's size. It is NULL for a line
-   * without escaping. */
-  ptrdiff_t (*unescape)(wire_codec *w, uint8_t *bytes, ptrdiff_t size);
+  /**
+   * Turns the bytes between two delimiters into their frame, in place. Returns the frame's size, or sets the code and
+   * returns the offset of the fault. It is NULL for a line without escaping.
+   */
+  ptrdiff_t (*unescape)(proto_wire_code *code, uint8_t *bytes, ptrdiff_t size);
 } wire_line;
 
-static ptrdiff_t wire_from_slip(wire_codec *w, uint8_t *bytes, ptrdiff_t size) {
+static ptrdiff_t wire_bad_escape(proto_wire_code *code, proto_wire_code found, ptrdiff_t at) {
+  *code = found;
+  return at;
+}
+
+static ptrdiff_t wire_from_slip(proto_wire_code *code, uint8_t *bytes, ptrdiff_t size) {
   ptrdiff_t next = 0;
   for (ptrdiff_t at = 0; at < size; at++) {
     uint8_t byte = bytes[at];
     if (byte == 0xdb) {
-      if (at + 1 == size) return wire_refuse(w, PROTO_WIRE_TRUNCATED, at);
-      if (bytes[at + 1] >> 1 != 0xdc >> 1) return wire_refuse(w, PROTO_WIRE_OUT_OF_RANGE, at);
+      if (at + 1 == size) return wire_bad_escape(code, PROTO_WIRE_TRUNCATED, at);
+      if (bytes[at + 1] >> 1 != 0xdc >> 1) return wire_bad_escape(code, PROTO_WIRE_OUT_OF_RANGE, at);
       if (bytes[++at] == 0xdc) byte = 0xc0;
     }
     bytes[next++] = byte;
@@ -627,12 +634,12 @@ static ptrdiff_t wire_from_slip(wire_codec *w, uint8_t *bytes, ptrdiff_t size) {
   return next;
 }
 
-static ptrdiff_t wire_from_hdlc(wire_codec *w, uint8_t *bytes, ptrdiff_t size) {
+static ptrdiff_t wire_from_hdlc(proto_wire_code *code, uint8_t *bytes, ptrdiff_t size) {
   ptrdiff_t next = 0;
   for (ptrdiff_t at = 0; at < size; at++) {
     uint8_t byte = bytes[at];
     if (byte == 0x7d) {
-      if (at + 1 == size) return wire_refuse(w, PROTO_WIRE_TRUNCATED, at);
+      if (at + 1 == size) return wire_bad_escape(code, PROTO_WIRE_TRUNCATED, at);
       byte = bytes[++at] ^ 0x20;
     }
     bytes[next++] = byte;
@@ -640,11 +647,11 @@ static ptrdiff_t wire_from_hdlc(wire_codec *w, uint8_t *bytes, ptrdiff_t size) {
   return next;
 }
 
-static ptrdiff_t wire_from_cobs(wire_codec *w, uint8_t *bytes, ptrdiff_t size) {
+static ptrdiff_t wire_from_cobs(proto_wire_code *code, uint8_t *bytes, ptrdiff_t size) {
   ptrdiff_t next = 0;
   for (ptrdiff_t at = 0; at < size;) {
     const ptrdiff_t block = bytes[at];
-    if (block > size - at) return wire_refuse(w, PROTO_WIRE_TRUNCATED, at);
+    if (block > size - at) return wire_bad_escape(code, PROTO_WIRE_TRUNCATED, at);
     memmove(bytes + next, bytes + at + 1, (size_t)(block - 1));
     next += block - 1;
     at += block;
@@ -660,16 +667,18 @@ typedef enum { WIRE_STRICT, WIRE_SKIPPING, WIRE_OPENING } wire_manner;
 static proto_wire_code wire_decode_line(const wire_call *call, const wire_line *line, wire_manner manner, ptrdiff_t at,
                                         ptrdiff_t size) {
   proto_wire_reader *reader = call->reader;
-  wire_codec w;
-  wire_begin_decoding(&w, NULL, NULL, call->error);
-  if (reader->is_kept)
-    size = reader->kept_size;
-  else if (line->unescape != NULL && (size = line->unescape(&w, reader->buffer + at, size)) < 0)
-    return wire_outcome(&w, wire_in(&w, WIRE_FAILED, "frame"));
-  const proto_wire_code code =
-      size > call->family->size_max ? wire_report(call, PROTO_WIRE_TOO_LARGE, 0) : wire_decode(call, at, size);
+  if (!reader->is_kept) {
+    reader->kept_code = PROTO_WIRE_OK;
+    reader->kept_size = line->unescape == NULL ? size : line->unescape(&reader->kept_code, reader->buffer + at, size);
+  }
+  proto_wire_code code = reader->kept_code;
+  if (code != PROTO_WIRE_OK)
+    wire_report(call, code, reader->kept_size);
+  else if (reader->kept_size > call->family->size_max)
+    code = wire_report(call, PROTO_WIRE_TOO_LARGE, 0);
+  else
+    code = wire_decode(call, at, reader->kept_size);
   reader->is_kept = (manner == WIRE_OPENING && code != PROTO_WIRE_OK) || wire_waits_for_arena(call, code);
-  reader->kept_size = size;
   if (reader->is_kept) reader->head = at;
   return code;
 }
@@ -695,6 +704,7 @@ static proto_wire_code wire_next_on_line(const wire_call *call, const wire_line 
       if (!was_refused) code = wire_decode_line(call, line, manner, head, at - head);
       if (code == PROTO_WIRE_OK || reader->is_kept || (!is_skipping && !was_refused)) return code;
     } else if (reader->end - head == reader->room && at > head) {
+      if (manner == WIRE_OPENING && !was_refused) return wire_report(call, code, 0);
       // The rest of this frame is dropped as it comes.
       reader->head = at;
       reader->is_refused = true;

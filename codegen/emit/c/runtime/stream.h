@@ -24,6 +24,7 @@ typedef struct {
   uint64_t skipped;
   /** Why they have last skipped bytes. */
   proto_wire_code cause;
+  proto_wire_code kept_code;
   uint8_t *buffer;
   ptrdiff_t room, head, end, searched, kept_size;
   bool is_refused, is_kept, is_paused, is_ended;

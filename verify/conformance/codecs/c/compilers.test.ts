@@ -133,6 +133,17 @@ describe.skipIf(lacks("gcc", "--version"))("a reader", () => {
     });
   });
 
+  test.each([
+    ["c0 dbdc01db00 c0 01c0", "next", "OUT_OF_RANGE at 3 OUT_OF_RANGE at 3 OUT_OF_RANGE at 3 OK at 3 0"],
+    ["c0 dbdc01db00 c0 01c0", "find", "OUT_OF_RANGE at 3 OUT_OF_RANGE at 3 OK at 3 MORE at 0 6"],
+    ["01".repeat(24), "next", "TOO_LARGE at 0 TOO_LARGE at 0 TOO_LARGE at 0 MORE at 0 0"],
+    ["01".repeat(24), "find", "TOO_LARGE at 0 TOO_LARGE at 0 MORE at 0 MORE at 0 24"],
+  ])("on a line leaves %s to %s after a failed opening", async (bytes, verb, expected) => {
+    const calls = ["open_with, hello", "open_with, hello", `${verb}, packet`, `${verb}, packet`];
+    const statements = calls.map((call) => `CALL(${call}, NULL); printf("at %d ", (int)error.offset);`);
+    expect(await readerOutput(slip, bytes, statements.join("\n"))).toBe(expected);
+  });
+
   test("without candidates does not search, and says so", async () => {
     expect(await readerOutput(sized, "0101", "CALL(find, packet, NULL); CALL(next, packet, NULL);", 0)).toBe("INVALID_VALUE OK 0");
   });
