@@ -1,4 +1,5 @@
-// The generator copies these definitions into dns.h and dns.c.
+// The generator copies these definitions into dns.h and dns.c. They use private functions of the codec for text
+// (wire_encoding, wire_encoded, wire_character, wire_read_text), so a copy of this file may not fit a later hawser.
 
 /** A name has no dot at its end, and the root is empty. A backslash stands before a dot or backslash in a label. */
 typedef dns_wire_text dns_domain_name_value;

@@ -103,6 +103,16 @@ test.each([
   expect(text("small.c")).toContain("void wire_put8(");
 });
 
+test("the runtime has what the guide offers to own functions, and those for NTP and CoAP need no more", () => {
+  const read = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
+  const guide = read("docs/protocols/c.md").split("## Your functions")[1] ?? "";
+  const offered = guide.replaceAll("lamp_", "proto_").match(/(?<=`)\w+ \*?wire_\w+\([^`]*/g) ?? [];
+  expect(offered).toHaveLength(10);
+  for (const signature of offered) expect(read("codegen/emit/c/runtime/wire.c")).toContain(` ${signature} {`);
+  const own = ["ntp", "coap"].map((name) => read(`schema/protocols/${name}-functions.c`)).join();
+  for (const used of own.match(/\b(?:wire_|WIRE_|w->)\w+/g) ?? []) expect(guide).toMatch(new RegExp(`\\b${used}\\b`));
+});
+
 const byte = '{ type: u8, example: 1, doc: "A." }';
 const message = (name: string, tag: number) => `    ${name}: { tag: ${tag}, doc: "A." }`;
 const scaled = (scale: number) => `{ type: u8, scale: ${scale}, example: 0, doc: "A." }`;
