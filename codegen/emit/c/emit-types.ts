@@ -113,7 +113,7 @@ class TypesFile {
     const writer = this.#structs;
     const tags = this.#tags.get(record.name);
     const wire = tags && wireLine(...tags.map(describeTag), describeLifetime(record.lifetime));
-    const lines = this.#lines(this.#types.members(record), false);
+    const lines = record.fields.flatMap(({ name }) => this.#field(record, name));
     this.#define(this.#types.text(record), [record.doc, wire], () => {
       for (const [index, { part }] of record.fields.entries()) {
         if (isTag(part)) writer.doc(tagDoc(tags ?? []));
@@ -122,6 +122,18 @@ class TypesFile {
       }
       if (lines.length === 0) writer.line("char unused; // C has no struct without members.");
     });
+  }
+
+  /** Returns the line of a field, and defines the names of its own that it needs. */
+  #field(record: RecordDeclaration, name: string): readonly string[] {
+    const [writer, member] = [this.#structs, this.#types.field(record, name)];
+    const { types, constants } = this.#types.otherNames(record, name);
+    if (types.length === 0) return this.#lines([member], false);
+    writer.line("");
+    writer.doc(`${record.name}.${name} chooses among the same types as another field.`);
+    for (const [own, shared] of types) writer.line(`typedef ${shared} ${own};`);
+    for (const [own, shared] of constants) writer.line(`#define ${own} ${shared}`);
+    return [`${types.at(-1)?.[0]} ${member.name};`];
   }
 
   #union(shape: Shape): void {

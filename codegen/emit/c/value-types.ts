@@ -14,6 +14,8 @@ export interface Alternative extends Member {
   readonly constant: string;
 }
 
+type OtherName = readonly [own: string, shared: string];
+
 /** Spells shapes in C. */
 export class CTypes {
   readonly shapes: Shapes;
@@ -21,6 +23,8 @@ export class CTypes {
   readonly #circular = new Map<string, boolean>();
   /** By the key of a record its fields by name, and by that of a union its cases by their keys. */
   readonly #members = new Map<string, ReadonlyMap<string, Member>>();
+  /** By key, the types of fields with `by`. The first such field names the type. */
+  readonly #choices = new Map<string, string>();
   readonly #layouts = new Map<string, Layout>();
 
   constructor(shapes: Shapes, names: CNames) {
@@ -30,9 +34,11 @@ export class CTypes {
     for (const one of this.declarations) {
       if (one.kind === "union") this.alternatives(one);
       if (one.kind === "enum") for (const { name } of one.step.names ?? []) this.constant(one, name);
-      if (one.kind === "alias") this.#nameChoices(one.of, `${one.name}Choice`);
-      if (one.kind !== "record") continue;
-      for (const { name, shape } of one.fields) this.#nameChoices(shape, `${one.name}_${name}`);
+      for (const { name, shape } of one.kind === "record" ? one.fields : []) {
+        const choice = choiceIn(shape);
+        if (choice !== undefined && !this.#choices.has(this.key(choice)))
+          this.#choices.set(this.key(choice), this.#choiceName(one.name, name));
+      }
     }
   }
 
@@ -43,11 +49,27 @@ export class CTypes {
     );
   }
 
-  /** A value that an earlier field chooses is named after the first place that has it. */
-  #nameChoices(shape: Shape, name: string): void {
-    if (shape.kind === "chosen") this.names.lower(`the type ${this.key(shape)}`, name);
-    for (const inner of shape.kind === "chosen" ? shape.among : "of" in shape ? [shape.of] : [])
-      this.#nameChoices(inner, `${name}_inner`);
+  #choiceName(record: string, field: string): string {
+    return this.names.lower(`the choice of ${record}.${field}`, `${record}_${field}`);
+  }
+
+  /** The names that a field with `by` would have alone, if another field has named its type. The field has the last of the types. */
+  otherNames(record: Shape, field: string): Readonly<Record<"types" | "constants", readonly OtherName[]>> {
+    const { names } = this;
+    const [{ name }, { shape }] = [this.shapes.declared("record", record), this.field(record, field)];
+    const choice = choiceIn(shape);
+    const own = choice && this.#choiceName(name, field);
+    if (choice === undefined || own === undefined || own === this.text(choice)) return { types: [], constants: [] };
+    const [place, label] = [`${name}.${field}`, own.slice(names.prefix.length + 1)];
+    const types: OtherName[] = [
+      [names.lower(`the selector of ${place}`, `type_of_${label}`), this.selectorText(choice)],
+      [own, this.text(choice)],
+    ];
+    if (shape !== choice) types.push([names.lower(`the option of ${place}`, `optional_${label}`), this.text(shape)]);
+    const constants = this.alternatives(choice).map(({ shape: one, constant }): OtherName => {
+      return [names.upper(`the case ${this.key(one)} of ${place}`, schemaName(`${label}_${this.#label(one)}`)), constant];
+    });
+    return { types, constants };
   }
 
   /** Two shapes have the same type if they have the same key. */
@@ -97,7 +119,7 @@ export class CTypes {
       case "option":
         return names.lower(`the type ${this.key(shape)}`, this.#label(shape));
       case "chosen":
-        return names.lower(`the type ${this.key(shape)}`, "choice");
+        return this.#choices.get(this.key(shape)) ?? names.lower(`the type ${this.key(shape)}`, "choice");
       case "custom":
         return `${names.prefix}_${valueNames(shape.name)[0]}`;
       default:
@@ -271,6 +293,12 @@ export class CTypes {
     if (shape.kind === "custom") return plain(Number.POSITIVE_INFINITY, 8);
     return shape.kind === "unknownCase" ? plain(8 + 2 * pointer, 8) : plain(2 * pointer, pointer);
   }
+}
+
+/** Only a field has `by`, so only an option can be around its choice. */
+function choiceIn(shape: Shape): Shape | undefined {
+  const inner = shape.kind === "option" ? shape.of : shape;
+  return inner.kind === "chosen" ? inner : undefined;
 }
 
 interface Layout {

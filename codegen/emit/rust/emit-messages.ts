@@ -20,7 +20,9 @@ export function emitMessages(model: Model, types: RustTypes): RustModule {
     "// Names, docs, sizes and defaults are those of the schema.",
     allowed,
   ];
-  return { name: "messages", text: fileText(apart([head, printer.spelling.imports, ...items])) };
+  // Unlike `pub type`, this also lets programs import the variants.
+  const otherNames = [...types.otherNames].map(([own, shared]) => `pub use self::${shared} as ${own};`);
+  return { name: "messages", text: fileText(apart([head, printer.spelling.imports, otherNames, ...items])) };
 }
 
 const allowed = `#![allow(${[

@@ -49,6 +49,8 @@ export interface Member extends Variant {
 /** The types of a schema in Rust. */
 export class RustTypes {
   readonly shapes: Shapes;
+  /** Fields that choose among the same types share the enum of the first. These are the names of the others, each with that enum. */
+  readonly otherNames: Map<string, string> = new Map();
   readonly #items = new Map<string, Item>();
   readonly #scope = new PublicNames("Rust");
   /** The unions of the records that are cases or messages. */
@@ -66,12 +68,7 @@ export class RustTypes {
       return [one, ...one.variants.map(({ record }) => record).filter(({ fields }) => fields.length > 0)];
     });
     for (const { name } of declarations) this.#scope.claim(typeName(name), `the type ${name}`);
-    // A chosen value takes the name of its alias rather than that of a field.
-    for (const one of declarations) if (one.kind === "alias" && !one.isCircular) this.of(one);
-    for (const one of declarations) {
-      const item = this.#declare(one);
-      if (item !== undefined) this.#items.set(item.name, item);
-    }
+    for (const one of declarations) this.#items.set(typeName(one.name), this.#declare(one));
     this.#boxCircles();
     for (const { name, members } of this.items) for (const one of members) this.#members.set(`${name} ${one.key}`, one);
   }
@@ -97,22 +94,18 @@ export class RustTypes {
     return { union, variant: this.member(union, found.key) as Variant };
   }
 
-  /** The enum of a chosen value is named after its `place`, such as `Record.data`, if it has no name yet. */
-  of(shape: Shape, place = "Choice"): RustType {
+  /** The enum of a chosen value is named after its `place`, such as `Record.data`. */
+  of(shape: Shape, place?: string): RustType {
     switch (shape.kind) {
       case "list":
       case "map":
       case "option":
         return { kind: shape.kind, of: this.of(shape.of, place) };
       case "chosen":
-        return this.#chosen(shape.among, () =>
-          this.#scope.claim(typeName(place.split(".").map(pascalCase).join("")), `the choice of ${place}`),
-        );
+        return this.#chosen(shape.among, place);
       case "alias": {
         const [{ of, isCircular }, name] = [this.shapes.declared("alias", shape), typeName(shape.name)];
-        if (isCircular) return { kind: "item", name };
-        const type = of.kind === "chosen" ? this.#chosen(of.among, () => name) : this.of(of, `${shape.name}.value`);
-        return type.kind === "item" && type.name === name ? type : { ...type, alias: name };
+        return isCircular ? { kind: "item", name } : { ...this.of(of), alias: name };
       }
       case "record":
       case "union":
@@ -146,10 +139,10 @@ export class RustTypes {
 
   /** Whether the schema has a type of this name, which then hides that of Rust. */
   declares(name: string): boolean {
-    return this.#items.has(name);
+    return this.#items.has(name) || this.otherNames.has(name);
   }
 
-  #declare(declared: Declaration): Item | undefined {
+  #declare(declared: Declaration): Item {
     const [name, scope] = [typeName(declared.name), new PublicNames("Rust")];
     const claim = (own: string, key: string) => scope.claim(own, `${declared.name}.${key}`);
     switch (declared.kind) {
@@ -185,32 +178,36 @@ export class RustTypes {
         return { kind: "enum", name, declared, isOpen, members };
       }
       case "alias": {
-        if (this.#items.has(name)) return undefined;
-        const members = [{ key: "", name: "0", type: this.of(declared.of, `${declared.name}.value`) }] as const;
+        const members = [{ key: "", name: "0", type: this.of(declared.of) }] as const;
         return { kind: declared.isCircular ? "newtype" : "alias", name, declared, members };
       }
     }
   }
 
   /** One variant for each type that Rust tells apart. It has the name of an alias, unless several aliases have that type. */
-  #chosen(among: readonly Shape[], declare: () => string): RustType {
+  #chosen(among: readonly Shape[], place: string | undefined): RustType {
     const types = new Map<string, RustType>();
     for (const type of among.map((one) => this.of(one)))
       types.set(keyOf(type), types.has(keyOf(type)) ? { ...type, alias: undefined } : type);
     const [first] = types.values();
     if (types.size === 1 && first !== undefined) return first;
     const identity = [...types].map(([key, type]) => `${key} ${type.alias}`).join();
-    const name = this.#choices.get(identity) ?? declare();
-    if (!this.#choices.has(identity)) {
-      const scope = new PublicNames("Rust");
-      const members = [...types].map(([key, type]) => ({
-        key,
-        name: scope.claim(wordFor(type), `the case ${key} of ${name}`),
-        type,
-      }));
-      this.#choices.set(identity, name);
-      this.#items.set(name, { kind: "union", name, declared: undefined, members });
+    const shared = this.#choices.get(identity);
+    if (shared !== undefined && place === undefined) return { kind: "item", name: shared };
+    const name = typeName((place ?? "Choice").split(".").map(pascalCase).join(""));
+    this.#scope.claim(name, `the choice of ${place ?? identity}`);
+    if (shared !== undefined) {
+      this.otherNames.set(name, shared);
+      return { kind: "item", name: shared, alias: name };
     }
+    const scope = new PublicNames("Rust");
+    const members = [...types].map(([key, type]) => ({
+      key,
+      name: scope.claim(wordFor(type), `the case ${key} of ${name}`),
+      type,
+    }));
+    this.#choices.set(identity, name);
+    this.#items.set(name, { kind: "union", name, declared: undefined, members });
     return { kind: "item", name };
   }
 

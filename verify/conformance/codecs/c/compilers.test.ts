@@ -10,7 +10,7 @@ import { seededRandom } from "../../../../test/support/seeded-random.ts";
 import { run } from "../../run-command.ts";
 import { awkwardSchemas } from "../awkward-schemas.ts";
 import { complaintsOf, lacks } from "../language.ts";
-import { checkedSchemas, combinedSchemas, root } from "../schemas.ts";
+import { checkedSchema, checkedSchemas, combinedSchemas, root } from "../schemas.ts";
 import { withoutPatterns } from "./c.ts";
 import { Program, warnings } from "./program.ts";
 
@@ -77,6 +77,23 @@ test.skipIf(lacks("arm-none-eabi-gcc", "--version"))(
     }
   },
 );
+
+test.skipIf(lacks("gcc", "--version"))("a field with by keeps its names beside others like it", async () => {
+  const program = new Program(folder, checkedSchema("verify/conformance/schemas/same-choices.yaml", 0));
+  const user = `#include "${program.header}"
+    int main(void) {
+      const samechoices_type_of_report_value type = SAMECHOICES_REPORT_VALUE_U8;
+      const samechoices_report_value value = {type, {.u8 = 7}};
+      const samechoices_optional_report_value optional = {true, value};
+      const samechoices_report report = {2, optional};
+      const samechoices_alarm_value alarm = {.type = SAMECHOICES_ALARM_VALUE_TEXT};
+      const samechoices_detail_value detail = {.type = SAMECHOICES_DETAIL_VALUE_TEXT};
+      return report.value.value.type == alarm.type || alarm.type != detail.type;
+    }\n`;
+  writeFileSync(join(program.folder, "user.c"), user);
+  await expectClean(program, "gcc", "-std=c11", "user.c", "-o", "user");
+  expect((await run(program.folder, [join(program.folder, "user")])).status).toBe(0);
+});
 
 /** Feeds a reader all bytes, and then runs statements. `CALL(next, packet, arena)` prints its code, and is true unless that is MORE. */
 async function readerOutput(frame: string, bytes: string, statements: string, candidates = 8): Promise<string> {

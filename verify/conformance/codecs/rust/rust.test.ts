@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, expect, test } from "vitest";
@@ -7,6 +7,7 @@ import { generateCommand } from "../../../../cli/generate.ts";
 import { plain } from "../../../../codegen/paint.ts";
 import { run } from "../../run-command.ts";
 import { lacks } from "../language.ts";
+import { root } from "../schemas.ts";
 
 /** What a user sees of `hawser generate --emit rust`, apart from the frames that the conformance run compares. */
 const folder = mkdtempSync(join(tmpdir(), "hawser-rust-"));
@@ -112,6 +113,25 @@ test.skipIf(lacks("cargo", "clippy", "--version"))(
     ]);
   },
 );
+
+test.skipIf(lacks("cargo", "clippy", "--version"))("a field with by keeps its names beside others like it", async () => {
+  const main = `mod samechoices;
+
+use samechoices::{AlarmValue, ClientMessage, Report, ReportValue, ReportValue::U8};
+
+fn main() {
+    let value: Option<ReportValue> = Some(U8(7));
+    let frame = ClientMessage::from(Report { kind: 2, value }).to_vec();
+    println!("{frame:?} {:?}", AlarmValue::Text("a".into()));
+}
+`;
+  const schema = readFileSync(join(root, "verify/conformance/schemas/same-choices.yaml"), "utf8");
+  const manifest = '[package]\nname = "app"\nedition = "2018"\n';
+  const files = { "Cargo.toml": manifest, "src/main.rs": main, "meter.yaml": schema };
+  const [project] = await generated("src", "rust", files);
+  expect((await run(project, ["cargo", "clippy", "--quiet", "--", "-D", "warnings"])).errors).toBe("");
+  expect((await run(project, ["cargo", "run", "--quiet"])).output).toBe('Ok([2, 2, 7]) Text("a")\n');
+});
 
 test("another folder gets a crate, and missing functions are named", async () => {
   const [project, warnings] = await generated("out", "rust", {});
