@@ -1,5 +1,5 @@
 import type { Model } from "../model/model.ts";
-import { pascalCase } from "../model/naming.ts";
+import { pascalCase, snakeCase } from "../model/naming.ts";
 import { customFunctions } from "./custom-functions.ts";
 import * as go from "./go/names.ts";
 import type { OutputName } from "./output-names.ts";

@@ -10,6 +10,16 @@ export function camelCase(name: string): string {
   return name.charAt(0).toLowerCase() + name.slice(1);
 }
 
+/** `sessionID` → `session_id`, for Python and Kaitai. Programs have these names, so `userIDs` stays `user_i_ds`. */
+export function snakeCase(name: string): string {
+  return name.replaceAll(/(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])/g, "_").toLowerCase();
+}
+
+/** The same for C and Rust, but an acronym keeps its plural or version: `user_ids`, `use_ipv6`. `Engine.speed` → `engine_speed`. */
+export function acronymSnakeCase(name: string): string {
+  return name.replaceAll(/(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])(?!.s(?![a-z])|.v\d)|\W+/g, "_").toLowerCase();
+}
+
 /**
  * The name of a message's generated type. It begins with the family if several families declare the name. A shared answer keeps its
  * name in its own family, so sharing it breaks no program.

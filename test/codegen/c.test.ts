@@ -178,6 +178,16 @@ test("usual names do not clash with those that the generator derives", async () 
   expect(text("small.h").match(/#define SMALL_PING_RATE_SCALE/g)).toHaveLength(1);
 });
 
+test.each([
+  ["c", "small.h", "uint8_t $;"],
+  ["rust", "small/messages.rs", "pub $: u8,"],
+])("an acronym stays one word in %s", async (emit, file, line) => {
+  const names = { userIDs: "user_ids", useIPv6: "use_ipv6", lastDNSId: "last_dns_id", isTLSUsed: "is_tls_used" };
+  const fields = Object.keys(names).map((name) => `${name}: ${byte}`);
+  const { text } = await generated(minimalSchema({ fields: fields.join("\n") }), emit);
+  for (const name of Object.values(names)) expect(text(file)).toContain(line.replace("$", name));
+});
+
 test("bytes that are filled can have a shorter example", async () => {
   const fields = (more: string) => minimalSchema({ fields: `name: { type: "bytes[3]", ${more}, doc: "A." }` });
   expect((await generated(fields("fill: 32, example: a"), "vectors")).errors).toBe("");

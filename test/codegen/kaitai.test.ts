@@ -1,8 +1,9 @@
+import { snakeCase } from "../../codegen/model/naming.ts";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { fieldId, snakeCase, UniqueNames, valueId } from "../../codegen/emit/kaitai/names.ts";
+import { fieldId, UniqueNames, valueId } from "../../codegen/emit/kaitai/names.ts";
 import { generate } from "../../codegen/generate.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 
@@ -15,6 +16,7 @@ test.each([
   ["SessionTimeout", "session_timeout"],
   ["HTTPServer", "http_server"],
   ["x2Axis", "x2_axis"],
+  ["userIDs", "user_i_ds"],
 ])("%s is %s in a .ksy", (name, id) => {
   expect(snakeCase(name)).toBe(id);
 });

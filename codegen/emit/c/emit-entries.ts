@@ -1,3 +1,4 @@
+import { acronymSnakeCase } from "../../model/naming.ts";
 import { checksOf } from "../../model/measure.ts";
 import type { Family, VersionModel } from "../../model/model.ts";
 import { planBounds } from "../../plan/bounds.ts";
@@ -10,7 +11,6 @@ import type { Shape } from "../../plan/shapes.ts";
 import { byteCount } from "../../stream/frame-ends.ts";
 import { address, floatText, sized, target } from "./c-text.ts";
 import type { CodecFile } from "./codec-file.ts";
-import { snakeCase } from "./names.ts";
 import { narrowed, type Place } from "./places.ts";
 import { printDecoder } from "./print-decoder.ts";
 import { printEncoder } from "./print-encoder.ts";
@@ -83,10 +83,8 @@ function versionName({ names }: CodecFile, number: number): string {
 
 /** Emits the constants through which programs reach raw numbers. */
 export function emitScales(file: CodecFile): void {
-  for (const [name, { parameters, formula }] of distinctScales(file.model.all, (name) =>
-    snakeCase(name.replace(".", "_")),
-  )) {
-    const macro = file.names.upper(`the scale of ${name}`, `${name.replace(".", "_")}_scale`);
+  for (const [name, { parameters, formula }] of distinctScales(file.model.all, acronymSnakeCase)) {
+    const macro = file.names.upper(`the scale of ${name}`, `${name}_scale`);
     file.header.line("");
     file.header.doc(`Initializes the ${file.runtime("scale")} of ${name}, whose value is ${formula}.`);
     file.header.line(`#define ${macro} {${parameters.map(floatText).join(", ")}}`);

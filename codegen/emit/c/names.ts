@@ -1,3 +1,4 @@
+import { acronymSnakeCase } from "../../model/naming.ts";
 import { PublicNames } from "../public-names.ts";
 
 /** Gives each thing a name that nothing else in its scope has. */
@@ -50,12 +51,12 @@ export class CNames {
 
   /** A public type, function or object. `owner` describes it for people, and the same owner always gets the same name. */
   lower(owner: string, name: string): string {
-    return this.#publicName(owner, `${this.prefix}_${snakeCase(name)}`);
+    return this.#publicName(owner, `${this.prefix}_${acronymSnakeCase(name)}`);
   }
 
   /** A public constant or macro. */
   upper(owner: string, name: string): string {
-    return this.#publicName(owner, `${this.prefix}_${snakeCase(name)}`.toUpperCase());
+    return this.#publicName(owner, `${this.prefix}_${acronymSnakeCase(name)}`.toUpperCase());
   }
 
   #publicName(owner: string, wanted: string): string {
@@ -70,7 +71,7 @@ export class CNames {
 
   /** A function or constant of the source. Its name has one of the prefixes that `localName` avoids. */
   internal(identity: string, name: string): string {
-    return this.#scope.of(identity, snakeCase(name));
+    return this.#scope.of(identity, acronymSnakeCase(name));
   }
 
   /** The scope of a function. */
@@ -81,18 +82,13 @@ export class CNames {
   /** Names the members of one struct. C++ refuses a member that hides a type which the struct uses. */
   members(): (name: string) => string {
     const scope = new Scope(() => false);
-    return (name) => scope.fresh(snakeCase(name) + (snakeCase(name).startsWith(`${this.prefix}_`) ? "_" : ""));
+    return (name) => scope.fresh(acronymSnakeCase(name) + (acronymSnakeCase(name).startsWith(`${this.prefix}_`) ? "_" : ""));
   }
-}
-
-/** `userID` → `user_id` */
-export function snakeCase(name: string): string {
-  return name.replaceAll(/(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])/g, "_").toLowerCase();
 }
 
 /** A name from the schema. It ends with `_` if it has the form of a version or of a family's function, which a schema can gain. */
 export function schemaName(name: string): string {
-  const snake = snakeCase(name);
+  const snake = acronymSnakeCase(name);
   return /^(?:v\d+|protocol_version|(?:decode|encode|next|find|open_with)_\w+_message)$/.test(snake)
     ? `${snake}_`
     : snake;
@@ -100,7 +96,7 @@ export function schemaName(name: string): string {
 
 /** The functions and constants of the source get their names later than some locals, so locals keep away from their prefixes. */
 export function localName(name: string): string {
-  return snakeCase(name).replace(/^(?=(?:decode|encode|measure|wire)_)/, "the_");
+  return acronymSnakeCase(name).replace(/^(?=(?:decode|encode|measure|wire)_)/, "the_");
 }
 
 /** The name of the two files, without their extensions. A header must not hide one of the C library. */
@@ -110,12 +106,12 @@ export function fileName(protocol: string): string {
 
 /** The type, reader and writer of `function<name>`. The source has them without a prefix, except for the type. */
 export function valueNames(name: string): readonly [type: string, read: string, write: string] {
-  const snake = snakeCase(name);
+  const snake = acronymSnakeCase(name);
   return [`${snake}_value`, `read_${snake}_value`, `write_${snake}_value`];
 }
 
 export function checksumName(name: string): string {
-  return `compute_${snakeCase(name)}`;
+  return `compute_${acronymSnakeCase(name)}`;
 }
 
 function isKeyword(name: string): boolean {

@@ -1,6 +1,7 @@
+import { acronymSnakeCase } from "../../model/naming.ts";
 import type { Declaration, IntegerShape, Shape, Shapes, UnionDeclaration } from "../../plan/shapes.ts";
 import { member, target } from "./c-text.ts";
-import { type CNames, schemaName, snakeCase, valueNames } from "./names.ts";
+import { type CNames, schemaName, valueNames } from "./names.ts";
 
 /** A member of a struct. It is a pointer if `isBoxed`. */
 export interface Member {
@@ -90,15 +91,15 @@ export class CTypes {
   /** What the names of other types call a shape: `u8`, `list_of_member`. */
   #label(wanted: Shape): string {
     const shape = this.shapes.resolved(wanted);
-    const inner = (one: Shape) => snakeCase(this.#circularName(one) ?? this.#label(one));
+    const inner = (one: Shape) => acronymSnakeCase(this.#circularName(one) ?? this.#label(one));
     if (shape.kind === "integer") return `${shape.isSigned ? "i" : "u"}${shape.bits}`;
     if (shape.kind === "float") return `f${shape.bits}`;
     if (shape.kind === "chosen") return this.text(shape).slice(this.names.prefix.length + 1);
     if ("of" in shape) return `${shape.kind === "option" ? "optional" : `${shape.kind}_of`}_${inner(shape.of)}`;
     if (shape.kind === "custom") return valueNames(shape.name)[0];
-    if (!("name" in shape)) return snakeCase(shape.kind);
+    if (!("name" in shape)) return acronymSnakeCase(shape.kind);
     // A struct `Text` is not the text of the language.
-    return snakeCase(shape.name).replace(/^(?:[uif]\d+|bool|bytes|text|uuid|ipv[46]|unknown_case)$/, "$&_");
+    return acronymSnakeCase(shape.name).replace(/^(?:[uif]\d+|bool|bytes|text|uuid|ipv[46]|unknown_case)$/, "$&_");
   }
 
   text(shape: Shape): string {
@@ -125,7 +126,7 @@ export class CTypes {
       default:
         return "name" in shape
           ? names.lower(`the type ${shape.name}`, schemaName(shape.name))
-          : `${names.prefix}_wire_${snakeCase(shape.kind)}`;
+          : `${names.prefix}_wire_${acronymSnakeCase(shape.kind)}`;
     }
   }
 

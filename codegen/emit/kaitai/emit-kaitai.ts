@@ -1,3 +1,4 @@
+import { snakeCase } from "../../model/naming.ts";
 import { stringify } from "yaml";
 import { sequencesOf } from "../../model/measure.ts";
 import type { Family, Model, Part, VersionModel } from "../../model/model.ts";
@@ -7,7 +8,6 @@ import { KnownNumbers } from "./known-numbers.ts";
 import type { Ksy, KsyAttribute } from "./ksy.ts";
 import { type Content, KsyFile } from "./ksy-file.ts";
 import { messageType } from "./message-types.ts";
-import { snakeCase } from "./names.ts";
 import { Sequence } from "./sequence.ts";
 
 /** Emits a .ksy file for each version of each family: `kaitai/zraft_v2_client.ksy`. */

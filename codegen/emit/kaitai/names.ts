@@ -1,12 +1,9 @@
+import { snakeCase } from "../../model/naming.ts";
+
 /**
  * Names in a .ksy file. Kaitai does not escape reserved words, so no name may be a reserved word of any target
  * language. Names that are added for a field, such as that of its length, must not be the name of another field.
  */
-
-/** `sessionTimeout` and `SessionTimeout` → `session_timeout`. Names that differ in more than case stay different. */
-export function snakeCase(name: string): string {
-  return name.replaceAll(/(?<=[a-z0-9])[A-Z]|(?<=[A-Z])[A-Z](?=[a-z])/g, "_$&").toLowerCase();
-}
 
 /** The kinds of attributes that accompany a field's value. */
 export type Companion = "has" | "len" | "num" | "high" | "low";

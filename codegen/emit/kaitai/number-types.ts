@@ -1,8 +1,9 @@
+import { snakeCase } from "../../model/naming.ts";
 import type { Checks, NumberStep, Range } from "../../model/model.ts";
 import { hasEnum, isInPieces, isOwnNumber } from "./known-numbers.ts";
 import { type KsyAttribute, type KsyValid, nothing, refusal } from "./ksy.ts";
 import { type KsyFile, namedKey } from "./ksy-file.ts";
-import { snakeCase, UniqueNames, valueId } from "./names.ts";
+import { UniqueNames, valueId } from "./names.ts";
 import { validNumber } from "./valid.ts";
 
 /** The attribute of a number. */

@@ -1,9 +1,10 @@
+import { snakeCase } from "../../model/naming.ts";
 import { sequencesOf } from "../../model/measure.ts";
 import type { ChoiceStep, OuterPart } from "../../model/model.ts";
 import { KnownNumbers } from "./known-numbers.ts";
 import type { KsyAttribute } from "./ksy.ts";
 import { type KsyFile, namedKey } from "./ksy-file.ts";
-import { snakeCase, UniqueNames, valueId } from "./names.ts";
+import { UniqueNames, valueId } from "./names.ts";
 import { numberType, oneOf } from "./number-types.ts";
 import { parametersOf } from "./parameters.ts";
 import type { PlacedValue } from "./placed-value.ts";

@@ -1,3 +1,4 @@
+import { snakeCase } from "../../model/naming.ts";
 import { escapedUtf8, isUtf16 } from "../../model/encodings.ts";
 import { endsAtZero } from "../../model/measure.ts";
 import type {
@@ -21,7 +22,7 @@ import {
   withCondition,
 } from "./ksy.ts";
 import { type KsyFile, namedKey, type Owner } from "./ksy-file.ts";
-import { fieldId, snakeCase } from "./names.ts";
+import { fieldId } from "./names.ts";
 import { numberAttribute } from "./number-types.ts";
 import { argumentsOf, parametersOf } from "./parameters.ts";
 import { type PlacedValue, placed, usesEarlier } from "./placed-value.ts";

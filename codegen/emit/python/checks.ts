@@ -1,8 +1,8 @@
+import { snakeCase } from "../../model/naming.ts";
 import type { Scale } from "../../model/model.ts";
 import type { EncoderCheck } from "../../plan/checks.ts";
 import { operand, positionText } from "../arithmetic-text.ts";
 import type { CodecModule } from "./codec-module.ts";
-import { snakeCase } from "./names.ts";
 import { type PythonWriter, quoted } from "./python-text.ts";
 
 /** The names of a value in the surrounding code. Every member is an expression. */

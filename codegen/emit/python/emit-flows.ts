@@ -1,8 +1,8 @@
 import type { Model, SequenceType } from "../../model/model.ts";
-import { pascalCase } from "../../model/naming.ts";
+import { pascalCase, snakeCase } from "../../model/naming.ts";
 import { answeringFamilies, type Call, callsOf } from "../../model/service-model.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
-import { className, checksumName as functionName, snakeCase } from "./names.ts";
+import { className, checksumName as functionName } from "./names.ts";
 import { docstring, PythonWriter } from "./python-text.ts";
 
 /**

@@ -1,10 +1,11 @@
+import { snakeCase } from "../../model/naming.ts";
 import { jsonShapes } from "../../json/json-shapes.ts";
 import { jsonLines } from "../../json-lines.ts";
 import type { Family, Model } from "../../model/model.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
 import { customFunctions } from "../custom-functions.ts";
 import { runtimeSource } from "../runtime-source.ts";
-import { className, customTypeName, snakeCase } from "./names.ts";
+import { className, customTypeName } from "./names.ts";
 import { canBeNull } from "./value-types.ts";
 
 /** Further modules of a package, and the names that the first one exports. */

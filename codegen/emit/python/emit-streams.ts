@@ -1,3 +1,4 @@
+import { snakeCase } from "../../model/naming.ts";
 import { jsonLines } from "../../json-lines.ts";
 import type { Family, Model } from "../../model/model.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
@@ -5,7 +6,7 @@ import { defaultMaxSize, type FrameEnd, familiesWithEnds } from "../../stream/fr
 import { unlistedOf } from "../../stream/frame-marker.ts";
 import { runtimeSource } from "../runtime-source.ts";
 import { jsonLiteral, type PythonModules } from "./emit-json.ts";
-import { className, snakeCase } from "./names.ts";
+import { className } from "./names.ts";
 
 /** Emits `streams.py`, with `client_message_decoder` and `read_client_messages` for each family whose frames have an end. */
 export function emitStreams(model: Model): PythonModules {

@@ -1,10 +1,11 @@
+import { acronymSnakeCase } from "../../model/naming.ts";
 import type { Family, Step } from "../../model/model.ts";
 import type { Condition, Expression, Failure, FixedField, Local, Path } from "../../plan/decoder-operations.ts";
 import { literalOf } from "../../plan/literals.ts";
 import { integerShape, type Shape } from "../../plan/shapes.ts";
 import type { CodecFile } from "./codec-file.ts";
 import { binary, not, plus, receiver, reference } from "./expressions.ts";
-import { LocalScope, snakeCase, valueName } from "./names.ts";
+import { LocalScope, valueName } from "./names.ts";
 import { lengthOf, lengthType, offsetType, signedType, wideType } from "./numbers.ts";
 import { bytesText, quoted } from "./rust-text.ts";
 import { keyOf, type RustType } from "./rust-types.ts";
@@ -209,7 +210,7 @@ export class DecoderTerms {
 
   error({ name, path, at, details }: Failure): string {
     const shown = details.map((one) => this.#file.spelling.shown(this.value(one)));
-    return `wire::${snakeCase(name)}(${[this.path(path), this.text(at), ...shown].join(", ")})`;
+    return `wire::${acronymSnakeCase(name)}(${[this.path(path), this.text(at), ...shown].join(", ")})`;
   }
 
   parts(fields: readonly FixedField[]): string {

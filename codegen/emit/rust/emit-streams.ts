@@ -1,11 +1,10 @@
 import type { Family, Line, Model } from "../../model/model.ts";
-import { pascalCase } from "../../model/naming.ts";
+import { acronymSnakeCase, pascalCase } from "../../model/naming.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
 import { defaultMaxSize, type FrameEnd, familiesWithEnds } from "../../stream/frame-ends.ts";
 import { unlistedOf } from "../../stream/frame-marker.ts";
 import type { Instruction } from "../../stream/instructions.ts";
 import { runtimeSource } from "../runtime-source.ts";
-import { snakeCase } from "./names.ts";
 import { apart, block, bytesText, fileText, type Lines, quoted, type RustModule } from "./rust-text.ts";
 import type { RustTypes } from "./rust-types.ts";
 import { Spelling } from "./spelling.ts";
@@ -115,7 +114,7 @@ function framing({ instructions, search, line, isOpening, maxSize }: FrameEnd, c
 }
 
 function stepText({ op, ...properties }: Instruction): string {
-  const fields = Object.entries(properties).map(([name, value]) => `${snakeCase(name)}: ${valueText(name, value)}`);
+  const fields = Object.entries(properties).map(([name, value]) => `${acronymSnakeCase(name)}: ${valueText(name, value)}`);
   return `Step::${pascalCase(op)}${fields.length === 0 ? "" : ` { ${fields.join(", ")} }`}`;
 }
 

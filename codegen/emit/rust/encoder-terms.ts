@@ -1,8 +1,9 @@
+import { acronymSnakeCase } from "../../model/naming.ts";
 import { planChecksum } from "../../plan/checksums.ts";
 import type { Refusal, Site, Term, Variable, WritePath } from "../../plan/encoder-program.ts";
 import type { CodecFile } from "./codec-file.ts";
 import { binary, not, receiver, reference } from "./expressions.ts";
-import { LocalScope, snakeCase, valueName } from "./names.ts";
+import { LocalScope, valueName } from "./names.ts";
 import { lengthOf, lengthType, offsetType, signedType } from "./numbers.ts";
 import type { PendingWrites } from "./pending-writes.ts";
 import { bytesText, quoted } from "./rust-text.ts";
@@ -153,6 +154,6 @@ export class EncoderTerms {
   error(error: Refusal): string {
     // A number without a type would be an i32.
     const details = error.details.map((one) => this.text(one).replace(/^-?\d{10,}$/, "$&_i128"));
-    return `wire::${snakeCase(error.name)}(${[this.site(error), ...details].join(", ")})`;
+    return `wire::${acronymSnakeCase(error.name)}(${[this.site(error), ...details].join(", ")})`;
   }
 }

@@ -1,3 +1,5 @@
+import { acronymSnakeCase } from "../../model/naming.ts";
+
 /** Gives each thing a name that nothing else in its scope has. */
 export class Scope {
   /** The number to try next after each name that is taken. */
@@ -25,20 +27,15 @@ export class LocalScope extends Scope {
   }
 }
 
-/** `sessionID` → `session_id` */
-export function snakeCase(name: string): string {
-  return name.replaceAll(/(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z]{2})|\W+/g, "_").toLowerCase();
-}
-
 /** The name of a field, variable or function: `session_id`, `r#type`. Three keywords cannot be raw. */
 export function valueName(name: string): string {
-  const snake = snakeCase(name);
+  const snake = acronymSnakeCase(name);
   if (["crate", "self", "super"].includes(snake)) return `${snake}_`;
   return keywords.has(snake) ? `r#${snake}` : snake;
 }
 
 export function constantName(name: string): string {
-  return snakeCase(name).toUpperCase();
+  return acronymSnakeCase(name).toUpperCase();
 }
 
 /** The name of a type. It ends with `_` if Rust or the runtime has it. */

@@ -1,3 +1,4 @@
+import { acronymSnakeCase } from "../../model/naming.ts";
 import { baseOf } from "../../model/measure.ts";
 import type { FloatStep, NumberStep, Scale } from "../../model/model.ts";
 import {
@@ -16,7 +17,6 @@ import { integerShape } from "../../plan/shapes.ts";
 import { type CodecFile, inlining } from "./codec-file.ts";
 import { DecoderTerms } from "./decoder-terms.ts";
 import { binary, not, plus, receiver, reference } from "./expressions.ts";
-import { snakeCase } from "./names.ts";
 import { formsOf, lengthOf, lengthType, offsetType, readNumber, signedType, wideType } from "./numbers.ts";
 import { block, type Lines, matchOf, quoted } from "./rust-text.ts";
 import type { RustType } from "./rust-types.ts";
@@ -25,7 +25,7 @@ import type { Spelling, Value } from "./spelling.ts";
 /** Prints a function of the plan, and those that it calls. Returns its name. */
 export function printDecoder(file: CodecFile, key: string): string {
   const planned = file.decoders.functions[key] as DecoderFunction;
-  return file.item(`decode ${key}`, `read_${snakeCase(planned.name)}`, (name) =>
+  return file.item(`decode ${key}`, `read_${acronymSnakeCase(planned.name)}`, (name) =>
     new Printer(file, planned).print(name),
   );
 }
@@ -122,7 +122,7 @@ class Printer {
       case "enum":
         return this.#enum(one);
       case "custom": {
-        const call = `super::functions::read_${snakeCase(one.name)}(${terms.data}, ${at}, ${x(one.end)})`;
+        const call = `super::functions::read_${acronymSnakeCase(one.name)}(${terms.data}, ${at}, ${x(one.end)})`;
         const names = [
           terms.declare(one.into, { kind: "custom", name: one.name }),
           terms.declare(one.next, offsetType),
@@ -273,7 +273,7 @@ class Printer {
 
   #checksum({ name, found, from, to, ownSize, path, at }: OperationOf<"checksum">): Lines {
     const terms = this.#terms;
-    const [value, sum] = [terms.value(found), terms.scope.declare(`${snakeCase(found.name)}_sum`)];
+    const [value, sum] = [terms.value(found), terms.scope.declare(`${acronymSnakeCase(found.name)}_sum`)];
     let covered = terms.slice(from, to);
     if (ownSize !== undefined) {
       this.#file.runtime.add("checksums");
@@ -300,7 +300,7 @@ class Printer {
     const isFlag = step.value === "boolean";
     if (!isFlag && (step.value !== "number" || step.bits <= 53))
       return this.#define(into, this.#narrowed(into, step, value, scale));
-    const number = terms.scope.declare(`${snakeCase(into?.name ?? "unused")}_raw`);
+    const number = terms.scope.declare(`${acronymSnakeCase(into?.name ?? "unused")}_raw`);
     const where = `${terms.path(path)}, ${terms.text(at)}, ${number}`;
     const check = isFlag
       ? this.#failIf(`${number} > 1`, `wire::out_of_range(${where}, "a flag is 0 or 1")`)
@@ -328,7 +328,7 @@ class Printer {
     const call = this.#try(
       `wire::${name}(${terms.data}, ${terms.text(at)}, ${terms.text(end)}, ${form}, ${terms.path(path)})`,
     );
-    const text = into === undefined ? "_" : terms.scope.declare(`${snakeCase(into.name)}_raw`);
+    const text = into === undefined ? "_" : terms.scope.declare(`${acronymSnakeCase(into.name)}_raw`);
     const value =
       step.coding === "zigzag" ? { text: `wire::unzigzag(${text})`, type: signedType } : { text, type: wideType };
     return [
@@ -376,7 +376,7 @@ class Printer {
         type: { kind: "bool" },
       });
     const [bytes, where] = [
-      terms.scope.declare(`${snakeCase(into?.name ?? "unused")}_bytes`),
+      terms.scope.declare(`${acronymSnakeCase(into?.name ?? "unused")}_bytes`),
       `${terms.path(one.path)}, ${terms.text(one.at)}`,
     ];
     const unpack = `let ${bytes} = ${this.#try(`wire::unpack(${bits}, ${terms.text(one.size)}, ${where})`)};`;

@@ -1,3 +1,4 @@
+import { acronymSnakeCase } from "../../model/naming.ts";
 import type {
   Bits,
   Block,
@@ -12,7 +13,6 @@ import { isVarint } from "../../plan/numbers.ts";
 import { type CodecFile, inlining } from "./codec-file.ts";
 import { EncoderTerms } from "./encoder-terms.ts";
 import { binary, receiver, reference } from "./expressions.ts";
-import { snakeCase } from "./names.ts";
 import { formsOf, numberBytes, offsetType, signedType, wideType } from "./numbers.ts";
 import { PendingWrites, type Write } from "./pending-writes.ts";
 import { block, bytesText, type Lines, matchOf, quoted } from "./rust-text.ts";
@@ -22,7 +22,7 @@ import { byteType, type Spelling } from "./spelling.ts";
 /** Prints a function of the plan, and those that it calls. Returns its name. */
 export function printEncoder(file: CodecFile, key: string): string {
   const planned = file.encoders.functions.get(key) as EncoderFunction;
-  return file.item(`encode ${key}`, `write_${snakeCase(planned.name)}`, (name) =>
+  return file.item(`encode ${key}`, `write_${acronymSnakeCase(planned.name)}`, (name) =>
     new Printer(file).print(name, planned),
   );
 }
@@ -251,8 +251,8 @@ class Printer {
       case "pack":
         return [`out.pack(${terms.text(one.from)}, used);`];
       case "custom": {
-        const at = terms.scope.declare(`${snakeCase(one.field)}_at`);
-        const call = `super::functions::write_${snakeCase(one.name)}(out, ${reference(terms.text(one.value))}, memory)`;
+        const at = terms.scope.declare(`${acronymSnakeCase(one.field)}_at`);
+        const call = `super::functions::write_${acronymSnakeCase(one.name)}(out, ${reference(terms.text(one.value))}, memory)`;
         return [
           `let ${at} = ${terms.text(one.at)};`,
           `${call}.map_err(|error| wire::refused_by_function(${terms.path(one.path)}, ${at}, error))?;`,
