@@ -4,18 +4,16 @@ import { type ChecksumAlgorithm, checksumAlgorithm, checksumIdentity } from "../
 export type ChecksumPlan = Readonly<
   /** From the schema's module. */
   | { kind: "own" }
-  /** From the library of its language, which is faster. */
-  | { kind: "crc32" }
-  /** From the function `maker` of the runtime, once for the whole codec. */
-  | { kind: "made"; maker: ChecksumAlgorithm["kind"]; parameters: readonly (number | bigint | boolean)[] }
+  /** From the function `maker` of the runtime, once for the whole codec. The library of a language can have a faster `crc32`. */
+  | { kind: "made" | "crc32"; maker: ChecksumAlgorithm["kind"]; parameters: readonly (number | bigint | boolean)[] }
 >;
 
 export function planChecksum(name: string): ChecksumPlan {
   const algorithm = checksumAlgorithm(name);
   if (algorithm === undefined) return { kind: "own" };
-  if (checksumIdentity(name) === "crc32") return { kind: "crc32" };
+  const kind = checksumIdentity(name) === "crc32" ? "crc32" : "made";
   const made = (...parameters: (number | bigint | boolean)[]) =>
-    ({ kind: "made", maker: algorithm.kind, parameters }) as const;
+    ({ kind, maker: algorithm.kind, parameters }) as const;
   switch (algorithm.kind) {
     case "crc": {
       const { width, poly, init, refin, refout, xorout } = algorithm;

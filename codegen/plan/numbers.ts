@@ -17,11 +17,21 @@ export function numberSizeMax({ coding, bits, longer = [] }: NumberStep): number
 }
 
 /** The bytes of a number that fills whole bytes. */
-export function bytesOfNumber(number: number, { bits, order }: Pick<NumberStep, "bits" | "order">): Uint8Array {
+export function bytesOfNumber(number: bigint | number, { bits, order }: Pick<NumberStep, "bits" | "order">): Uint8Array {
   const bytes = Uint8Array.from({ length: bits / 8 }, (_, index) =>
     Number(BigInt.asUintN(8, BigInt(number) >> BigInt(8 * index))),
   );
   return order === "little" ? bytes : bytes.reverse();
+}
+
+/** The bytes of a number, below zero if the lowest comes first. */
+export function orderedSize({ bits, order }: Pick<NumberStep, "bits" | "order">): number {
+  return (order === "little" ? -bits : bits) / 8;
+}
+
+/** The `orderedSize` of a number and of its longer forms. That of a form which is refused is 0. */
+export function formSizes(step: NumberStep): readonly number[] {
+  return [step, ...(step.longer ?? [])].map((one) => (one === null ? 0 : orderedSize(one)));
 }
 
 /** A scale whose result fits 64 bits with a sign, also after offsets are added to it. */

@@ -1,3 +1,4 @@
+import { formSizes } from "../../plan/numbers.ts";
 import { checksumAlgorithm } from "../../model/checksums.ts";
 import { charactersOf, escapedUtf8 } from "../../model/encodings.ts";
 import { baseOf } from "../../model/measure.ts";
@@ -14,7 +15,6 @@ import { bareCode, CWriter, floatText, quoted, wrapped } from "./c-text.ts";
 import { checksumParameters, printChecksum } from "./checksums.ts";
 import { CLiterals } from "./literals.ts";
 import { type CNames, checksumName } from "./names.ts";
-import { sizeOf } from "./numbers.ts";
 import type { CTypes } from "./value-types.ts";
 
 /** Collects the functions and constants of the source, and the declarations of the public ones. Each is there only if something uses it. */
@@ -111,8 +111,8 @@ export class CodecFile {
   }
 
   forms(step: NumberStep): string {
-    const sizes = (step.longer ?? []).map((one) => (one === null ? 0 : sizeOf(one)));
-    const forms = `{${sizeOf(step)}, ${sizes.length}, (const signed char[]){${sizes.join(", ")}}}`;
+    const [size, ...sizes] = formSizes(step);
+    const forms = `{${size}, ${sizes.length}, (const signed char[]){${sizes.join(", ")}}}`;
     return `&${this.constant("forms", "wire_forms", forms)}`;
   }
 

@@ -1,8 +1,6 @@
 import type { FloatStep, NumberStep } from "../../model/model.ts";
-import type { BoundedScale } from "../../plan/numbers.ts";
+import { type BoundedScale, orderedSize } from "../../plan/numbers.ts";
 import { cast, operand, signedText } from "./c-text.ts";
-
-type Fixed = Pick<NumberStep, "bits" | "order">;
 
 /** The expression for a number that fills whole bytes from `data[at]` on. */
 export function readText(step: NumberStep | FloatStep, data: string, at: string): string {
@@ -13,23 +11,18 @@ export function readText(step: NumberStep | FloatStep, data: string, at: string)
       ? `${data}[${at}]`
       : isUsual(bits)
         ? `wire_${order}${bits}(${pointer})`
-        : `wire_number(${pointer}, ${sizeOf(step)})`;
+        : `wire_number(${pointer}, ${orderedSize(step)})`;
   if (step.kind === "float") return `wire_float${bits}(${unsigned})`;
   if (!step.isSigned) return unsigned;
   return bits === 8 || isUsual(bits) ? cast(`int${bits}_t`, unsigned) : `wire_signed(${unsigned}, ${bits})`;
 }
 
 /** The call that appends a number that fills whole bytes. */
-export function putText(step: Fixed, value: string): string {
+export function putText(step: Pick<NumberStep, "bits" | "order">, value: string): string {
   const { bits, order } = step;
   const number = cast(bits > 32 ? "uint64_t" : "uint32_t", value);
   if (bits === 8) return `wire_put8(w, ${number})`;
-  return isUsual(bits) ? `wire_put_${order}${bits}(w, ${number})` : `wire_put_number(w, ${number}, ${sizeOf(step)})`;
-}
-
-/** The bytes of a number, below zero if the lowest comes first. */
-export function sizeOf({ bits, order }: Fixed): number {
-  return (order === "little" ? -bits : bits) / 8;
+  return isUsual(bits) ? `wire_put_${order}${bits}(w, ${number})` : `wire_put_number(w, ${number}, ${orderedSize(step)})`;
 }
 
 function isUsual(bits: number): boolean {

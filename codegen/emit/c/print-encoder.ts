@@ -10,11 +10,11 @@ import type {
   WritePath,
   WriteStatement,
 } from "../../plan/encoder-program.ts";
-import { isVarint } from "../../plan/numbers.ts";
+import { isVarint, orderedSize } from "../../plan/numbers.ts";
 import { address, type CWriter, cast, member, quoted, target } from "./c-text.ts";
 import type { CodecFile } from "./codec-file.ts";
 import { valueNames } from "./names.ts";
-import { putText, sizeOf } from "./numbers.ts";
+import { putText } from "./numbers.ts";
 import { TermPrinter } from "./print-terms.ts";
 
 /** Prints a function of the plan, and those that it calls. Returns its name. */
@@ -220,7 +220,7 @@ class Printer {
     if (step.kind === "float") return putText(step, `wire_bits${step.bits}(${value})`);
     const wide = step.coding === "zigzag" ? `wire_to_zigzag(${cast("int64_t", value)})` : cast("uint64_t", value);
     if (!isVarint(step))
-      return at === undefined ? putText(step, value) : `wire_set(w, ${at}, ${wide}, ${sizeOf(step)})`;
+      return at === undefined ? putText(step, value) : `wire_set(w, ${at}, ${wide}, ${orderedSize(step)})`;
     const [name, forms] = step.longer === undefined ? ["varint", ""] : ["longer", `, ${this.#file.forms(step)}`];
     return at === undefined ? `wire_put_${name}(w, ${wide}${forms})` : `wire_set_${name}(w, ${at}, ${wide}${forms})`;
   }

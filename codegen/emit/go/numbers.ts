@@ -1,5 +1,5 @@
 import type { FloatStep, NumberStep } from "../../model/model.ts";
-import { type BoundedScale, isVarint } from "../../plan/numbers.ts";
+import { type BoundedScale, isVarint, formSizes } from "../../plan/numbers.ts";
 import { std } from "./libraries.ts";
 
 /** Where the bytes of a number are: `data[at]` and `data[at:]`. */
@@ -34,7 +34,7 @@ export function converted(text: string, from: string, to: string): string {
 /** The statement that appends a number that fits. */
 export function appendText(step: NumberStep, text: string, type: string): string {
   const { bits, order } = step;
-  if (step.longer !== undefined) return `b = withLonger(b, uint64(${text}), ${longerArguments(step)})`;
+  if (step.longer !== undefined) return `b = withLonger(b, uint64(${text}), ${formSizes(step).join(", ")})`;
   if (step.coding === "base128") return `b = withVarint(b, uint64(${text}))`;
   if (step.coding === "zigzag") return `b = withZigzag(b, int64(${text}))`;
   if (bits === 8) return `b = append(b, ${type === "uint8" ? text : `byte(${text})`})`;
@@ -47,19 +47,13 @@ export function appendText(step: NumberStep, text: string, type: string): string
 /** The statement that sets a number at an offset where room was left for it. */
 export function setText(step: NumberStep, offset: string, text: string): string {
   const { bits, order } = step;
-  if (step.longer !== undefined) return `b = insertLonger(b, ${offset}, uint64(${text}), ${longerArguments(step)})`;
+  if (step.longer !== undefined) return `b = insertLonger(b, ${offset}, uint64(${text}), ${formSizes(step).join(", ")})`;
   if (step.coding === "zigzag") return `b = insertVarintAt(b, ${offset}, uint64(${text})<<1)`;
   if (isVarint(step)) return `b = insertVarintAt(b, ${offset}, uint64(${text}))`;
   if (bits === 8) return `b[${offset}] = byte(${text})`;
   if (![16, 32, 64].includes(bits))
     return `set${order === "big" ? "Big" : "Little"}(b[${offset}:], uint64(${text}), ${bits / 8})`;
   return `${byteOrder(order)}.PutUint${bits}(b[${offset}:], uint${bits}(${text}))`;
-}
-
-/** The size, byte order and longer forms of a number, as arguments. */
-export function longerArguments({ bits, order, longer = [] }: NumberStep): string {
-  const forms = longer.map((one) => (one === null ? 0 : one.order === "little" ? -one.bits / 8 : one.bits / 8));
-  return [order === "little" ? -bits / 8 : bits / 8, ...forms].join(", ");
 }
 
 export function byteOrder(order: "big" | "little"): string {

@@ -93,7 +93,7 @@ export class CodecFile {
     const plan = planChecksum(name);
     if (plan.kind === "own") return `super::functions::${valueName(name)}(${bytes})`;
     this.runtime.add("checksums");
-    const { maker, parameters } = plan.kind === "made" ? plan : crc32;
+    const { maker, parameters } = plan;
     const texts = parameters.map((one) => (typeof one === "bigint" ? `0x${one.toString(16)}` : one));
     if (maker !== "crc") return `super::checksums::${maker}(${[bytes, ...texts].join(", ")})`;
     const table = this.item(`checksum ${name}`, "CRC", (own) => [
@@ -114,5 +114,3 @@ export const inlining: Readonly<Record<"family" | "message" | "type", Lines>> = 
 export function scaleText({ parameters }: ScalePlan): string {
   return `Scale::new(${parameters.map((one) => floatText(one)).join(", ")})`;
 }
-
-const crc32 = { maker: "crc", parameters: [32, 0x04c11db7n, 0xffffffffn, true, true, 0xffffffffn] } as const;

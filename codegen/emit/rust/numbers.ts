@@ -1,3 +1,4 @@
+import { bytesOfNumber } from "../../plan/numbers.ts";
 import type { FloatStep, NumberStep, Scale } from "../../model/model.ts";
 import { integerShape } from "../../plan/shapes.ts";
 import { binary, plus, receiver } from "./expressions.ts";
@@ -26,15 +27,7 @@ export function readNumber(step: NumberStep | FloatStep, data: string, at: strin
 /** The bytes of a number that fits, as a reference to an array. */
 export function numberBytes(spelling: Spelling, step: NumberStep | FloatStep, value: Value): string {
   const { bits, order } = step;
-  if (/^-?\d+$/.test(value.text)) {
-    const bytes = Buffer.from(
-      BigInt.asUintN(bits, BigInt(value.text))
-        .toString(16)
-        .padStart(bits / 4, "0"),
-      "hex",
-    );
-    return bytesText(order === "big" ? bytes : bytes.reverse());
-  }
+  if (/^-?\d+$/.test(value.text)) return bytesText(bytesOfNumber(BigInt(value.text), step));
   if (!isUsual(bits)) return `&wire::to_${order}::<${bits / 8}>(${spelling.converted(value, wideType)})`;
   const number = spelling.converted(value, wholeType(step));
   if (bits === 8 && step.kind === "number" && !step.isSigned) return `&[${number}]`;
@@ -48,14 +41,6 @@ export function lengthOf(spelling: Spelling, given: Value, { times, more }: Scal
   const number = spelling.converted(value, lengthType);
   const product = times === 1 ? number : binary(number, "*", String(times));
   return { text: plus(fits ? product : `wire::length(${value.text}, ${times})`, -more), type: lengthType };
-}
-
-/** The size of each form of a number. It is negative if the lowest byte comes first, and 0 for a form that is refused. */
-export function formsOf(step: NumberStep): string {
-  const sizes = [step, ...(step.longer ?? [])].map((one) =>
-    one === null ? 0 : (one.order === "big" ? one.bits : -one.bits) / 8,
-  );
-  return `&[${sizes.join(", ")}]`;
 }
 
 function wholeType(step: NumberStep | FloatStep): RustType {

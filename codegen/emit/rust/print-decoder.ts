@@ -1,3 +1,4 @@
+import { formSizes } from "../../plan/numbers.ts";
 import { acronymSnakeCase } from "../../model/naming.ts";
 import { baseOf } from "../../model/measure.ts";
 import type { FloatStep, NumberStep, Scale } from "../../model/model.ts";
@@ -17,7 +18,7 @@ import { integerShape } from "../../plan/shapes.ts";
 import { type CodecFile, inlining } from "./codec-file.ts";
 import { DecoderTerms } from "./decoder-terms.ts";
 import { binary, not, plus, receiver, reference } from "./expressions.ts";
-import { formsOf, lengthOf, lengthType, offsetType, readNumber, signedType, wideType } from "./numbers.ts";
+import { lengthOf, lengthType, offsetType, readNumber, signedType, wideType } from "./numbers.ts";
 import { block, type Lines, matchOf, quoted } from "./rust-text.ts";
 import type { RustType } from "./rust-types.ts";
 import type { Spelling, Value } from "./spelling.ts";
@@ -324,7 +325,7 @@ class Printer {
 
   #varint({ into, next, step, scale, path, at, end }: OperationOf<"readVarint">): Lines {
     const terms = this.#terms;
-    const [name, form] = step.longer === undefined ? ["varint", step.bits] : ["longer", formsOf(step)];
+    const [name, form] = step.longer === undefined ? ["varint", step.bits] : ["longer", `&[${formSizes(step).join(", ")}]`];
     const call = this.#try(
       `wire::${name}(${terms.data}, ${terms.text(at)}, ${terms.text(end)}, ${form}, ${terms.path(path)})`,
     );

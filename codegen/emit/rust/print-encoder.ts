@@ -9,11 +9,11 @@ import type {
   Variable,
   WriteStatement,
 } from "../../plan/encoder-program.ts";
-import { isVarint } from "../../plan/numbers.ts";
+import { isVarint, formSizes } from "../../plan/numbers.ts";
 import { type CodecFile, inlining } from "./codec-file.ts";
 import { EncoderTerms } from "./encoder-terms.ts";
 import { binary, receiver, reference } from "./expressions.ts";
-import { formsOf, numberBytes, offsetType, signedType, wideType } from "./numbers.ts";
+import { numberBytes, offsetType, signedType, wideType } from "./numbers.ts";
 import { PendingWrites, type Write } from "./pending-writes.ts";
 import { block, bytesText, type Lines, matchOf, quoted } from "./rust-text.ts";
 import { keyOf, type RustType } from "./rust-types.ts";
@@ -288,7 +288,7 @@ class Printer {
     // A few bytes of a fixed size are written faster with their room than apart from it.
     const isJoined = isHeld && this.#pending.isFixed;
     const number = step.coding === "zigzag" ? `wire::zigzag(${this.#terms.as(value, signedType)})` : this.#wide(value);
-    const [name, others] = step.longer === undefined ? ["varint", number] : ["longer", `${number}, ${formsOf(step)}`];
+    const [name, others] = step.longer === undefined ? ["varint", number] : ["longer", `${number}, &[${formSizes(step).join(", ")}]`];
     return [
       ...(isJoined ? this.#pending.flush() : before()),
       at === undefined || (isHeld && !isJoined)

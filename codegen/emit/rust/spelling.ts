@@ -1,3 +1,4 @@
+import { bytesOfText } from "../../interpret/forms.ts";
 import type { Values } from "../../model/conditions.ts";
 import { pascalCase } from "../../model/naming.ts";
 import type { Literal } from "../../plan/literals.ts";
@@ -123,9 +124,8 @@ export class Spelling {
     if (type.kind === "float") return floatText(Number(value), numberType(type));
     if (typeof value !== "string") return String(value);
     if (type.kind === "text") return `${this.std("Cow")}::Borrowed(${quoted(value)})`;
-    if (type.kind === "uuid") return `*${bytesText(Buffer.from(value.replaceAll("-", ""), "hex"))}`;
-    const parts = type.kind === "ipv4" ? value.split(".") : ipv6Groups(value);
-    return `${this.type({ ...type, alias: undefined })}::new(${parts.join(", ")})`;
+    const bytes = `*${bytesText(bytesOfText(value, type.kind as "uuid" | "ipv4" | "ipv6") ?? [])}`;
+    return type.kind === "uuid" ? bytes : `${this.type({ ...type, alias: undefined })}::from(${bytes})`;
   }
 
   /** A value without the boxes and newtypes around it. */
@@ -279,14 +279,6 @@ function borrowedIn(text: string): string | undefined {
 
 function optionsIn(type: RustType): number {
   return type.kind === "option" ? 1 + optionsIn(type.of) : 0;
-}
-
-/** The eight numbers of an address. A URL writes it in hexadecimal throughout. */
-function ipv6Groups(address: string): readonly string[] {
-  const halves = new URL(`http://[${address}]`).hostname.slice(1, -1).split("::");
-  const [before = [], after = []] = halves.map((half) => half.split(":").filter((group) => group !== ""));
-  const zeros = Array<string>(8 - before.length - after.length).fill("0");
-  return [...before, ...zeros, ...after].map((group) => `0x${group}`);
 }
 
 const containers = { list: "Vec", option: "Option", box: "Box" } as const;
