@@ -31,6 +31,6 @@ export function wireParts(step: Step, unit: string | undefined): string[] {
 }
 
 /** Describes the field with the tag of a message. A message without tags has those that no other one has. */
-export function tagDoc(tags: readonly Plain[]): string {
+export function tagDoc(tags: readonly Plain[] = []): string {
   return `The tag of the message: ${tags.length === 0 ? "any that no other message has" : tags.join(", ")}.`;
 }

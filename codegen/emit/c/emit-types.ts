@@ -1,5 +1,4 @@
 import { describeLifetime, describeTag, wireLine } from "../../model/documentation.ts";
-import type { Plain } from "../../model/model.ts";
 import { isTag } from "../../plan/framed-messages.ts";
 import type { EnumDeclaration, RecordDeclaration, Shape } from "../../plan/shapes.ts";
 import { Unsupported } from "../unsupported.ts";
@@ -23,13 +22,11 @@ class TypesFile {
   /** What structs only point to. It can come after them. */
   readonly #later: Shape[];
   readonly #maps: Shape[] = [];
-  readonly #tags = new Map<string, readonly Plain[]>();
 
   constructor(types: CTypes) {
     this.#types = types;
     for (const one of types.declarations) {
       if (one.kind === "enum") this.#enum(one);
-      if (one.kind === "union") for (const { record, tags } of one.variants) this.#tags.set(record.name, tags);
       if (one.kind !== "alias") continue;
       this.#aliases.line("");
       this.#aliases.doc(one.doc, wireLine(...wireParts(one.type.step, one.type.unit)));
@@ -111,12 +108,12 @@ class TypesFile {
 
   #record(record: RecordDeclaration): void {
     const writer = this.#structs;
-    const tags = this.#tags.get(record.name);
+    const { tags } = record;
     const wire = tags && wireLine(...tags.map(describeTag), describeLifetime(record.lifetime));
     const lines = record.fields.flatMap(({ name }) => this.#field(record, name));
     this.#define(this.#types.text(record), [record.doc, wire], () => {
       for (const [index, { part }] of record.fields.entries()) {
-        if (isTag(part)) writer.doc(tagDoc(tags ?? []));
+        if (isTag(part)) writer.doc(tagDoc(tags));
         else writer.doc(part.doc, partWireLine(part, record.lifetime));
         writer.line(lines[index] as string);
       }

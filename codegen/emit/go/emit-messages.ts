@@ -1,5 +1,5 @@
 import { describeLifetime, describeTag, wireLine } from "../../model/documentation.ts";
-import type { Model, Plain } from "../../model/model.ts";
+import type { Model } from "../../model/model.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
 import { isTag } from "../../plan/framed-messages.ts";
 import type { Declaration, EnumDeclaration, RecordDeclaration, UnionDeclaration } from "../../plan/shapes.ts";
@@ -44,7 +44,7 @@ class MessagesFile {
 
   declare(one: Declaration): void {
     if (one.kind === "enum") this.#enum(one);
-    else if (one.kind === "record") this.#record(one, [one.doc], []);
+    else if (one.kind === "record") this.#record(one, [one.doc]);
     else if (one.kind === "union") this.#union(one);
     else {
       this.#begin(one.doc, wireLine(...wireParts(one.type.step, one.type.unit)));
@@ -60,8 +60,9 @@ class MessagesFile {
     if (family === undefined) this.#begin(doc, `It is one of ${types.join(", ")}.`);
     else this.#begin(`${name} is a message of the family ${family.name}: ${types.join(", ")}.`);
     this.#writer.line(`type ${name} interface{ is${name}() }`);
-    for (const { record, tags } of variants) {
-      this.#record(record, [record.doc, wireLine(...tags.map(describeTag), describeLifetime(record.lifetime))], tags);
+    for (const { record } of variants) {
+      const { tags = [] } = record;
+      this.#record(record, [record.doc, wireLine(...tags.map(describeTag), describeLifetime(record.lifetime))]);
       this.#marker(this.#types.text(record), name);
     }
     if (isOpen) this.#marker("UnknownCase", name);
@@ -96,14 +97,14 @@ class MessagesFile {
     });
   }
 
-  #record(record: RecordDeclaration, docs: readonly string[], tags: readonly Plain[]): void {
+  #record(record: RecordDeclaration, docs: readonly string[]): void {
     const head = `type ${this.#types.text(record)} struct`;
     this.#begin(...docs);
     if (record.fields.length === 0) return void this.#writer.line(`${head}{}`);
     this.#writer.block(head, () => {
       for (const [index, { name, shape, part }] of record.fields.entries()) {
         if (index > 0) this.#writer.line("");
-        if (isTag(part)) this.#writer.doc(tagDoc(tags));
+        if (isTag(part)) this.#writer.doc(tagDoc(record.tags));
         else this.#writer.doc(part.doc, partWireLine(part, record.lifetime));
         this.#writer.line(`${this.#types.field(record, name)} ${this.#types.text(shape)}`);
       }

@@ -1,6 +1,6 @@
 import { describeLifetime, describeTag, wireLine } from "../../model/documentation.ts";
 import { typeNamed } from "../../model/measure.ts";
-import type { Family, Model, NamedType, NumberStep, Part, Plain, Step } from "../../model/model.ts";
+import type { Family, Model, NamedType, NumberStep, Part, Step } from "../../model/model.ts";
 import { circleOf } from "../../model/recursion.ts";
 import { stepsIn } from "../../model/step-search.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
@@ -84,11 +84,11 @@ class MessagesFile {
   /** Declares an enum, a struct, or the cases of a union. */
   classes(one: Declaration): void {
     if (one.kind === "enum") this.#enum(typeNamed(one.name, this.#model.all), one.step);
-    else if (one.kind === "record") this.#record(one, [one.doc], undefined, []);
+    else if (one.kind === "record") this.#record(one, [one.doc], undefined);
     else if (one.kind === "union")
-      for (const { record, tags } of one.variants) {
-        const wire = wireLine(...tags.map(describeTag), describeLifetime(record.lifetime));
-        this.#record(record, [record.doc, wire], one.family, tags);
+      for (const { record } of one.variants) {
+        const wire = wireLine(...(record.tags ?? []).map(describeTag), describeLifetime(record.lifetime));
+        this.#record(record, [record.doc, wire], one.family);
       }
   }
 
@@ -136,7 +136,6 @@ class MessagesFile {
     record: RecordDeclaration,
     docs: readonly string[],
     family: Family | undefined,
-    tags: readonly Plain[],
   ): void {
     const { name, fields, lifetime } = record;
     const context = this.#context(family);
@@ -151,7 +150,7 @@ class MessagesFile {
         if (part === keywordOnly) this.#writer.line(`_: ${this.#imports.use("KW_ONLY")}`);
         this.#writer.line(`${names.get(part)}: ${typeText(shape, context)}${this.#default(part, context)}`);
         const wire = partWireLine(part, lifetime);
-        if (isTag(part)) this.#docs(tagDoc(tags));
+        if (isTag(part)) this.#docs(tagDoc(record.tags));
         else if (part.doc !== undefined || wire !== undefined) this.#docs(part.doc, wire);
       }
     });

@@ -1,5 +1,5 @@
 import { describeLifetime, describeTag, wireLine } from "../../model/documentation.ts";
-import type { Model, Plain } from "../../model/model.ts";
+import type { Model } from "../../model/model.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
 import { isTag } from "../../plan/framed-messages.ts";
 import { literalOf } from "../../plan/literals.ts";
@@ -48,15 +48,11 @@ function versions({ versions: all }: Model): readonly Lines[] {
 class ItemPrinter {
   readonly spelling: Spelling;
   readonly #types: RustTypes;
-  /** The tags of messages and cases, by the names of their records. */
-  readonly #tags: ReadonlyMap<string, readonly Plain[]>;
   readonly #hasDefaults = new Map<string, boolean>();
 
   constructor(types: RustTypes) {
     this.#types = types;
     this.spelling = new Spelling(types, "");
-    const variants = types.shapes.declarations.flatMap((one) => (one.kind === "union" ? one.variants : []));
-    this.#tags = new Map(variants.map(({ record, tags }) => [record.name, tags]));
   }
 
   print(item: Item): readonly Lines[] {
@@ -79,7 +75,7 @@ class ItemPrinter {
     const fields = declared.fields.flatMap(({ part }, index) => {
       const { name, type: own } = members[index] as Member;
       const docs = isTag(part)
-        ? [tagDoc(this.#tags.get(declared.name) ?? [])]
+        ? [tagDoc(declared.tags)]
         : [part.doc, inCode(partWireLine(part, declared.lifetime))];
       const lines = docLines(docs);
       return [...(lines.length > 0 ? lines : docLines([this.#docOf(own)])), `pub ${name}: ${spelling.type(own)},`];
@@ -161,8 +157,8 @@ class ItemPrinter {
   #union({ name, declared, members }: ItemOf<"union">, type: RustType): readonly Lines[] {
     const { spelling } = this;
     const variants = members.flatMap((one, index) => {
-      const { record, tags = [] } = declared?.variants[index] ?? {};
-      const wire = record && wireLine(...tags.map(describeTag), describeLifetime(record.lifetime));
+      const record = declared?.variants[index]?.record;
+      const wire = record && wireLine(...(record.tags ?? []).map(describeTag), describeLifetime(record.lifetime));
       const other = declared
         ? "A case that the schema does not know."
         : `A \`${spelling.type(one.type ?? type, "'_")}\`.`;
