@@ -34,3 +34,14 @@ export function wireParts(step: Step, unit: string | undefined): string[] {
 export function tagDoc(tags: readonly Plain[] = []): string {
   return `The tag of the message: ${tags.length === 0 ? "any that no other message has" : tags.join(", ")}.`;
 }
+
+/** Joins words to lines of at most `width` columns. A longer word gets a line of its own. */
+export function wrappedWords(words: readonly string[], width: number): readonly string[] {
+  const lines: string[] = [];
+  for (const word of words) {
+    const last = lines.at(-1);
+    if (last === undefined || last.length + word.length >= width) lines.push(word);
+    else lines[lines.length - 1] = `${last} ${word}`;
+  }
+  return lines;
+}

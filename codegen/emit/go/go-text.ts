@@ -1,3 +1,4 @@
+import { wrappedWords } from "../wire-docs.ts";
 import { type Library, unmarked } from "./libraries.ts";
 
 /** Collects lines of Go. */
@@ -71,15 +72,7 @@ function wrapped(text: string): string[] {
     .trim()
     .replaceAll(/\n{3,}/g, "\n\n")
     .split("\n")
-    .flatMap((line) => {
-      const lines: string[] = [];
-      for (const word of line.trim().split(/\s+/)) {
-        const last = lines.at(-1);
-        if (last === undefined || last.length + word.length >= commentWidth) lines.push(word);
-        else lines[lines.length - 1] = `${last} ${word}`;
-      }
-      return lines;
-    });
+    .flatMap((line) => wrappedWords(line.trim().split(/\s+/), commentWidth));
 }
 
 const commentWidth = 110;

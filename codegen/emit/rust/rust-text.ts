@@ -1,3 +1,5 @@
+import { wrappedWords } from "../wire-docs.ts";
+
 /** A file of the crate. */
 export interface RustModule {
   readonly name: string;
@@ -48,7 +50,7 @@ function fitted(line: string): Lines {
   const list = longestList(line, 0, line.length);
   if (list === undefined) return [line];
   const items = list.items.map((item) => `${item},`);
-  const rows = items.every((item) => item.length <= 10) ? wrapped(items, lineWidth - margin.length - 4) : items;
+  const rows = items.every((item) => item.length <= 10) ? wrappedWords(items, lineWidth - margin.length - 4) : items;
   const inner = rows.flatMap((row) => fitted(`${margin}    ${row}`));
   return [line.slice(0, list.from), ...inner, margin + line.slice(list.to)];
 }
@@ -90,18 +92,8 @@ export function docLines(paragraphs: readonly (string | undefined)[], mark = "//
       if (url !== undefined) return `<${url}>`;
       return /^`[^`]/.test(found) ? found : `\\${found}`;
     });
-  const lines = text === "" ? [] : text.split(/\r?\n/).flatMap((line) => wrapped(line.trim().split(/\s+/), 88));
+  const lines = text === "" ? [] : text.split(/\r?\n/).flatMap((line) => wrappedWords(line.trim().split(/\s+/), 88));
   return lines.map((line) => `${mark} ${line}`.trimEnd());
-}
-
-function wrapped(words: Lines, width: number): Lines {
-  const lines: string[] = [];
-  for (const word of words) {
-    const last = lines.at(-1);
-    if (last === undefined || last.length + word.length >= width) lines.push(word);
-    else lines[lines.length - 1] = `${last} ${word}`;
-  }
-  return lines;
 }
 
 /** A string as a literal in ASCII. */
