@@ -103,6 +103,16 @@ test.each([
   expect(text("small.c")).toContain("void wire_put8(");
 });
 
+test("the runtime has what the guide offers to own functions, and those for NTP and CoAP need no more", () => {
+  const read = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
+  const guide = read("docs/protocols/c.md").split("## Your functions")[1] ?? "";
+  const offered = guide.replaceAll("lamp_", "proto_").match(/(?<=`)\w+ \*?wire_\w+\([^`]*/g) ?? [];
+  expect(offered).toHaveLength(10);
+  for (const signature of offered) expect(read("codegen/emit/c/runtime/wire.c")).toContain(` ${signature} {`);
+  const own = ["ntp", "coap"].map((name) => read(`schema/protocols/${name}-functions.c`)).join();
+  for (const used of own.match(/\b(?:wire_|WIRE_|w->)\w+/g) ?? []) expect(guide).toMatch(new RegExp(`\\b${used}\\b`));
+});
+
 const byte = '{ type: u8, example: 1, doc: "A." }';
 const message = (name: string, tag: number) => `    ${name}: { tag: ${tag}, doc: "A." }`;
 const scaled = (scale: number) => `{ type: u8, scale: ${scale}, example: 0, doc: "A." }`;
@@ -166,6 +176,16 @@ test("usual names do not clash with those that the generator derives", async () 
   ])
     expect(text("small.h")).toContain(line);
   expect(text("small.h").match(/#define SMALL_PING_RATE_SCALE/g)).toHaveLength(1);
+});
+
+test.each([
+  ["c", "small.h", "uint8_t $;"],
+  ["rust", "small/messages.rs", "pub $: u8,"],
+])("an acronym stays one word in %s", async (emit, file, line) => {
+  const names = { userIDs: "user_ids", useIPv6: "use_ipv6", lastDNSId: "last_dns_id", isTLSUsed: "is_tls_used" };
+  const fields = Object.keys(names).map((name) => `${name}: ${byte}`);
+  const { text } = await generated(minimalSchema({ fields: fields.join("\n") }), emit);
+  for (const name of Object.values(names)) expect(text(file)).toContain(line.replace("$", name));
 });
 
 test("bytes that are filled can have a shorter example", async () => {

@@ -1,5 +1,4 @@
 import { describeLifetime, describeTag, wireLine } from "../../model/documentation.ts";
-import type { Plain } from "../../model/model.ts";
 import { isTag } from "../../plan/framed-messages.ts";
 import type { EnumDeclaration, RecordDeclaration, Shape } from "../../plan/shapes.ts";
 import { Unsupported } from "../unsupported.ts";
@@ -23,13 +22,11 @@ class TypesFile {
   /** What structs only point to. It can come after them. */
   readonly #later: Shape[];
   readonly #maps: Shape[] = [];
-  readonly #tags = new Map<string, readonly Plain[]>();
 
   constructor(types: CTypes) {
     this.#types = types;
     for (const one of types.declarations) {
       if (one.kind === "enum") this.#enum(one);
-      if (one.kind === "union") for (const { record, tags } of one.variants) this.#tags.set(record.name, tags);
       if (one.kind !== "alias") continue;
       this.#aliases.line("");
       this.#aliases.doc(one.doc, wireLine(...wireParts(one.type.step, one.type.unit)));
@@ -111,17 +108,29 @@ class TypesFile {
 
   #record(record: RecordDeclaration): void {
     const writer = this.#structs;
-    const tags = this.#tags.get(record.name);
+    const { tags } = record;
     const wire = tags && wireLine(...tags.map(describeTag), describeLifetime(record.lifetime));
-    const lines = this.#lines(this.#types.members(record), false);
+    const lines = record.fields.flatMap(({ name }) => this.#field(record, name));
     this.#define(this.#types.text(record), [record.doc, wire], () => {
       for (const [index, { part }] of record.fields.entries()) {
-        if (isTag(part)) writer.doc(tagDoc(tags ?? []));
+        if (isTag(part)) writer.doc(tagDoc(tags));
         else writer.doc(part.doc, partWireLine(part, record.lifetime));
         writer.line(lines[index] as string);
       }
       if (lines.length === 0) writer.line("char unused; // C has no struct without members.");
     });
+  }
+
+  /** Returns the line of a field, and defines the names of its own that it needs. */
+  #field(record: RecordDeclaration, name: string): readonly string[] {
+    const [writer, member] = [this.#structs, this.#types.field(record, name)];
+    const { types, constants } = this.#types.otherNames(record, name);
+    if (types.length === 0) return this.#lines([member], false);
+    writer.line("");
+    writer.doc(`${record.name}.${name} chooses among the same types as another field.`);
+    for (const [own, shared] of types) writer.line(`typedef ${shared} ${own};`);
+    for (const [own, shared] of constants) writer.line(`#define ${own} ${shared}`);
+    return [`${types.at(-1)?.[0]} ${member.name};`];
   }
 
   #union(shape: Shape): void {

@@ -27,11 +27,7 @@ export function emitRust(
     ...printed,
     ...emitJson(model, types),
     ...emitStreams(model, types),
-    ...[...codec.runtime].map((file) => ({
-      name: file,
-      text: runtimeSource(`rust/runtime/${file}.rs`),
-      isPublic: file === "wire",
-    })),
+    ...[...codec.runtime].map((file) => ({ name: file, text: runtimeSource(`rust/runtime/${file}.rs`) })),
     ...(rust.functions === undefined ? [] : [{ name: "functions", text: rust.functions, isPublic: true }]),
   ];
   const isModule = rust.isModule === true;
@@ -91,7 +87,7 @@ function rootOf(model: Model, modules: readonly RustModule[], isModule: boolean)
         ...attributes,
         "#![forbid(unsafe_code)]",
         "#![allow(clippy::doc_lazy_continuation, clippy::module_inception)]",
-        "// `to_vec` and `to_json` take a reference, also if a family happens to be `Copy`.",
+        "// `to_vec` and `to_json` take a reference, also if a family is `Copy`, and `from_raw` takes a scale.",
         "#![allow(clippy::wrong_self_convention)]",
       ],
       isModule ? [] : ["extern crate alloc;"],

@@ -43,19 +43,19 @@ typedef struct {
 /** So many times it may look at each byte for that, which keeps the work linear where damage is dense. */
 #define WIRE_JUDGED_TIMES 16
 
-void proto_wire_reader_init(proto_wire_reader *reader, uint8_t *buffer, size_t size) {
-  memset(reader, 0, sizeof *reader);
-  reader->buffer = buffer;
-  reader->room = (ptrdiff_t)(size < WIRE_SIZE_MAX ? size : WIRE_SIZE_MAX);
 #ifndef PROTO_WIRE_LINE
-  reader->credit = WIRE_JUDGED_TIMES * WIRE_AHEAD;
-#endif
-}
-
-void proto_wire_reader_search(proto_wire_reader *reader, proto_wire_candidate *candidates, size_t count) {
+void proto_wire_reader_init(proto_wire_reader *reader, uint8_t *buffer, size_t size, proto_wire_candidate *candidates,
+                            size_t count) {
+  memset(reader, 0, sizeof *reader);
   reader->candidates = candidates;
   reader->candidates_max = count;
-  reader->candidate_count = 0;
+  reader->credit = WIRE_JUDGED_TIMES * WIRE_AHEAD;
+#else
+void proto_wire_reader_init(proto_wire_reader *reader, uint8_t *buffer, size_t size) {
+  memset(reader, 0, sizeof *reader);
+#endif
+  reader->buffer = buffer;
+  reader->room = (ptrdiff_t)(size < WIRE_SIZE_MAX ? size : WIRE_SIZE_MAX);
 }
 
 /** Offsets far before the buffer become one, so that they cannot overflow. */
@@ -93,10 +93,6 @@ void proto_wire_pause(proto_wire_reader *reader) { reader->is_paused = true; }
 
 void proto_wire_end(proto_wire_reader *reader) { reader->is_ended = true; }
 
-proto_wire_bytes proto_wire_buffered(const proto_wire_reader *reader) {
-  return wire_bytes(reader->buffer + reader->head, reader->end - reader->head);
-}
-
 static proto_wire_code wire_report(const wire_call *call, proto_wire_code code, ptrdiff_t at) {
   wire_codec w;
   wire_begin_decoding(&w, NULL, NULL, call->error);
@@ -106,6 +102,11 @@ static proto_wire_code wire_report(const wire_call *call, proto_wire_code code, 
 static proto_wire_code wire_decode(const wire_call *call, ptrdiff_t at, ptrdiff_t size) {
   return call->family->decode(call->reader->buffer + at, (size_t)size, call->arena, call->message, call->version,
                               call->error);
+}
+
+/** Says whether a frame stays in the reader, because it may fit the arena when that is empty. */
+static bool wire_waits_for_arena(const wire_call *call, proto_wire_code code) {
+  return code == PROTO_WIRE_NO_ROOM && call->arena != NULL && call->arena->used > 0;
 }
 
 static void wire_skip(proto_wire_reader *reader, ptrdiff_t count) {
@@ -278,7 +279,7 @@ static proto_wire_code wire_next(const wire_call *call, bool is_opening) {
     return wire_report(call, is_cut ? PROTO_WIRE_TRUNCATED : PROTO_WIRE_MORE, 0);
   if (code == PROTO_WIRE_OK) code = wire_decode(call, head, (ptrdiff_t)state->size);
   reader->family = NULL;
-  if (state->size < 0 || (is_opening && code != PROTO_WIRE_OK)) return code;
+  if (state->size < 0 || (is_opening && code != PROTO_WIRE_OK) || wire_waits_for_arena(call, code)) return code;
   const ptrdiff_t taken = (ptrdiff_t)wire_clamped(state->size, reader->end - head);
   reader->head += taken;
   reader->unwanted = state->size - taken;
@@ -516,7 +517,8 @@ static bool wire_is_whole(const wire_call *call, ptrdiff_t size) {
       at += (ptrdiff_t)next;
       continue;
     }
-    if (code == PROTO_WIRE_OK || (code == PROTO_WIRE_MORE && !reader->is_ended)) break;
+    if (code == PROTO_WIRE_OK || wire_waits_for_arena(call, code)) break;
+    if (code == PROTO_WIRE_MORE && !reader->is_ended) break;
     if (size > 2) {
       const ptrdiff_t reach = (ptrdiff_t)wire_clamped(reader->credit, WIRE_AHEAD);
       reader->credit -= reach;
@@ -558,7 +560,7 @@ static bool wire_holds_up_frames(const wire_call *call) {
 static proto_wire_code wire_next_valid(const wire_call *call) {
   proto_wire_reader *reader = call->reader;
   proto_wire_finder *state = &reader->finder;
-  if (reader->candidates_max == 0) return PROTO_WIRE_NO_ROOM;
+  if (reader->candidates_max == 0) return wire_report(call, PROTO_WIRE_INVALID_VALUE, 0);
   // A finder's steps belong to one family, and differ from those of the strict reader.
   if (reader->family != &call->family->measure_any) {
     reader->family = &call->family->measure_any;
@@ -575,6 +577,7 @@ static proto_wire_code wire_next_valid(const wire_call *call) {
     int64_t size = state->size;
     if (size > left) code = PROTO_WIRE_MORE;
     if (size >= 0 && size <= left) code = wire_check(call, head, (ptrdiff_t)size);
+    if (wire_waits_for_arena(call, code)) return code;
     if (code == PROTO_WIRE_MORE && !reader->is_ended && !wire_holds_up_frames(call)) break;
     reader->is_within = false;
     wire_begin_frame(state);
@@ -599,24 +602,31 @@ static proto_wire_code wire_next_valid(const wire_call *call) {
     wire_skip(reader, reader->end - reader->head);
     reader->is_lost = false;
   }
-  return PROTO_WIRE_MORE;
+  return wire_report(call, PROTO_WIRE_MORE, 0);
 }
 
 /** What stands between frames, and keeps those bytes out of them. */
 typedef struct {
   proto_wire_bytes delimiter;
-  /** Turns the bytes between two delimiters into their frame, in place. Returns the frame's size. It is NULL for a line
-   * without escaping. */
-  ptrdiff_t (*unescape)(wire_codec *w, uint8_t *bytes, ptrdiff_t size);
+  /**
+   * Turns the bytes between two delimiters into their frame, in place. Returns the frame's size, or sets the code and
+   * returns the offset of the fault. It is NULL for a line without escaping.
+   */
+  ptrdiff_t (*unescape)(proto_wire_code *code, uint8_t *bytes, ptrdiff_t size);
 } wire_line;
 
-static ptrdiff_t wire_from_slip(wire_codec *w, uint8_t *bytes, ptrdiff_t size) {
+static ptrdiff_t wire_bad_escape(proto_wire_code *code, proto_wire_code found, ptrdiff_t at) {
+  *code = found;
+  return at;
+}
+
+static ptrdiff_t wire_from_slip(proto_wire_code *code, uint8_t *bytes, ptrdiff_t size) {
   ptrdiff_t next = 0;
   for (ptrdiff_t at = 0; at < size; at++) {
     uint8_t byte = bytes[at];
     if (byte == 0xdb) {
-      if (at + 1 == size) return wire_refuse(w, PROTO_WIRE_TRUNCATED, at);
-      if (bytes[at + 1] >> 1 != 0xdc >> 1) return wire_refuse(w, PROTO_WIRE_OUT_OF_RANGE, at);
+      if (at + 1 == size) return wire_bad_escape(code, PROTO_WIRE_TRUNCATED, at);
+      if (bytes[at + 1] >> 1 != 0xdc >> 1) return wire_bad_escape(code, PROTO_WIRE_OUT_OF_RANGE, at);
       if (bytes[++at] == 0xdc) byte = 0xc0;
     }
     bytes[next++] = byte;
@@ -624,12 +634,12 @@ static ptrdiff_t wire_from_slip(wire_codec *w, uint8_t *bytes, ptrdiff_t size) {
   return next;
 }
 
-static ptrdiff_t wire_from_hdlc(wire_codec *w, uint8_t *bytes, ptrdiff_t size) {
+static ptrdiff_t wire_from_hdlc(proto_wire_code *code, uint8_t *bytes, ptrdiff_t size) {
   ptrdiff_t next = 0;
   for (ptrdiff_t at = 0; at < size; at++) {
     uint8_t byte = bytes[at];
     if (byte == 0x7d) {
-      if (at + 1 == size) return wire_refuse(w, PROTO_WIRE_TRUNCATED, at);
+      if (at + 1 == size) return wire_bad_escape(code, PROTO_WIRE_TRUNCATED, at);
       byte = bytes[++at] ^ 0x20;
     }
     bytes[next++] = byte;
@@ -637,11 +647,11 @@ static ptrdiff_t wire_from_hdlc(wire_codec *w, uint8_t *bytes, ptrdiff_t size) {
   return next;
 }
 
-static ptrdiff_t wire_from_cobs(wire_codec *w, uint8_t *bytes, ptrdiff_t size) {
+static ptrdiff_t wire_from_cobs(proto_wire_code *code, uint8_t *bytes, ptrdiff_t size) {
   ptrdiff_t next = 0;
   for (ptrdiff_t at = 0; at < size;) {
     const ptrdiff_t block = bytes[at];
-    if (block > size - at) return wire_refuse(w, PROTO_WIRE_TRUNCATED, at);
+    if (block > size - at) return wire_bad_escape(code, PROTO_WIRE_TRUNCATED, at);
     memmove(bytes + next, bytes + at + 1, (size_t)(block - 1));
     next += block - 1;
     at += block;
@@ -657,16 +667,18 @@ typedef enum { WIRE_STRICT, WIRE_SKIPPING, WIRE_OPENING } wire_manner;
 static proto_wire_code wire_decode_line(const wire_call *call, const wire_line *line, wire_manner manner, ptrdiff_t at,
                                         ptrdiff_t size) {
   proto_wire_reader *reader = call->reader;
-  wire_codec w;
-  wire_begin_decoding(&w, NULL, NULL, call->error);
-  if (reader->is_kept)
-    size = reader->kept_size;
-  else if (line->unescape != NULL && (size = line->unescape(&w, reader->buffer + at, size)) < 0)
-    return wire_outcome(&w, wire_in(&w, WIRE_FAILED, "frame"));
-  const proto_wire_code code =
-      size > call->family->size_max ? wire_report(call, PROTO_WIRE_TOO_LARGE, 0) : wire_decode(call, at, size);
-  reader->is_kept = manner == WIRE_OPENING && code != PROTO_WIRE_OK;
-  reader->kept_size = size;
+  if (!reader->is_kept) {
+    reader->kept_code = PROTO_WIRE_OK;
+    reader->kept_size = line->unescape == NULL ? size : line->unescape(&reader->kept_code, reader->buffer + at, size);
+  }
+  proto_wire_code code = reader->kept_code;
+  if (code != PROTO_WIRE_OK)
+    wire_report(call, code, reader->kept_size);
+  else if (reader->kept_size > call->family->size_max)
+    code = wire_report(call, PROTO_WIRE_TOO_LARGE, 0);
+  else
+    code = wire_decode(call, at, reader->kept_size);
+  reader->is_kept = (manner == WIRE_OPENING && code != PROTO_WIRE_OK) || wire_waits_for_arena(call, code);
   if (reader->is_kept) reader->head = at;
   return code;
 }
@@ -690,8 +702,9 @@ static proto_wire_code wire_next_on_line(const wire_call *call, const wire_line 
       reader->is_refused = false;
       if (at == head && line->unescape != NULL && !was_refused) continue;
       if (!was_refused) code = wire_decode_line(call, line, manner, head, at - head);
-      if (code == PROTO_WIRE_OK || (!is_skipping && !was_refused)) return code;
+      if (code == PROTO_WIRE_OK || reader->is_kept || (!is_skipping && !was_refused)) return code;
     } else if (reader->end - head == reader->room && at > head) {
+      if (manner == WIRE_OPENING && !was_refused) return wire_report(call, code, 0);
       // The rest of this frame is dropped as it comes.
       reader->head = at;
       reader->is_refused = true;

@@ -24,6 +24,7 @@ typedef struct {
   uint64_t skipped;
   /** Why they have last skipped bytes. */
   proto_wire_code cause;
+  proto_wire_code kept_code;
   uint8_t *buffer;
   ptrdiff_t room, head, end, searched, kept_size;
   bool is_refused, is_kept, is_paused, is_ended;
@@ -40,14 +41,18 @@ typedef struct {
 #endif
 } proto_wire_reader;
 
-/** Prepares a reader. A frame that does not fit the buffer, as it is in the stream, is TOO_LARGE. */
-void proto_wire_reader_init(proto_wire_reader *reader, uint8_t *buffer, size_t size);
-
+#ifndef PROTO_WIRE_LINE
 /**
- * Gives a reader the memory for its search. If more places wait than `count`, it forgets the least promising. With as
- * many as the buffer has bytes it forgets none.
+ * Prepares a reader. A frame that does not fit the buffer is TOO_LARGE. Only the searching functions need `candidates`.
+ * If more places wait than `count`, they forget the least promising. With as many as the buffer has bytes they forget
+ * none.
  */
-void proto_wire_reader_search(proto_wire_reader *reader, proto_wire_candidate *candidates, size_t count);
+void proto_wire_reader_init(proto_wire_reader *reader, uint8_t *buffer, size_t size, proto_wire_candidate *candidates,
+                            size_t count);
+#else
+/** Prepares a reader. A frame that does not fit the buffer, as it is on the line, is TOO_LARGE. */
+void proto_wire_reader_init(proto_wire_reader *reader, uint8_t *buffer, size_t size);
+#endif
 
 /**
  * Copies bytes into a reader, and returns how many it had room for. Give it the others after it has returned MORE.
@@ -60,6 +65,3 @@ void proto_wire_pause(proto_wire_reader *reader);
 
 /** Says that the stream has ended. An unfinished frame is then TRUNCATED, or skipped by the search. */
 void proto_wire_end(proto_wire_reader *reader);
-
-/** Returns the bytes that no message has taken. */
-proto_wire_bytes proto_wire_buffered(const proto_wire_reader *reader);

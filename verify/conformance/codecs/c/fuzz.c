@@ -25,11 +25,12 @@ static void try_stream(const family_table *family, stream_function *next, uint8_
     WIRE(error) error;
     uint32_t version;
     const WIRE(code) code = next(reader, &arena, message, &version, &error);
+    REQUIRE(code == error.code);
     REQUIRE(next != family->find || code == CODE(OK) || code == CODE(MORE) || code == CODE(NO_ROOM));
     if (code != CODE(MORE)) {
       errors += code != CODE(OK);
     } else if (is_ended) {
-      REQUIRE(WIRE(buffered)(reader).size == 0);
+      REQUIRE(reader->head == reader->end);
       return;
     } else if ((is_ended = rest.size == 0)) {
       WIRE(end)(reader);
