@@ -40,7 +40,8 @@ Example:
     if (!directory || more.length > 0) throw usageError("compact", "compact needs one directory");
     if (texts.includes("")) throw usageError("compact", "--find is empty");
     const store = selectedStore({ ...values, data: undefined });
-    if ((store === undefined) !== (memberId === undefined)) throw usageError("compact", "--etcd and --member belong together");
+    if ((store === undefined) !== (memberId === undefined))
+      throw usageError("compact", "--etcd and --member belong together");
     const member = store?.kind === "etcd" && memberId !== undefined ? { ...store.options, memberId } : undefined;
     const { compactDirectory } = await import("../runtime/engine/compaction/index.ts");
     const findings: Finding[] = [];

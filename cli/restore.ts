@@ -85,8 +85,10 @@ async function restore(args: readonly string[], output: CommandOutput): Promise<
   const [source, ...more] = positionals;
   if (!source || more.length > 0) throw usageError("restore", "restore needs the path of one backup");
   const store = selectedStore(values);
-  if (!values.check && !values.list && store === undefined) throw usageError("restore", "restore needs --data, --etcd or --check");
-  if (values.move && values["end-sessions"]) throw usageError("restore", "give either --move or --end-sessions, not both");
+  if (!values.check && !values.list && store === undefined)
+    throw usageError("restore", "restore needs --data, --etcd or --check");
+  if (values.move && values["end-sessions"])
+    throw usageError("restore", "give either --move or --end-sessions, not both");
   const engine = values.check || values.list || store === undefined ? undefined : await engineOf(store, values);
   const skip = (): ExitCode => {
     output.print("The store has data, so nothing is restored.");
@@ -185,7 +187,8 @@ async function engineOf(store: SelectedStore, values: Values): Promise<Consensus
   const [cert, key] = (["snapshots-cert", "snapshots-key"] as const).map((name) => fileOf(name, values[name]));
   const isEncrypted = address?.startsWith("https:") === true;
   if ((cert === undefined) !== (key === undefined) || (cert !== undefined && !isEncrypted)) {
-    throw usageError("restore", 
+    throw usageError(
+      "restore",
       "--snapshots-cert and --snapshots-key belong together, and to a --snapshots-address with https://",
     );
   }

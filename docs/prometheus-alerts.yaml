@@ -26,7 +26,7 @@ groups:
         expr: up == 0 and on (job, instance) max_over_time(hawser_server_leader[7d])
         for: 1m
         annotations:
-          description: A server has stopped, or does not answer. If the others have no majority without it, nothing is committed.
+          description: A server has stopped, or does not answer. In a cluster another member takes over, if etcd still has its majority.
       - alert: LeadersChangeOften
         expr: sum by (job) (increase(hawser_server_leadership_changes_total[15m])) >= 3
         for: 15m
@@ -206,7 +206,7 @@ groups:
         expr: max by (job) (increase(hawser_server_shares_refused_total{limit="idempotencyKeysBytesMax"}[10m]) > 0 or (hawser_server_shares_refused_total{limit="idempotencyKeysBytesMax"} > 0 unless hawser_server_shares_refused_total{limit="idempotencyKeysBytesMax"} offset 10m))
         for: 0s
         annotations:
-          description: A caller's room for idempotency keys is full, so its new commands fail. Raise IDEMPOTENCY_KEYS_BYTES_MAX. A shorter time helps only when the present keys have expired.
+          description: A caller's room for idempotency keys is full, so its new commands fail. Raise IDEMPOTENCY_KEYS_BYTES_MAX. A lower IDEMPOTENCY_KEPT_MS helps only when the present keys have expired.
       - alert: ClientsDoNotRead
         expr: sum by (job, member) (hawser_server_send_queue_throttled) > 0
         for: 5m

@@ -15,7 +15,7 @@ import { projectTasks } from "./tasks.ts";
 export async function generateProject(check: boolean, output: CommandOutput): Promise<ExitCode> {
   let exitCode: ExitCode = 0;
   for (const task of projectTasks) {
-    if ((await generateFiles({ ...task, check }, output)) !== 0) exitCode = 1;
+    if ((await generateFiles({ ...task, check, isChecked: true }, output)) !== 0) exitCode = 1;
   }
   if (!(await generateModule(adminPageModule, await bundleAdminPage(), check, output))) exitCode = 1;
   if (!(await generateModule(etcdDefinitionModule, etcdDefinition(), check, output))) exitCode = 1;

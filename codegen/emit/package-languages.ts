@@ -1,5 +1,5 @@
 import type { Model } from "../model/model.ts";
-import { pascalCase, snakeCase } from "../model/naming.ts";
+import { acronymSnakeCase, pascalCase, snakeCase } from "../model/naming.ts";
 import { customFunctions } from "./custom-functions.ts";
 import * as go from "./go/names.ts";
 import type { OutputName } from "./output-names.ts";
@@ -30,7 +30,7 @@ export const packageLanguages: Readonly<Record<PackageLanguageName, PackageLangu
     packageName: python.packageName,
     valueNames: (name) => [
       python.customTypeName(name),
-      ...["read", "write"].map((verb) => `${verb}_${python.snakeCase(name)}`),
+      ...["read", "write"].map((verb) => `${verb}_${snakeCase(name)}`),
     ],
     checksumName: python.checksumName,
     hasFunctions: (entry, text) => entry === "functions" || (entry === "functions.py" && text() !== undefined),
@@ -53,7 +53,7 @@ export const packageLanguages: Readonly<Record<PackageLanguageName, PackageLangu
     files:
       /^[a-z0-9]+\/(?:Cargo\.toml|(?:lib|mod|messages|codec|wire|checksums|encoding|pattern|scales?|json\w*|stream\w*|functions)\.rs)$/,
     packageName: rust.packageName,
-    valueNames: (name) => [pascalCase(name), ...["read", "write"].map((verb) => `${verb}_${rust.snakeCase(name)}`)],
+    valueNames: (name) => [pascalCase(name), ...["read", "write"].map((verb) => `${verb}_${acronymSnakeCase(name)}`)],
     checksumName: rust.valueName,
     hasFunctions: (entry, text) => entry === "functions" || (entry === "functions.rs" && text() !== undefined),
   },

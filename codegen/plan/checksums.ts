@@ -12,8 +12,7 @@ export function planChecksum(name: string): ChecksumPlan {
   const algorithm = checksumAlgorithm(name);
   if (algorithm === undefined) return { kind: "own" };
   const kind = checksumIdentity(name) === "crc32" ? "crc32" : "made";
-  const made = (...parameters: (number | bigint | boolean)[]) =>
-    ({ kind, maker: algorithm.kind, parameters }) as const;
+  const made = (...parameters: (number | bigint | boolean)[]) => ({ kind, maker: algorithm.kind, parameters }) as const;
   switch (algorithm.kind) {
     case "crc": {
       const { width, poly, init, refin, refout, xorout } = algorithm;

@@ -17,7 +17,10 @@ export function numberSizeMax({ coding, bits, longer = [] }: NumberStep): number
 }
 
 /** The bytes of a number that fills whole bytes. */
-export function bytesOfNumber(number: bigint | number, { bits, order }: Pick<NumberStep, "bits" | "order">): Uint8Array {
+export function bytesOfNumber(
+  number: bigint | number,
+  { bits, order }: Pick<NumberStep, "bits" | "order">,
+): Uint8Array {
   const bytes = Uint8Array.from({ length: bits / 8 }, (_, index) =>
     Number(BigInt.asUintN(8, BigInt(number) >> BigInt(8 * index))),
   );

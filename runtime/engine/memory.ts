@@ -1,5 +1,5 @@
-import type { ConsensusEngine, Entry } from "./consensus.ts";
 import { nextTurn } from "../shell/next-turn.ts";
+import type { ConsensusEngine, Entry } from "./consensus.ts";
 import type { LogStore, StoredLog } from "./log-store.ts";
 import { SingleMemberEngine } from "./single-member-engine.ts";
 

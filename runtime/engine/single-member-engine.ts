@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { nextTurn } from "../shell/next-turn.ts";
 import {
   AmbiguousCommitError,
   type Application,
@@ -13,7 +14,6 @@ import {
   UnavailableError,
 } from "./consensus.ts";
 import { checkSnapshot, payloadProblem } from "./engine-arguments.ts";
-import { nextTurn } from "../shell/next-turn.ts";
 import { EntryDelivery } from "./entry-delivery.ts";
 import { limits } from "./limits.ts";
 import { type LogStore, type StoreListener, StoreWriteError } from "./log-store.ts";

@@ -49,7 +49,12 @@ const MOST: Readonly<Record<string, number>> = {
 };
 
 /** The HTTP API reads the first of these too, and the option `admission` sets the others. */
-const SHARED = ["authorizationTimeoutMs", "connectionsPerSecond", "sessionsPerSecond", "admissionBurstSeconds"] as const;
+const SHARED = [
+  "authorizationTimeoutMs",
+  "connectionsPerSecond",
+  "sessionsPerSecond",
+  "admissionBurstSeconds",
+] as const;
 
 /** These are the defaults of options with the same names. */
 const OPTIONS = ["idempotencyKeptMs", "snapshotEntries", "snapshotBytes"] as const;

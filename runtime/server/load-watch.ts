@@ -1,8 +1,8 @@
 import type { LoadProgress, SnapshotRef } from "../engine/consensus.ts";
-import { nextTurn } from "../shell/next-turn.ts";
 import { limits as engineLimits } from "../engine/limits.ts";
 import type { ServerReport } from "../protocol/server/server-events.ts";
 import { Alarm } from "../shell/alarm.ts";
+import { nextTurn } from "../shell/next-turn.ts";
 import { limits } from "./limits.ts";
 import type { Loading } from "./server-status.ts";
 

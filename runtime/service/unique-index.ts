@@ -25,13 +25,7 @@ export class UniqueIndex {
   readonly #order: RowOrder;
   readonly #versions: VersionSpan;
 
-  constructor(
-    table: string,
-    name: string,
-    order: RowOrder,
-    fields: readonly KeyField[],
-    versions: VersionSpan,
-  ) {
+  constructor(table: string, name: string, order: RowOrder, fields: readonly KeyField[], versions: VersionSpan) {
     this.name = name;
     this.fields = fields.map((field) => field.name);
     this.#table = table;

@@ -1,10 +1,10 @@
-import { snakeCase } from "../../codegen/model/naming.ts";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { fieldId, UniqueNames, valueId } from "../../codegen/emit/kaitai/names.ts";
 import { generate } from "../../codegen/generate.ts";
+import { snakeCase } from "../../codegen/model/naming.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 
 /** Tests names and shapes in .ksy files. verify/conformance compiles the files and runs the readers. */

@@ -123,7 +123,11 @@ beforeAll(async () => {
   replaceIn(join(go, "worker/main.go"), "return &stock.Fetched{Count: job.Count}, nil", GO_JOB);
   replaceIn(join(go, "worker/main.go"), '"log"', '"log"; "net/http"; "strconv"; "strings"');
   replaceIn(join(python, "worker.py"), "count=8", 'count=int(os.environ["PLACES"])');
-  replaceIn(join(go, "worker/main.go"), "const jobsAtOnce = 8", 'var jobsAtOnce, _ = strconv.Atoi(os.Getenv("PLACES"))');
+  replaceIn(
+    join(go, "worker/main.go"),
+    "const jobsAtOnce = 8",
+    'var jobsAtOnce, _ = strconv.Atoi(os.Getenv("PLACES"))',
+  );
   writeFileSync(join(python, "notes.py"), PYTHON_NOTES);
   mkdirSync(join(go, "notes"));
   writeFileSync(join(go, "notes/main.go"), GO_NOTES);

@@ -1,4 +1,3 @@
-import { formSizes } from "../../plan/numbers.ts";
 import { checksumAlgorithm } from "../../model/checksums.ts";
 import { charactersOf, escapedUtf8 } from "../../model/encodings.ts";
 import { baseOf } from "../../model/measure.ts";
@@ -6,6 +5,7 @@ import type { Model, NumberRange, NumberStep, VersionModel } from "../../model/m
 import type { DecoderPlan, Failure } from "../../plan/decoder-operations.ts";
 import type { EncoderProgram, Refusal } from "../../plan/encoder-program.ts";
 import type { Literal } from "../../plan/literals.ts";
+import { formSizes } from "../../plan/numbers.ts";
 import { planDecoder } from "../../plan/plan-decoder.ts";
 import { planEncoderProgram } from "../../plan/plan-encoder-program.ts";
 import type { ScalePlan } from "../../plan/scales.ts";

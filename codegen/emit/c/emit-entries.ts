@@ -1,6 +1,6 @@
-import { acronymSnakeCase } from "../../model/naming.ts";
 import { checksOf } from "../../model/measure.ts";
 import type { Family, VersionModel } from "../../model/model.ts";
+import { acronymSnakeCase } from "../../model/naming.ts";
 import { planBounds } from "../../plan/bounds.ts";
 import type { DecoderFunction } from "../../plan/decoder-operations.ts";
 import type { EncoderEntry } from "../../plan/encoder-program.ts";

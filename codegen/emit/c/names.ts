@@ -82,7 +82,8 @@ export class CNames {
   /** Names the members of one struct. C++ refuses a member that hides a type which the struct uses. */
   members(): (name: string) => string {
     const scope = new Scope(() => false);
-    return (name) => scope.fresh(acronymSnakeCase(name) + (acronymSnakeCase(name).startsWith(`${this.prefix}_`) ? "_" : ""));
+    return (name) =>
+      scope.fresh(acronymSnakeCase(name) + (acronymSnakeCase(name).startsWith(`${this.prefix}_`) ? "_" : ""));
   }
 }
 

@@ -22,7 +22,9 @@ export function putText(step: Pick<NumberStep, "bits" | "order">, value: string)
   const { bits, order } = step;
   const number = cast(bits > 32 ? "uint64_t" : "uint32_t", value);
   if (bits === 8) return `wire_put8(w, ${number})`;
-  return isUsual(bits) ? `wire_put_${order}${bits}(w, ${number})` : `wire_put_number(w, ${number}, ${orderedSize(step)})`;
+  return isUsual(bits)
+    ? `wire_put_${order}${bits}(w, ${number})`
+    : `wire_put_number(w, ${number}, ${orderedSize(step)})`;
 }
 
 function isUsual(bits: number): boolean {

@@ -68,7 +68,10 @@ export class CTypes {
     ];
     if (shape !== choice) types.push([names.lower(`the option of ${place}`, `optional_${label}`), this.text(shape)]);
     const constants = this.alternatives(choice).map(({ shape: one, constant }): OtherName => {
-      return [names.upper(`the case ${this.key(one)} of ${place}`, schemaName(`${label}_${this.#label(one)}`)), constant];
+      return [
+        names.upper(`the case ${this.key(one)} of ${place}`, schemaName(`${label}_${this.#label(one)}`)),
+        constant,
+      ];
     });
     return { types, constants };
   }

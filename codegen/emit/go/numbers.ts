@@ -1,5 +1,5 @@
 import type { FloatStep, NumberStep } from "../../model/model.ts";
-import { type BoundedScale, isVarint, formSizes } from "../../plan/numbers.ts";
+import { type BoundedScale, formSizes, isVarint } from "../../plan/numbers.ts";
 import { std } from "./libraries.ts";
 
 /** Where the bytes of a number are: `data[at]` and `data[at:]`. */
@@ -47,7 +47,8 @@ export function appendText(step: NumberStep, text: string, type: string): string
 /** The statement that sets a number at an offset where room was left for it. */
 export function setText(step: NumberStep, offset: string, text: string): string {
   const { bits, order } = step;
-  if (step.longer !== undefined) return `b = insertLonger(b, ${offset}, uint64(${text}), ${formSizes(step).join(", ")})`;
+  if (step.longer !== undefined)
+    return `b = insertLonger(b, ${offset}, uint64(${text}), ${formSizes(step).join(", ")})`;
   if (step.coding === "zigzag") return `b = insertVarintAt(b, ${offset}, uint64(${text})<<1)`;
   if (isVarint(step)) return `b = insertVarintAt(b, ${offset}, uint64(${text}))`;
   if (bits === 8) return `b[${offset}] = byte(${text})`;

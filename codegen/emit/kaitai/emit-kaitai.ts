@@ -1,7 +1,7 @@
-import { snakeCase } from "../../model/naming.ts";
 import { stringify } from "yaml";
 import { sequencesOf } from "../../model/measure.ts";
 import type { Family, Model, Part, VersionModel } from "../../model/model.ts";
+import { snakeCase } from "../../model/naming.ts";
 import type { GeneratedFile, GenerateOptions } from "../generated-file.ts";
 import { generatedHeader } from "../generated-header.ts";
 import { KnownNumbers } from "./known-numbers.ts";

@@ -1,6 +1,6 @@
-import { snakeCase } from "../../model/naming.ts";
 import { fixedBits, layoutKey, otherCase, sequencesOf } from "../../model/measure.ts";
 import type { BytesStep, ChoiceStep, NumberStep, Part, Plain, SequenceStep } from "../../model/model.ts";
+import { snakeCase } from "../../model/naming.ts";
 import { isEnumTag, isOwnNumber, isSignless, KnownNumbers } from "./known-numbers.ts";
 import { innerMessage, type KsyAttribute, type KsyType, surplus } from "./ksy.ts";
 import type { KsyFile } from "./ksy-file.ts";

@@ -1,5 +1,5 @@
-import { snakeCase } from "../../model/naming.ts";
 import type { Checks, NumberStep, Range } from "../../model/model.ts";
+import { snakeCase } from "../../model/naming.ts";
 import { hasEnum, isInPieces, isOwnNumber } from "./known-numbers.ts";
 import { type KsyAttribute, type KsyValid, nothing, refusal } from "./ksy.ts";
 import { type KsyFile, namedKey } from "./ksy-file.ts";

@@ -1,6 +1,6 @@
-import { snakeCase } from "../../model/naming.ts";
 import { sequencesOf } from "../../model/measure.ts";
 import type { ChoiceStep, OuterPart } from "../../model/model.ts";
+import { snakeCase } from "../../model/naming.ts";
 import { KnownNumbers } from "./known-numbers.ts";
 import type { KsyAttribute } from "./ksy.ts";
 import { type KsyFile, namedKey } from "./ksy-file.ts";

@@ -1,4 +1,3 @@
-import { snakeCase } from "../../model/naming.ts";
 import { escapedUtf8, isUtf16 } from "../../model/encodings.ts";
 import { endsAtZero } from "../../model/measure.ts";
 import type {
@@ -11,6 +10,7 @@ import type {
   ScopeStep,
   Step,
 } from "../../model/model.ts";
+import { snakeCase } from "../../model/naming.ts";
 import { KnownNumbers, scaledText } from "./known-numbers.ts";
 import {
   docPart,

@@ -1,5 +1,5 @@
-import { snakeCase } from "../../model/naming.ts";
 import type { Scale } from "../../model/model.ts";
+import { snakeCase } from "../../model/naming.ts";
 import type { EncoderCheck } from "../../plan/checks.ts";
 import { operand, positionText } from "../arithmetic-text.ts";
 import type { CodecModule } from "./codec-module.ts";

@@ -1,7 +1,7 @@
-import { snakeCase } from "../../model/naming.ts";
 import { jsonShapes } from "../../json/json-shapes.ts";
 import { jsonLines } from "../../json-lines.ts";
 import type { Family, Model } from "../../model/model.ts";
+import { snakeCase } from "../../model/naming.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
 import { customFunctions } from "../custom-functions.ts";
 import { runtimeSource } from "../runtime-source.ts";

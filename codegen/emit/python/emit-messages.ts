@@ -132,11 +132,7 @@ class MessagesFile {
     this.#known.add(className(name));
   }
 
-  #record(
-    record: RecordDeclaration,
-    docs: readonly string[],
-    family: Family | undefined,
-  ): void {
+  #record(record: RecordDeclaration, docs: readonly string[], family: Family | undefined): void {
     const { name, fields, lifetime } = record;
     const context = this.#context(family);
     this.#begin();

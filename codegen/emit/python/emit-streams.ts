@@ -1,6 +1,6 @@
-import { snakeCase } from "../../model/naming.ts";
 import { jsonLines } from "../../json-lines.ts";
 import type { Family, Model } from "../../model/model.ts";
+import { snakeCase } from "../../model/naming.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
 import { defaultMaxSize, type FrameEnd, familiesWithEnds } from "../../stream/frame-ends.ts";
 import { unlistedOf } from "../../stream/frame-marker.ts";

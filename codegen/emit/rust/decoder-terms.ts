@@ -1,5 +1,5 @@
-import { acronymSnakeCase } from "../../model/naming.ts";
 import type { Family, Step } from "../../model/model.ts";
+import { acronymSnakeCase } from "../../model/naming.ts";
 import type { Condition, Expression, Failure, FixedField, Local, Path } from "../../plan/decoder-operations.ts";
 import { literalOf } from "../../plan/literals.ts";
 import { integerShape, type Shape } from "../../plan/shapes.ts";

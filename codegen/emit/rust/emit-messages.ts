@@ -74,9 +74,7 @@ class ItemPrinter {
     const { spelling } = this;
     const fields = declared.fields.flatMap(({ part }, index) => {
       const { name, type: own } = members[index] as Member;
-      const docs = isTag(part)
-        ? [tagDoc(declared.tags)]
-        : [part.doc, inCode(partWireLine(part, declared.lifetime))];
+      const docs = isTag(part) ? [tagDoc(declared.tags)] : [part.doc, inCode(partWireLine(part, declared.lifetime))];
       const lines = docLines(docs);
       return [...(lines.length > 0 ? lines : docLines([this.#docOf(own)])), `pub ${name}: ${spelling.type(own)},`];
     });

@@ -114,7 +114,9 @@ function framing({ instructions, search, line, isOpening, maxSize }: FrameEnd, c
 }
 
 function stepText({ op, ...properties }: Instruction): string {
-  const fields = Object.entries(properties).map(([name, value]) => `${acronymSnakeCase(name)}: ${valueText(name, value)}`);
+  const fields = Object.entries(properties).map(
+    ([name, value]) => `${acronymSnakeCase(name)}: ${valueText(name, value)}`,
+  );
   return `Step::${pascalCase(op)}${fields.length === 0 ? "" : ` { ${fields.join(", ")} }`}`;
 }
 

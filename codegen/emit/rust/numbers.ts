@@ -1,5 +1,5 @@
-import { bytesOfNumber } from "../../plan/numbers.ts";
 import type { FloatStep, NumberStep, Scale } from "../../model/model.ts";
+import { bytesOfNumber } from "../../plan/numbers.ts";
 import { integerShape } from "../../plan/shapes.ts";
 import { binary, plus, receiver } from "./expressions.ts";
 import { bytesText } from "./rust-text.ts";

@@ -1,7 +1,6 @@
-import { formSizes } from "../../plan/numbers.ts";
-import { acronymSnakeCase } from "../../model/naming.ts";
 import { baseOf } from "../../model/measure.ts";
 import type { FloatStep, NumberStep, Scale } from "../../model/model.ts";
+import { acronymSnakeCase } from "../../model/naming.ts";
 import {
   type ControlOperation,
   type DecoderFunction,
@@ -14,6 +13,7 @@ import {
   type ReadOperation,
   sizeOf,
 } from "../../plan/decoder-operations.ts";
+import { formSizes } from "../../plan/numbers.ts";
 import { integerShape } from "../../plan/shapes.ts";
 import { type CodecFile, inlining } from "./codec-file.ts";
 import { DecoderTerms } from "./decoder-terms.ts";
@@ -325,7 +325,8 @@ class Printer {
 
   #varint({ into, next, step, scale, path, at, end }: OperationOf<"readVarint">): Lines {
     const terms = this.#terms;
-    const [name, form] = step.longer === undefined ? ["varint", step.bits] : ["longer", `&[${formSizes(step).join(", ")}]`];
+    const [name, form] =
+      step.longer === undefined ? ["varint", step.bits] : ["longer", `&[${formSizes(step).join(", ")}]`];
     const call = this.#try(
       `wire::${name}(${terms.data}, ${terms.text(at)}, ${terms.text(end)}, ${form}, ${terms.path(path)})`,
     );

@@ -9,7 +9,7 @@ import type {
   Variable,
   WriteStatement,
 } from "../../plan/encoder-program.ts";
-import { isVarint, formSizes } from "../../plan/numbers.ts";
+import { formSizes, isVarint } from "../../plan/numbers.ts";
 import { type CodecFile, inlining } from "./codec-file.ts";
 import { EncoderTerms } from "./encoder-terms.ts";
 import { binary, receiver, reference } from "./expressions.ts";
@@ -288,7 +288,8 @@ class Printer {
     // A few bytes of a fixed size are written faster with their room than apart from it.
     const isJoined = isHeld && this.#pending.isFixed;
     const number = step.coding === "zigzag" ? `wire::zigzag(${this.#terms.as(value, signedType)})` : this.#wide(value);
-    const [name, others] = step.longer === undefined ? ["varint", number] : ["longer", `${number}, &[${formSizes(step).join(", ")}]`];
+    const [name, others] =
+      step.longer === undefined ? ["varint", number] : ["longer", `${number}, &[${formSizes(step).join(", ")}]`];
     return [
       ...(isJoined ? this.#pending.flush() : before()),
       at === undefined || (isHeld && !isJoined)

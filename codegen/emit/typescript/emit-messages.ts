@@ -97,8 +97,7 @@ function unionStatements(union: UnionDeclaration, all: VersionModel): Statement[
 
 /** The interface of a struct. That of a message or of a union's case is identified by `type`. */
 function recordInterface(record: RecordDeclaration, variant?: Variant): InterfaceDeclarationStructure {
-  const { doc, lifetime, fields } = record;
-  const tags = variant?.tags ?? [];
+  const { doc, lifetime, fields, tags = [] } = record;
   const properties = fields.map(({ name, shape, part }) => {
     const listed = isTag(part) ? tags.map((plain) => JSON.stringify(plain)).join(" | ") : "";
     const docs = isTag(part) ? comment("The tag of the message.") : comment(part.doc, partWireLine(part, lifetime));

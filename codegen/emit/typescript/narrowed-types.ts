@@ -172,7 +172,7 @@ function* declarationsOf(all: VersionModel): Iterable<[string, Declaration]> {
       const { name, family, variants } = one;
       yield [name, { shapes: shapesIn(one) }];
       for (const variant of variants)
-        yield [variant.record.name, { ...record(variant.record), family, tags: variant.tags }];
+        yield [variant.record.name, { ...record(variant.record), family, tags: variant.record.tags ?? [] }];
     }
   }
 }

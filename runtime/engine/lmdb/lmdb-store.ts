@@ -1,9 +1,9 @@
 import { access, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { nextTurn } from "../../shell/next-turn.ts";
 import { EngineError, type Entry } from "../consensus.ts";
 import { errorCodeOf, isShortage, prepareDataDirectory, unusableDirectory } from "../data-directory.ts";
 import { type DirectoryLock, lockDirectory } from "../directory-lock.ts";
-import { nextTurn } from "../../shell/next-turn.ts";
 import { type StoredLog, StoreWriteError } from "../log-store.ts";
 import * as records from "../stored-records.ts";
 import { lmdbLimits } from "./limits.ts";

@@ -7,7 +7,7 @@ import { checkedResult } from "./application-bytes.ts";
 import type { KeptKeys } from "./kept-keys.ts";
 import type { KeyRecord } from "./key-records.ts";
 import type { MachineCalls } from "./machine-calls.ts";
-import { guardOf, migratorOf } from "./migrator.ts";
+import { guardOf, hasSystemTables, migratorOf } from "./migrator.ts";
 import type { OutcomeDigest } from "./outcome-digest.ts";
 import type { PresentEntry } from "./present-entry.ts";
 import { RunAnswers } from "./run-answers.ts";
@@ -17,7 +17,6 @@ import type { StateEffect } from "./state-effect.ts";
 import type { SessionInfo, StateMachine } from "./state-machine.ts";
 import { isBug } from "./state-machine-report.ts";
 import type { WorkAttempts } from "./work-attempts.ts";
-import { hasSystemTables } from "./migrator.ts";
 import { extensionIn } from "./work-extensions.ts";
 import type { WorkQueue } from "./work-queue.ts";
 

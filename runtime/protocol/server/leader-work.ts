@@ -386,7 +386,8 @@ export class LeaderWork {
     const wording = followed.wording ?? this.#wordingFor(session, attempt);
     const { isGateway, sessionId } = session;
     // A client that names its versions has got one of them, so its handler has failed to decode something else.
-    if (!isGateway && askedWorkVersions(this.#parts.replicated.sessions.get(sessionId)?.capabilities ?? {})) return false;
+    if (!isGateway && askedWorkVersions(this.#parts.replicated.sessions.get(sessionId)?.capabilities ?? {}))
+      return false;
     const before = isGateway
       ? this.#troubles.get(attempt.workId)?.unnamedRead
       : this.#wording.knownVersions(session, attempt.capability);

@@ -36,16 +36,13 @@ describe("calls", () => {
     expect(machine.jobs()).toHaveLength(2);
   });
 
-  test.each([1, "true", {}, undefined])(
-    "a rule that returns %o allows nothing",
-    async (value) => {
-      const rule = () => value as boolean;
-      const { boss } = await begin({ allow: { ...rules.allow, Put: rule, Who: rule, Mail: rule } });
-      await expect(boss.submit({ type: "Put", note: note("a") })).rejects.toMatchObject(FORBIDDEN);
-      await expect(boss.query({ type: "Who" })).rejects.toMatchObject(FORBIDDEN);
-      await expect(boss.takeWork("Mail")).rejects.toMatchObject(FORBIDDEN);
-    },
-  );
+  test.each([1, "true", {}, undefined])("a rule that returns %o allows nothing", async (value) => {
+    const rule = () => value as boolean;
+    const { boss } = await begin({ allow: { ...rules.allow, Put: rule, Who: rule, Mail: rule } });
+    await expect(boss.submit({ type: "Put", note: note("a") })).rejects.toMatchObject(FORBIDDEN);
+    await expect(boss.query({ type: "Who" })).rejects.toMatchObject(FORBIDDEN);
+    await expect(boss.takeWork("Mail")).rejects.toMatchObject(FORBIDDEN);
+  });
 
   test("without claims a caller gets only what `caller` gives a guest, whatever its name is", async () => {
     const user = "with AQEEYm9zcw user bea";

@@ -1,8 +1,8 @@
-import { snakeCase } from "../../../codegen/model/naming.ts";
 import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { PackageNames } from "../../../codegen/emit/go/names.ts";
 import { packageName } from "../../../codegen/emit/python/names.ts";
+import { snakeCase } from "../../../codegen/model/naming.ts";
 import { isVersioned } from "../../../codegen/plan/frame-parts.ts";
 import { tries } from "../../../test/support/effort.ts";
 import { complaintsOf, packageFolder, writePackage } from "../codecs/language.ts";

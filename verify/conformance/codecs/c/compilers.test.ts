@@ -98,8 +98,18 @@ test.skipIf(lacks("gcc", "--version"))("a field with by keeps its names beside o
 /** Feeds a reader all bytes, and then runs statements. `CALL(next, packet, arena)` prints its code, and is true unless that is MORE. */
 async function readerOutput(frame: string, bytes: string, statements: string, candidates = 8): Promise<string> {
   const list = "List: { tag: 2, doc: Any., fields: { items: { type: 'list<u8, u8>', example: [1], doc: Any. } } }";
-  const document = dataSchema("small", `${frame}, openings: { packet: [hello] }`, list, "hello: { Hi: { tag: 3, doc: Any. } }");
-  const program = new Program(folder, { file: "small.yaml", document, model: lowerSchema(document), randomMessages: 0 });
+  const document = dataSchema(
+    "small",
+    `${frame}, openings: { packet: [hello] }`,
+    list,
+    "hello: { Hi: { tag: 3, doc: Any. } }",
+  );
+  const program = new Program(folder, {
+    file: "small.yaml",
+    document,
+    model: lowerSchema(document),
+    randomMessages: 0,
+  });
   const search = frame.includes("line") ? "" : `, (small_wire_candidate[8]){{0}}, ${candidates}`;
   const user = `#include <stdio.h>
     #include "${program.header}"
@@ -146,7 +156,9 @@ describe.skipIf(lacks("gcc", "--version"))("a reader", () => {
           else if (packet.type == SMALL_LIST) printf("%d ", packet.as.list.items.items[0]);
         }`;
       const skipped = verb === "find" ? 7 : 0;
-      expect(await readerOutput(frame, bytes, statements)).toBe(`OK 192 OK NO_ROOM OK 9 NO_ROOM NO_ROOM MORE ${skipped}`);
+      expect(await readerOutput(frame, bytes, statements)).toBe(
+        `OK 192 OK NO_ROOM OK 9 NO_ROOM NO_ROOM MORE ${skipped}`,
+      );
     });
   });
 
@@ -162,7 +174,9 @@ describe.skipIf(lacks("gcc", "--version"))("a reader", () => {
   });
 
   test("without candidates does not search, and says so", async () => {
-    expect(await readerOutput(sized, "0101", "CALL(find, packet, NULL); CALL(next, packet, NULL);", 0)).toBe("INVALID_VALUE OK 0");
+    expect(await readerOutput(sized, "0101", "CALL(find, packet, NULL); CALL(next, packet, NULL);", 0)).toBe(
+      "INVALID_VALUE OK 0",
+    );
   });
 });
 

@@ -1,7 +1,7 @@
-import { snakeCase } from "../../../../codegen/model/naming.ts";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { packageName } from "../../../../codegen/emit/python/names.ts";
+import { snakeCase } from "../../../../codegen/model/naming.ts";
 import { run } from "../../run-command.ts";
 import { type CodecLanguage, complaintsOf, packageFolder, writePackage } from "../language.ts";
 import { type CheckedSchema, root } from "../schemas.ts";

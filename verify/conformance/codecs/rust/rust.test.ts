@@ -114,8 +114,10 @@ test.skipIf(lacks("cargo", "clippy", "--version"))(
   },
 );
 
-test.skipIf(lacks("cargo", "clippy", "--version"))("a field with by keeps its names beside others like it", async () => {
-  const main = `mod samechoices;
+test.skipIf(lacks("cargo", "clippy", "--version"))(
+  "a field with by keeps its names beside others like it",
+  async () => {
+    const main = `mod samechoices;
 
 use samechoices::{AlarmValue, ClientMessage, Report, ReportValue, ReportValue::U8};
 
@@ -125,13 +127,14 @@ fn main() {
     println!("{frame:?} {:?}", AlarmValue::Text("a".into()));
 }
 `;
-  const schema = readFileSync(join(root, "verify/conformance/schemas/same-choices.yaml"), "utf8");
-  const manifest = '[package]\nname = "app"\nedition = "2018"\n';
-  const files = { "Cargo.toml": manifest, "src/main.rs": main, "meter.yaml": schema };
-  const [project] = await generated("src", "rust", files);
-  expect((await run(project, ["cargo", "clippy", "--quiet", "--", "-D", "warnings"])).errors).toBe("");
-  expect((await run(project, ["cargo", "run", "--quiet"])).output).toBe('Ok([2, 2, 7]) Text("a")\n');
-});
+    const schema = readFileSync(join(root, "verify/conformance/schemas/same-choices.yaml"), "utf8");
+    const manifest = '[package]\nname = "app"\nedition = "2018"\n';
+    const files = { "Cargo.toml": manifest, "src/main.rs": main, "meter.yaml": schema };
+    const [project] = await generated("src", "rust", files);
+    expect((await run(project, ["cargo", "clippy", "--quiet", "--", "-D", "warnings"])).errors).toBe("");
+    expect((await run(project, ["cargo", "run", "--quiet"])).output).toBe('Ok([2, 2, 7]) Text("a")\n');
+  },
+);
 
 test("another folder gets a crate, and missing functions are named", async () => {
   const [project, warnings] = await generated("out", "rust", {});
