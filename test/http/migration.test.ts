@@ -55,10 +55,11 @@ test("queries and watches over HTTP wait for a closed table, and a worker's resu
 });
 
 test("an open watch ends if its table stays closed for too long", async () => {
-  withLimits({ httpLeaderWaitMs: 10 });
   const { url, stall } = await startMigratingClub();
   const { next } = await watch(`${url}/watch/Read?table=people`);
-  await next();
+  expect(await next()).toMatchObject({ n: 0 });
+  // A busy machine needs longer than this for the first answer.
+  withLimits({ httpLeaderWaitMs: 10 });
   await stall();
   await expect.poll(next, { interval: 1 }).toMatchObject(unavailable);
 });
