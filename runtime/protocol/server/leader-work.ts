@@ -16,6 +16,7 @@ import { type Wording, WorkWording } from "./work-wording.ts";
 
 /** The parts of the endpoint that the leader's care for work uses. */
 export interface WorkParts extends DeliveryParts {
+  /** @internal */
   readonly options: Pick<ServerEndpointOptions, "newSessionId" | "stateMachine">;
   readonly entryUnixMs: () => number;
   readonly sessionOf: (sessionId: SessionId) => LiveSession | undefined;
