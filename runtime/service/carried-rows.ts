@@ -1,5 +1,5 @@
-import { existsIn } from "./definition.ts";
 import type { Database } from "./database.ts";
+import { existsIn } from "./definition.ts";
 import type { Findings } from "./findings.ts";
 import type { TreeKey } from "./keys.ts";
 import { ACCEPT_LOSS, lostInPut, rowName } from "./row-fit.ts";

@@ -1,6 +1,6 @@
-import { DATE_MS_MAX } from "../protocol/shared/limits.ts";
 import type { KeptMessages } from "../protocol/replicated/migrator.ts";
 import type { ApplyContext, WorkId } from "../protocol/replicated/state-machine.ts";
+import { DATE_MS_MAX } from "../protocol/shared/limits.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import type { ServiceDefinition } from "./definition.ts";
 import { Findings, shown } from "./findings.ts";

@@ -1,7 +1,7 @@
-import { existsIn } from "./definition.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { CarriedRows, type SchemaChange } from "./carried-rows.ts";
 import type { Database } from "./database.ts";
+import { existsIn } from "./definition.ts";
 import { Findings } from "./findings.ts";
 import type { TreeKey } from "./keys.ts";
 import { fitOf, misfitOf, type RowTarget, rowName, visitRows } from "./row-fit.ts";

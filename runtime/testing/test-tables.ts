@@ -7,7 +7,8 @@ export function testTables(tables: readonly TableDefinition[], inspect: () => In
 }
 
 function testTable({ name, indexes, unique = {} }: TableDefinition, inspect: () => Inspection): object {
-  const at = (tables: object, ...path: string[]) => [name, ...path].reduce((part, key) => Reflect.get(part, key), tables);
+  const at = (tables: object, ...path: string[]) =>
+    [name, ...path].reduce((part, key) => Reflect.get(part, key), tables);
   const forwarded = (methods: readonly string[], ...path: string[]) =>
     methods.map((method) => [
       method,

@@ -321,8 +321,8 @@ describe("a mistake gets a message that names it", () => {
 
   test("without systemTables, the classes of handlers may have methods with the names that those bring", async () => {
     const { handlers } = await start();
-    const inheriting = (own: object) =>
-      Object.assign(Object.create(new (class { changed() {} migrations() {} combine() {} })()), own);
+    const methods = { changed: nothing, migrations: nothing, combine: nothing };
+    const inheriting = (own: object) => Object.assign(Object.create(methods), own);
     const work = { Job: inheriting({ done: nothing, failed: nothing }) };
     expect(() => service(definition, inheriting({ ...handlers, work }))).not.toThrow();
   });

@@ -1,8 +1,8 @@
-import { DATE_MS_MAX } from "../../protocol/shared/limits.ts";
 import { createHash } from "node:crypto";
 import type * as Jose from "jose";
 import type { WebSocketUser } from "../../access/visitor.ts";
 import { RecentMap } from "../../protocol/collections/recent-map.ts";
+import { DATE_MS_MAX } from "../../protocol/shared/limits.ts";
 import { limits as telemetryLimits } from "../../telemetry/limits.ts";
 import type { Logger } from "../../telemetry/logging.ts";
 import { limits } from "../limits.ts";

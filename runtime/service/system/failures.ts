@@ -1,10 +1,10 @@
-import { DATE_MS_MAX } from "../../protocol/shared/limits.ts";
 import type { Session, SessionEvents } from "../../../generated/tables/messages.ts";
 import { userOf } from "../../protocol/replicated/session.ts";
 import type { ApplyContext, SessionInfo } from "../../protocol/replicated/state-machine.ts";
 import { entryRefusedError } from "../../protocol/replicated/state-machine-report.ts";
 import { type ErrorPlace, systemCallsOf } from "../../protocol/replicated/system-calls.ts";
 import { isClosedTable } from "../../protocol/shared/closed-tables.ts";
+import { DATE_MS_MAX } from "../../protocol/shared/limits.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import type { Context } from "../service-code.ts";
 import type { Transactor } from "../transactor.ts";

@@ -1,4 +1,3 @@
-import { existsIn } from "../definition.ts";
 import { isDeepStrictEqual } from "node:util";
 import type { Step } from "../../../generated/tables/messages.ts";
 import { refusePromise } from "../../protocol/replicated/application-bytes.ts";
@@ -6,6 +5,7 @@ import { limitsOf } from "../../protocol/replicated/limits-in-force.ts";
 import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
 import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
+import { existsIn } from "../definition.ts";
 import type { TreeKey } from "../keys.ts";
 import { rewriteRow } from "../row-rewriting.ts";
 import { bytesOf, type RowText } from "../row-text.ts";

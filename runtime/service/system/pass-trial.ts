@@ -1,8 +1,8 @@
-import { existsIn } from "../definition.ts";
 import type { TriedChange } from "../../protocol/replicated/migrator.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { nextTurn } from "../../shell/next-turn.ts";
 import type { Database } from "../database.ts";
+import { existsIn } from "../definition.ts";
 import { Findings } from "../findings.ts";
 import type { TreeKey } from "../keys.ts";
 import { ACCEPT_LOSS, fitOf, lostInPut, misfitOf, type RowTarget, rowName } from "../row-fit.ts";
