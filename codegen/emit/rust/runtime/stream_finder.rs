@@ -364,7 +364,7 @@ impl Finder {
             fits && text
                 .iter()
                 .zip(0..)
-                .all(|(&byte, index)| byte == byte_at(data, self.mark + index * 8).into())
+                .all(|(&byte, index)| byte == u16::from(byte_at(data, self.mark + index * 8)))
         });
         self.number = found.map_or(-1, |index| index as i64);
         Ok(())

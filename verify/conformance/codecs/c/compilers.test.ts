@@ -146,8 +146,8 @@ describe.skipIf(lacks("gcc", "--version"))("a reader", () => {
   });
 
   describe.each([
-    [slip, "0202dbdc08c0 01c0 0202090ac0 020401020304c0"],
-    [sized, "040202c008 0101 040202090a 06020401020304"],
+    [slip, "0202dbdc08c0 01c0 0202090ac0 02040a0b0c0dc0"],
+    [sized, "040202c008 0101 040202090a 0602040a0b0c0d"],
   ])("%s", (frame, bytes) => {
     test.each(["next", "find"])("%s keeps a frame until the arena is empty", async (verb) => {
       const statements = `small_wire_arena arena = {(uint8_t[3]){0}, 3, 0};
