@@ -26,7 +26,6 @@ export async function writeApiReference(pages: string): Promise<SidebarGroup> {
     validation: { notExported: true, invalidLink: true },
     // These only compute other types, and vanish in those that a program gets.
     intentionallyNotExported: [
-      "CallerOf",
       "IfCaller",
       "InternalClientEvents",
       "InternalServerEvents",
