@@ -252,28 +252,6 @@ test("a place that cannot be written delays no command, shows in the metrics, an
   expect(await restored()).toBe("a,b,c");
 });
 
-test("a snapshot whose last write fails and still takes effect is not complete while it is repeated", async () => {
-  const { write } = Archive.prototype;
-  const marks = () => files().filter((path) => path.includes("/snapshot-")).length;
-  const marksAtParts: number[] = [];
-  let client: Awaited<ReturnType<typeof open>> | undefined;
-  const spy = vi.spyOn(Archive.prototype, "write").mockImplementation(async function (this: Archive, path, content) {
-    if (content.type === "BackupPart") marksAtParts.push(marks());
-    await write.call(this, path, content);
-    if (content.type !== "BackupComplete" || marksAtParts.length > 1) return;
-    await until(() => client !== undefined);
-    if (client !== undefined) await order(client, "a");
-    throw new Error("the answer is lost");
-  });
-  cleanup(() => spy.mockRestore());
-  const served = await start("data");
-  client = served.client;
-  await until(() => served.reports.some(({ type }) => type === "backupResumed"));
-  await served.stop();
-  expect([marksAtParts, marks()]).toEqual([[0, 0], 1]);
-  expect(await restored()).toBe("a");
-});
-
 test("old chains are removed, but not the one that a restore to the oldest kept time needs", async () => {
   const numbers = () =>
     readdirSync(at("archive"))
@@ -331,6 +309,30 @@ test("files that vanish under a running server are reported, and a new chain rep
     problem: expect.stringContaining("are gone from the archive"),
   });
   await stop();
+  expect(await restored()).toBe("a");
+});
+
+test("a failed part is removed and its name is not used again, and a failed mark is repeated", async () => {
+  const { write } = Archive.prototype;
+  const failing = new Set(["BackupPart", "BackupComplete"]);
+  const spy = vi.spyOn(Archive.prototype, "write").mockImplementation(async function (this: Archive, path, content) {
+    await write.call(this, path, content);
+    if (failing.delete(content.type)) throw new Error("no answer");
+  });
+  cleanup(() => spy.mockRestore());
+  const looks = vi.spyOn(Archive.prototype, "pathsOf");
+  cleanup(() => looks.mockRestore());
+  Object.assign(limits, { archiveLookMs: 20 });
+  const { ship, stop, reports } = await start("data");
+  await ship("a");
+  await until(() => looks.mock.calls.length > 1);
+  await stop();
+  const names = files().map((path) => path.split("/").at(-1));
+  expect(names.filter((name) => !name?.startsWith("log-"))).toEqual([
+    "part-2-000001",
+    expect.stringMatching(/^snapshot-.*-2-1$/),
+  ]);
+  expect(reports).not.toContainEqual({ type: "backupFailed", problem: expect.stringContaining("are gone") });
   expect(await restored()).toBe("a");
 });
 

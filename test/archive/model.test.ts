@@ -6,6 +6,8 @@ import {
   chainsIn,
   filesIn,
   logPath,
+  partPath,
+  partPathsOf,
   snapshotPath,
 } from "../../runtime/server/archive/names.ts";
 import { type Listing, planRestore, type Wanted } from "../../runtime/server/archive/restore-plan.ts";
@@ -29,12 +31,11 @@ type Fate = "stored" | "lost" | "unanswered" | "late";
 class World implements Listing {
   now = 0;
   isAway = false;
-  /** What becomes of the next write. `unanswered` and `late` fail, and take effect at once or after the next snapshot. */
+  /** What becomes of the next write. `unanswered` and `late` fail, and take effect at once or after the next write of a snapshot. */
   fate = (): Fate => "stored";
-  readonly paths = new Set<string>();
-  /** The entry whose state the parts of each chain have. */
-  readonly parts = new Map<string, number>();
-  readonly late: string[] = [];
+  /** A part has the entry whose state it holds. */
+  readonly files = new Map<string, number | undefined>();
+  readonly late: [string, number | undefined][] = [];
   #count = 0;
 
   next(): number {
@@ -42,10 +43,12 @@ class World implements Listing {
   }
 
   /** Returns whether the writer hears of a success. */
-  write(path: string): boolean {
+  write(path: string, content?: number): boolean {
     const fate = this.fate();
-    if (fate === "late") this.late.push(path);
-    else if (fate !== "lost") this.paths.add(path);
+    const late = path.includes("/log-") ? [] : this.late.splice(0);
+    if (fate === "late") this.late.push([path, content]);
+    else if (fate !== "lost") this.files.set(path, content);
+    for (const file of late) this.files.set(...file);
     return fate === "stored";
   }
 
@@ -54,11 +57,11 @@ class World implements Listing {
   }
 
   chainsNow(): readonly Chain[] {
-    return chainsIn([...new Set([...this.paths].map((path) => path.split("/")[0] ?? ""))]);
+    return chainsIn([...new Set([...this.files.keys()].map((path) => path.split("/")[0] ?? ""))]);
   }
 
   async filesOf(chain: Chain): Promise<ChainFiles> {
-    const own = [...this.paths].filter((path) => path.startsWith(`${chain.name}/`));
+    const own = [...this.files.keys()].filter((path) => path.startsWith(`${chain.name}/`));
     return filesIn(
       chain,
       own.map((path) => path.split("/")[1] ?? ""),
@@ -68,7 +71,7 @@ class World implements Listing {
   /** The epoch of each entry that a restore would apply, after those of its snapshot. */
   async restored(wanted: Wanted = {}) {
     const plan = await planRestore(this, wanted);
-    expect(plan?.snapshot.index).toBe(plan && this.parts.get(plan.snapshot.chain.name));
+    for (const path of plan ? partPathsOf(plan.snapshot) : []) expect(this.files.get(path)).toBe(plan?.snapshot.index);
     const entries = plan?.logs.flatMap(({ file, from, to }) =>
       Array.from({ length: to - from + 1 }, (_, at) => ({ index: from + at, epoch: file.epoch })),
     );
@@ -109,7 +112,7 @@ class Leader {
       else
         this.#tasks.push({
           task,
-          endsAt: this.#world.now + (task.type === "storeSnapshot" ? 3_000 : 100),
+          endsAt: this.#world.now + (task.type === "storeParts" ? 2_900 : 100),
           state: this.log.at(-1),
         });
     }
@@ -141,11 +144,12 @@ class Leader {
       const hasRival = world.chainsNow().some((chain) => chain.number >= task.chain.number && chain.writer !== writer);
       return { type: "looked", task, finding: hasRival ? "rival" : undefined };
     }
-    for (const path of world.paths) if (path.startsWith(`${task.chain.name}/snapshot-`)) world.paths.delete(path);
-    world.parts.set(task.chain.name, state.index);
-    if (!world.write(snapshotPath({ ...state, chain: task.chain, partCount: 1 }))) return failed;
-    for (const path of world.late.splice(0)) world.paths.add(path);
-    return { type: "snapshotStored", task, byteLength: 1_000 };
+    if (task.type === "storeMark")
+      return world.write(snapshotPath(task.snapshot)) ? { type: "markStored", task } : failed;
+    for (const path of world.files.keys()) if (path.startsWith(`${task.chain.name}/part-`)) world.files.delete(path);
+    const snapshot = { ...state, chain: task.chain, attempt: task.attempt, partCount: 1 };
+    const isStored = world.write(partPath(snapshot, 1), state.index);
+    return isStored ? { type: "partsStored", task, snapshot, byteLength: 1_000 } : failed;
   }
 }
 
@@ -288,6 +292,15 @@ test("a stop ships what waits at once", async () => {
   expect(await restoredOf(world, leader.log)).toBe(leader.log.length);
 });
 
+test("a stop completes the snapshot that is under way", async () => {
+  const world = new World();
+  const leader = new Leader(world);
+  pass(world, 1_000, [leader]);
+  leader.step({ type: "stop" });
+  for (let turn = 0; turn < 100 && !leader.core.isSettled; turn++) pass(world, 100, [], [leader]);
+  expect(await restoredOf(world, leader.log)).toBe(leader.log.length);
+});
+
 test("after a restore to an earlier entry, each time gives the history that the service had then", async () => {
   const world = new World();
   const first = new Leader(world);
@@ -332,7 +345,7 @@ test("any names give chains and files, or are left out", () => {
   const log = { chain, firstIndex: 3, index: 9, epochBefore: 1, epoch: 2, firstAtUnixMs: 5, atUnixMs: 6 };
   const name = logPath(log).split("/")[1] ?? "";
   expect(chainsIn(["lost+found", ".DS_Store", chain.name, `${chain.name} (copy)`])).toEqual([chain]);
-  expect(filesIn(chain, [name, `${name}.new`, "part-000001"])).toEqual({ chain, snapshot: undefined, logs: [log] });
+  expect(filesIn(chain, [name, `${name}.new`, "part-1-000001"])).toEqual({ chain, snapshot: undefined, logs: [log] });
   const changed = (text: string) =>
     text.replace(/./g, (one) =>
       random() < 0.05 ? (["", "-", "9999999999", "é", "."][Math.floor(random() * 5)] ?? "") : one,

@@ -3,7 +3,7 @@ import { EngineError } from "../../engine/consensus.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { directoryPlace } from "./directory-place.ts";
-import { type Chain, type ChainFiles, chainsIn, filesIn, SNAPSHOT_PREFIX } from "./names.ts";
+import { type Chain, type ChainFiles, chainsIn, filesIn, PART_PREFIX, SNAPSHOT_PREFIX } from "./names.ts";
 import type { Place } from "./place.ts";
 import { s3Place } from "./s3-place.ts";
 import { damagedArchive, seal, unseal } from "./sealing.ts";
@@ -60,20 +60,23 @@ export class Archive {
 
   /** The mark of the snapshot goes first, so that a chain which is half removed does not look complete. */
   async remove(chain: Chain): Promise<void> {
-    await this.unmark(chain);
+    await this.#removeFiles(chain, SNAPSHOT_PREFIX);
     const names = await this.#place.files(chain.name).catch(this.#unavailable);
     await this.#place.remove(chain.name, names).catch(this.#unavailable);
   }
 
-  /** Removes the marks that call the chain's snapshot complete. */
-  async unmark(chain: Chain): Promise<void> {
-    const names = await this.#place.files(chain.name, SNAPSHOT_PREFIX).catch(this.#unavailable);
-    // An empty folder must stay, because a log may be about to be written into it.
-    if (names.length > 0) await this.#place.remove(chain.name, names).catch(this.#unavailable);
+  removeParts(chain: Chain): Promise<void> {
+    return this.#removeFiles(chain, PART_PREFIX);
   }
 
   close(): void {
     this.#place.close();
+  }
+
+  async #removeFiles(chain: Chain, prefix: string): Promise<void> {
+    const names = await this.#place.files(chain.name, prefix).catch(this.#unavailable);
+    // An empty folder must stay, because a log may be about to be written into it.
+    if (names.length > 0) await this.#place.remove(chain.name, names).catch(this.#unavailable);
   }
 
   readonly #unavailable = (cause: unknown): never => {

@@ -1,10 +1,10 @@
 /**
  * The names in an archive. A folder is a *chain*: one snapshot and the entries after it, from one leadership. Its name is
- * unique, so two servers never write the same file.
+ * unique, so two servers never write the same file. A write that has failed may still arrive, so a name never gets other bytes.
  *
  *     000017-20300101T120000Z-STORE-WRITER/
- *       part-000001 …                                 the snapshot
- *       snapshot-INDEX-EPOCH-TIME-PARTS               written last
+ *       part-ATTEMPT-000001 …                         the snapshot
+ *       snapshot-INDEX-EPOCH-TIME-ATTEMPT-PARTS       its mark, written when all parts of that attempt are stored
  *       log-FIRST-LAST-BEFORE-EPOCH-FIRSTTIME-TIME    entries of one epoch; BEFORE is the epoch of the entry before them
  *
  * Two stores with the same epoch at an index have the same entries up to there. So the names alone say which files continue
@@ -32,6 +32,7 @@ export interface Point {
 
 export interface SnapshotFile extends Point {
   readonly chain: Chain;
+  readonly attempt: number;
   readonly partCount: number;
 }
 
@@ -64,12 +65,16 @@ export function chainsIn(names: readonly string[]): readonly Chain[] {
   return chains.sort((a, b) => b.number - a.number || (a.name < b.name ? 1 : -1));
 }
 
-export function partPath(chain: Chain, number: number): string {
-  return `${chain.name}/part-${padded(number, 6)}`;
+export function partPath({ chain, attempt }: Pick<SnapshotFile, "chain" | "attempt">, number: number): string {
+  return `${chain.name}/${PART_PREFIX}${attempt}-${padded(number, 6)}`;
 }
 
-export function snapshotPath({ chain, index, epoch, atUnixMs, partCount }: SnapshotFile): string {
-  return `${chain.name}/${SNAPSHOT_PREFIX}${[index, epoch, atUnixMs, partCount].join("-")}`;
+export function partPathsOf(snapshot: SnapshotFile): readonly string[] {
+  return Array.from({ length: snapshot.partCount }, (_, index) => partPath(snapshot, index + 1));
+}
+
+export function snapshotPath({ chain, index, epoch, atUnixMs, attempt, partCount }: SnapshotFile): string {
+  return `${chain.name}/${SNAPSHOT_PREFIX}${[index, epoch, atUnixMs, attempt, partCount].join("-")}`;
 }
 
 export function logPath(file: LogFile): string {
@@ -92,10 +97,9 @@ export function filesIn(chain: Chain, names: readonly string[]): ChainFiles {
   for (const name of names) {
     const numbers = name.split("-").slice(1).map(Number);
     if (!numbers.every((number) => Number.isSafeInteger(number))) continue;
-    if (/^snapshot(-\d+){4}$/.test(name)) {
-      const [index = 0, epoch = 0, atUnixMs = 0, partCount = 0] = numbers;
-      // The mark of a failed attempt can arrive late. The parts are those of the last attempt.
-      if (index >= (snapshot?.index ?? 0)) snapshot = { chain, index, epoch, atUnixMs, partCount };
+    if (/^snapshot(-\d+){4}-\d{1,6}$/.test(name)) {
+      const [index = 0, epoch = 0, atUnixMs = 0, attempt = 0, partCount = 0] = numbers;
+      snapshot = { chain, index, epoch, atUnixMs, attempt, partCount };
     } else if (/^log(-\d+){6}$/.test(name)) {
       const [firstIndex = 0, index = 0, epochBefore = 0, epoch = 0, firstAtUnixMs = 0, atUnixMs = 0] = numbers;
       if (firstIndex <= index) logs.push({ chain, firstIndex, index, epochBefore, epoch, firstAtUnixMs, atUnixMs });
@@ -105,6 +109,7 @@ export function filesIn(chain: Chain, names: readonly string[]): ChainFiles {
 }
 
 export const SNAPSHOT_PREFIX = "snapshot-";
+export const PART_PREFIX = "part-";
 
 function padded(number: number, digits: number): string {
   return String(number).padStart(digits, "0");

@@ -6,7 +6,7 @@ import { readBackup } from "../backup/backup-file.ts";
 import { fillStore } from "../backup/fill-store.ts";
 import { idGapSince } from "../backup/restored-head.ts";
 import type { Archive } from "./archive.ts";
-import { logPath, newEpoch, type Point, partPath, snapshotPath } from "./names.ts";
+import { logPath, newEpoch, type Point, partPathsOf, snapshotPath } from "./names.ts";
 import type { RestorePlan } from "./restore-plan.ts";
 import { damagedArchive } from "./sealing.ts";
 
@@ -60,7 +60,7 @@ interface Chunk {
 
 async function* chunksOf(archive: Archive, { snapshot }: RestorePlan): AsyncGenerator<Chunk, undefined> {
   await archive.read(snapshotPath(snapshot), "BackupComplete");
-  const paths = Array.from({ length: snapshot.partCount }, (_, index) => partPath(snapshot.chain, index + 1));
+  const paths = partPathsOf(snapshot);
   const parts = ahead(paths, PARTS_AHEAD, async (path) => (await archive.read(path, "BackupPart")).bytes);
   for await (const { records, info } of readBackup(parts)) {
     if (info.index !== snapshot.index)

@@ -1,5 +1,5 @@
 import type { ServerLimits } from "../limits.ts";
-import type { Chain, Point } from "./names.ts";
+import type { Chain, Point, SnapshotFile } from "./names.ts";
 
 /** An applied entry of the log. */
 export interface ShippedEntry extends Point {
@@ -13,14 +13,19 @@ export type ShipperEvent =
   /** The state was replaced by a snapshot, so the next entry does not follow the last one. */
   | { readonly type: "restored" }
   | { readonly type: "role"; readonly isLeading: boolean }
-  /** The server stops, or its store is retired: what waits is shipped at once, and nothing else begins. */
+  /** The server stops, or its store is retired: what waits is shipped at once, and no other snapshot begins. */
   | { readonly type: "stop" }
   | { readonly type: "deadline" }
   | { readonly type: "opened"; readonly task: Task; readonly chain: Chain }
-  | { readonly type: "snapshotStored"; readonly task: Task; readonly byteLength: number }
-  | { readonly type: "logStored"; readonly task: Task }
+  | ({ readonly type: "partsStored"; readonly task: Task } & StoredParts)
+  | { readonly type: "markStored" | "logStored"; readonly task: Task }
   | { readonly type: "looked"; readonly task: Task; readonly finding: Finding }
   | { readonly type: "failed"; readonly task: Task; readonly problem: string };
+
+export interface StoredParts {
+  readonly snapshot: SnapshotFile;
+  readonly byteLength: number;
+}
 
 /** `rival`: another server writes to the archive. `loss`: files of this chain are gone. */
 export type Finding = "rival" | "loss" | undefined;
@@ -28,7 +33,9 @@ export type Finding = "rival" | "loss" | undefined;
 /** `look`: examine the archive, and if all is well, remove old chains. */
 export type Task =
   | { readonly type: "open" }
-  | { readonly type: "storeSnapshot" | "look"; readonly chain: Chain }
+  | { readonly type: "storeParts"; readonly chain: Chain; readonly attempt: number }
+  | { readonly type: "storeMark"; readonly snapshot: SnapshotFile }
+  | { readonly type: "look"; readonly chain: Chain }
   | { readonly type: "storeLog"; readonly chain: Chain; readonly entries: readonly ShippedEntry[] };
 
 export type ShipperEffect =
@@ -143,10 +150,11 @@ export class ShipperCore {
     if (term === undefined || lane?.task !== task) return;
     const before = term.problem;
     // Each attempt at a snapshot costs the server a copy of its state.
-    const pauseMaxMs = task.type === "storeSnapshot" ? SNAPSHOT_PAUSE_MAX_MS : PAUSE_MAX_MS;
+    const pauseMaxMs = task.type === "storeParts" ? SNAPSHOT_PAUSE_MAX_MS : PAUSE_MAX_MS;
     lane.end(event.type === "failed" ? event.problem : undefined, now, pauseMaxMs);
     if (event.type === "opened") term.open(event.chain, now);
-    else if (event.type === "snapshotStored") term.snapshotStored(event.byteLength, now);
+    else if (event.type === "partsStored") term.unmarked = event;
+    else if (event.type === "markStored") term.markStored(now);
     else if (event.type === "looked") term.looked(event.finding, now, this.#limits);
     else if (event.type === "failed" && task.type === "open") term.wantsChain = true;
     else if (event.type === "logStored" && task.type === "storeLog") {
@@ -178,7 +186,7 @@ export class ShipperCore {
   }
 
   #choreDueAt(term: Term): number {
-    if (term.chores.task !== undefined || this.#isStopping) return NEVER;
+    if (term.chores.task !== undefined || (this.#isStopping && term.unmarked === undefined)) return NEVER;
     const dueAt = term.snapshotBytes === undefined ? 0 : Math.min(this.#chainDueAt(term), term.lookDueAt);
     return Math.max(term.chores.pausesUntil, dueAt);
   }
@@ -193,13 +201,15 @@ export class ShipperCore {
 
   #nextChore(term: Term, now: number): Task {
     const { chain } = term;
+    // A mark whose write has failed may still arrive, so its parts must stay, and no new attempt follows it.
+    if (term.unmarked !== undefined) return { type: "storeMark", snapshot: term.unmarked.snapshot };
     if (chain === undefined || now >= this.#chainDueAt(term)) {
       term.wantsChain = false;
       return { type: "open" };
     }
     if (term.snapshotBytes !== undefined) return { type: "look", chain };
     term.hasGap = false;
-    return { type: "storeSnapshot", chain };
+    return { type: "storeParts", chain, attempt: ++term.attempts };
   }
 }
 
@@ -219,6 +229,10 @@ class Term {
   chain: Chain | undefined;
   openedAt = 0;
   logBytes = 0;
+  /** How often the chain's snapshot was begun. */
+  attempts = 0;
+  /** Set while the parts of the snapshot wait for its mark. */
+  unmarked: StoredParts | undefined;
   /** `undefined` until the chain's snapshot is stored. */
   snapshotBytes: number | undefined;
   wantsChain = true;
@@ -245,11 +259,13 @@ class Term {
     this.chain = chain;
     this.openedAt = now;
     this.logBytes = 0;
+    this.attempts = 0;
     this.snapshotBytes = undefined;
   }
 
-  snapshotStored(byteLength: number, now: number): void {
-    this.snapshotBytes = byteLength;
+  markStored(now: number): void {
+    this.snapshotBytes = this.unmarked?.byteLength;
+    this.unmarked = undefined;
     this.lookDueAt = now;
     this.#hasLoss = false;
     if (!this.hasGap) this.unsafeSince = undefined;

@@ -8,7 +8,7 @@ import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { Alarm } from "../../shell/alarm.ts";
 import { limits } from "../limits.ts";
 import type { Archive } from "./archive.ts";
-import { type Chain, chainOf, logPath, type Point, partPath, snapshotPath } from "./names.ts";
+import { type Chain, chainOf, logPath, type Point, partPath, partPathsOf, snapshotPath } from "./names.ts";
 import type { CheckedContinuousBackup } from "./options.ts";
 import {
   type ContinuousBackupStatus,
@@ -16,6 +16,7 @@ import {
   type ShippedEntry,
   ShipperCore,
   type ShipperEvent,
+  type StoredParts,
   type Task,
 } from "./shipper-core.ts";
 import { chainAhead } from "./succession.ts";
@@ -127,8 +128,11 @@ export class Shipper {
     switch (task.type) {
       case "open":
         return { type: "opened", task, chain: await this.#open() };
-      case "storeSnapshot":
-        return { type: "snapshotStored", task, byteLength: await this.#storeSnapshot(task.chain) };
+      case "storeParts":
+        return { type: "partsStored", task, ...(await this.#storeParts(task)) };
+      case "storeMark":
+        await this.#write(snapshotPath(task.snapshot), { type: "BackupComplete" });
+        return { type: "markStored", task };
       case "look":
         return { type: "looked", task, finding: await this.#look(task.chain) };
       case "storeLog":
@@ -163,9 +167,9 @@ export class Shipper {
     return chainOf((chains[0]?.number ?? 0) + 1, Date.now(), storeId, writer);
   }
 
-  async #storeSnapshot(chain: Chain): Promise<number> {
-    // An attempt that has failed may have left its mark all the same, and this one overwrites its parts.
-    await this.#archive.unmark(chain);
+  async #storeParts({ chain, attempt }: Task & { readonly type: "storeParts" }): Promise<StoredParts> {
+    // The parts of failed attempts would fill the place.
+    if (attempt > 1) await this.#archive.removeParts(chain);
     let point: Point | undefined;
     let [partCount, byteLength] = [0, 0];
     const bytes = this.#member.backup((chunk) => {
@@ -175,10 +179,11 @@ export class Shipper {
       if (chain.writer !== this.#writer) throw new Error("this member no longer leads");
       partCount += 1;
       byteLength += part.length;
-      await this.#write(partPath(chain, partCount), { type: "BackupPart", bytes: part });
+      await this.#archive.write(partPath({ chain, attempt }, partCount), { type: "BackupPart", bytes: part });
     }
-    await this.#write(snapshotPath({ ...(point as Point), chain, partCount }), { type: "BackupComplete" });
-    return byteLength;
+    const snapshot = { ...(point as Point), chain, attempt, partCount };
+    this.#written.push(...partPathsOf(snapshot));
+    return { snapshot, byteLength };
   }
 
   #storeLog(chain: Chain, entries: readonly ShippedEntry[]): Promise<void> {
