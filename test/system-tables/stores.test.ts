@@ -10,6 +10,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { MIGRATOR, type Migrator } from "../../runtime/protocol/replicated/migrator.ts";
 import type { BuiltService } from "../support/build-service.ts";
 import { build, clubOf, count, mail, type Own, runner, schemaOf, type Types } from "../support/club.ts";
+import { until } from "../support/until.ts";
 
 // Tests system tables on a server with a disk: starts of other code, replays, and changes beside commands.
 
@@ -120,6 +121,33 @@ test("code that gives the version in force another version of the schema is refu
   await expect(start(second, {}, { version: 3, schemaVersionOf: () => 1 })).rejects.toMatchObject(
     refused("with version 2 of the schema, and this code gives it 1"),
   );
+});
+
+test.each([
+  ["ahead", Date.UTC(2034, 0)],
+  ["behind", Date.UTC(2000, 0)],
+])("a zone's rules are written again when a time that was years %s is corrected", async (_, wrongUnixMs) => {
+  const realNow = Date.now;
+  const clock = vi.spyOn(Date, "now");
+  onTestFinished(() => clock.mockRestore());
+  const setClock = (unixMs: number) => {
+    const aheadMs = unixMs - realNow();
+    clock.mockImplementation(() => realNow() + aheadMs);
+  };
+  setClock(wrongUnixMs);
+  const { server, run, timers, reports } = await newStore()(first);
+  const firstNoonOf = async (key: number) => {
+    await run(({ timers }) => timers.tick.repeat(key, { cron: "0 12 * * *", zone: "Europe/Berlin" }));
+    const dueAt = () => timers().find((timer) => timer.key === key)?.dueAtUnixMs;
+    await until(() => dueAt() !== undefined);
+    return dueAt();
+  };
+  expect(await firstNoonOf(1)).toBe(wrongUnixMs + 11 * 3_600_000);
+  await run(({ timers }) => timers.tick.cancel(1));
+  setClock(Date.UTC(2030, 6));
+  await server.setTime({ force: true });
+  expect(await firstNoonOf(2)).toBe(Date.UTC(2030, 6, 1, 10));
+  expect(reports.filter(({ type }) => type === "stateMachineError")).toEqual([]);
 });
 
 test("a replay of the log has the same failures, orders and zones", async () => {

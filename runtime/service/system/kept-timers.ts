@@ -80,9 +80,9 @@ export class KeptTimers {
           const isDue = schedule.rule.type === "Every" || (failed !== undefined && !schedule.awaitsZone);
           const at = Math.min(dueAtUnixMs, own.atUnixMs);
           schedule = isDue ? { ...schedule, at } : this.#after(schedule, own.atUnixMs);
-        }
-        schedule = schedule?.awaitsZone ? this.#inZone(schedule) : schedule;
-        if (schedule === undefined || schedule.at > own.atUnixMs) return this.#plan(name, schedule);
+        } else if (schedule.awaitsZone) schedule = this.#inZone(schedule);
+        if (schedule === undefined || schedule.awaitsZone || schedule.at > own.atUnixMs)
+          return this.#plan(name, schedule);
         dueAtUnixMs = schedule.at;
         // The next time is set first, so that the handler can move or cancel it.
         this.#plan(name, this.#after(schedule, own.atUnixMs));
@@ -159,8 +159,12 @@ export class KeptTimers {
   #rulesOf({ rule }: Schedule): ZoneRules | undefined {
     const zone = zoneOf(rule);
     if (zone === undefined) return undefined;
-    const rules = this.#tables.zones.get(zone)?.rules;
-    if ((rules?.until ?? 0) < this.#calls.context.atUnixMs + RENEWED_BEFORE_MS) this.#tables.wantedZones.put({ zone });
+    const now = this.#calls.context.atUnixMs;
+    const kept = this.#tables.zones.get(zone)?.rules;
+    // Rules that were written while the time was wrong may say nothing about the present.
+    const rules =
+      kept !== undefined && now < kept.until && kept.periods.some(({ from }) => from <= now) ? kept : undefined;
+    if ((rules?.until ?? 0) < now + RENEWED_BEFORE_MS) this.#tables.wantedZones.put({ zone });
     return rules;
   }
 
