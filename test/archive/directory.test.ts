@@ -165,6 +165,19 @@ describe("damage", () => {
     }
   });
 
+  test("without the mark of a damaged snapshot, a restore takes an older one and reaches the last entry", async () => {
+    for (const command of "ab") {
+      const { ship, stop } = await start("data");
+      await ship(command);
+      await stop();
+    }
+    const newest = (prefix: string) => files().findLast((path) => path.includes(prefix)) ?? "";
+    writeFileSync(newest("/part-"), "");
+    expect(await restore(at("archive"), "--check")).toEqual(saying(1, "was changed"));
+    rmSync(newest("/snapshot-"));
+    expect(await restored()).toBe("a,b");
+  });
+
   test("servers refuse a store whose restore has failed after some entries", async () => {
     const { ship, stop } = await start("data");
     for (const command of "abcd") await ship(command);
