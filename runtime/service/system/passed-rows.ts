@@ -1,3 +1,4 @@
+import type { WireError } from "../../wire/wire-error.ts";
 import type { RowVersions } from "../database.ts";
 import { existsIn, type ServiceDefinition, type TableDefinition } from "../definition.ts";
 import type { TreeKey } from "../keys.ts";
@@ -78,6 +79,9 @@ function storedVersion(
   // Passes also read rows that they do not get.
   const version = (isWriter ? undefined : holding(back(pass.from))) ?? holding(needed);
   if (version !== undefined) return version;
+  // An invalid value also keeps a version from holding the row, and the encoder names it.
+  const refusing = needed.find((one) => existsIn(one, table.definition) && isInvalidIn(table, given, one));
+  if (refusing !== undefined) return refusing;
   const before = ahead ? ` before ${ahead.name} gets it` : "";
   const advice = ahead?.version === pass.version ? "set its new fields in that pass, or after it" : STEP_BY_STEP;
   throw new Error(
@@ -90,6 +94,15 @@ function storedIn(table: StoredTable, row: Row, version: number): Row | undefine
     return table.decodeBytes(table.encode(row, version));
   } catch {
     return undefined;
+  }
+}
+
+function isInvalidIn(table: StoredTable, row: Row, version: number): boolean {
+  try {
+    table.encode(row, version);
+    return false;
+  } catch (error) {
+    return (error as WireError).code !== "ERR_WIRE_NOT_IN_VERSION";
   }
 }
 
