@@ -149,7 +149,30 @@ describe("a row keeps a removed field until its pass", () => {
   }
 });
 
+test("an operator's row is refused if the version in force would drop one of its values", async () => {
+  const { machine, operator, rows } = await club({ migrations: { 3: { up: { people() {}, counts: toFresh } } } });
+  await expect(operator.put("counts", count(0, { old: "a", fresh: "x" }))).rejects.toThrow(
+    "the row [ 0 ] of counts would lose its fresh, because version 1 of the schema has no place for it",
+  );
+  const [exported = {}] = rows("counts");
+  await machine.upgrade(3);
+  await expect(operator.put("counts", exported)).rejects.toThrow("would lose its old, because version 3");
+  expect(column(rows("counts"), "fresh")).toBe("abcde");
+  // A removed field is listed with its default, which is no loss.
+  expect(await operator.put("counts", { ...rows("counts")[0], paid: 1 })).toBe(true);
+});
+
 test.each<[string, Own, string]>([
+  [
+    "an invalid value in a field from in between, and names it",
+    {
+      migrations: {
+        2: { up: { users: byDeleting, counts: edit(() => ({ note: 7 })) } },
+        3: { up: { counts: toFresh } },
+      },
+    },
+    "row.note is 7, expected a string",
+  ],
   [
     "a row that no version can hold until its pass",
     {

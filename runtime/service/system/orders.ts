@@ -8,7 +8,7 @@ import { closedTableError } from "../../protocol/shared/closed-tables.ts";
 import { limits as sharedLimits } from "../../protocol/shared/limits.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { existsIn, type FamilyCodec } from "../definition.ts";
-import { versionsFrom } from "../lost-fields.ts";
+import { fieldsLost, firstLost, versionsFrom } from "../lost-fields.ts";
 import { rowName } from "../row-fit.ts";
 import { type Row, rowIn, type StoredTable } from "../stored-table.ts";
 import { keyInJson, keyOfJson } from "../timer-names.ts";
@@ -46,13 +46,30 @@ function messageOf(calls: Transactions, order: Order, version: number): OrderMes
   const table = calls.database.table(order.table);
   const schemaVersion = versionOfRows(calls, table, version);
   const versions = calls.system?.migrations.rowVersions();
-  const encode = (row: object) => table.encode(row, versions?.stored(table, row as Row) ?? schemaVersion);
+  const encode = (row: object) =>
+    encodeWhole(calls, table, row as Row, versions?.stored(table, row as Row) ?? schemaVersion);
   const changeOf = (change: RowOrder): RowChange =>
     "put" in change
       ? { type: "Put", row: encode(change.put), was: change.was && encode(change.was) }
       : { type: "Delete", table: table.definition.tag, key: keyInJson(table.rows.keys, change.delete) };
   const changes = order.changes.map((change, position) => refusing(position, () => changeOf(change)));
   return { type: "ChangeRows", changes, onlyNew: order.onlyNew };
+}
+
+/** The codec drops the values of `ignorable` fields that the version lacks, such as those of an export from before a migration. */
+function encodeWhole(
+  { code: { definition } }: Transactions,
+  table: StoredTable,
+  row: Row,
+  version: number,
+): Uint8Array {
+  const bytes = table.encode(row, version);
+  const lacking = fieldsLost(definition, table.definition, version, definition.versions);
+  const lost = lacking.length === 0 ? undefined : firstLost(lacking, row, table.decodeBytes(bytes));
+  if (lost === undefined) return bytes;
+  throw new Error(
+    `${rowName(table, row)} would lose its ${lost}, because version ${version} of the schema has no place for it: convert the field, or leave it out`,
+  );
 }
 
 /** A migration that has stopped at a row of a removed table needs that row mended, in the nearest version that has it. */
