@@ -56,14 +56,16 @@ export class JwtUsers {
     const untilMs = Math.min((payload.exp as number) * 1000 + toleranceMs, DATE_MS_MAX);
     if (untilMs <= Date.now()) return ENDED;
 
-    if (keysFor(header, source.keys).length === 0) await source.seek?.();
-    if (source.keys === undefined || (source.hasFailed && keysFor(header, source.keys).length === 0))
+    const issuedAtSeconds = typeof payload.iat === "number" ? payload.iat : undefined;
+    const lacksKey = () => keysFor(header, source.keys).length === 0;
+    const mayBeNew = lacksKey() && (await source.seek?.(issuedAtSeconds));
+    if (source.keys === undefined || (mayBeNew && lacksKey()))
       throw new Error("the keys for JWTs could not be fetched");
     const tried = source.keys;
     let key = await this.#signerOf(token, header, keysFor(header, tried));
     if (typeof key === "string") {
       // Some providers give a new key the id of the old one, or no id.
-      await source.seek?.();
+      await source.seek?.(issuedAtSeconds);
       if (source.keys !== tried) key = await this.#signerOf(token, header, keysFor(header, source.keys));
     }
     if (typeof key === "string") return this.#refuse(key);

@@ -7,10 +7,11 @@ import { parseSigningKeys, type SigningKey } from "./signing-keys.ts";
 export interface KeySource {
   /** Is `undefined` while the keys are not known. */
   readonly keys: readonly SigningKey[] | undefined;
-  /** Whether the last attempt to get the keys has failed, so that a new one may be missing. */
-  readonly hasFailed?: boolean;
-  /** Looks for new keys, because a token needs one that is missing. Never rejects. */
-  seek?(): Promise<void>;
+  /**
+   * Looks for new keys, because a token with this `iat` needs one that is missing. Resolves with whether the provider may still
+   * have a key for it that is not known here. Never rejects.
+   */
+  seek?(issuedAtSeconds: number | undefined): Promise<boolean>;
 }
 
 /** Keys from a file. */
@@ -38,6 +39,7 @@ export class ProviderKeys implements KeySource {
   #fetching: Promise<void> | undefined;
   #hasFailed = false;
   #pausedUntil = 0;
+  #askedAtSeconds = 0;
   #timer: NodeJS.Timeout | undefined;
 
   /** `setting`: the name of the setting that has the URL. */
@@ -52,14 +54,15 @@ export class ProviderKeys implements KeySource {
     return fetched !== undefined && performance.now() - fetched.at < limits.jwtKeysKeptMs ? fetched.keys : undefined;
   }
 
-  get hasFailed(): boolean {
-    return this.#hasFailed;
-  }
-
-  async seek(): Promise<void> {
-    if (performance.now() < this.#pausedUntil) return;
-    await this.#fetchOrJoin();
-    this.#pausedUntil = performance.now() + limits.jwtKeysPauseMs;
+  async seek(issuedAtSeconds: number | undefined): Promise<boolean> {
+    const isPaused = performance.now() < this.#pausedUntil;
+    if (!isPaused) {
+      await this.#fetchOrJoin();
+      this.#pausedUntil = performance.now() + limits.jwtKeysPauseMs;
+    }
+    if (issuedAtSeconds === undefined) return this.#hasFailed;
+    // A provider lists a key before it signs with it, so an older token's key is either known or withdrawn.
+    return (isPaused || this.#hasFailed) && issuedAtSeconds >= this.#askedAtSeconds;
   }
 
   /** Fetches the keys now, and from then on regularly. Never rejects. */
@@ -83,8 +86,10 @@ export class ProviderKeys implements KeySource {
 
   async #fetch(): Promise<void> {
     clearTimeout(this.#timer);
+    const nowSeconds = Math.floor(Date.now() / 1000);
     try {
       this.#take(parseSigningKeys(await download(this.#url, this.#stopped.signal), "the answer"));
+      this.#askedAtSeconds = nowSeconds;
     } catch (error) {
       if (!this.#stopped.signal.aborted) this.#fail(error as Error);
     }

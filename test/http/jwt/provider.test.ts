@@ -45,6 +45,14 @@ test("a new key is fetched for its first token, and unknown keys cause no flood"
   expect(provider.requests).toBe(2);
 });
 
+test("in the pause between fetches, an unknown key gets 503 if its token is newer than the keys", async () => {
+  setLimits({ jwtKeysRefreshMs: NEVER, jwtKeysPauseMs: NEVER });
+  const { provider, mirror } = await start(keys(old));
+  expect(await mirror.ask(await next.sign({ iat: inSeconds(0) }))).toBe(401);
+  const tokens = [await next.sign({ iat: inSeconds(0) }), await next.sign({ iat: inSeconds(-3_600) })];
+  expect([await mirror.statuses(...tokens), provider.requests]).toEqual([[503, 401], 2]);
+});
+
 test("a token with an unknown key gets 503 while the provider is away, because the key may be new", async () => {
   setLimits({ jwtKeysRefreshMs: NEVER, jwtKeysPauseMs: 0 });
   const { provider, mirror } = await start(keys(old));
