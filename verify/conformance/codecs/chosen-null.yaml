@@ -1,0 +1,14 @@
+# yaml-language-server: $schema=../../../schema/meta-schema.json
+protocol: chosennull
+doc: A field that is a number or a text that can be null, so that a spoiled message has a number where Go has a pointer to a text.
+
+frame: { tag: u8 }
+
+messages:
+  report:
+    Either:
+      tag: 1
+      doc: Has one of two types.
+      fields:
+        kind: { type: u8, example: 1, doc: "Chooses the type." }
+        one: { type: "null<-1, string<i16>>", by: kind, cases: { "128..255": u32 }, example: a, doc: "A text or a number." }
