@@ -114,7 +114,11 @@ class Schemas {
       ...fields.map((part) => [part.name, this.#field(part, record)]),
     ];
     const names = [...(record.type === undefined ? [] : ["type"]), ...required.map(({ name = "" }) => name)];
-    const rules = fields.flatMap((part) => [...presenceRules(part, record), ...this.#choiceRules(part, record)]);
+    const rules = fields.flatMap((part) => [
+      ...presenceRules(part, record),
+      ...restRules(part, record),
+      ...this.#choiceRules(part, record),
+    ]);
     const exact = {
       description: record.doc,
       ...(record.isDeprecated ? { deprecated: true } : {}),
@@ -275,6 +279,22 @@ function presenceRules(part: Part, record: JsonRecord): readonly JsonSchema[] {
   const base = flag && presentStep(flag.step, record.all);
   const isFlag = base?.kind === "number" && base.value === "boolean";
   return before === undefined || !isFlag ? [] : [{ oneOf: [{ not: present(before, record) }, isThere] }];
+}
+
+/** Says that a value which reaches to the end is empty if the bytes end before an earlier field with `when: rest`. */
+function restRules(part: Part, record: JsonRecord): readonly JsonSchema[] {
+  const base = baseOf(part.step, record.all);
+  if (part.step.kind === "optional" || (base.kind !== "bytes" && base.kind !== "list") || base.extent.kind !== "end")
+    return [];
+  const fields = propertiesOf(record.step);
+  const before = fields
+    .slice(0, fields.indexOf(part))
+    .findLast(({ step }) => step.kind === "optional" && step.by.kind === "rest");
+  // A version that lacks the earlier field has no such rule, and neither has a function, which can read no bytes.
+  if (before === undefined || before.since > part.since || before.removed !== undefined || before.place !== part.place)
+    return [];
+  if (presentStep(before.step, record.all).kind === "function") return [];
+  return [{ anyOf: [present(before, record), { properties: { [part.name ?? ""]: { enum: ["", [], {}, null] } } }] }];
 }
 
 function noSteps(key: string, value: unknown): unknown {

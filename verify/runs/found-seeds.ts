@@ -7,6 +7,10 @@ import type { Step } from "./steps.ts";
 export const foundSeeds: readonly Step[] = [
   // Go did not build: a list with a count of 64 bits in an earlier field declared a start that no error used.
   "npm run verify -- conformance --only codecs --schema verify/conformance/codecs/wide-counts.yaml",
+  // The harness gave Go a misplaced number as a text, if that text could be null.
+  "npm run verify -- conformance --only go --schema verify/conformance/codecs/chosen-null.yaml",
+  // The JSON Schema accepted bytes to the end after a field with `when: rest` that was absent.
+  "HAWSER_SEED=722794220 npx vitest run verify/conformance/json-streams/properties.test.ts -t strict.yaml",
   // An expiry that was proposed again counted an attempt that the worker had been given meanwhile, and never got.
   "npm run verify -- simulate --seed 403 --seeds 1",
   // The check of sessions blamed the server when the client in Scala ended at a forgotten answer.
