@@ -1,4 +1,8 @@
 import { Session } from "node:inspector/promises";
+import { setFlagsFromString } from "node:v8";
+
+// V8 may leave a function out of its counts once it has optimized it, and when that happens depends on the machine's load.
+setFlagsFromString("--no-opt --no-maglev");
 
 /**
  * Counts work instead of time: how often each block of code in a folder runs, as counted by the engine. So a busy
