@@ -2,7 +2,9 @@ import { type Socket, connect as tcpConnect } from "node:net";
 import { performance } from "node:perf_hooks";
 import { setTimeout as delay, setImmediate as nextTurn } from "node:timers/promises";
 import { afterEach, describe, expect, test } from "vitest";
+import { withDoorbell } from "../../runtime/transport/zeromq/doorbell.ts";
 import { createZeromqTransport, zeromq } from "../../runtime/transport/zeromq/index.ts";
+import { loadZeromq, type ZeromqSocketOptions } from "../../runtime/transport/zeromq/package.ts";
 import { freePort } from "../support/child-server.ts";
 import { portIn, Stage } from "../support/interop.ts";
 import { connectAsClient, frame, greeting, ping } from "../support/zmtp.ts";
@@ -18,6 +20,34 @@ test("a client may call before the server is there", async () => {
   await stage.listen(zeromq, { address, echoes: true });
   expect(await answer).toBe("early");
   expect(client.lost.count).toBe(0);
+});
+
+test("a socket finds its own doorbell while others are being closed", async () => {
+  const sockets = loadZeromq();
+  const open = () => sockets.open("Client", {} as ZeromqSocketOptions);
+  for (let round = 0; round < 400; round++) {
+    const kept = Array.from({ length: 20 }, () => {
+      for (const other of [open(), open()]) other.close();
+      return withDoorbell(open, sockets.awaitReaper);
+    });
+    // A descriptor of the reaper is closed by now, so ringing it would throw.
+    await delay(1);
+    for (const { doorbell } of kept) expect(() => doorbell?.silence()).not.toThrow();
+    for (const { made } of kept) made.close();
+  }
+});
+
+test("the reaper has taken all closed sockets when the wait for it ends", () => {
+  const sockets = loadZeromq();
+  for (let round = 0; round < 200; round++) {
+    const router = sockets.openRouter();
+    router.bindSync("inproc://again");
+    router.close();
+    while (!sockets.awaitReaper());
+  }
+  const last = sockets.openRouter();
+  expect(() => last.bindSync("inproc://again")).not.toThrow();
+  last.close();
 });
 
 describe("guests that are no peers", () => {

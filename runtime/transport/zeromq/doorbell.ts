@@ -45,12 +45,17 @@ export class Doorbell {
  * opens a descriptor, 20 is then the bell and 23 is the lowest free number. If another thread opens or closes a
  * descriptor at the same moment, this check fails. The new socket is then closed before its first use, and another one
  * is opened.
+ *
+ * libzmq's reaper thread opens an event descriptor for each closed socket, which could pass this check in the bell's
+ * place. So each attempt begins with `awaitReaper`.
  */
 export function withDoorbell<T extends { close(): void }>(
   make: () => T,
+  awaitReaper: () => boolean,
 ): { readonly made: T; readonly doorbell: Doorbell | undefined } {
   if (!existsSync(directory)) return { made: make(), doorbell: undefined };
   for (let attempt = 1; ; attempt += 1) {
+    if (!awaitReaper()) return { made: make(), doorbell: undefined };
     const [lowest = -1, next] = freeDescriptors(2);
     const made = make();
     const isBell = freeDescriptors(1)[0] === next && isEventDescriptor(lowest);

@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { optionalPackage, requireInstalled } from "../../shell/optional-package.ts";
 
 /** The part of a CLIENT or SERVER socket of the `zeromq` package that is used here. */
@@ -20,6 +21,7 @@ export interface ZeromqSocket {
 export interface ZeromqRouter {
   readonly events: ZeromqEvents;
   bind(address: string): Promise<void>;
+  bindSync(address: string): void;
   send(parts: readonly (Uint8Array | string)[]): Promise<void>;
   receive(): Promise<readonly Buffer[]>;
   close(): void;
@@ -76,6 +78,11 @@ export interface ZeromqSocketOptions {
 export interface ZeromqSockets {
   open(kind: "Client" | "Server", options: ZeromqSocketOptions): ZeromqSocket;
   openRouter(): ZeromqRouter;
+  /**
+   * Blocks until libzmq's reaper thread has taken over all sockets that were closed before, which takes about 0.1 ms.
+   * Returns false if that thread does not answer.
+   */
+  awaitReaper(): boolean;
 }
 
 /**
@@ -111,18 +118,38 @@ function load(): ZeromqSockets {
   const draft = withoutDraftWarning(() => requireInstalled("zeromq/draft") as DraftPackage);
   const context = new Context({ maxSockets: socketsMax });
   const open: ZeromqSockets["open"] = (kind, options) => new draft[kind]({ ...options, context });
+  const openRouter = () => new Router({ context, linger: 0 });
   // The first socket starts the context's threads, which open descriptors of their own. This socket makes that happen
   // now, so that later sockets open only their own descriptors.
-  open("Client", {
-    ipv6: false,
-    linger: 0,
-    maxMessageSize: 0,
-    receiveHighWaterMark: 1,
-    sendHighWaterMark: 1,
-    sendTimeout: 0,
-  }).close();
-  return { open, openRouter: () => new Router({ context, linger: 0 }) };
+  let spare = openRouter();
+  const awaitReaper = (): boolean => {
+    const last = spare;
+    spare = openRouter();
+    return closeAndAwait(last, spare);
+  };
+  return { open, openRouter, awaitReaper };
 }
+
+/** The reaper takes sockets in the order of their closing, and frees their addresses. So `probe` can then take one of `last`. */
+function closeAndAwait(last: ZeromqRouter, probe: ZeromqRouter): boolean {
+  const address = `inproc://reaped-${randomUUID()}`;
+  last.bindSync(address);
+  last.close();
+  for (let pauses = 0; pauses < reaperPausesMax; pauses += 1) {
+    Atomics.wait(neverSet, 0, 0, reaperPauseMs);
+    try {
+      probe.bindSync(address);
+      return true;
+    } catch {
+      // The address is still in use.
+    }
+  }
+  return false;
+}
+
+const neverSet = new Int32Array(new SharedArrayBuffer(4));
+const reaperPauseMs = 0.05;
+const reaperPausesMax = 2_000;
 
 /**
  * Hides the package's warning that its draft sockets may change. The package's version is pinned, and users cannot act

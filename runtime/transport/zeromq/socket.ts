@@ -67,7 +67,8 @@ export class FrameSocket {
     this.#kind = kind;
     const sockets = loadZeromq();
     const open = (): ZeromqSocket => sockets.open(kind, options);
-    const { made, doorbell } = waiting === "doorbell" ? withDoorbell(open) : { made: open(), doorbell: undefined };
+    const { made, doorbell } =
+      waiting === "doorbell" ? withDoorbell(open, sockets.awaitReaper) : { made: open(), doorbell: undefined };
     this.#socket = made;
     this.#doorbell = doorbell;
     this.#socket.setStringOption(kind === "Server" ? disconnectMessageOption : hiccupMessageOption, endFrame);
@@ -155,7 +156,11 @@ export class FrameSocket {
       let message: Awaited<ReturnType<ZeromqSocket["receive"]>>;
       try {
         const receiving = this.#socket.receive();
-        if (mustWait) this.sweep();
+        if (mustWait) {
+          // If the sweep throws, closing the socket rejects this promise, which nobody awaits then.
+          receiving.catch(() => {});
+          this.sweep();
+        }
         message = await receiving;
       } catch (error) {
         if (this.isClosed) return;
