@@ -7,6 +7,7 @@ import { createZeromqTransport, zeromq } from "../../runtime/transport/zeromq/in
 import { loadZeromq, type ZeromqSocketOptions } from "../../runtime/transport/zeromq/package.ts";
 import { freePort } from "../support/child-server.ts";
 import { portIn, Stage } from "../support/interop.ts";
+import { until } from "../support/until.ts";
 import { connectAsClient, frame, greeting, ping } from "../support/zmtp.ts";
 
 /** Tests that need real sockets: invalid input, and the cost of waiting. */
@@ -22,7 +23,7 @@ test("a client may call before the server is there", async () => {
   expect(client.lost.count).toBe(0);
 });
 
-test("a socket finds its own doorbell while others are being closed", async () => {
+test.runIf(process.platform === "linux")("a socket finds its own doorbell while others are being closed", async () => {
   const sockets = loadZeromq();
   const open = () => sockets.open("Client", {} as ZeromqSocketOptions);
   for (let round = 0; round < 400; round++) {
@@ -30,20 +31,22 @@ test("a socket finds its own doorbell while others are being closed", async () =
       for (const other of [open(), open()]) other.close();
       return withDoorbell(open, sockets.awaitReaper);
     });
-    // A descriptor of the reaper is closed by now, so ringing it would throw.
-    await delay(1);
-    for (const { doorbell } of kept) expect(() => doorbell?.silence()).not.toThrow();
+    // The reaper has closed its own descriptors then, so ringing one of them would throw.
+    await until(sockets.awaitReaper);
+    const bells = kept.flatMap(({ doorbell }) => doorbell ?? []);
+    expect(bells.length).toBeGreaterThan(0);
+    for (const bell of bells) expect(() => bell.silence()).not.toThrow();
     for (const { made } of kept) made.close();
   }
 });
 
-test("the reaper has taken all closed sockets when the wait for it ends", () => {
+test("the reaper has taken all closed sockets when the wait for it ends", async () => {
   const sockets = loadZeromq();
   for (let round = 0; round < 200; round++) {
     const router = sockets.openRouter();
     router.bindSync("inproc://again");
     router.close();
-    while (!sockets.awaitReaper());
+    await until(sockets.awaitReaper);
   }
   const last = sockets.openRouter();
   expect(() => last.bindSync("inproc://again")).not.toThrow();

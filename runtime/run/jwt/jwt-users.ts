@@ -60,7 +60,7 @@ export class JwtUsers {
     const lacksKey = () => keysFor(header, source.keys).length === 0;
     const mayBeNew = lacksKey() && (await source.seek?.(issuedAtSeconds));
     if (source.keys === undefined || (mayBeNew && lacksKey()))
-      throw new Error("the keys for JWTs could not be fetched");
+      throw new Error("the key of a JWT is not known, and its provider cannot be asked now");
     const tried = source.keys;
     let key = await this.#signerOf(token, header, keysFor(header, tried));
     if (typeof key === "string") {

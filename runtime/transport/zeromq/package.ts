@@ -79,8 +79,8 @@ export interface ZeromqSockets {
   open(kind: "Client" | "Server", options: ZeromqSocketOptions): ZeromqSocket;
   openRouter(): ZeromqRouter;
   /**
-   * Blocks until libzmq's reaper thread has taken over all sockets that were closed before, which takes about 0.1 ms.
-   * Returns false if that thread does not answer.
+   * Blocks until libzmq's reaper thread has taken over all sockets that were closed before.
+   * Returns false if that thread has not done so after `reaperPausesMax` pauses.
    */
   awaitReaper(): boolean;
 }
