@@ -42,6 +42,17 @@ export function brokenJson(text: string, random: () => number): string {
   return characters.join("");
 }
 
+/** A text that often has several faults: keys that appear twice, words that JSON lacks, and broken syntax. */
+export function faultyJson(random: () => number): string {
+  const some = (item: () => string) => Array.from({ length: pick([0, 1, 2, 3], random) }, item).join();
+  const value = (depth: number): string => {
+    if (depth === 0 || random() < 0.3) return pick(["1", "null", '"a"', '"[,\\"N"', '"\\\\"', "0", "NaN"], random);
+    if (random() < 0.4) return `[${some(() => value(depth - 1))}]`;
+    return `{${some(() => `"${pick(["a", "b", "\\u0061", "", "c,"], random)}":${value(depth - 1)}`)}}`;
+  };
+  return brokenJson(value(3), random);
+}
+
 const numbers =
   `0 -0 -0.0 1 2 3 7 -1 1.0 1e2 1E+1 100e-2 1.5 0.1 127 128 255 256 65535 65536 -129 2147483648 4294967295 4294967296 9007199254740991
   9007199254740992 9007199254740993 -9007199254740991 18446744073709551615 3.4028235e38 3.5e38 1e308 1e999 5e-324`.split(

@@ -5,13 +5,15 @@ import { afterAll, expect, test } from "vitest";
 import { integerPattern } from "../../../codegen/json/integer-pattern.ts";
 import { parseJson, WireError } from "../../../runtime/wire/index.ts";
 import { checkedSchemas, root } from "../codecs/schemas.ts";
+import { answersOf } from "./other-languages.ts";
 import { jsonAnswers, sampleSchema } from "./sample.ts";
 import { outcome, type Subject, subjectsOf } from "./subjects.ts";
 
 const folder = mkdtempSync(join(root, "verify/conformance/codecs/tmp-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const [{ json }] = (await subjectsOf(sampleSchema(), folder)) as [Subject];
+const [values] = (await subjectsOf(sampleSchema(), folder)) as [Subject];
+const { json } = values;
 const schemas = checkedSchemas(0);
 
 async function jsonOf(file: string) {
@@ -26,6 +28,13 @@ test.each(jsonAnswers.map(([input, answer]) => ({ name: input.slice(0, 70), inpu
     expect(found instanceof WireError ? `${found.code} ${found.path}` : found).toBe(answer);
   },
 );
+
+// Python alone has the parser of its standard library. `languages.test.ts` tries all languages, but is too slow for the gate.
+test("Python names the same fault of a text as the other languages", async () => {
+  const refused = jsonAnswers.filter(([, answer]) => answer.startsWith("ERR_WIRE_INVALID_VALUE json"));
+  const tasks = refused.map(([text]) => ({ subject: values, kind: "json" as const, bytes: Buffer.from(text) }));
+  expect(await answersOf("python", join(folder, "python"), tasks)).toEqual(refused.map(([, answer]) => [answer]));
+});
 
 test.each([
   ['{"type":"Order","value":[{"amuont":1}]}', "Order.value[0].amuont is no field, expected amount"],

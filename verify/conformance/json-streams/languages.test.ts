@@ -11,7 +11,7 @@ import { tries } from "../../../test/support/effort.ts";
 import { anySeed } from "../../../test/support/seed.ts";
 import { seededRandom } from "../../../test/support/seeded-random.ts";
 import { checkedSchemas, combinedSchemas, root } from "../codecs/schemas.ts";
-import { brokenJson, changedJson, damagedStream, pick } from "./hostile-input.ts";
+import { brokenJson, changedJson, damagedStream, faultyJson, pick } from "./hostile-input.ts";
 import { answersOf, type Task } from "./other-languages.ts";
 import { readChunks } from "./properties.ts";
 import { jsonAnswers, sampleSchema, streamAnswers } from "./sample.ts";
@@ -60,6 +60,8 @@ beforeAll(async () => {
     ...combinedSchemas([someCombined(random, 80)]),
   ])
     for (const subject of await subjectsOf(schema, folders[0])) tasks.push(...tasksOf(subject, random));
+  for (let count = tries(3000); count > 0; count--)
+    tasks.push({ subject: named("values"), kind: "json", bytes: Buffer.from(faultyJson(random)) });
 });
 
 for (const [language, ...version] of [

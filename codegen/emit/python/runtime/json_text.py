@@ -43,32 +43,22 @@ def parse(source: str | bytes | bytearray | memoryview) -> Any:
     except UnicodeDecodeError:
         raise WireError("ERR_WIRE_INVALID_UTF8", "json", 0, "is not valid UTF-8") from None
     _check_limits(text)
-    repeated: dict[int, tuple[object, str]] = {}
-
-    def object_of(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
-        entries: dict[str, Any] = {}
-        for key, value in pairs:
-            if key in entries:
-                repeated[id(entries)] = (entries, key)
-                break
-            entries[key] = value
-        return entries
-
     try:
         # Editors on Windows begin files with a byte order mark.
-        value = json.loads(
+        return json.loads(
             " " + text[1:] if text.startswith("\ufeff") else text,
-            object_pairs_hook=object_of,
+            object_pairs_hook=_object,
             parse_int=_number,
             parse_float=_number,
             parse_constant=_refuse_constant,
         )
     except json.JSONDecodeError as error:
-        problem = f"is malformed at position {error.pos}: {error.msg.removesuffix(' at')}"
-        raise WireError("ERR_WIRE_INVALID_VALUE", "json", 0, problem) from None
-    if repeated:
-        raise WireError("ERR_WIRE_INVALID_VALUE", f"json{_repeated_path(value, repeated)}", 0, "appears twice")
-    return value
+        end, problem = error.pos, f"is malformed at position {error.pos}: {error.msg.removesuffix(' at')}"
+    except _Refused as error:
+        end, problem = len(text), str(error)
+    # json.loads shows an object's keys only at its end, and the other languages name the first fault of a text.
+    path = _repeated_path(text, end)
+    raise WireError("ERR_WIRE_INVALID_VALUE", f"json{path}", 0, "appears twice" if path else problem)
 
 
 def unexpected(value: object, expected: str) -> WireError:
@@ -173,18 +163,51 @@ def _number(text: str) -> int | float | RoundedNumber:
     return number if number == 0 else int(number)
 
 
+class _Refused(Exception):
+    """Ends ``json.loads`` at something that it would accept."""
+
+
+def _object(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+    entries = dict(pairs)
+    if len(entries) < len(pairs):
+        raise _Refused
+    return entries
+
+
 def _refuse_constant(word: str) -> NoReturn:
-    raise WireError("ERR_WIRE_INVALID_VALUE", "json", 0, f'has {word}, expected a value such as "{word}"')
+    raise _Refused(f'has {word}, expected a value such as "{word}"')
 
 
-def _repeated_path(value: Any, repeated: dict[int, tuple[object, str]]) -> str | None:
-    """The path of the first key that appears twice."""
-    for key, item in value.items() if isinstance(value, dict) else enumerate(value):
-        inner = _repeated_path(item, repeated) if isinstance(item, dict | list) else None
-        if inner is not None:
-            return (property_path(key) if isinstance(key, str) else f"[{key}]") + inner
-    return property_path(repeated[id(value)][1]) if id(value) in repeated else None
+def _repeated_path(text: str, end: int) -> str:
+    """The path of the first key that appears twice, or "". Up to ``end``, NaN or Infinity the text must be valid."""
+    decoder = json.JSONDecoder()
+    place: list[str | int] = []
+    keys: list[set[str]] = []
+    at, previous = 0, ""
+    while (found := _TOKEN.search(text, at, end)) and found[0] not in "NI":
+        token, at = found[0], found.end()
+        if token in "[{":
+            place.append(0 if token == "[" else "")
+            keys.append(set())
+        elif token in "]}":
+            del place[-1], keys[-1]
+        elif token == ",":
+            if isinstance(place[-1], int):
+                place[-1] += 1
+        else:
+            try:
+                string, at = decoder.raw_decode(text, found.start())
+            except json.JSONDecodeError:
+                break
+            if previous in ("{", ",") and isinstance(place[-1], str):
+                place[-1] = string
+                if string in keys[-1]:
+                    return "".join(property_path(step) if isinstance(step, str) else f"[{step}]" for step in place)
+                keys[-1].add(string)
+        previous = token
+    return ""
 
 
 _NO_HEX = re.compile("[^0-9a-fA-F]")
 _BRACKET = re.compile(r"[\[\]{}]")
+_TOKEN = re.compile(r'[\[\]{},"NI]')
