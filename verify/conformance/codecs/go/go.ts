@@ -23,9 +23,10 @@ export const go: CodecLanguage = {
     });
     const imports = packages.map(({ path, name }) => `${name} "check/${path}"`);
     const table = packages.flatMap(({ schema, name }) => codecsOf(schema, name));
+    const types = packages.map(({ schema, name }) => typesOf(schema, name));
     writeFileSync(
       join(folder, "codecs.go"),
-      `package main\n\nimport (\n"reflect"\n"net/netip"\n${imports.join("\n")}\n)\n\nvar _ netip.Addr\n\nvar codecs = map[string]*codec{\n${table.join("\n")}\n}\n`,
+      `package main\n\nimport (\n"reflect"\n"net/netip"\n${imports.join("\n")}\n)\n\nvar _ netip.Addr\n\n${types.join("\n")}\nvar codecs = map[string]*codec{\n${table.join("\n")}\n}\n`,
     );
     writeFileSync(join(folder, "go.mod"), "module check\n\ngo 1.24\n");
     copyFileSync(join(import.meta.dirname, "check.go"), join(folder, "main.go"));
@@ -52,13 +53,18 @@ function codecName({ file }: CheckedSchema, family: string): string {
   return `${file} ${family}`;
 }
 
+/** The families of a package share this map. With a copy for each, the compiler needs gigabytes for all combinations. */
+function typesOf({ model }: CheckedSchema, name: string): string {
+  const types = [...interfaceTypes(model)].map(
+    (type) => `"${type}": reflect.TypeFor[${type.replace(/(?<![.\w])(?=[A-Z])/, `${name}.`)}](),`,
+  );
+  return `var ${name}_types = map[string]reflect.Type{\n${types.join("\n")}\n}\n`;
+}
+
 /** The functions and types of each family of a package, as entries of a map. */
 function codecsOf(schema: CheckedSchema, name: string): readonly string[] {
   const { model } = schema;
   const names = new PackageNames(model);
-  const types = [...interfaceTypes(model)].map(
-    (type) => `"${type}": reflect.TypeFor[${type.replace(/(?<![.\w])(?=[A-Z])/, `${name}.`)}](),`,
-  );
   return model.all.families.map((family) => {
     const type = names.type(family.typeName);
     const [result, version, argument] = isVersioned(model)
@@ -72,9 +78,7 @@ function codecsOf(schema: CheckedSchema, name: string): readonly string[] {
       encode: func(dst []byte, message any, version int) ([]byte, error) {
         return ${name}.Append${type}(dst, message.(${name}.${type})${argument})
       },
-      types: map[string]reflect.Type{
-        ${types.join("\n")}
-      },
+      types: ${name}_types,
     },`;
   });
 }
