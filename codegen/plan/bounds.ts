@@ -15,6 +15,7 @@ import type {
 } from "../model/model.ts";
 import { isRecursive } from "../model/recursion.ts";
 import { familyIn } from "./frame-parts.ts";
+import { otherTagStep } from "./framed-messages.ts";
 import { depthsIn } from "./inherited.ts";
 import { isVarint, numberSizeMax } from "./numbers.ts";
 import { type Shape, type Shapes, shapesOf } from "./shapes.ts";
@@ -169,7 +170,10 @@ class Costs {
     const any = either([...steps.map((step) => this.#of(step, earlier)), plain(keepsUnknown ? unbounded : 0)]);
     const bytes =
       size === undefined ? any.bytes : Math.min(any.bytes, this.#amount(undefined, size, earlier)) + overheadOf(size);
-    return both([{ ...any, bytes }, by.kind === "prefix" ? this.#of(by.tag, earlier) : plain(0)]);
+    if (by.kind !== "prefix") return { ...any, bytes };
+    // An unlisted message has its tag as a text in an encoding, which cannot point into the frame.
+    const isTagCopied = by.tag.kind === "bytes" && cases.some(({ isOther }) => isOther);
+    return both([{ ...any, bytes }, this.#of(isTagCopied ? otherTagStep(by.tag) : by.tag, earlier)]);
   }
 
   #bytes({ extent, encoding, form }: BytesStep, size: number): Cost {

@@ -9,6 +9,8 @@ export const foundSeeds: readonly Step[] = [
   "npm run verify -- conformance --only codecs --schema verify/conformance/codecs/wide-counts.yaml",
   // The harness gave Go a misplaced number as a text, if that text could be null.
   "npm run verify -- conformance --only go --schema verify/conformance/codecs/chosen-null.yaml",
+  // The sizes of the arena in C left out the tag of an unlisted message, if it is a text.
+  "npm run verify -- conformance --only c --schema verify/conformance/codecs/unlisted-text.yaml",
   // The JSON Schema accepted bytes to the end after a field with `when: rest` that was absent.
   "HAWSER_SEED=722794220 npx vitest run verify/conformance/json-streams/properties.test.ts -t strict.yaml",
   // An expiry that was proposed again counted an attempt that the worker had been given meanwhile, and never got.

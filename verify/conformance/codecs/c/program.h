@@ -34,5 +34,6 @@ typedef struct {
   stream_function *next, *find, *open;
 } family_table;
 
-/** Ends the program, so that the fuzzer keeps the input. */
-#define REQUIRE(condition) ((condition) ? (void)0 : (fprintf(stderr, "not true: %s\n", #condition), abort()))
+/** Ends the program, so that the fuzzer keeps the input. The answers so far show which task has failed. */
+#define REQUIRE(condition)                                                                                             \
+  ((condition) ? (void)0 : (fprintf(stderr, "not true: %s\n", #condition), fflush(stdout), abort()))
