@@ -7,7 +7,7 @@ import type { Step } from "./steps.ts";
 export const foundSeeds: readonly Step[] = [
   // Go did not build: a list with a count of 64 bits in an earlier field declared a start that no error used.
   "npm run verify -- conformance --only codecs --schema verify/conformance/codecs/wide-counts.yaml",
-  // The harness gave Go a misplaced number as a text, if that text could be null.
+  // The harness gave Go a misplaced number as a text, if that text could be null, and as bytes in the place of a list.
   "npm run verify -- conformance --only go --schema verify/conformance/codecs/chosen-null.yaml",
   // The sizes of the arena in C left out the tag of an unlisted message, if it is a text.
   "npm run verify -- conformance --only c --schema verify/conformance/codecs/unlisted-text.yaml",

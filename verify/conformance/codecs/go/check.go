@@ -218,7 +218,7 @@ func (c *codec) build(kind reflect.Type, given any) reflect.Value {
 			value.SetMapIndex(reflect.ValueOf(key), c.build(kind.Elem(), item))
 		}
 	case reflect.Slice:
-		if text, isBytes := given.(string); isBytes {
+		if text, isBytes := given.(string); isBytes && kind.Elem() == reflect.TypeFor[byte]() {
 			data, _ := hex.DecodeString(text)
 			value.Set(reflect.ValueOf(data).Convert(kind))
 			break

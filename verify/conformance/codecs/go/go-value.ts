@@ -77,8 +77,8 @@ export class GoValues {
     if (base.kind === "choice" && base.by.kind === "part") {
       const chosen = chosenBy(base, deciding(base.by, known.get(base.by.part), all));
       if (chosen === undefined) throw new Error("no case fits");
-      // A spoiled message can have a number where its case wants a text. As a text the number would be valid, so it keeps its type.
-      const isMisplaced = typeof value === "number" && /^\*?(string|\[\]byte)$/.test(typeOf(chosen, family));
+      // A spoiled message can have a number where its case wants a text or a slice. As a text it could be valid, so it keeps its type.
+      const isMisplaced = typeof value === "number" && /^\*?(string$|\[\])/.test(typeOf(chosen, family));
       const steps = [...base.cases.map((one) => one.step), base.otherwise ?? chosen];
       const own = (isMisplaced && steps.find((one) => baseOf(one, all).kind === "number")) || chosen;
       const inner = this.#value(value, own, known);
