@@ -1,6 +1,6 @@
 import { acceptedValues, countedBy, integerBounds } from "../model/accepted-values.ts";
 import { isUtf16 } from "../model/encodings.ts";
-import { baseOf, checksOf, fixedBits, leastEntryBits, typeNamed } from "../model/measure.ts";
+import { baseOf, checksOf, fixedBits, leastEntryBits, otherCase, typeNamed } from "../model/measure.ts";
 import type {
   BytesStep,
   ChoiceStep,
@@ -165,14 +165,15 @@ class Costs {
     return rest;
   }
 
-  #choice({ by, cases, otherwise, size, keepsUnknown }: ChoiceStep, earlier: Earlier): Cost {
+  #choice(choice: ChoiceStep, earlier: Earlier): Cost {
+    const { by, cases, otherwise, size, keepsUnknown } = choice;
     const steps = [...cases.map(({ step }) => step), ...(otherwise === undefined ? [] : [otherwise])];
     const any = either([...steps.map((step) => this.#of(step, earlier)), plain(keepsUnknown ? unbounded : 0)]);
     const bytes =
       size === undefined ? any.bytes : Math.min(any.bytes, this.#amount(undefined, size, earlier)) + overheadOf(size);
     if (by.kind !== "prefix") return { ...any, bytes };
-    // An unlisted message has its tag as a text in an encoding, which cannot point into the frame.
-    const isTagCopied = by.tag.kind === "bytes" && cases.some(({ isOther }) => isOther);
+    // The decoder converts an unlisted message's tag from Latin-1 to UTF-8, so that text takes room in the arena.
+    const isTagCopied = by.tag.kind === "bytes" && otherCase(choice) !== undefined;
     return both([{ ...any, bytes }, this.#of(isTagCopied ? otherTagStep(by.tag) : by.tag, earlier)]);
   }
 

@@ -141,7 +141,7 @@ export const jsonAnswers: readonly Answer[] = [
   ['\ufeff\r\n\t{ "value" : 1, "type" : "Integer" }\r\n', '{"type":"Integer","value":1}'],
   ['{"type":"Integer","value":1,"__proto__":{}}', `${invalid} Integer.__proto__`],
   ['{"type":"Integer","type":"Integer","value":1}', `${invalid} json.type`],
-  // Of two faults the first one is named.
+  // Each parser names the first of two faults, so that all languages give the same path.
   ...['"":1}', ":NaN}", ':{"a":1,"a":1}}', ':"\\x"}', ":1}{}", ""].map(
     (rest): Answer => [`{"value":[0,{"a":"[,\\"N","b":"a","a"${rest}`, `${invalid} json.value[1].a`],
   ),

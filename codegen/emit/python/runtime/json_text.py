@@ -56,7 +56,7 @@ def parse(source: str | bytes | bytearray | memoryview) -> Any:
         end, problem = error.pos, f"is malformed at position {error.pos}: {error.msg.removesuffix(' at')}"
     except _Refused as error:
         end, problem = len(text), str(error)
-    # json.loads shows an object's keys only at its end, and the other languages name the first fault of a text.
+    # json.loads shows an object's keys only at its end, so a repeated key can come before the fault that it found.
     path = _repeated_path(text, end)
     raise WireError("ERR_WIRE_INVALID_VALUE", f"json{path}", 0, "appears twice" if path else problem)
 

@@ -34,6 +34,6 @@ typedef struct {
   stream_function *next, *find, *open;
 } family_table;
 
-/** Ends the program, so that the fuzzer keeps the input. The answers so far show which task has failed. */
+/** Ends the program, so that the fuzzer keeps the input. It flushes the answers, which show the failed task. */
 #define REQUIRE(condition)                                                                                             \
   ((condition) ? (void)0 : (fprintf(stderr, "not true: %s\n", #condition), fflush(stdout), abort()))
