@@ -12,6 +12,7 @@ import type {
   OptionalStep,
   ScopeStep,
   Step,
+  VersionModel,
 } from "../../model/model.ts";
 import { isCheck, type Surroundings, type ValueOperation } from "../../plan/encoder-operations.ts";
 import { scalarSize, type WireValue } from "../../plan/fields.ts";
@@ -342,9 +343,11 @@ export class ValueWriter {
       if (isKnown || (kind !== "sequence" && kind !== "scope")) return write();
       // A type checker accepts the value of another case here, so the error has to name the field.
       writer.block("try", write);
+      const lengths = lengthsBefore(step, this.#context.version);
+      const start = lengths === 0 ? at : `${at} + ${lengths}`;
       writer.block(`except ${file.exception("AttributeError")}`, () =>
         writer.line(
-          `raise wire.invalid_value(${value.path}, ${at}, ${local}, "the type that ${decider} says") from None`,
+          `raise wire.invalid_value(${value.path}, ${start}, ${local}, "the type that ${decider} says") from None`,
         ),
       );
     };
@@ -420,4 +423,11 @@ type Checked = Omit<CheckedValue, "path" | "named"> & { readonly content?: strin
 /** A literal for bytes of the schema. */
 export function constantChunk(bytes: Uint8Array): Chunk {
   return { text: bytesLiteral(bytes), code: `${bytes.length}s`, size: bytes.length };
+}
+
+/** The bytes that are left free for the lengths around a value, before its content begins. */
+function lengthsBefore(step: Step, version: VersionModel): number {
+  const base = baseOf(step, version);
+  if (base.kind !== "scope") return 0;
+  return (base.extent.kind === "prefix" ? reservedSizeOf(base.extent.number) : 0) + lengthsBefore(base.step, version);
 }

@@ -4,6 +4,9 @@ doc: A field that is a number or a text that can be null, so that a spoiled mess
 
 frame: { tag: u8 }
 
+types:
+  Point: { doc: "A struct.", struct: { x: { type: u8, example: 1, doc: "A number." } } }
+
 messages:
   report:
     Either:
@@ -18,3 +21,14 @@ messages:
       fields:
         kind: { type: u8, example: 1, doc: "Chooses the type." }
         one: { type: u16, by: kind, cases: { "..127": "list<u8, u32>" }, example: 7, doc: "A number or a list." }
+    Wrapped:
+      tag: 3
+      doc: Has a number, or a struct after a length.
+      fields:
+        kind: { type: u8, example: 1, doc: "Chooses the type." }
+        one:
+          type: u32
+          by: kind
+          cases: { "..63": "null<0, sized<u8, Point>>", 64..127: "sized<v32, Point>", 128..191: "sized<u16, sized<u8, Point>>" }
+          example: 7
+          doc: A number or a struct.

@@ -1,0 +1,18 @@
+import { expect, test } from "vitest";
+import { anySeed } from "../../../test/support/seed.ts";
+import { lacks } from "./language.ts";
+import { runCodecs } from "./run-codecs.ts";
+import { checkedSchema } from "./schemas.ts";
+
+test.skipIf(lacks("python3", "--version"))(
+  "Python refuses the value of another case at the byte that TypeScript names",
+  async () => {
+    const schema = {
+      ...checkedSchema("verify/conformance/codecs/chosen-null.yaml", 30),
+      messages: [0, 64, 128].map((kind) => ({ type: "Wrapped", kind, one: 7 })),
+    };
+    const outcomes = await runCodecs((name) => name === "Python", [schema], anySeed());
+    expect(outcomes.map(({ name }) => name)).toContain("Python");
+    expect(outcomes.flatMap(({ failures }) => failures)).toEqual([]);
+  },
+);
