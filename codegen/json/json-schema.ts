@@ -256,12 +256,13 @@ function tagsSchema({ tags, family }: JsonRecord): JsonSchema {
   return listed.length === 0 ? {} : { not: { enum: listed } };
 }
 
-/** Says when a field with `when` is there. */
+/** Says when a field with `when` is there. For one with a default that depends on the version, which JSON does not name. */
 function presenceRules(part: Part, record: JsonRecord): readonly JsonSchema[] {
   const { step } = part;
-  if (step.kind !== "optional" || step.by.kind === "prefix") return [];
+  if (step.kind !== "optional" || step.by.kind === "prefix" || part.default !== undefined) return [];
   const { by } = step;
-  const earlier = propertiesOf(record.step).slice(0, propertiesOf(record.step).indexOf(part));
+  const lasting = propertiesOf(record.step).filter((one) => one.default === undefined);
+  const earlier = lasting.slice(0, lasting.indexOf(part));
   const before = earlier.findLast(
     ({ step: other }) => other.kind === "optional" && JSON.stringify(other.by, noSteps) === JSON.stringify(by, noSteps),
   );

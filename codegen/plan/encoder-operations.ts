@@ -60,7 +60,7 @@ export type FieldOperation = OfField &
     | { op: "reserveSize"; step: NumberStep; isSetOnce: boolean }
   >;
 
-/** Fails with the error for a wrong presence, which names the field `decider`. */
+/** Fails with the error for a wrong presence, which names the field `decider`. See also `hasConditionalDefault`. */
 export type PresenceCheck = Readonly<
   /** The value is present if and only if an earlier field meets a condition. */
   | { kind: "condition"; decider: string; by: Extract<Presence, { readonly kind: "part" }> }

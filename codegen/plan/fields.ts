@@ -53,6 +53,19 @@ export function isInVersion({ step }: Part): boolean {
   return step.kind !== "lacking";
 }
 
+/**
+ * Whether a field with `when` has a default other than null, which means absent. Decoders give that default for a version without
+ * the field whatever its condition says, so encoders take it for an absent value where the field has no place.
+ */
+export function hasConditionalDefault({ step, default: given = null }: Part): boolean {
+  return given !== null && (step.kind === "lacking" ? step.step : step).kind === "optional";
+}
+
+/** Of the fields that a flag announces, the one that sets it. A default does not show that the flag was set. */
+export function flagSource(announced: readonly Part[]): Part | undefined {
+  return announced.find((part) => !hasConditionalDefault(part)) ?? announced[0];
+}
+
 /** Whether a part is a flag, or begins with one. */
 export function isFlag({ step }: Part, version: VersionModel): boolean {
   if (step.kind === "optional") return true;

@@ -24,7 +24,7 @@ import type {
   WriteOperation,
   WriteOperationOf,
 } from "./encoder-operations.ts";
-import { type FieldOwner, fieldValue, isInVersion, scalarSize } from "./fields.ts";
+import { type FieldOwner, fieldValue, flagSource, isInVersion, scalarSize } from "./fields.ts";
 import { deciderName, type GivenFields } from "./inherited.ts";
 import { isVarint } from "./numbers.ts";
 import { elementSizesOf, fieldsWhen, referencesWithin, usesOf } from "./references.ts";
@@ -237,7 +237,7 @@ class EncoderPlanner {
     if (role.kind !== "used") throw new Error(`the field ${name} cannot have the role ${role.kind} here`);
     const step = this.#numberOf(part);
     const announced = fieldsWhen(name, this.#fields);
-    if (step.value === "boolean") return { op: "flag", ...field, step, source: announced[0] };
+    if (step.value === "boolean") return { op: "flag", ...field, step, source: flagSource(announced) };
     const { count, isConditional, isInElements } = usesOf(name, this.#owner.parts);
     const checks = constraintChecks(part.step, this.#version, "encode");
     const isSetOnce = count === 1 && !isConditional && !isInElements && checks.length === 0;
@@ -269,8 +269,8 @@ class EncoderPlanner {
     }
     const decider = this.#fields.find(({ name }) => name === by.part);
     if (decider?.role?.kind !== "used") return { kind: "condition", decider: deciderName(by), by };
-    // The first field that a flag announces sets the flag. `setSize` checks the fields that a size announces.
-    const [other = part] = fieldsWhen(by.part, this.#fields);
+    // `setSize` checks the fields that a size announces.
+    const other = flagSource(fieldsWhen(by.part, this.#fields)) ?? part;
     const isFlag = this.#numberOf(decider).value === "boolean";
     return isFlag && other !== part ? { kind: "together", decider: by.part, other } : undefined;
   }

@@ -96,6 +96,40 @@ test("a version without a field gives and takes its default of null", async () =
   expect(() => codec.encodeClientMessage({ ...message, note: "" }, 1)).toThrow(refused);
 });
 
+describe("a field with a condition and a default", () => {
+  let codec: Codec;
+  beforeAll(async () => {
+    codec = await build("conditional-defaults.yaml");
+  });
+  const moved = (hex: string, version: number) => {
+    const { message } = codec.decodeClientMessage(Buffer.from(hex, "hex")) as { message: unknown };
+    return Buffer.from(codec.encodeClientMessage(message, version) as Uint8Array).toString("hex");
+  };
+
+  test.each([
+    ["an outer field says no", "010100", "020100"],
+    ["an outer field says yes", "010101", "02010100"],
+    ["an earlier field says no to some", "010200", "0202000102"],
+    ["a new field says no", "0103", "020300"],
+    ["a flag of older fields says no", "010400", "020400"],
+    ["the message ends early", "0105", "0305"],
+    ["the message ends late", "010509", "0305090304"],
+  ])("is written in a later version where %s", (_, older, newer) => {
+    expect(moved(older, Number(newer[1]))).toBe(newer);
+  });
+
+  test("is written in a version that lacks it when it is absent, and does not set a flag when it was removed", () => {
+    expect(moved("020100", 1)).toBe("010100");
+    expect(moved("030400", 1)).toBe("010400");
+  });
+
+  test("refuses another value where it has no place, and is needed where it has one", () => {
+    const refused = expect.objectContaining({ code: "ERR_WIRE_INVALID_VALUE", path: "Both.cell" });
+    expect(() => codec.encodeClientMessage({ type: "Both", kind: 0, cell: 6 }, 2)).toThrow(refused);
+    expect(() => codec.encodeClientMessage({ type: "Both", kind: 1 }, 2)).toThrow(refused);
+  });
+});
+
 describe("a schema of two versions", () => {
   let codec: Codec;
   beforeAll(async () => {

@@ -5,6 +5,8 @@ import type { Step } from "./steps.ts";
  * that mends the fault. Cut it down to the one world or file of tests that failed, and name the fault in a comment.
  */
 export const foundSeeds: readonly Step[] = [
+  // Encoders refused the default that decoders give a field whose `when` does not hold.
+  "npm run verify -- conformance --only codecs --schema test/codegen/emit/conditional-defaults.yaml",
   // Go did not build: a list with a count of 64 bits in an earlier field declared a start that no error used.
   "npm run verify -- conformance --only codecs --schema verify/conformance/codecs/wide-counts.yaml",
   // The harness gave Go a misplaced number as a text, if that text could be null, and as bytes in the place of a list.

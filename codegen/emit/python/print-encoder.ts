@@ -4,7 +4,7 @@ import type { NumberStep, Part } from "../../model/model.ts";
 import { type BitMember, shiftOf } from "../../plan/bit-groups.ts";
 import { constantBits } from "../../plan/constants.ts";
 import type { EncoderPlan, FieldOperation, WriteOperation, WriteOperationOf } from "../../plan/encoder-operations.ts";
-import type { FieldOwner, WireValue } from "../../plan/fields.ts";
+import { type FieldOwner, hasConditionalDefault, type WireValue } from "../../plan/fields.ts";
 import { reservedSizeOf } from "../../plan/numbers.ts";
 import { planEncoder } from "../../plan/plan-encoder.ts";
 import { emitChecks, unscaledText } from "./checks.ts";
@@ -123,17 +123,22 @@ class Printer {
   // ------------------------------------------------------------- given values
 
   #refuseIfSet({ part, value }: WriteOperationOf<"refuseIfSet">): void {
-    const { file, version, family } = this.#context;
+    const error = `wire.not_in_version(${value.path}, at, ${this.#localOf(part)}, ${this.#context.version.number})`;
+    this.#writer.raiseIf(this.#isSet(part), error);
+  }
+
+  /** The condition that a field is neither absent nor has its default. */
+  #isSet(part: Part): string {
+    const { file, family } = this.#context;
     const local = this.#localOf(part);
     const { default: given = null } = part;
+    const isPresent = `${local} is not None`;
+    if (given === null) return isPresent;
     // The schema can have a number that is rounded to single precision on its way.
     const defaults = new Set([true, false].map((isRounded) => file.value(given, part.step, family, isRounded)));
     const isPlain = hasPlainEquality(part, this.#context);
     const differs = (one: string) => (isPlain ? `${local} != ${one}` : `not wire.is_same(${local}, ${one})`);
-    this.#writer.raiseIf(
-      given === null ? `${local} is not None` : [...defaults].map(differs).join(" and "),
-      `wire.not_in_version(${value.path}, at, ${local}, ${version.number})`,
-    );
+    return [...(hasConditionalDefault(part) ? [isPresent] : []), ...[...defaults].map(differs)].join(" and ");
   }
 
   #padding({ part, value, to, isKept }: WriteOperationOf<"padding">): void {
@@ -154,6 +159,7 @@ class Printer {
 
   #given(one: WriteOperationOf<"given">): void {
     const { part, value, presence, emptyWithout } = one;
+    this.#dropDefault(one);
     const local = this.#localOf(part);
     const at = this.#values.chunks.offset;
     this.#requireTag(one, at);
@@ -175,6 +181,18 @@ class Printer {
       `${this.#localOf(emptyWithout.other)} is None and len(${local}) > 0`,
       `wire.invalid_value(${value.path}, ${at}, ${local}, "${emptyWithout.expected}")`,
     );
+  }
+
+  /** Takes the default of a field for an absent value where the field has no place. */
+  #dropDefault({ part, value, presence }: WriteOperationOf<"given">): void {
+    if (presence === undefined || !hasConditionalDefault(part)) return;
+    const hasPlace =
+      presence.kind === "condition"
+        ? presenceText(presence.by, this.#values.deciding(presence.by))
+        : `${this.#localOf(presence.other)} is not None`;
+    const [given, local] = [this.#localOf(part), this.#names.declare(`${value.name}Written`)];
+    this.#writer.line(`${local} = ${given} if ${hasPlace} or (${this.#isSet(part)}) else None`);
+    this.#variables.fields.set(value.name, local);
   }
 
   #requirePresence(

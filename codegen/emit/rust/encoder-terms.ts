@@ -135,6 +135,7 @@ export class EncoderTerms {
       return { text: binary(one.text, operator, other.text), type: left.kind === "literal" ? other.type : one.type };
     if (right.kind === "literal" && (typeof right.value === "bigint" || typeof right.value === "string"))
       return { text: this.#file.spelling.compared(one, operator, right.value), type };
+    if (operator === "==" && other.text === "false") return { text: not(one.text), type };
     if (operator === "!=" && one.type.kind === "bool" && other.text.startsWith("!"))
       return { text: binary(one.text, "==", not(other.text)), type };
     return { text: binary(one.text, operator, other.text), type };

@@ -36,7 +36,7 @@ export interface Case {
   /** The error of the decoder, or that of the encoder if there is no frame. */
   readonly refusal?: Refusal;
   readonly decodeOnly?: boolean;
-  /** Encoders write the frame for the message, but decoders give another one, because a value lies between two steps of its scale. */
+  /** Encoders write the frame for the message, but decoders can give another one: a scale rounds a value, or the version drops it. */
   readonly isRounded?: boolean;
   /** The language also tries the message with values of other types in it. */
   readonly isVaried?: boolean;
@@ -184,6 +184,8 @@ function randomCases(
         }
         const read = codec.decode(frame) as ValueRecord;
         cases.push({ ...common, id: `random ${index}`, columns, frame, message: read, isVaried: index < variedMax });
+        for (const other of model.versions.filter((one) => one !== version))
+          cases.push(...movedCases(`random ${index} of version ${version.number}`, family, codec, read, other));
         const damaged = damage(frame, random);
         const found = outcome(() => codec.decode(damaged) as ValueRecord);
         const isSame = damaged.length === frame.length && common.version === undefined;
@@ -201,6 +203,25 @@ function randomCases(
     }
   }
   return { cases, refused };
+}
+
+/** A message that was read in one version and is written in another, as a proxy or a table does. */
+function movedCases(
+  id: string,
+  family: Family,
+  codec: BuiltCodec,
+  read: ValueRecord,
+  to: VersionModel,
+): readonly Case[] {
+  const common = { id, family, version: to.number, message: inKeyOrder(read) as ValueRecord };
+  const frame = outcome(() => codec.encode(common.message, to.number).slice());
+  if (!(frame instanceof WireError)) return [{ ...common, columns: ["written"], frame, isRounded: true }];
+  // In Go, Rust and C a value of an enum that keeps unknown numbers is its number, which every version can write.
+  const kept = to.types.flatMap(({ step }) =>
+    step.kind === "number" && step.keepsUnknown ? (step.lacking ?? []) : [],
+  );
+  const isKept = frame.code === "ERR_WIRE_NOT_IN_VERSION" && kept.some((name) => frame.message.includes(`"${name}"`));
+  return isKept ? [] : [{ ...common, columns: ["unwritable"], refusal: frame }];
 }
 
 /** For so many random messages of a family and version all fields are compared. The others are only written again. */
@@ -242,7 +263,7 @@ function inKeyOrder(value: Value): Value {
   if (isList(value)) return value.map(inKeyOrder);
   if (!isRecord(value)) return value;
   const entries = Object.entries(value)
-    .flatMap(([name, item]) => (item === undefined ? [] : [[name, inKeyOrder(item)] as const]))
+    .map(([name, item]) => [name, item === undefined ? undefined : inKeyOrder(item)] as const)
     .sort(([one], [other]) => Buffer.compare(Buffer.from(one), Buffer.from(other)));
   return Object.fromEntries(entries.some(([name]) => isNumber(name)) ? entries.slice(0, 1) : entries);
 }

@@ -17,7 +17,8 @@ export function knownFields(
   return new Map([...outer, ...own]);
 }
 
-/** Whether a field that a message leaves out is absent. It has its default instead if the version lacks it. */
-export function isAbsent({ step, since, removed = Number.POSITIVE_INFINITY }: Part, version: number): boolean {
-  return step.kind === "optional" && since <= version && version < removed;
+/** Whether a field without a value is absent. It has its default instead if the version lacks it and the message does not name it. */
+export function isAbsent(part: Part, owner: ValueRecord, version: number): boolean {
+  const { name = "", step, since, removed = Number.POSITIVE_INFINITY } = part;
+  return step.kind === "optional" && (Object.hasOwn(owner, name) || (since <= version && version < removed));
 }

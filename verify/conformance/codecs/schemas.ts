@@ -52,6 +52,7 @@ const files: readonly string[] = [
     .map((name) => `schema/${name}`),
   "examples/key-value/kv.yaml",
   ...[
+    "conditional-defaults",
     "defaults",
     "every-type",
     "nothing-in-one-version",

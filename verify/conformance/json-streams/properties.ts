@@ -2,6 +2,7 @@ import { deepStrictEqual, equal, ok } from "node:assert";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { jsonSchemaDefinitions } from "../../../codegen/json/json-schema.ts";
 import type { Model } from "../../../codegen/model/model.ts";
+import { stepSearch } from "../../../codegen/model/step-search.ts";
 import { FrameCutter, type MessageStream, WireError } from "../../../runtime/wire/index.ts";
 import { brokenJson, changedJson, chunksOf, damagedStream } from "./hostile-input.ts";
 import { inStream, outcome, type Subject, withoutVersion } from "./subjects.ts";
@@ -20,7 +21,9 @@ export function checkJson(subject: Subject, frames: readonly Uint8Array[], rando
       const changed = changedJson(text, random);
       const read = outcome(() => json.fromJson(changed));
       if (read instanceof WireError) {
-        const isBeyond = beyondJsonSchema.test(read.message) || !isSelfContained(subject.schema.model);
+        const { model } = subject.schema;
+        const isBeyond =
+          beyondJsonSchema.test(read.message) || !isSelfContained(model) || dependsOnVersion(read, model);
         ok(isBeyond || !isValid(changed), `the JSON Schema accepts ${changed}, but ${read.message}`);
       } else {
         ok(isValid(changed), `the JSON Schema refuses ${changed}`);
@@ -37,6 +40,16 @@ export function checkJson(subject: Subject, frames: readonly Uint8Array[], rando
 /** The refusals that docs/protocols/json.md lists as beyond JSON Schema. */
 const beyondJsonSchema =
   /has a length of|its prefix can say|others need|has no place for it|would be read|does not begin with|appears twice/;
+
+/** JSON Schema does not check the `when` of a field that some version lacks. */
+function dependsOnVersion({ path, message }: WireError, { all }: Model): boolean {
+  const has = stepSearch(
+    (step) =>
+      step.kind === "sequence" &&
+      step.parts.some((part) => part.default !== undefined && path.endsWith(`.${part.name}`)),
+  );
+  return /expected (a|no) value, as/.test(message) && all.families.some(({ frame }) => has(frame, all));
+}
 
 /** JSON Schema knows nothing of functions, and of fields around a type. */
 function isSelfContained({ functions, all }: Model): boolean {

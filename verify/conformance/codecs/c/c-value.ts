@@ -74,7 +74,7 @@ export class CValues {
     return this.#types.shapes.declared("record", shape).fields.map(({ name, shape: own, part }) => {
       let given = Object.hasOwn(value, name) ? value[name] : undefined;
       // What vectors leave out is the default.
-      if (given === undefined && !isAbsent(part, this.#version) && (part.default ?? null) !== null)
+      if (given === undefined && !isAbsent(part, value, this.#version) && (part.default ?? null) !== null)
         given = new ExampleValues(this.#all).given(part.step, part.default ?? null);
       return given === undefined ? this.#zero(own) : this.#value(given, own, part.step, known);
     });

@@ -45,7 +45,7 @@ export class GoValues {
     const known = knownFields(value, step, outer, this.#context.all);
     const fields = [...fieldNames(step)].flatMap(([part, field]) => {
       const own = value[part.name ?? ""];
-      const given = own === undefined && !isAbsent(part, this.#version) ? this.#defaultOf(part) : own;
+      const given = own === undefined && !isAbsent(part, value, this.#version) ? this.#defaultOf(part) : own;
       if (given === undefined) return [];
       return [[field, this.#value(given, part.step, known)] as const];
     });

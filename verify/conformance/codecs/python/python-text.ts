@@ -34,7 +34,7 @@ export class PythonText {
     const known = knownFields(value, step, outer, this.#model.all);
     const fields = [...fieldNames(propertiesOf(step))].flatMap(([part, field]) => {
       const given = value[part.name ?? ""];
-      if (given === undefined) return isAbsent(part, this.#version) ? [`${field}=None`] : [];
+      if (given === undefined) return isAbsent(part, value, this.#version) ? [`${field}=None`] : [];
       return [`${field}=${this.#value(given, part.step, known)}`];
     });
     return `package.${className(name)}(${fields.join(", ")})`;

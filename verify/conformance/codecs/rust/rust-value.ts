@@ -59,7 +59,8 @@ export class RustValues {
     const around = knownFields(value, step, outer, all);
     const fields = item.declared.fields.flatMap(({ name, part }, index) => {
       // What vectors leave out is the default.
-      const hasDefault = value[name] === undefined && !isAbsent(part, this.#version) && (part.default ?? null) !== null;
+      const hasDefault =
+        value[name] === undefined && !isAbsent(part, value, this.#version) && (part.default ?? null) !== null;
       const given = hasDefault ? new ExampleValues(all).given(part.step, part.default ?? null) : value[name];
       return given === undefined ? [] : [[item.members[index]?.name, this.#value(given, part.step, around)]];
     });
