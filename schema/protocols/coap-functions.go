@@ -31,7 +31,9 @@ func readCode(frame []byte, at, end int) (CodeValue, int, error) {
 
 func appendCode(frame []byte, value CodeValue, memory map[string]int) ([]byte, error) {
 	var class, detail int
-	if _, err := fmt.Sscanf(value, "%1d.%2d", &class, &detail); err != nil || class > 7 || detail > 31 || len(value) != 4 {
+	// Sscanf passes over signs, spaces and what follows, so the code must also be written as it is read.
+	_, err := fmt.Sscanf(value, "%1d.%2d", &class, &detail)
+	if err != nil || value != fmt.Sprintf("%d.%02d", class&7, detail&31) {
 		return frame, errors.New("is no code such as 4.04")
 	}
 	return append(frame, byte(class<<5|detail)), nil

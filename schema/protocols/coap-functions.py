@@ -26,7 +26,8 @@ def read_code(frame: bytes, at: int, end: int) -> tuple[str, int]:
 
 def write_code(value: str, at: int, memory: dict[str, int]) -> bytes:
     kind, _, detail = value.partition(".")
-    if not (len(detail) == 2 and (kind + detail).isdecimal() and int(kind) < 8 and int(detail) < 32):
+    is_digits = len(kind) == 1 and len(detail) == 2 and value.isascii() and (kind + detail).isdecimal()
+    if not (is_digits and int(kind) < 8 and int(detail) < 32):
         raise ValueError("is no code such as 4.04")
     return bytes((int(kind) << 5 | int(detail),))
 

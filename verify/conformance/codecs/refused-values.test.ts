@@ -16,3 +16,16 @@ test.skipIf(lacks("python3", "--version"))(
     expect(outcomes.flatMap(({ failures }) => failures)).toEqual([]);
   },
 );
+
+test("all languages take only the codes of CoAP that their decoders give", async () => {
+  const message = { type: "Message", messageType: "Reset", messageId: 1, token: new Uint8Array(), options: [] };
+  const schema = {
+    ...checkedSchema("schema/protocols/coap.yaml", 30),
+    messages: ["4.04", "0.0x", "4.+4", "4.-4", "4. 4", "04.04", ".004", "٤.04", "8.00", "4.32"].map((code) => ({
+      ...message,
+      code,
+    })),
+  };
+  const outcomes = await runCodecs(() => true, [schema], anySeed());
+  expect(outcomes.flatMap(({ failures }) => failures)).toEqual([]);
+});
