@@ -3,6 +3,7 @@ import { child } from "../schema-source.ts";
 import { rowFamily, rowMessageOf } from "../table-rows.ts";
 import { isRest } from "./rest-rules.ts";
 import { type Field, type FieldGroup, type ResolvedLifetime, type RuleContext, visitType } from "./rule-context.ts";
+import { valueFields } from "./value-fields.ts";
 
 /** V001 to V009: versions are consistent, and everything belongs to existing ones. */
 export function checkVersions(context: RuleContext): void {
@@ -192,13 +193,17 @@ function checkDefault(context: RuleContext, group: FieldGroup, field: Field): vo
   const isLacking = isNew || lifetime.removed < group.lifetime.removed;
   const missing = isNew ? `is new in version ${lifetime.since}` : `is removed in version ${lifetime.removed}`;
   if (isLacking && !site.optional && definition.default === undefined) {
-    const message = `"${name}" ${missing} and needs a default, or an optional type`;
-    context.reportKey(
-      "V005",
-      pointer,
-      message,
-      `what is reported for a version without it? default: ..., or type: ${definition.type}?`,
-    );
+    const absent = definition.when === undefined ? `type: ${definition.type}?` : "default: null for absent";
+    const [problem, hint] = valueFields(context).has(field)
+      ? [
+          "needs a default, or an optional type",
+          `what is reported for a version without it? default: ..., or ${absent}`,
+        ]
+      : [
+          "follows from other fields, so it can have no default",
+          "put it into a struct with them, which a version adds or removes as a whole",
+        ];
+    context.reportKey("V005", pointer, `"${name}" ${missing} and ${problem}`, hint);
   }
   if (isLacking && site.optional && definition.default !== undefined) {
     const message = `"${name}" is optional, so a version without it reports it as absent`;
