@@ -60,7 +60,7 @@ export class Commands {
       return await this.#once(gateway, first, key, caller);
     } catch (misuse) {
       if (!isMisuse(misuse)) throw misuse;
-      for (const frame of this.#messages.otherFramesForKey(sent.frame, first)) {
+      for (const frame of this.#messages.otherFramesForKey(sent, first)) {
         try {
           return await this.#once(gateway, frame, key, caller);
         } catch (error) {

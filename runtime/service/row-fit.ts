@@ -7,6 +7,7 @@ import { shown } from "./findings.ts";
 import type { TreeKey } from "./keys.ts";
 import { fieldsLost, firstLost, versionsFrom } from "./lost-fields.ts";
 import { bytesOf, type RowText } from "./row-text.ts";
+import { saysAll } from "./service-messages.ts";
 import { type Row, rowIn, type StoredTable } from "./stored-table.ts";
 import type { UniqueIndex } from "./unique-index.ts";
 
@@ -28,7 +29,8 @@ export function fitOf(table: StoredTable, text: RowText, { codec, version, accep
     const bytes = table.encode(row, version);
     checkRowLength(table, bytes);
     // Going forwards, the schema itself says that a removed field may be dropped.
-    const lost = stored.version > version && !acceptsLoss ? lostField(row, table.decodeBytes(bytes)) : undefined;
+    const mayLose = stored.version < version || acceptsLoss;
+    const lost = mayLose || saysAll(codec, bytes, stored) ? undefined : lostField(row, table.decodeBytes(bytes));
     return lost === undefined ? bytes.length - text.length : `its ${lost} would be lost; ${ACCEPT_LOSS}`;
   } catch (error) {
     return textOfThrown(error);
@@ -92,7 +94,9 @@ export async function visitRows({ rows }: StoredTable, visit: (text: RowText, ke
 }
 
 function lostField(row: Row, kept: Row): string | undefined {
-  return Object.keys(row).find((name) => !isDeepStrictEqual(row[name], kept[name]));
+  const changed = Object.keys(row).filter((name) => !isDeepStrictEqual(row[name], kept[name]));
+  // An absent field with `when` reads as its default, which is seldom the loss.
+  return changed.find((name) => row[name] !== undefined) ?? changed[0];
 }
 
 export const ACCEPT_LOSS: string =

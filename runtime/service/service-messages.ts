@@ -55,8 +55,9 @@ export class ServiceMessages {
   reworded(family: ServiceFamily, frame: Uint8Array, version: number): Uint8Array | undefined {
     const given = this.tryDecode(family, frame);
     if (given === undefined || given.version === version) return given && frame;
-    const other = attempt(() => this.codec(family).encode(given.message, version));
-    return other && isDeepStrictEqual(this.tryDecode(family, other)?.message, given.message) ? other : undefined;
+    const codec = this.codec(family);
+    const other = attempt(() => codec.encode(given.message, version));
+    return other && saysAll(codec, other, given) ? other : undefined;
   }
 
   /** The frame, or for a newer one its message in this version, which may drop ignorable fields. */
@@ -124,7 +125,25 @@ export function versionInRefusal(text: string): number | undefined {
   return version === undefined ? undefined : Number(version);
 }
 
-function attempt<Result>(run: () => Result): Result | undefined {
+/**
+ * Whether a frame of another version has all of a message. It may read differently and still do: a version without a field gives
+ * its default even where its `when` does not hold, and the message's own version drops that again.
+ */
+export function saysAll(
+  codec: FamilyCodec,
+  frame: Uint8Array,
+  { version, message }: ReturnType<FamilyCodec["decode"]>,
+): boolean {
+  const read = attempt(() => codec.decode(frame).message);
+  if (read === undefined) return false;
+  if (isDeepStrictEqual(read, message)) return true;
+  return isDeepStrictEqual(
+    attempt(() => codec.decode(codec.encode(read, version)).message),
+    message,
+  );
+}
+
+export function attempt<Result>(run: () => Result): Result | undefined {
   try {
     return run();
   } catch {

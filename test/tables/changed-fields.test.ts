@@ -1,0 +1,50 @@
+import { expect, test } from "vitest";
+import { edited, newStore, release } from "./billing.ts";
+
+// Tests that callers and rows of version 1 go on when version 2 adds a field with `when`, or removes one.
+
+const invoice = /Invoice: .*/;
+const withField = (field: string, of: 1 | 2) =>
+  edited(invoice, `Invoice: { doc: A bill., struct: { id: N, state: State, kind: N, ${field} } }`, of);
+const old = await withField("", 1);
+const bills = [0, 1].map((kind) => ({ invoice: { id: kind, state: "Open", kind } }));
+
+test.each([
+  ["a condition", "when: kind=1", 1],
+  ["when: rest", "when: rest", 2],
+])("a new field with %s takes the JSON of old callers, and their keys", async (_, when, back) => {
+  const start = newStore();
+  const before = await start(release(old));
+  const answers = [];
+  for (const bill of bills) answers.push(await before.post("/commands/Bill", bill, `bill-${bill.invoice.id}`));
+  await before.stop();
+  const built = await withField(`days: { type: N, ${when}, since: 2, default: 5 }`, 2);
+  const running = await start(release(built, { oldestVersion: 1 }));
+  for (const version of [1, 2, back]) {
+    await running.server.upgrade({ version });
+    for (const [index, bill] of bills.entries()) {
+      const repeated = await running.post("/commands/Bill", bill, `bill-${index}`);
+      expect(repeated).toMatchObject({ status: 200, body: answers[index]?.body });
+      expect((await running.post("/commands/Bill", bill, `bill-${1 - index}`)).status).toBe(422);
+      await running.submit({ type: "Bill", ...bill });
+    }
+  }
+});
+
+test("a value in a new field with a condition still refuses the way back", async () => {
+  const built = await withField("days: { type: N, when: kind=1, since: 2, default: 5, ignorable: true }", 2);
+  const running = await newStore()(release(built, { oldestVersion: 1 }));
+  await running.submit({ type: "Bill", invoice: { id: 1, state: "Open", kind: 1, days: 6 } });
+  await expect(running.server.upgrade({ version: 1 })).rejects.toThrow("its days would be lost");
+});
+
+test("a key gives its first answer to the same JSON after an upgrade that drops one of its fields", async () => {
+  const built = await withField("days: { type: N, removed: 2, default: 5, ignorable: true }", 2);
+  const running = await newStore()(release(built, { oldestVersion: 1 }));
+  await running.server.upgrade({ version: 1 });
+  const bill = (days: number) => ({ invoice: { id: 1, state: "Open", kind: 0, days } });
+  const { body } = await running.post("/commands/Bill", bill(7), "bill");
+  await running.server.upgrade();
+  expect(await running.post("/commands/Bill", bill(7), "bill")).toMatchObject({ status: 200, body });
+  expect((await running.post("/commands/Bill", bill(8), "bill")).status).toBe(422);
+});
