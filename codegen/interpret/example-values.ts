@@ -16,7 +16,7 @@ import { physicalOf, rawOf } from "../model/scaling.ts";
 import { unlistedTag } from "../model/unused-tag.ts";
 import type { SchemaValue } from "../schema/document.ts";
 import { ExampleGrowth } from "./example-growth.ts";
-import { constantOf } from "./forms.ts";
+import { constantOf, shortestIpv6 } from "./forms.ts";
 import { chosenBy, deciding, isAnnounced, type Known, knownAs } from "./names.ts";
 import { familyOf } from "./read-frame.ts";
 import type { Value, ValueRecord } from "./value.ts";
@@ -123,6 +123,7 @@ export class ExampleValues {
       case "padding":
         return bytesValue(given);
       case "bytes":
+        if (base.form === "ipv6") return shortestIpv6(String(given));
         return base.form === "bytes" ? bytesValue(given) : String(given);
       case "list": {
         if (isSequence(given)) {

@@ -38,6 +38,12 @@ export function bytesOfText(text: string, form: BytesStep["form"], encoding?: st
   }
 }
 
+/** An address of IPv6 as decoders give it. Defaults and examples may have any form, and are compared with decoded values. */
+export function shortestIpv6(text: string): string {
+  const bytes = ipv6Bytes(text);
+  return bytes === undefined ? text : ipv6Text(bytes);
+}
+
 /** A value in readable form. */
 export function shownContent({ form, encoding }: BytesStep, content: Uint8Array, text: string | undefined): string {
   if (form === "bytes") return content.length === 0 ? "empty" : bytesText(content);

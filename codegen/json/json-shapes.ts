@@ -7,14 +7,24 @@ import type {
   NamedType,
   NumberRange,
   NumberStep,
+  Part,
   Step,
   VersionModel,
 } from "../model/model.ts";
 import { stepsIn } from "../model/step-search.ts";
-import { propertiesOf } from "../plan/fields.ts";
+import { flagSource, hasConditionalDefault, propertiesOf } from "../plan/fields.ts";
 import { type MessageStep, messagesIn, messagesOf } from "../plan/frame-parts.ts";
+import { fieldsWhen } from "../plan/references.ts";
 import { defaultText, isNullAbsent } from "./defaults.ts";
-import { decidingValues, hasNull, type JsonRecord, recordsOf, type Surroundings, surroundingsOf } from "./records.ts";
+import {
+  decidingValues,
+  hasNull,
+  type JsonRecord,
+  presentStep,
+  recordsOf,
+  type Surroundings,
+  surroundingsOf,
+} from "./records.ts";
 
 /** What a value looks like in JSON. The runtimes of all languages read and write by it; `JsonShape` of hawser/wire explains it. */
 export type Shape =
@@ -36,18 +46,29 @@ export type Shape =
       readonly unknown?: RecordShape;
       readonly isFamily?: boolean;
     }
-  | {
-      readonly kind: "choice";
-      readonly by: readonly string[];
-      readonly cases: readonly ChosenShape[];
-      readonly otherwise?: Shape;
-    }
+  | ChoiceShape
   | { readonly kind: "named"; readonly name: string };
 
 interface IntegerShape {
   readonly kind: "integer";
   readonly min: number;
   readonly max: number;
+}
+
+interface ChoiceShape<Value = number | string | null> {
+  readonly kind: "choice";
+  readonly by: readonly string[];
+  readonly cases: readonly ChosenShape<Value>[];
+  readonly otherwise?: Shape;
+}
+
+/** A flag can decide on a default too. */
+export type ConditionShape = ChoiceShape<number | string | false | null>;
+
+interface ConditionalDefault {
+  readonly text: string;
+  readonly choice: ConditionShape;
+  readonly isNot: boolean;
 }
 
 interface RecordShape {
@@ -57,14 +78,15 @@ interface RecordShape {
     readonly shape: Shape;
     readonly isOptional?: boolean;
     readonly default?: string;
+    readonly conditionalDefault?: ConditionalDefault;
     readonly isNullAbsent?: boolean;
     readonly decides?: boolean;
   }[];
   readonly constants?: Readonly<Record<string, number | string>>;
 }
 
-interface ChosenShape {
-  readonly is: readonly (number | string | null)[];
+interface ChosenShape<Value> {
+  readonly is: readonly Value[];
   readonly ranges: readonly NumberRange[];
   readonly shape: Shape;
 }
@@ -80,9 +102,12 @@ type Context = Surroundings & { readonly extend: ExtendShape };
 
 /** The shapes of all types, cases, messages and families, by the names of their types in TypeScript. */
 export function jsonShapes({ all }: Model, extend: ExtendShape = (shape) => shape): Readonly<Record<string, Shape>> {
-  const deciders = new Set(
-    [...all.types, ...all.families].flatMap((one) => decidersIn("step" in one ? one.step : one.frame)),
-  );
+  const deciders = new Set([
+    ...[...all.types, ...all.families].flatMap((one) => decidersIn("step" in one ? one.step : one.frame)),
+    ...recordsOf(all).flatMap((record) =>
+      propertiesOf(record.step).flatMap((part) => conditionalDefault(part, record)?.choice.by[0] ?? []),
+    ),
+  ]);
   const types = all.types.filter((type) => type.kind !== "struct" && !isInlined(type, all));
   return Object.fromEntries([
     ...types.map((type) => [type.name, shapeOf(type.step, { ...surroundingsOf(type, all), extend })]),
@@ -110,11 +135,13 @@ function recordShape(record: JsonRecord & Context, deciders: ReadonlySet<string>
   const fields = propertiesOf(record.step).map((part) => {
     const { name = "", step } = part;
     const otherwise = defaultText(part, record.all);
+    const conditional = conditionalDefault(part, record);
     return {
       name,
       shape: shapeOf(step, record),
       ...(step.kind === "optional" ? { isOptional: true } : {}),
       ...(otherwise === undefined ? {} : { default: otherwise }),
+      ...(conditional === undefined ? {} : { conditionalDefault: conditional }),
       ...(isNullAbsent(part, record.all) ? { isNullAbsent: true } : {}),
       ...(deciders.has(name) ? { decides: true } : {}),
     };
@@ -125,6 +152,35 @@ function recordShape(record: JsonRecord & Context, deciders: ReadonlySet<string>
     return [[name, decidingValues({ is }, { kind: "part", part: name }, record)[0]]];
   });
   return { kind: "record", fields, ...(constants.length === 0 ? {} : { constants: Object.fromEntries(constants) }) };
+}
+
+/** The default of a field with `when`, if the other fields can demand a value. Writers of older versions leave such a field out. */
+function conditionalDefault(part: Part, record: JsonRecord): ConditionalDefault | undefined {
+  const { step } = part;
+  if (!hasConditionalDefault(part) || step.kind !== "optional" || step.by.kind !== "part") return undefined;
+  const { by } = step;
+  const text = defaultText({ ...part, step: step.step }, record.all);
+  const decider = record.parts.findLast(({ name }) => name === by.part);
+  if (text === undefined || decider === undefined) return undefined;
+  const fields = fieldsOf(record.step);
+  const base = presentStep(by.decider ?? decider.step, record.all);
+  const isFlag = base.kind === "number" && base.value === "boolean";
+  if (fields.some(({ name, role }) => name === by.part && role?.kind === "used")) {
+    // The flag is not in the JSON, so another field that it announces shows whether it is set.
+    const source = flagSource(fieldsWhen(by.part, fields));
+    if (!isFlag || source?.name === undefined || hasConditionalDefault(source)) return undefined;
+    return { text, choice: { kind: "choice", by: [source.name], cases: [] }, isNot: true };
+  }
+  const isAny = by.is === undefined && by.ranges === undefined;
+  const is = isFlag
+    ? [false as const]
+    : decidingValues({ is: isAny ? [0] : (by.is ?? []), ranges: by.ranges }, by, record);
+  const cases = [{ is, ranges: by.ranges ?? [], shape: { kind: "boolean" } }] as const;
+  return {
+    text,
+    choice: { kind: "choice", by: [by.part, ...(by.path ?? [])], cases },
+    isNot: isAny || by.isNot === true,
+  };
 }
 
 function shapeOf(step: Step, around: Context, isCase = false): Shape {

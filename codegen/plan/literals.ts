@@ -1,3 +1,4 @@
+import { shortestIpv6 } from "../interpret/forms.ts";
 import type { SchemaValue } from "../schema/document.ts";
 import { bytesOf } from "./constants.ts";
 import type { Shape, Shapes } from "./shapes.ts";
@@ -64,8 +65,9 @@ export function literalOf(value: SchemaValue, wanted: Shape, shapes: Shapes): Li
     case "uuid":
     case "text":
     case "ipv4":
-    case "ipv6":
       return plain(String(value));
+    case "ipv6":
+      return plain(shortestIpv6(String(value)));
     default:
       return { shape, kind: "untyped", value };
   }

@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { join } from "node:path";
 import { Project } from "ts-morph";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { Unsupported } from "../../codegen/emit/unsupported.ts";
 import { generate } from "../../codegen/generate.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 
@@ -96,6 +97,22 @@ test("a version without a field gives and takes its default of null", async () =
   expect(() => codec.encodeClientMessage({ ...message, note: "" }, 1)).toThrow(refused);
 });
 
+test.each(["python", "go", "rust", "c"] as const)(
+  "%s refuses a default whose type another field decides",
+  (language) => {
+    const text = readFileSync(join(import.meta.dirname, "emit/null-default.yaml"), "utf8").replace(
+      /note: .*/,
+      `kind: { type: u8, example: 1, doc: Chooses. }
+        note: { type: u8, by: kind, cases: { 1: u16 }, since: 2, default: 2, example: 3, doc: Is chosen. }`,
+    );
+    const loaded = loadSchema(text, "chosen.yaml");
+    if (!loaded.ok) throw new Error(loaded.diagnostics.map(({ message }) => message).join("\n"));
+    const options = { emit: [language], wireImport: "", importExtension: ".ts", sourceName: "chosen.yaml" } as const;
+    expect(() => generate(loaded.document, options)).toThrow(Unsupported);
+    expect(() => generate(loaded.document, options)).toThrow("cannot spell the default or constant 2");
+  },
+);
+
 describe("a field with a condition and a default", () => {
   let codec: Codec;
   beforeAll(async () => {
@@ -123,10 +140,14 @@ describe("a field with a condition and a default", () => {
     expect(moved("030400", 1)).toBe("010400");
   });
 
+  test("is written in the first version again after a later one, also with an address in another form", () => {
+    expect(moved(moved("01060101016101080a", 2), 1)).toBe("01060101016101080a");
+  });
+
   test("refuses another value where it has no place, and is needed where it has one", () => {
     const refused = expect.objectContaining({ code: "ERR_WIRE_INVALID_VALUE", path: "Both.cell" });
-    expect(() => codec.encodeClientMessage({ type: "Both", kind: 0, cell: 6 }, 2)).toThrow(refused);
-    expect(() => codec.encodeClientMessage({ type: "Both", kind: 1 }, 2)).toThrow(refused);
+    expect(() => codec.encodeClientMessage({ type: "Both", mode: 0, cell: 6 }, 2)).toThrow(refused);
+    expect(() => codec.encodeClientMessage({ type: "Both", mode: 1 }, 2)).toThrow(refused);
   });
 });
 

@@ -2,7 +2,7 @@ import { bytesOfText } from "../../interpret/forms.ts";
 import type { Values } from "../../model/conditions.ts";
 import type { Literal } from "../../plan/literals.ts";
 import type { Shape } from "../../plan/shapes.ts";
-import { Unsupported } from "../unsupported.ts";
+import { cannotSpell } from "../unsupported.ts";
 import { address, cast, floatText, integerText, joined, member, operand, quoted, sized } from "./c-text.ts";
 import type { CTypes, Member } from "./value-types.ts";
 
@@ -46,7 +46,7 @@ export class CLiterals {
         return `{${fields.map(([field, one]) => `.${field.name} = ${slot(field, one)}`).join(", ") || "0"}}`;
       }
       case "untyped":
-        throw untyped(literal);
+        throw cannotSpell("C", literal.value);
       case "plain":
         return plainText(literal.value, shape);
     }
@@ -92,7 +92,7 @@ export class CLiterals {
       case "record":
         return literal.entries.flatMap(([name, one]) => inner(value, types.field(shape, name), one));
       case "untyped":
-        throw untyped(literal);
+        throw cannotSpell("C", literal.value);
       default:
         if (shape.kind === "float") return [`wire_same_float(${value}, ${this.initializer(literal)})`];
         if (literal.kind === "name" || types.isScalar(shape)) return [`${value} == ${this.initializer(literal)}`];
@@ -162,11 +162,4 @@ function boundsOf(shape: Shape): { readonly min: bigint; readonly max: bigint } 
   const { bits, isSigned } = shape.kind === "integer" ? shape : { bits: 64, isSigned: true };
   const count = 2n ** BigInt(bits);
   return isSigned ? { min: -count / 2n, max: count / 2n - 1n } : { min: 0n, max: count - 1n };
-}
-
-function untyped({ value }: Extract<Literal, { kind: "untyped" }>): Unsupported {
-  const shown = JSON.stringify(value, (_, one) => (typeof one === "bigint" ? `${one}` : one));
-  return new Unsupported(
-    `C cannot spell the default or constant ${shown}, because a function or another field says what it is`,
-  );
 }

@@ -1,4 +1,4 @@
-import { jsonShapes, type Shape } from "../../json/json-shapes.ts";
+import { type ConditionShape, jsonShapes, type Shape } from "../../json/json-shapes.ts";
 import type { Model } from "../../model/model.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
 import { runtimeSource } from "../runtime-source.ts";
@@ -97,14 +97,17 @@ class JsonPrinter {
   }
 
   #record(type: string, { members }: ItemOf<"struct">, { fields, constants = {} }: ShapeOf<"record">): Lines {
-    const lines = fields.map(({ name, shape, default: otherwise, isNullAbsent, decides }, index) => {
-      const traits = [
-        otherwise === undefined ? "" : `.or(${quoted(otherwise)})`,
-        isNullAbsent ? ".null_is_absent()" : "",
-        decides ? ".decides()" : "",
-      ];
-      return `${members[index]?.name}: field(${quoted(name)}, ${this.#shape(shape)})${traits.join("")},`;
-    });
+    const lines = fields.map(
+      ({ name, shape, default: otherwise, conditionalDefault: when, isNullAbsent, decides }, index) => {
+        const traits = [
+          otherwise === undefined ? "" : `.or(${quoted(otherwise)})`,
+          when === undefined ? "" : `.or(${quoted(when.text)}).when(${this.#choice(when.choice)}, ${!when.isNot})`,
+          isNullAbsent ? ".null_is_absent()" : "",
+          decides ? ".decides()" : "",
+        ];
+        return `${members[index]?.name}: field(${quoted(name)}, ${this.#shape(shape)})${traits.join("")},`;
+      },
+    );
     const pairs = Object.entries(constants).map(
       ([name, value]) => `(${quoted(name)}, ${quoted(JSON.stringify(value))})`,
     );
@@ -187,7 +190,7 @@ class JsonPrinter {
   }
 
   /** The variants of a chosen value have the order in which the cases first have their types. */
-  #choice({ by, cases, otherwise }: ShapeOf<"choice">): string {
+  #choice({ by, cases, otherwise }: ConditionShape): string {
     const all = cases.map(({ is, ranges, shape }) => ({
       values: [...is.map(decidingText), ...ranges.map(({ min, max }) => `Is::Between(${min}, ${max})`)],
       shape: shape as Extended,
@@ -234,7 +237,8 @@ function byIndex(index: string, results: Lines): Lines {
   return results.length === 1 ? results : block(`match ${index}`, arms);
 }
 
-function decidingText(value: number | string | null): string {
+function decidingText(value: number | string | false | null): string {
+  if (value === false) return "Is::False";
   if (value === null) return "Is::Null";
   return typeof value === "string" ? `Is::Text(${quoted(value)})` : `Is::Between(${value}, ${value})`;
 }

@@ -1,6 +1,6 @@
 import { hasOwn, isRecord, setEntry } from "../values.ts";
 import { outOfRange, WireError } from "../wire-error.ts";
-import { chosenShape, type Deciders, withConstants } from "./deciders.ts";
+import { chosenShape, type Deciders, defaultOf, withConstants } from "./deciders.ts";
 import { jsonDepthMax } from "./limits.ts";
 import { readOwnValue } from "./own-values.ts";
 import { parseJson, propertyPath, RoundedNumber, shortened, tooDeepForJson } from "./parse-json.ts";
@@ -138,9 +138,11 @@ export class JsonReader {
     const values: Record<string, unknown> = type === undefined ? {} : { type };
     const bytesAsText = this.#bytesAsText;
     let deciders = withConstants(record, outer);
-    for (const { name, shape, isOptional, default: otherwise, isNullAbsent, decides } of record.fields) {
+    for (const field of record.fields) {
+      const { name, shape, isOptional, isNullAbsent, decides } = field;
       const written = isNullAbsent && json[name] === null ? undefined : json[name];
-      const given = written === undefined && otherwise !== undefined ? parseJson(otherwise) : written;
+      const otherwise = written === undefined ? defaultOf(field, deciders) : undefined;
+      const given = otherwise === undefined ? written : parseJson(otherwise);
       // The bytes of a default are always hexadecimal digits.
       this.#bytesAsText = bytesAsText && written !== undefined;
       if (given !== undefined || !isOptional)

@@ -40,9 +40,15 @@ export interface JsonField {
   readonly isOptional?: boolean;
   /** The JSON text that stands for the field if it is left out. */
   readonly default?: string;
+  /** The same for a field with `when`. It applies if the field that decides is there and `choice` has a case for it, or with `isNot` none. */
+  readonly conditionalDefault?: {
+    readonly text: string;
+    readonly choice: JsonChoiceShape<unknown>;
+    readonly isNot: boolean;
+  };
   /** `null` means the same as leaving the field out. */
   readonly isNullAbsent?: boolean;
-  /** The type of a later value depends on this one. */
+  /** The type or the default of a later value depends on this one. */
   readonly decides?: boolean;
 }
 
@@ -58,12 +64,12 @@ export interface JsonUnionShape {
 }
 
 /** A value whose type an earlier field decides on. */
-export interface JsonChoiceShape {
+export interface JsonChoiceShape<Value = number | string | null> {
   readonly kind: "choice";
   /** The name of the field, then the properties that lead to the value which decides. */
   readonly by: readonly string[];
   readonly cases: readonly {
-    readonly is: readonly (number | string | null)[];
+    readonly is: readonly Value[];
     readonly ranges: readonly { readonly min: number; readonly max: number }[];
     readonly shape: JsonShape;
   }[];

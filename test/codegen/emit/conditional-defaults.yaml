@@ -13,6 +13,8 @@ types:
   Small: { type: u8, range: ..2, example: 1, doc: "A number that is often 0." }
   Name: { type: string<u8>, example: a, doc: "A text." }
   Point: { doc: "A struct.", struct: { x: Cell, y: Cell } }
+  Options: { doc: "Has a flag.", struct: { isOn: { type: bool, doc: "Whether more follows." } } }
+  Colour: { doc: "An enum.", enum: u8, values: { Red: { tag: 0, doc: "One." }, Blue: { tag: 1, doc: "The other." } } }
   Scaled: { doc: "Depends on a field around it.", struct: { scale: { type: Cell, when: width, since: 2, default: 0 } } }
 
 messages:
@@ -34,9 +36,9 @@ messages:
       tag: 3
       doc: The condition is as new as the field.
       fields:
-        kind: { type: Small, since: 2, default: 0 }
-        cell: { type: Cell, when: kind=1, since: 2, default: 5 }
-        note: { type: "null<-1, string<i8>>", when: kind=1, since: 2, default: null, example: a, doc: "Absent by default." }
+        mode: { type: Small, since: 2, default: 0 }
+        cell: { type: Cell, when: mode=1, since: 2, default: 5 }
+        note: { type: "null<-1, string<i8>>", when: mode=1, since: 2, default: null, example: a, doc: "Absent by default." }
 
     Flagged:
       tag: 4
@@ -54,3 +56,18 @@ messages:
         first: { type: Cell, when: rest }
         second: { type: Cell, when: rest, since: 2, default: 3 }
         third: { type: Cell, when: rest, since: 3, default: 4 }
+
+    Kinds:
+      tag: 6
+      doc: Has conditions on other kinds of fields, and a default that is not in its shortest form.
+      fields:
+        options: Options
+        colour: Colour
+        label: Name
+        hasPoint: { type: bool, doc: "Whether a point follows." }
+        place: { type: Point, when: hasPoint }
+        a: { type: Cell, when: options.isOn, since: 2, default: 1 }
+        b: { type: Cell, when: colour=Blue, since: 2, default: 2 }
+        c: { type: Cell, when: label=a, since: 2, default: 3 }
+        d: { type: Cell, when: hasPoint, since: 2, default: 4 }
+        address: { type: ipv6, since: 2, default: "2001:0db8:0::1", example: "::1", doc: "An address." }

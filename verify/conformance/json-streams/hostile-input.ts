@@ -1,3 +1,7 @@
+import { recordsOf } from "../../../codegen/json/records.ts";
+import { fieldsOf } from "../../../codegen/model/measure.ts";
+import type { Model } from "../../../codegen/model/model.ts";
+
 /** Inputs near valid ones, for readers of JSON and of streams. */
 
 export function pick<Item>(items: readonly Item[], random: () => number): Item {
@@ -85,4 +89,14 @@ export function chunksOf(bytes: Uint8Array, sizeMax: number, random: () => numbe
   for (let at = 0; at < bytes.length; at += chunks.at(-1)?.length ?? 0)
     chunks.push(bytes.subarray(at, at + Math.floor(random() * (sizeMax + 1))));
   return chunks;
+}
+
+/** A text as a writer of the first version has it, without the fields of later ones. */
+export function olderJson(text: string, { all }: Model): string {
+  const later = new Set(
+    recordsOf(all).flatMap(({ step }) => fieldsOf(step).flatMap(({ name, since }) => (since > 1 ? [name] : []))),
+  );
+  return later.size === 0
+    ? text
+    : JSON.stringify(JSON.parse(text), (key, value) => (later.has(key) ? undefined : value));
 }

@@ -11,7 +11,7 @@ import { tries } from "../../../test/support/effort.ts";
 import { anySeed } from "../../../test/support/seed.ts";
 import { seededRandom } from "../../../test/support/seeded-random.ts";
 import { checkedSchemas, combinedSchemas, root } from "../codecs/schemas.ts";
-import { brokenJson, changedJson, damagedStream, faultyJson, pick } from "./hostile-input.ts";
+import { brokenJson, changedJson, damagedStream, faultyJson, olderJson, pick } from "./hostile-input.ts";
 import { answersOf, type Task } from "./other-languages.ts";
 import { readChunks } from "./properties.ts";
 import { jsonAnswers, sampleSchema, streamAnswers } from "./sample.ts";
@@ -95,7 +95,7 @@ function tasksOf(subject: Subject, random: () => number): readonly Task[] {
   const texts = frames.flatMap((frame) => {
     const text = subject.json.toJson(subject.codec.decode(frame));
     return [
-      text,
+      ...new Set([text, olderJson(text, subject.schema.model)]),
       changedJson(text, random),
       changedJson(text, random),
       changedJson(text, random),

@@ -5,9 +5,10 @@ import { someCombined } from "../../../test/support/combinations.ts";
 import { tries } from "../../../test/support/effort.ts";
 import { anySeed } from "../../../test/support/seed.ts";
 import { seededRandom } from "../../../test/support/seeded-random.ts";
-import { checkedSchemas, combinedSchemas, root } from "../codecs/schemas.ts";
+import { checkedSchema, checkedSchemas, combinedSchemas, root } from "../codecs/schemas.ts";
+import { olderJson } from "./hostile-input.ts";
 import { checkJson, checkStream } from "./properties.ts";
-import { randomFrames, subjectsOf } from "./subjects.ts";
+import { randomFrames, type Subject, subjectsOf } from "./subjects.ts";
 
 const folder = mkdtempSync(join(root, "verify/conformance/codecs/tmp-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -38,3 +39,18 @@ test.each([...checkedSchemas(tries(60)), ...combined])(
     expect(problems).toEqual([]);
   },
 );
+
+test(`JSON without the fields of later versions says the same as a frame without them (HAWSER_SEED=${seed})`, async () => {
+  const schema = checkedSchema("test/codegen/emit/conditional-defaults.yaml", 0);
+  const [subject] = (await subjectsOf(schema, folder)) as [Subject];
+  const { codec, json } = subject;
+  const older = randomFrames(subject, seededRandom(seed), 600).filter((frame) => frame[0] === 1);
+  expect(older.length).toBeGreaterThan(100);
+  for (const frame of older) {
+    const message = codec.decode(frame) as { readonly type: string };
+    const read = json.fromJson(olderJson(json.toJson(message), schema.model));
+    // No field demands one with `when: rest`, so it stays absent.
+    for (const version of message.type === "Short" ? [1] : [1, 2])
+      expect(codec.encode(read, version).slice()).toEqual(codec.encode(message, version).slice());
+  }
+});

@@ -132,7 +132,7 @@ func (s *wireJSONShapes) readRecord(j *wireJSON, record *wireJSONShape, hasType 
 			j.keys, j.items = slices.Delete(j.keys, null, null+1), slices.Delete(j.items, null, null+1)
 		}
 		given, value := j.get(field.name), target.Field(at)
-		if given.kind == 0 && field.otherwise != "" {
+		if given.kind == 0 && field.hasDefault(deciders) {
 			given, _ = wireJSONParse([]byte(field.otherwise))
 			j.keys, j.items = append(j.keys, field.name), append(j.items, given)
 		}

@@ -54,6 +54,11 @@ type wireJSONField struct {
 
 	// otherwise is the JSON text that stands for the field if it is left out.
 	otherwise string
+
+	// when limits otherwise to the values of an earlier field for which it has a case, or with isNot none.
+	when *wireJSONShape
+
+	isNot bool
 }
 
 type wireJSONCase struct {
@@ -98,8 +103,11 @@ func (j *wireJSON) shape() *wireJSONShape {
 	}
 	for _, field := range j.get("fields").items {
 		shape.names = append(shape.names, field.get("name").text)
+		conditional := field.get("conditionalDefault")
 		shape.fields = append(shape.fields, wireJSONField{
-			name: field.get("name").text, shape: field.get("shape").shape(), otherwise: field.get("default").text,
+			name: field.get("name").text, shape: field.get("shape").shape(),
+			otherwise: field.get("default").text + conditional.get("text").text,
+			when:      conditional.get("choice").shape(), isNot: conditional.get("isNot").kind == 't',
 			isOptional: field.get("isOptional").kind == 't', decides: field.get("decides").kind == 't',
 			isNullAbsent: field.get("isNullAbsent").kind == 't',
 		})
@@ -131,16 +139,7 @@ func (s *wireJSONShape) withConstants(deciders *wireJSONDeciders) *wireJSONDecid
 
 // chosen returns the shape that an earlier field has chosen.
 func (s *wireJSONShape) chosen(deciders *wireJSONDeciders) (*wireJSONShape, *WireError) {
-	for deciders != nil && deciders.name != s.by[0] {
-		deciders = deciders.outer
-	}
-	value := &wireJSON{}
-	if deciders != nil {
-		value = deciders.value
-	}
-	for _, name := range s.by[1:] {
-		value = value.get(name)
-	}
+	value := s.deciding(deciders)
 	if value.kind == '{' {
 		value = value.get("unknown")
 	}
@@ -186,4 +185,28 @@ type wireJSONLazyShapes struct {
 func (l *wireJSONLazyShapes) get(create func() *wireJSONShapes) *wireJSONShapes {
 	l.once.Do(func() { l.shapes = create() })
 	return l.shapes
+}
+
+// deciding returns the value that decides on a choice.
+func (s *wireJSONShape) deciding(deciders *wireJSONDeciders) *wireJSON {
+	for deciders != nil && deciders.name != s.by[0] {
+		deciders = deciders.outer
+	}
+	value := &wireJSON{}
+	if deciders != nil {
+		value = deciders.value
+	}
+	for _, name := range s.by[1:] {
+		value = value.get(name)
+	}
+	return value
+}
+
+// hasDefault says whether otherwise stands for the field if it is left out.
+func (f *wireJSONField) hasDefault(deciders *wireJSONDeciders) bool {
+	if f.when == nil {
+		return f.otherwise != ""
+	}
+	_, refused := f.when.chosen(deciders)
+	return f.when.deciding(deciders).kind != 0 && (refused != nil) == f.isNot
 }

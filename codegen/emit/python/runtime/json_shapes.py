@@ -155,6 +155,8 @@ class JsonShapes:
                 value.pop(name, None)
             if name not in value and "default" in field:
                 value[name] = parse(field["default"])
+            elif name not in value and (when := field.get("conditionalDefault")) and _holds(when, deciders):
+                value[name] = parse(when["text"])
             given = value.get(name, MISSING)
             is_optional = "isOptional" in field
             try:
@@ -224,23 +226,36 @@ class JsonShapes:
 
 
 def _chosen(choice: Shape, deciders: Deciders) -> Shape:
-    value: Any = deciders
-    for name in choice["by"]:
-        value = value.get(name, MISSING) if isinstance(value, dict) else MISSING
-    if isinstance(value, dict):
-        value = value.get("unknown")
+    value = _deciding(choice, deciders)
     by = ".".join(choice["by"])
     if value is MISSING:
         raise WireError("ERR_WIRE_INVALID_VALUE", "", 0, f"needs {by}")
-    is_number = isinstance(value, int | float)
-    shape: Shape | None = choice.get("otherwise")
-    for case in choice["cases"]:
-        if value in case["is"] or (is_number and any(one["min"] <= value <= one["max"] for one in case["ranges"])):
-            shape = case["shape"]
-            break
+    shape: Shape | None = _case_for(choice, value) or choice.get("otherwise")
     if shape is None:
         raise WireError("ERR_WIRE_UNKNOWN_DISCRIMINATOR", "", 0, f"has no type if {by} is {json.dumps(value)}")
     return shape
+
+
+def _holds(condition: Shape, deciders: Deciders) -> bool:
+    """Whether the earlier fields demand a value for a field with ``when``."""
+    value = _deciding(condition["choice"], deciders)
+    return value is not MISSING and (_case_for(condition["choice"], value) is None) is condition["isNot"]
+
+
+def _deciding(choice: Shape, deciders: Deciders) -> Any:
+    value: Any = deciders
+    for name in choice["by"]:
+        value = value.get(name, MISSING) if isinstance(value, dict) else MISSING
+    return value.get("unknown") if isinstance(value, dict) else value
+
+
+def _case_for(choice: Shape, value: Any) -> Shape | None:
+    is_number = isinstance(value, int | float)
+    for case in choice["cases"]:
+        if value in case["is"] or (is_number and any(one["min"] <= value <= one["max"] for one in case["ranges"])):
+            shape: Shape = case["shape"]
+            return shape
+    return None
 
 
 def _scalar(value: Any, shape: Shape) -> Any:

@@ -58,6 +58,7 @@ pub enum Shape {
 pub enum Is {
     Between(i64, i64),
     Text(&'static str),
+    False,
     Null,
     Other,
 }
@@ -67,6 +68,8 @@ pub struct Field {
     shape: Shape,
     /// The JSON text that stands for the field if it is left out.
     default: Option<&'static str>,
+    /// The default applies only if the earlier field of this choice is there, and the flag says whether it has a case.
+    when: Option<(Shape, bool)>,
     is_null_absent: bool,
     decides: bool,
 }
@@ -76,6 +79,7 @@ pub const fn field(name: &'static str, shape: Shape) -> Field {
         name,
         shape,
         default: None,
+        when: None,
         is_null_absent: false,
         decides: false,
     }
@@ -85,6 +89,13 @@ impl Field {
     pub const fn or(self, default: &'static str) -> Self {
         Self {
             default: Some(default),
+            ..self
+        }
+    }
+
+    pub const fn when(self, choice: Shape, has_case: bool) -> Self {
+        Self {
+            when: Some((choice, has_case)),
             ..self
         }
     }
@@ -318,12 +329,7 @@ impl Context {
         let Shape::Choice { by, cases } = shape else {
             return Ok(shape);
         };
-        let nearest = self
-            .deciders
-            .iter()
-            .rfind(|(name, _)| *name == by[0])
-            .map_or(&Node::Missing, |(_, node)| node);
-        let value = match by[1..].iter().fold(nearest, |node, name| node.get(name)) {
+        let value = match self.deciding(by) {
             object @ Node::Object(_) => object.get("unknown"),
             value => value,
         };
@@ -339,6 +345,7 @@ impl Context {
                 (*min..=*max).contains(&(*number as i64))
             }
             (Is::Text(text), _) => value.as_str() == Some(text),
+            (Is::False, _) => matches!(value, Node::Bool(false)),
             (is, _) => matches!((is, value), (Is::Other, _) | (Is::Null, Node::Null)),
         };
         let Some((_, chosen)) = cases.iter().find(|(values, _)| values.iter().any(fits)) else {
@@ -349,6 +356,23 @@ impl Context {
             ));
         };
         self.chosen(chosen)
+    }
+
+    fn deciding(&self, by: &[&str]) -> &Node {
+        let nearest = self
+            .deciders
+            .iter()
+            .rfind(|(name, _)| *name == by[0])
+            .map_or(&Node::Missing, |(_, node)| node);
+        by[1..].iter().fold(nearest, |node, name| node.get(name))
+    }
+
+    /// Whether the default stands for a field that is left out.
+    fn has_default(&self, field: &Field) -> bool {
+        let Some((choice @ Shape::Choice { by, .. }, has_case)) = &field.when else {
+            return true;
+        };
+        !matches!(self.deciding(by), Node::Missing) && self.chosen(choice).is_ok() == *has_case
     }
 }
 
@@ -366,7 +390,7 @@ impl<'a> Fields<'a> {
             given => given,
         };
         let value = match (given, field.default) {
-            (Node::Missing, Some(default)) => {
+            (Node::Missing, Some(default)) if self.context.has_default(field) => {
                 self.context.read(&parse(default.as_bytes())?, &field.shape)
             }
             _ => self.context.read(given, &field.shape),
