@@ -1,3 +1,4 @@
+import { shortestIpv6 } from "../model/ipv6.ts";
 import { baseOf, fieldsOf, isProperty, keepsTag, typeNamed } from "../model/measure.ts";
 import type {
   ChoiceStep,
@@ -16,7 +17,7 @@ import { physicalOf, rawOf } from "../model/scaling.ts";
 import { unlistedTag } from "../model/unused-tag.ts";
 import type { SchemaValue } from "../schema/document.ts";
 import { ExampleGrowth } from "./example-growth.ts";
-import { constantOf, shortestIpv6 } from "./forms.ts";
+import { constantOf } from "./forms.ts";
 import { chosenBy, deciding, isAnnounced, type Known, knownAs } from "./names.ts";
 import { familyOf } from "./read-frame.ts";
 import type { Value, ValueRecord } from "./value.ts";

@@ -1,4 +1,4 @@
-import { shortestIpv6 } from "../interpret/forms.ts";
+import { shortestIpv6 } from "../model/ipv6.ts";
 import type { SchemaValue } from "../schema/document.ts";
 import { bytesOf } from "./constants.ts";
 import type { Shape, Shapes } from "./shapes.ts";
