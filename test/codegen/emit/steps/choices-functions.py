@@ -17,7 +17,7 @@ def read_backwards(frame: bytes, at: int, end: int) -> tuple[str, int]:
 def write_backwards(value: str, at: int, memory: dict[str, int]) -> bytes:
     if len(value) > 255:
         raise ValueError("has more than 255 characters")
-    return bytes((len(value), *(ord(letter) & 0xFF for letter in reversed(value))))
+    return bytes((len(value), *(ord(letter) & 0xFF for letter in value[::-1])))
 
 
 def xor(data: bytes) -> bytes:
