@@ -256,7 +256,7 @@ function tagsSchema({ tags, family }: JsonRecord): JsonSchema {
   return listed.length === 0 ? {} : { not: { enum: listed } };
 }
 
-/** Says when a field with `when` is there. For one with a default that depends on the version, which JSON does not name. */
+/** Says when a field with `when` is there. A field with a default gets no rule, because JSON does not name the version. */
 function presenceRules(part: Part, record: JsonRecord): readonly JsonSchema[] {
   const { step } = part;
   if (step.kind !== "optional" || step.by.kind === "prefix" || part.default !== undefined) return [];

@@ -95,7 +95,7 @@ export async function visitRows({ rows }: StoredTable, visit: (text: RowText, ke
 
 function lostField(row: Row, kept: Row): string | undefined {
   const changed = Object.keys(row).filter((name) => !isDeepStrictEqual(row[name], kept[name]));
-  // An absent field with `when` reads as its default, which is seldom the loss.
+  // An absent field with `when` also differs, because the older version gives its default. So a field with a value comes first.
   return changed.find((name) => row[name] !== undefined) ?? changed[0];
 }
 

@@ -126,8 +126,8 @@ export function versionInRefusal(text: string): number | undefined {
 }
 
 /**
- * Whether a frame of another version has all of a message. It may read differently and still do: a version without a field gives
- * its default even where its `when` does not hold, and the message's own version drops that again.
+ * Whether a frame of another version has all of a message. The two may read differently without a loss: a version without a
+ * field gives its default even where its `when` does not hold, and the message's own version drops that default again.
  */
 export function saysAll(
   codec: FamilyCodec,
