@@ -46,8 +46,8 @@ const schemas = [
 
 const allSchemas = [...schemas, ...protocolSchemas, ...foreignFormats, rareSchema, ...composingSchemas];
 
-/** In narrowing.yaml fields depend on one another, so that the smallest value of each does not make a message. */
-const withLeastValues = schemas.filter((file) => !file.endsWith("/narrowing.yaml"));
+/** In two schemas fields depend on one another, so that the smallest value of each does not make a message. */
+const withLeastValues = schemas.filter((file) => !/\/(narrowing|conditional-defaults)\.yaml$/.test(file));
 
 describe.each(allSchemas)("the manual of %s", (file) => {
   const document = documentOf(readFileSync(join(root, file), "utf8"), file);
