@@ -61,7 +61,10 @@ export function hasConditionalDefault({ step, default: given = null }: Part): bo
   return given !== null && (step.kind === "lacking" ? step.step : step).kind === "optional";
 }
 
-/** Of the fields that a flag announces, the one that sets it. A default does not show that the flag was set. */
+/**
+ * Returns the field whose presence makes encoders set a flag. It prefers a field without a default, because decoders can give a
+ * default even where the flag was not set.
+ */
 export function flagSource(announced: readonly Part[]): Part | undefined {
   return announced.find((part) => !hasConditionalDefault(part)) ?? announced[0];
 }

@@ -11,6 +11,7 @@ const bills = [0, 1].map((kind) => ({ invoice: { id: kind, state: "Open", kind }
 
 test.each([
   ["a condition", "when: kind=1", 1],
+  // Version 1 would turn an absent value into the default, so this field refuses the way back.
   ["when: rest", "when: rest", 2],
 ])("a new field with %s takes the JSON of old callers, and their keys", async (_, when, back) => {
   const start = newStore();
@@ -47,4 +48,12 @@ test("a key gives its first answer to the same JSON after an upgrade that drops 
   await running.server.upgrade();
   expect(await running.post("/commands/Bill", bill(7), "bill")).toMatchObject({ status: 200, body });
   expect((await running.post("/commands/Bill", bill(8), "bill")).status).toBe(422);
+});
+
+test("a waiting job whose new field with a condition is absent goes back to version 1", async () => {
+  const fields = "Charges., fields: { n: N, fee: { type: N, when: n=9, since: 2, default: 5 }";
+  const running = await newStore()(release(await edited(/Charges., fields: { n: N/, fields, 2), { oldestVersion: 1 }));
+  await running.submit({ type: "Order", n: 7 });
+  await running.server.upgrade({ version: 1 });
+  expect(await running.work("Charge")).toMatchObject({ n: 7 });
 });

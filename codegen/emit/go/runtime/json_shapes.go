@@ -103,6 +103,7 @@ func (j *wireJSON) shape() *wireJSONShape {
 	}
 	for _, field := range j.get("fields").items {
 		shape.names = append(shape.names, field.get("name").text)
+		// The generator gives a field only one of the two defaults, so the other text is empty.
 		conditional := field.get("conditionalDefault")
 		shape.fields = append(shape.fields, wireJSONField{
 			name: field.get("name").text, shape: field.get("shape").shape(),
