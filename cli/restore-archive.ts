@@ -14,6 +14,8 @@ interface Choices {
   readonly "if-archived"?: boolean | undefined;
 }
 
+const CLOCKS_APART_MS = 60_000;
+
 /** Without an engine it only checks. */
 export async function restoreArchive(
   source: string,
@@ -22,6 +24,11 @@ export async function restoreArchive(
   output: CommandOutput,
 ): Promise<ExitCode> {
   const wanted = { ...wantedAt(choices.at), chain: choices.chain };
+  // A mistyped year or zone would restore the very state that the operator wants to leave out.
+  if (wanted.atUnixMs !== undefined && wanted.atUnixMs > Date.now() + CLOCKS_APART_MS)
+    throw new CommandError(
+      `--at is ${timeOf(wanted.atUnixMs)}, which is in the future: give an earlier time or an entry, or no --at for the newest state`,
+    );
   // The key is read as the server reads it, so that the same variable or file gives the same key.
   const key = secretOfServer("backupKey");
   const archive = new Archive(source, key);
@@ -82,7 +89,7 @@ function wantedAt(text: string | undefined): Wanted {
   // `Date.parse` takes the 30th of February for a day in March.
   if (!Number.isNaN(atUnixMs) && new Date(`${date}`).toJSON().startsWith(`${date}`)) return { atUnixMs };
   throw new CommandError(
-    `--at is ${JSON.stringify(text)}, it must be an entry, or a time with a zone such as 2030-01-01T12:00:00Z`,
+    `--at is ${JSON.stringify(text)}, it must be an entry, or a time with a zone such as 2026-01-01T12:00:00Z`,
   );
 }
 

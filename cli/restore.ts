@@ -28,7 +28,7 @@ Options:
   --check                 only check the backup, and say what it contains
   --move                  keep the sessions. It needs a backup from hawser backup --final
   --end-sessions          restore a final backup like any other. Use it if a store has served since the move
-  --at TIME|ENTRY         an earlier state: 2030-01-01T12:00:00Z, or the number of the last entry to keep
+  --at TIME|ENTRY         an earlier state: 2026-01-01T12:00:00Z, or the number of the last entry to keep
   --chain NAME            choose a history, if several servers have written to the archive
   --list                  show the chains of the archive, with the entries and times that each has
   --if-empty              succeed and change nothing if the store has data, as a start script needs it
@@ -44,7 +44,7 @@ Exit codes: 0 done; 1 the backup is damaged; 2 the command could not run.
 
 Examples:
   hawser restore shop.backup --data /var/lib/shop
-  hawser restore s3://backups/shop --data /var/lib/shop --at 2030-01-01T12:00:00Z`,
+  hawser restore s3://backups/shop --data /var/lib/shop --at 2026-01-01T12:00:00Z`,
 
   async run(args, output) {
     try {

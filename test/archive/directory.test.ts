@@ -105,6 +105,8 @@ test("a restore gives the newest state, that of an entry, and that of a time", a
   );
   for (const wrong of ["2030-01-01 12:00", "2030-02-30T12:00:00Z", "yesterday"])
     expect(await restore(at("archive"), "--check", "--at", wrong)).toEqual(saying(2, "a time with a zone"));
+  const inAnHour = new Date(Date.now() + 3_600_000).toISOString();
+  expect(await restore(at("archive"), "--check", "--at", inAnHour)).toEqual(saying(2, "in the future"));
 });
 
 test("a restored store ends the sessions, gives no id again, and goes on in the same archive", async () => {
