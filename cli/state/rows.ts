@@ -25,7 +25,8 @@ Options:
   --to KEY            the highest key to print
   --after KEY         continues a list after this key
   --reverse           begins with the highest key
-  --put               adds or replaces the rows of FILE or standard input, one on each line. You may repeat an import
+  --put               adds or replaces the rows of FILE or standard input, one on each line. You may repeat an import.
+                      It does not move context.id, so a new id can overwrite an imported row
   --new               leaves a row as it is if its key exists
   --was ROW           puts one row, and only if the stored one is still this JSON
   --delete            deletes the row with this whole key
