@@ -7,9 +7,10 @@ export function schemaWarnings(schema: Parameters<typeof exampleWarnings>[0]): r
   return [...graveLints(schema), ...exampleWarnings(schema)];
 }
 
-/** The lints of which `check` and `generate` warn too: checksums that cover nothing, and claims that can get a caller refused. */
+/** The lints of which `check` and `generate` warn too: checksums that cover nothing, claims that can get a caller refused, and defaults that set a flag. */
 export function graveLints({ text, file }: { readonly text: string; readonly file: string }): readonly Diagnostic[] {
   // Lints load the schema again, which most schemas can spare.
-  const lints = /check|caller/.test(text) ? lintSchema(text, file).diagnostics : [];
-  return lints.filter(({ rule }) => ["L023", "L025", "L027", "L028"].includes(rule));
+  const isPossible = /check|caller/.test(text) || (/\bwhen\W?:/.test(text) && text.includes("default"));
+  const lints = isPossible ? lintSchema(text, file).diagnostics : [];
+  return lints.filter(({ rule }) => ["L023", "L025", "L027", "L028", "L029"].includes(rule));
 }

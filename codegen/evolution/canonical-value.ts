@@ -76,3 +76,40 @@ function entriesOf(value: SchemaValue): [string, SchemaValue][] {
 function isSequence(value: SchemaValue): value is readonly SchemaValue[] {
   return Array.isArray(value);
 }
+
+/** A canonical value for people: with the names of fields, cases and enum values in place of positions and tags. */
+export function namedValue(value: JsonValue, step: Step, version: VersionModel): JsonValue {
+  const base = baseOf(step, version);
+  const items: readonly JsonValue[] = Array.isArray(value) ? value : [value];
+  if (value === null) return null;
+  switch (base.kind) {
+    case "number":
+      return (base.value === "name" && base.names?.find(({ number }) => number === value)?.name) || value;
+    case "list": {
+      const named = (item: JsonValue) => namedValue(item, base.item, version);
+      if (base.key === undefined) return items.map(named);
+      return Object.fromEntries(
+        (items as readonly (readonly [string, JsonValue])[]).map(([key, item]) => [key, named(item)]),
+      );
+    }
+    case "choice": {
+      const chosen = base.by.kind === "part" ? undefined : base.cases.find(({ is }) => is[0] === items[0])?.step;
+      if (chosen?.kind !== "sequence") return value;
+      return { type: chosen.type?.name ?? "", ...namedFields(items.slice(1), chosen, version) };
+    }
+    case "sequence":
+      return namedFields(items, base, version);
+    case "optional":
+    case "scope":
+      return namedValue(value, base.step, version);
+    default:
+      return value;
+  }
+}
+
+function namedFields(values: readonly JsonValue[], sequence: SequenceStep, version: VersionModel) {
+  const parts = fieldsOf(sequence).filter(isProperty);
+  return Object.fromEntries(
+    parts.map(({ name = "", step }, index) => [name, namedValue(values[index] ?? null, step, version)]),
+  );
+}

@@ -2,7 +2,8 @@ import { deciderText, valueTexts } from "../model/conditions.ts";
 import { baseOf, fieldsOf } from "../model/measure.ts";
 import type { Part, Presence, SequenceStep, Step } from "../model/model.ts";
 import { child } from "../schema/schema-source.ts";
-import { canonicalJson } from "./canonical-json.ts";
+import { canonicalJson, type JsonValue } from "./canonical-json.ts";
+import { namedValue } from "./canonical-value.ts";
 import { type Comparison, newVersionHint, removalHint } from "./comparison.ts";
 import type { Place } from "./findings.ts";
 import type { ProjectedVersion } from "./projected-version.ts";
@@ -153,7 +154,11 @@ function compareField(comparison: Comparison, owner: FieldOwner, before: Field, 
     const change = `${after.step.isKept ? "is now" : "is no longer"} part of the message: the bytes stay, its type changes`;
     findings.report("C030", "refused", place, change, "put it back, or allow it with --allow-source");
   }
-  compareLack(comparison, owner, after.name, lackOf(before), lackOf(after));
+  compareLack(comparison, owner, after.name, lackOf(before, comparison.before), lackOf(after, comparison.after));
+}
+
+function defaultText({ default: value = null, step }: Field, { version }: ProjectedVersion): string {
+  return JSON.stringify(namedValue(value as JsonValue, step, version));
 }
 
 /** What decides on a field besides its type: whether it is there, and whether a program says its value. */
@@ -182,9 +187,14 @@ function conditionText(by: Presence): string {
   return `, when ${deciderText(by)}${values}`;
 }
 
-function lackOf({ name, default: value, isIgnorable: ignorable }: Field): LackProjection {
+/** `shown`: the default for people, if the version has the field and so knows its type. */
+type Lack = LackProjection & { readonly shown?: string };
+
+function lackOf(field: Field, from: ProjectedVersion): Lack {
+  const { name, default: value, isIgnorable: ignorable } = field;
   return {
     name,
+    shown: defaultText(field, from),
     ...(value === undefined ? {} : { default: value as NonNullable<LackProjection["default"]> }),
     ...(ignorable ? { ignorable } : {}),
   };
@@ -202,17 +212,11 @@ function compareLacks(comparison: Comparison, owner: FieldOwner): void {
   }
 }
 
-function compareLack(
-  { findings }: Comparison,
-  owner: FieldOwner,
-  name: string,
-  before: LackProjection,
-  after: LackProjection,
-): void {
+function compareLack({ findings }: Comparison, owner: FieldOwner, name: string, before: Lack, after: Lack): void {
   const { label, pointer } = fieldPlace(owner, name);
   if (canonicalJson(before.default ?? null) !== canonicalJson(after.default ?? null)) {
-    const text = ({ default: value }: LackProjection) =>
-      value === undefined ? "no default" : `default ${canonicalJson(value)}`;
+    const text = ({ default: value, shown }: Lack) =>
+      value === undefined ? "no default" : `default ${shown ?? canonicalJson(value)}`;
     const hint = "readers of a version without the field rely on it; put it back";
     const place = { label, pointer: `${pointer}/default` };
     findings.report("C042", "refused", place, `had ${text(before)} and has ${text(after)}`, hint);
@@ -279,7 +283,7 @@ function reportAdded(comparison: Comparison, owner: FieldOwner, field: Field): v
   const place = fieldPlace(owner, field.name);
   const named = { label: `field ${place.label}`, pointer: place.pointer };
   if (comparison.isDraft) {
-    const otherwise = isOptional(field) ? "absent" : canonicalJson(field.default ?? null);
+    const otherwise = isOptional(field) ? "absent" : defaultText(field, comparison.after);
     // All versions share one type, in which a default does not make the field optional.
     const isRequired = field.default !== undefined && field.step.kind !== "optional" && field.role === undefined;
     const duty = isRequired ? "; TypeScript programs must give it, also for those" : "";

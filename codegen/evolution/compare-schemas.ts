@@ -3,6 +3,7 @@ import type { SchemaDocument } from "../schema/document.ts";
 import { child, type SchemaSource } from "../schema/schema-source.ts";
 import { pointerInTables } from "../schema/table-rows.ts";
 import type { Baseline, BaselineVersion } from "./baseline.ts";
+import { compareIdleFields } from "./compare-idle-fields.ts";
 import { compareUse } from "./compare-types.ts";
 import { compareVersions } from "./compare-versions.ts";
 import type { EvolutionRuleId } from "./evolution-rules.ts";
@@ -86,6 +87,7 @@ function compareVersion(baseline: Baseline, current: SchemaState, number: number
 
 function compareFrozen(known: BaselineVersion, current: SchemaState, number: number): Findings {
   const findings = compareProjections(known.projection, current, number, false);
+  compareIdleFields(known, current.document, number, findings);
   const isSame = findings.list.every(({ rule }) => keepsExamples.includes(rule));
   if (isSame) compareExamples(known, exampleDigests(current.document, number), findings);
   return findings;

@@ -24,7 +24,8 @@ export function compareUse(comparison: Comparison, before: Step, after: Step, pl
   }
   const blamed = blame(comparison, before, after, place);
   if (from.type !== to.type || isRetyped(comparison, from.step, to.step)) {
-    const change = `was ${fullText(blamed.before, comparison.before)} and is ${fullText(blamed.after, comparison.after)}`;
+    const [was, is] = [fullText(blamed.before, comparison.before), fullText(blamed.after, comparison.after)];
+    const change = was === is ? `is ${is}, and a type in it has other bytes` : `was ${was} and is ${is}`;
     const rule = isResigned(from.step, to.step) ? "C044" : "C001";
     comparison.findings.report(rule, "refused", blamed.place, change, putBack(before, comparison.before));
     return;

@@ -12,7 +12,10 @@ import { versionOf } from "./projection.ts";
  * example of a case's fields.
  */
 export function exampleDigests(document: SchemaDocument, number: number): Readonly<Record<string, string>> {
-  const version = versionOf(document, number);
+  return exampleDigestsIn(versionOf(document, number));
+}
+
+export function exampleDigestsIn(version: VersionModel): Readonly<Record<string, string>> {
   const examples = new Examples(version);
   const ofMessages = version.families.flatMap((family) =>
     sequencesOf(family.frame).flatMap((message) => examples.ofMessage(family, message)),

@@ -57,6 +57,7 @@ export const lockShape: object = {
       },
       {
         wire: { type: "integer" },
+        idle: names,
         tables: mapOf(
           objectOf(
             { tag: { type: "integer" }, row: { type: "string" }, key: names, indexes: mapOf(names) },

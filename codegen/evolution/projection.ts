@@ -26,6 +26,7 @@ import { isIntegerRange, parseRange } from "../schema/rules/integer-range.ts";
 import { visitType } from "../schema/rules/rule-context.ts";
 import type { JsonValue } from "./canonical-json.ts";
 import { canonicalValue } from "./canonical-value.ts";
+import { idleLabels } from "./idle-fields.ts";
 import { projectService, type ServiceProjection } from "./service-projection.ts";
 
 /**
@@ -45,6 +46,8 @@ export interface VersionProjection extends ServiceProjection {
   readonly types: Readonly<Record<string, TypeProjection>>;
   /** Flows, with only those answers that the version has. */
   readonly flows: Readonly<Record<string, FlowProjection>>;
+  /** Flags and lengths that only fields of other versions use, which are no part of their messages. */
+  readonly idle?: readonly string[];
 }
 
 export interface FrameProjection {
@@ -179,6 +182,7 @@ class Projector {
     const { versions, messages, types } = this.#document;
     const { packing = "byte", wire } = versions[String(this.#number)] ?? {};
     const used = this.#usedTypes();
+    const idle = idleLabels({ ...this.#version, types: this.#version.types.filter(({ name }) => used.has(name)) });
     return {
       packing,
       ...(wire === undefined || wire === this.#number ? {} : { wire }),
@@ -199,6 +203,7 @@ class Projector {
           ]),
       ),
       flows: this.#flows(),
+      ...(idle.length === 0 ? {} : { idle }),
     };
   }
 

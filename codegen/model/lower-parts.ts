@@ -268,7 +268,12 @@ export class PartLowering {
     if (when === "rest") return { kind: "rest" };
     const { is, isNot, ...field } = conditionOf(when);
     const by = this.#decider(field);
-    if (is !== undefined) return { ...by, ...this.#values(by, is), ...(isNot ? { isNot } : {}) };
+    if (is !== undefined) {
+      const base = this.#baseOf(by);
+      // `flag=true` is the same condition as `flag`, but leaves the flag in the value.
+      if (base?.kind === "number" && base.value === "boolean") return by;
+      return { ...by, ...this.#values(by, is), ...(isNot ? { isNot } : {}) };
+    }
     const step = this.#earlier.get(by.part)?.step;
     // A flag says nothing else, so the encoder sets it. Other numbers stay in the value.
     if (step?.kind === "number" && step.value === "boolean") this.#use(by.part);
@@ -292,10 +297,14 @@ export class PartLowering {
     return (this.#earlier.get(part) ?? this.#outer.find(({ name }) => name === part))?.step;
   }
 
-  /** What a condition or a case lists, as numbers unless a text decides. */
-  #values({ part, decider = this.#stepOf(part) }: Decider, written: readonly Plain[]): Pick<Case, "is" | "ranges"> {
+  #baseOf({ part, decider = this.#stepOf(part) }: Decider): Step | undefined {
     const step = decider?.kind === "optional" ? decider.step : decider;
-    const base = step?.kind === "named" ? this.#withoutAlias({ kind: "named", name: step.name }) : step;
+    return step?.kind === "named" ? this.#withoutAlias({ kind: "named", name: step.name }) : step;
+  }
+
+  /** What a condition or a case lists, as numbers unless a text decides. */
+  #values(by: Decider, written: readonly Plain[]): Pick<Case, "is" | "ranges"> {
+    const base = this.#baseOf(by);
     if (base?.kind === "number") return integerValues(written, base);
     const definition = base?.kind === "named" ? this.#context.document.types[base.name] : undefined;
     if (definition === undefined || !("enum" in definition)) return { is: written };

@@ -129,6 +129,8 @@ describe("a field with a condition and a default", () => {
     ["an earlier field says no to some", "010200", "0202000102"],
     ["a new field says no", "0103", "020300"],
     ["a flag of older fields says no", "010400", "020400"],
+    ["a flag that stays in the message says no", "010700", "020700"],
+    ["a flag that stays in the message says yes", "010701", "02070164"],
     ["the message ends early", "0105", "0305"],
     ["the message ends late", "010509", "0305090304"],
   ])("is written in a later version where %s", (_, older, newer) => {

@@ -55,6 +55,19 @@ describe("changes", () => {
     const sorted = parseLock(canonicalJson(lock), "shop", to.document);
     expect(findings(lockBaseline(sorted)), "with sorted keys").toEqual(findings(lockBaseline(lock)));
   });
+
+  test("a lock that lists no idle fields takes those that its examples already lack", () => {
+    const name = "C030-flag-that-nothing-uses-any-more.yaml";
+    const { before } = statesIn(readFileSync(new URL(name, directory), "utf8"));
+    const loaded = loadSchema(before, name);
+    if (!loaded.ok) throw new Error(renderDiagnostics(loaded.diagnostics));
+    const { document } = loaded;
+    const lock = JSON.parse(lockText(withVersion(undefined, document, 1, [])));
+    expect(lock.versions[1].projection.idle).toEqual(["Action.Power.isOn"]);
+    delete lock.versions[1].projection.idle;
+    const baseline = lockBaseline(parseLock(JSON.stringify(lock), "shop"));
+    expect(compareSchemas(baseline, { document, source: sourceOf(before) })).toEqual([]);
+  });
 });
 
 /**

@@ -21,7 +21,8 @@ export type LintId =
   | "L025"
   | "L026"
   | "L027"
-  | "L028";
+  | "L028"
+  | "L029";
 
 export interface Lint {
   /** The subject of the lint in one or two words. Every diagnostic shows it. */
@@ -131,5 +132,11 @@ export const lints: Readonly<Record<LintId, Lint>> = {
     summary: "A claim that is removed is `ignorable`.",
     reason:
       "Tokens and files still have it, and their callers would be refused. `check` and `generate` also warn of this.",
+  },
+  L029: {
+    topic: "default of a flag",
+    summary: "A default does not set a flag.",
+    reason:
+      "A message whose flag is off would have it on in another version. `check` and `generate` also warn of this.",
   },
 };

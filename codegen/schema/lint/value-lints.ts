@@ -1,8 +1,10 @@
 import type { TypeExpression } from "../../model/type-expression.ts";
 import type { SchemaValue } from "../document.ts";
+import { fieldSequences } from "../rules/field-sequences.ts";
+import { isFlag, valueFields } from "../rules/value-fields.ts";
 import { type LintContext, typedThings } from "./lint-context.ts";
 
-/** L018 and L021: examples are informative, and patterns are safe to match. */
+/** L018, L021 and L029: examples are informative, patterns are safe to match, and defaults set no flags. */
 export function lintValues(context: LintContext): void {
   for (const group of context.schema.groups) {
     for (const { name, pointer, definition, site, lifetime } of group.fields) {
@@ -18,6 +20,28 @@ export function lintValues(context: LintContext): void {
     if (definition.pattern === undefined || !repeatsRepetition(definition.pattern)) continue;
     const message = "this repeats a group that holds a repetition, which can take exponential time";
     context.reportValue("L021", `${pointer}/pattern`, message, "write it without one of the two");
+  }
+  lintFlagDefaults(context);
+}
+
+/** Encoders set a flag if its fields have values. Unless one of these is in all versions, a default is all that they see. */
+function lintFlagDefaults(context: LintContext): void {
+  const { schema } = context;
+  const reported = new Set<string>();
+  for (const { entries } of fieldSequences(schema)) {
+    const fields = entries.map(({ field }) => field);
+    for (const flag of fields.filter((field) => isFlag(field.site.type) && !valueFields(schema).has(field))) {
+      const announced = fields.filter(({ definition: { when } }) => when?.split(/ *=/)[0] === flag.name);
+      if (announced.some(({ definition }) => definition.default === undefined)) continue;
+      for (const { name, pointer, definition, lifetime } of announced) {
+        const since = Number.isFinite(lifetime.removed) ? lifetime.removed : lifetime.since;
+        if (definition.default === null || !context.isOpen({ since }) || reported.has(pointer)) continue;
+        reported.add(pointer);
+        const message = `the default of "${name}" sets "${flag.name}" in a message of a version without "${name}"`;
+        const hint = `write default: null, or when: ${flag.name}=true at all of its fields to keep it in the message`;
+        context.reportValue("L029", `${pointer}/default`, message, hint);
+      }
+    }
   }
 }
 

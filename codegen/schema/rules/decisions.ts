@@ -33,6 +33,10 @@ export class Decisions {
     this.#range = integer && integerRangeOf(integer, context.baseOf(field.site.type)?.longer);
   }
 
+  get isFlag(): boolean {
+    return this.#type !== undefined && isFlag(this.#type);
+  }
+
   /** Why the field cannot have some values. Without values the condition is that it is not 0. */
   problems(is: readonly Plain[] | undefined, isComparison: boolean): readonly Problem[] {
     const { name, site } = this.#field;
@@ -44,7 +48,7 @@ export class Decisions {
       if (is !== undefined && !isComparison) return [];
       return [[`"${name}" is a text, so it needs a value`, `write when: ${name}=VALUE`]];
     }
-    if (isFlag(type))
+    if (this.isFlag)
       return is === undefined ? [] : [[`"${name}" is true or false, not a number`, `write when: ${name}`]];
     if (range === undefined)
       return [

@@ -172,7 +172,9 @@ class ReferenceRule {
     const condition = conditionOf(when);
     const earlier = this.#decider(condition, pointer);
     if (earlier === undefined) return;
-    const problems = new Decisions(this.#context, earlier).problems(condition.is, /^[^=]*[<>]/.test(when));
+    const decisions = new Decisions(this.#context, earlier);
+    if (decisions.isFlag && /^[\w.]+ *= *true$/.test(when)) return;
+    const problems = decisions.problems(condition.is, /^[^=]*[<>]/.test(when));
     for (const problem of problems) this.#context.reportValue("P002", pointer, ...problem);
   }
 

@@ -71,3 +71,10 @@ messages:
         c: { type: Cell, when: label=a, since: 2, default: 3 }
         d: { type: Cell, when: hasPoint, since: 2, default: 4 }
         address: { type: ipv6, since: 2, default: "2001:0db8:0::1", example: "::1", doc: "An address." }
+
+    Switched:
+      tag: 7
+      doc: Keeps an old flag in the message.
+      fields:
+        isOn: { type: bool, doc: "Whether it shines." }
+        level: { type: Cell, when: isOn=true, since: 2, default: 100 }
