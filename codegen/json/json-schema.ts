@@ -1,6 +1,6 @@
 import { type AcceptedValues, acceptedValues, integerBounds } from "../model/accepted-values.ts";
 import { isAmong, type Values } from "../model/conditions.ts";
-import { baseOf, fieldsOf, isProperty, leastBits, refusedAsUnknown } from "../model/measure.ts";
+import { baseOf, fieldsOf, isProperty, leastBits } from "../model/measure.ts";
 import type {
   BytesStep,
   ChoiceStep,
@@ -10,6 +10,7 @@ import type {
   Model,
   NumberStep,
   Part,
+  Plain,
   SequenceType,
   Step,
   VersionModel,
@@ -198,7 +199,7 @@ class Schemas {
     }
     const known = typesOf(messagesOf(step));
     if (!step.keepsUnknown || by.tag.kind !== "number") return this.#dialect.union(around.typeName, known);
-    const tags = integerSchema(integerBounds(by.tag), refusedAsUnknown(step).map(Number));
+    const tags = integerSchema(integerBounds(by.tag), step.keepsInvalid ? [] : lastingTags(step).map(Number));
     const unknown = this.#dialect.scalar(tags, { ...by.tag, value: "number" });
     return this.#dialect.union(
       around.typeName,
@@ -252,8 +253,16 @@ function accepted(step: Step, { all, parts }: Surroundings): AcceptedValues {
 /** The tags of a message that has several. */
 function tagsSchema({ tags, family }: JsonRecord): JsonSchema {
   if (!tags?.isOther) return { enum: tags?.is };
-  const listed = (family && choiceOf(family.frame))?.cases.flatMap(({ is }) => is) ?? [];
+  const choice = family && choiceOf(family.frame);
+  const listed = choice === undefined ? [] : lastingTags(choice);
   return listed.length === 0 ? {} : { not: { enum: listed } };
+}
+
+/** The tags that no version takes for unknown ones. */
+function lastingTags({ cases }: ChoiceStep): readonly Plain[] {
+  const typed = cases.flatMap(({ is, step }) => (step.kind === "sequence" && step.type ? [{ is, ...step.type }] : []));
+  const first = typed.reduce((least, { since }) => Math.min(least, since), Number.POSITIVE_INFINITY);
+  return typed.flatMap(({ is, since, removed }) => (since === first && removed === undefined ? is : []));
 }
 
 /** Says when a field with `when` is there. A field with a default gets no rule, because JSON does not name the version. */

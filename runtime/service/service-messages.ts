@@ -78,7 +78,8 @@ export class ServiceMessages {
    */
   otherFrames(family: ServiceFamily, frame: Uint8Array): readonly Uint8Array[] {
     const { versions } = this.#definition;
-    const known = versions.flatMap((version) => this.reworded(family, frame, version) ?? []);
+    const reworded = versions.flatMap((version) => this.reworded(family, frame, version) ?? []);
+    const known = [...reworded, ...reworded.flatMap((other) => this.#renumbered(family, frame, other) ?? [])];
     const newest = versions.at(-1) ?? 1;
     const last = this.reworded(family, frame, newest);
     if (last === undefined) return known;
@@ -88,6 +89,19 @@ export class ServiceMessages {
       .findIndex((byte, position) => byte === newest && this.lacksVersion(family, numbered(position, newest + 1)));
     const unknown = at < 0 ? [] : Array.from({ length: NEWER_VERSIONS }, (_, step) => numbered(at, newest + 1 + step));
     return [...known, ...unknown];
+  }
+
+  /**
+   * The frame with the version of `other`, if it then says the same. A message can end before a new field with `when: rest`, whereas
+   * a reworded one has the default there.
+   */
+  #renumbered(family: ServiceFamily, frame: Uint8Array, other: Uint8Array): Uint8Array | undefined {
+    if (other.length <= frame.length) return undefined;
+    const at = frame.findIndex((byte, position) => byte !== other[position]);
+    const renumbered = Uint8Array.from(frame).fill(other[at] ?? 0, at, at + 1);
+    const given = this.tryDecode(family, frame);
+    const back = given && this.atMost(family, renumbered, given.version);
+    return back !== undefined && Buffer.compare(back, frame) === 0 ? renumbered : undefined;
   }
 
   /** Whether the frame has a version that the schema has retired, or does not have yet. */

@@ -57,3 +57,29 @@ test("a waiting job whose new field with a condition is absent goes back to vers
   await running.server.upgrade({ version: 1 });
   expect(await running.work("Charge")).toMatchObject({ n: 7 });
 });
+
+test("old callers' JSON lacks a new field that its condition demands", async () => {
+  const start = newStore();
+  const before = await start(release(old));
+  const { body } = await before.post("/commands/Bill", bills[1], "bill");
+  await before.stop();
+  const built = await withField("days: { type: N, when: kind=1, since: 2, default: null, ignorable: true }", 2);
+  const running = await start(release(built, { oldestVersion: 1 }));
+  expect(await running.post("/commands/Bill", bills[1], "bill")).toMatchObject({ status: 200, body });
+  expect((await running.post("/commands/Bill", bills[1], "another")).status).toBe(200);
+  const needless = { invoice: { id: 2, state: "Open", kind: 0, days: 3 } };
+  expect((await running.post("/commands/Bill", needless, "needless")).status).toBe(400);
+});
+
+test("a key gives its first answer to a frame of version 1, after JSON that ended before a new field", async () => {
+  const built = await withField("days: { type: N, when: rest, since: 2, default: 5 }", 2);
+  const running = await newStore()(release(built, { oldestVersion: 1 }));
+  expect((await running.post("/commands/Bill", bills[0], "bill")).status).toBe(200);
+  const inVersion1 = (bill: object | undefined) => {
+    const bytes = built.definition.codecs.command?.encode({ type: "Bill", ...bill }, 1) ?? [];
+    const frame = Buffer.from(bytes).toString("hex");
+    return running.post("/commands/batch", { commands: [{ idempotencyKey: "bill", frame }] });
+  };
+  expect(JSON.stringify((await inVersion1(bills[0])).body)).toContain('"status":200');
+  expect(JSON.stringify((await inVersion1(bills[1])).body)).toContain('"status":422');
+});

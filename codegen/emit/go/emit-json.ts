@@ -57,6 +57,10 @@ function familyFunctions(
   const type = names.type(typeName);
   const [marshal, unmarshal] = [free(`Marshal${type}JSON`), free(`Unmarshal${type}JSON`)];
   const versions = isVersioned(model) ? model.versions.map(({ number }) => `, V${number}`).reverse() : [""];
+  const decoder = `Decode${goName(typeName)}`;
+  const decode = isVersioned(model)
+    ? `\t\tfunc(frame []byte) (${type}, error) {\n\t\t\tmessage, _, err := ${decoder}(frame)\n\t\t\treturn message, err\n\t\t},`
+    : `\t\t${decoder},`;
   return `
 // ${marshal} returns a message as one line of JSON.
 func ${marshal}(message ${type}) ([]byte, error) {
@@ -67,6 +71,7 @@ func ${marshal}(message ${type}) ([]byte, error) {
 // Its error is a [*WireError], whose path names the field.
 func ${unmarshal}(data []byte) (${type}, error) {
 \treturn wireJSONRead(wireJSONSchema.get(wireJSONTable), "${typeName}", data,
+${decode}
 ${versions.map((version) => `\t\tfunc(message ${type}) ([]byte, error) {\n\t\t\treturn Append${goName(typeName)}(nil, message${version})\n\t\t},\n`).join("")}\t)
 }
 `;

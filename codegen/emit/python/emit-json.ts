@@ -79,6 +79,7 @@ def ${name}_from_json(text: str | bytes | bytearray | memoryview) -> ${type}:
     read: ${type} = _SHAPES.from_json(
         text,
         "${typeName}",
+        ${isVersioned(model) ? `lambda frame: codec.decode_${name}(frame)[0]` : `codec.decode_${name}`},
         [
 ${encoders.map((encoder) => `            ${encoder},`).join("\n")}
         ],

@@ -80,7 +80,8 @@ class JsonPrinter {
     const check = isVersioned(this.#model)
       ? [
           `let versions = [${versions.join(", ")}];`,
-          "json::check_versions(&versions, |version| message.to_vec(version))?;",
+          `let recode = |frame: &[u8], version| ${type.replace(/<.*/, "")}::decode(frame)?.0.to_vec(version);`,
+          "json::check_versions(&versions, |version| message.to_vec(version), recode)?;",
         ]
       : ["message.to_vec()?;"];
     return block(`impl ${type}`, [

@@ -10,7 +10,7 @@ import type { JsonShapes, JsonUnionShape } from "./shapes.ts";
 export interface JsonCodec<Message, Read = Message> {
   /** One line of JSON. */
   readonly toJson: (message: Message) => string;
-  /** The message of a JSON text. An encoder accepts the result, in the newest version that has a place for it. */
+  /** The message of a JSON text. The encoder of some version accepts the result. */
   readonly fromJson: (text: string | Uint8Array, options?: JsonOptions) => Read;
   /** The same for JSON that `parseJson` has parsed, or `JSON.parse`, which does not notice duplicate keys. */
   readonly fromJsonValue: (json: unknown, options?: Omit<JsonOptions, keyof JsonLimits>) => Read;
@@ -65,17 +65,31 @@ export function jsonCodec<Message, Read extends Message = Message>(
   };
 }
 
-/** Encodes a message in the first version that has a place for it. Returns a function that decodes the frame. */
+/**
+ * Encodes a message in the first version that accepts it. Returns a function that decodes the frame. An older version can accept
+ * a wrong value by dropping it, so it overrules a refusal only if its own form of the message gets the same one.
+ */
 function encoded<Message>(message: Message, versions: readonly JsonCheck<Message>[]): () => Message {
-  let newestRefusal: WireError | undefined;
-  for (const { encode, decode } of versions) {
-    try {
-      const frame = encode(message);
-      return () => decode(frame);
-    } catch (error) {
-      if (!(error instanceof WireError) || error.code !== "ERR_WIRE_NOT_IN_VERSION") throw error;
-      newestRefusal ??= error;
-    }
+  let refusal: WireError | undefined;
+  let refuser: JsonCheck<Message> | undefined;
+  for (const version of versions) {
+    const frame = outcome(() => version.encode(message));
+    if (!(frame instanceof WireError)) {
+      const read = () => version.decode(frame);
+      if (refuser === undefined) return read;
+      const again = outcome(() => refuser?.encode(read()));
+      if (again instanceof WireError && again.message === refusal?.message) return read;
+    } else if (refuser === undefined && frame.code !== "ERR_WIRE_NOT_IN_VERSION") [refusal, refuser] = [frame, version];
+    else refusal ??= frame;
   }
-  throw newestRefusal;
+  throw refusal;
+}
+
+function outcome<Result>(run: () => Result): Result | WireError {
+  try {
+    return run();
+  } catch (error) {
+    if (error instanceof WireError) return error;
+    throw error;
+  }
 }

@@ -12,6 +12,7 @@ import { anySeed } from "../../../test/support/seed.ts";
 import { seededRandom } from "../../../test/support/seeded-random.ts";
 import { checkedSchemas, combinedSchemas, root } from "../codecs/schemas.ts";
 import { brokenJson, changedJson, damagedStream, faultyJson, olderJson, pick } from "./hostile-input.ts";
+import { olderSchema, olderTexts } from "./older-texts.ts";
 import { answersOf, type Task } from "./other-languages.ts";
 import { readChunks } from "./properties.ts";
 import { jsonAnswers, sampleSchema, streamAnswers } from "./sample.ts";
@@ -44,6 +45,8 @@ beforeAll(async () => {
       bytes: Buffer.from(hex.replaceAll(" ", ""), "hex"),
       chunkSize: 1,
     });
+  for (const subject of await subjectsOf(olderSchema(), folders[0]))
+    for (const [text] of olderTexts) tasks.push({ subject, kind: "json", bytes: Buffer.from(text) });
   // Quadratic work would take hours with these.
   for (const message of [
     { type: "Text", value: "a".repeat(2 ** 19) },

@@ -1,14 +1,16 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { WireError } from "../../../runtime/wire/index.ts";
 import { someCombined } from "../../../test/support/combinations.ts";
 import { tries } from "../../../test/support/effort.ts";
 import { anySeed } from "../../../test/support/seed.ts";
 import { seededRandom } from "../../../test/support/seeded-random.ts";
 import { checkedSchema, checkedSchemas, combinedSchemas, root } from "../codecs/schemas.ts";
 import { olderJson } from "./hostile-input.ts";
-import { checkJson, checkStream } from "./properties.ts";
-import { randomFrames, type Subject, subjectsOf } from "./subjects.ts";
+import { olderSchema, olderTexts } from "./older-texts.ts";
+import { checkJson, checkStream, validatorOf } from "./properties.ts";
+import { outcome, randomFrames, type Subject, subjectsOf } from "./subjects.ts";
 
 const folder = mkdtempSync(join(root, "verify/conformance/codecs/tmp-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -52,5 +54,15 @@ test(`JSON without the fields of later versions says the same as a frame without
     // No field demands one with `when: rest`, so it stays absent.
     for (const version of message.type === "Short" ? [1] : [1, 2])
       expect(codec.encode(read, version).slice()).toEqual(codec.encode(message, version).slice());
+  }
+});
+
+test("the reader and the JSON Schema take what any version can say, and no value that an older one only drops", async () => {
+  const [subject] = (await subjectsOf(olderSchema(), folder)) as [Subject];
+  const isValid = validatorOf(subject);
+  for (const [text, refusal] of olderTexts) {
+    const read = outcome(() => subject.json.toJson(subject.json.fromJson(text)));
+    expect(read instanceof WireError ? `${read.code} ${read.path}` : read).toBe(refusal ?? text);
+    if (!text.includes("fee")) expect(isValid(text), text).toBe(refusal === undefined);
   }
 });

@@ -116,7 +116,7 @@ export function readChunks(
   return lines;
 }
 
-function validatorOf({ schema: { model }, family }: Subject): (text: string) => boolean {
+export function validatorOf({ schema: { model }, family }: Subject): (text: string) => boolean {
   const ajv =
     validators.get(model) ?? new Ajv2020({ strictTypes: false, inlineRefs: false, code: { optimize: false } });
   if (!validators.has(model)) validators.set(model, ajv.addSchema({ $defs: jsonSchemaDefinitions(model) }, "all"));

@@ -13,7 +13,7 @@ import (
 )
 
 // wireJSONRead reads a message of a family. The encoders check it, and begin with that of the newest version.
-func wireJSONRead[Message any](s *wireJSONShapes, family string, data []byte, encoders ...func(Message) ([]byte, error)) (Message, error) {
+func wireJSONRead[Message any](s *wireJSONShapes, family string, data []byte, decode func([]byte) (Message, error), encoders ...func(Message) ([]byte, error)) (Message, error) {
 	var message, none Message
 	parsed, refused := wireJSONParse(data)
 	if refused != nil {
@@ -27,20 +27,36 @@ func wireJSONRead[Message any](s *wireJSONShapes, family string, data []byte, en
 	if refused := s.readCase(parsed, union, at, reflect.ValueOf(&message).Elem(), nil); refused != nil {
 		return none, within(refused, union.names[at])
 	}
-	var newest error
+	if err := wireJSONCheck(message, decode, encoders); err != nil {
+		return none, err
+	}
+	return message, nil
+}
+
+// wireJSONCheck looks for an encoder that accepts a message. An older version can accept a wrong value by dropping it,
+// so it overrules a refusal only if its own form of the message gets the same one.
+func wireJSONCheck[Message any](message Message, decode func([]byte) (Message, error), encoders []func(Message) ([]byte, error)) error {
+	var refusal error
+	var refuser func(Message) ([]byte, error)
 	for _, encode := range encoders {
-		_, err := encode(message)
-		if err == nil {
-			return message, nil
-		}
-		if !errors.As(err, &refused) || refused.Code != CodeNotInVersion {
-			return none, err
-		}
-		if newest == nil {
-			newest = err
+		frame, err := encode(message)
+		var refused *WireError
+		switch {
+		case err == nil && refuser == nil:
+			return nil
+		case err == nil:
+			if older, err := decode(frame); err == nil {
+				if _, again := refuser(older); again != nil && again.Error() == refusal.Error() {
+					return nil
+				}
+			}
+		case refuser == nil && (!errors.As(err, &refused) || refused.Code != CodeNotInVersion):
+			refusal, refuser = err, encode
+		case refusal == nil:
+			refusal = err
 		}
 	}
-	return none, newest
+	return refusal
 }
 
 // read checks types and forms, and leaves the rest to the encoder.

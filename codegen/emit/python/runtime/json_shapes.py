@@ -55,22 +55,35 @@ class JsonShapes:
             raise too_deep() from None
 
     def from_json(
-        self, text: str | bytes | bytearray | memoryview, family: str, encoders: Sequence[Callable[[Any], bytes]]
+        self,
+        text: str | bytes | bytearray | memoryview,
+        family: str,
+        decode: Callable[[bytes], Any],
+        encoders: Sequence[Callable[[Any], bytes]],
     ) -> Any:
         """``encoders`` check the message, and begin with that of the newest version."""
         try:
             message = self._message(parse(text), self._shapes[family]["cases"])
         except RecursionError:
             raise too_deep() from None
-        refusals = []
+        refusals: list[WireError] = []
+        refuser: Callable[[Any], bytes] | None = None
         for encode in encoders:
             try:
-                encode(message)
-                return message
+                frame = encode(message)
             except WireError as error:
-                if error.code != "ERR_WIRE_NOT_IN_VERSION":
-                    raise
+                if refuser is None and error.code != "ERR_WIRE_NOT_IN_VERSION":
+                    refusals, refuser = [], encode
                 refusals.append(error)
+                continue
+            if refuser is None:
+                return message
+            # An older version can accept a wrong value by dropping it, so its own form must get the same refusal.
+            try:
+                refuser(decode(frame))
+            except WireError as again:
+                if str(again) == str(refusals[0]):
+                    return message
         raise refusals[0]
 
     @cached_property

@@ -327,9 +327,9 @@ def member(
 
 def unknown_case_tag(value: Any, least: int, most: int, known: Collection[int], offset: int) -> int:
     """A decoder would read a known tag as another value."""
-    tag = integer(value, least, most, "", offset)
+    tag = integer(value, least, most, ".unknown", offset)
     if tag in known:
-        raise out_of_range("", offset, tag, "which has a name")
+        raise out_of_range(".unknown", offset, tag, "which has a name")
     return tag
 
 

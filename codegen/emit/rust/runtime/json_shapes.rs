@@ -519,17 +519,29 @@ pub fn read_message<T: Json>(text: &[u8]) -> Result<T> {
     Context::default().read(&parse(text)?, &Shape::Message)
 }
 
-/// Runs the encoders of versions, until one has a place for the message. If none has, the error is that of the first.
+/// Looks for a version whose encoder accepts the message. An older one can accept a wrong value by dropping it, so it
+/// overrules a refusal only if its own form of the message gets the same one. `recode` encodes the message of a frame.
 pub fn check_versions<V: Copy>(
     versions: &[V],
     encode: impl Fn(V) -> Result<Vec<u8>>,
+    recode: impl Fn(&[u8], V) -> Result<Vec<u8>>,
 ) -> Result<()> {
-    let mut first = None;
+    let mut refusal = None;
+    let mut refuser = None;
     for version in versions {
-        match encode(*version) {
-            Err(error) if error.code() == Code::NotInVersion => first = first.or(Some(error)),
-            result => return result.map(drop),
+        match (encode(*version), refuser) {
+            (Ok(_), None) => return Ok(()),
+            (Ok(frame), Some(newer)) => {
+                let text = |error: &WireError| error.to_string();
+                if recode(&frame, newer).as_ref().err().map(text) == refusal.as_ref().map(text) {
+                    return Ok(());
+                }
+            }
+            (Err(error), None) if error.code() != Code::NotInVersion => {
+                (refusal, refuser) = (Some(error), Some(*version));
+            }
+            (Err(error), _) => refusal = refusal.or(Some(error)),
         }
     }
-    first.map_or(Ok(()), Err)
+    refusal.map_or(Ok(()), Err)
 }
