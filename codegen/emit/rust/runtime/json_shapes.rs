@@ -532,7 +532,7 @@ pub fn check_versions<V: Copy>(
         match (encode(*version), refuser) {
             (Ok(_), None) => return Ok(()),
             (Ok(frame), Some(newer)) => {
-                let text = |error: &WireError| error.to_string();
+                let text = |error: &WireError| format!("{error}");
                 if recode(&frame, newer).as_ref().err().map(text) == refusal.as_ref().map(text) {
                     return Ok(());
                 }
