@@ -5,7 +5,7 @@ from __future__ import annotations
 import copy
 from array import array
 from collections.abc import Collection, Iterator, Sized
-from dataclasses import fields, is_dataclass
+from dataclasses import MISSING, Field, fields, is_dataclass
 from types import MappingProxyType
 from typing import Any
 
@@ -99,7 +99,8 @@ def variations(value: Any) -> Iterator[tuple[Any, Any, bool]]:
 def is_equal(given: Any, read: Any, scales: Collection[Any] = ()) -> bool:
     """Whether a decoder has read what an encoder was given, or the nearest step of one of the scales."""
     if is_dataclass(read):
-        return all(is_equal(getattr(given, field.name), getattr(read, field.name), scales) for field in fields(read))
+        values = [(field, getattr(given, field.name), getattr(read, field.name)) for field in fields(read)]
+        return all(is_equal(one, other, scales) or is_dropped(field, one, other) for field, one, other in values)
     if isinstance(read, list):
         is_list = isinstance(given, Sized) and not isinstance(given, str | dict | set)
         if not is_list or len(given) != len(read):
@@ -110,6 +111,12 @@ def is_equal(given: Any, read: Any, scales: Collection[Any] = ()) -> bool:
     if isinstance(read, float) and any(rounded(given, scale) == read for scale in scales):
         return True
     return bool(numpy.all(given == read)) or (given != given and read != read)
+
+
+def is_dropped(field: Field[Any], given: Any, read: Any) -> bool:
+    """Encoders drop a field's default where its `when` does not hold."""
+    default = field.default if field.default_factory is MISSING else field.default_factory()
+    return read is None and type(given) is type(default) and bool(given == default)
 
 
 def rounded(value: Any, scale: Any) -> Any:
