@@ -83,3 +83,17 @@ test("a key gives its first answer to a frame of version 1, after JSON that ende
   expect(JSON.stringify((await inVersion1(bills[0])).body)).toContain('"status":200');
   expect(JSON.stringify((await inVersion1(bills[1])).body)).toContain('"status":422');
 });
+
+test("a new caller that forgets a field is refused, because the older version would drop its others", async () => {
+  const fields = [
+    "days: { type: N, when: kind=1, since: 2, default: null }",
+    "note: { type: N?, since: 2, ignorable: true }",
+  ];
+  const running = await newStore()(release(await withField(fields.join(", "), 2), { oldestVersion: 1 }));
+  const invoice = { id: 1, state: "Open", kind: 1, note: 3 };
+  expect(await running.post("/commands/Bill", { invoice }, "bill")).toMatchObject({
+    status: 400,
+    body: { field: "invoice.days" },
+  });
+  expect((await running.post("/commands/Bill", { invoice: { ...invoice, days: 2 } }, "bill")).status).toBe(200);
+});
