@@ -24,4 +24,6 @@ export const foundSeeds: readonly Step[] = [
   "npm run verify -- simulate --seed 60912875 --seeds 1",
   // An expiry that waited in the queue counted an attempt that the worker was given meanwhile, and never got.
   "npm run verify -- simulate --seed 596052116 --seeds 1",
+  // The leader's record that hands a job back waited in the queue for longer than its excuse, so the attempt counted.
+  "npm run verify -- simulate --seed 742850644 --seeds 1",
 ];

@@ -307,6 +307,8 @@ export class LeaderWork {
   #isExcused(followed: Followed, now: number, unixMs: number): boolean {
     const { attempt, sessionId, state, excusedUntil } = followed;
     if (state === "parked" || this.#isUnconfirmed(followed)) return true;
+    // The leader knows whether its own record still waits, and other records may overtake it in a long queue.
+    if (state === "returning" && !this.#own.isSettled) return true;
     if (excusedUntil !== undefined) return now < excusedUntil;
     // The job waits behind long frames, and will be recalled when they have left.
     const isQueued = state === "unsent" && this.#parts.sessionOf(sessionId)?.connection !== undefined;
