@@ -185,8 +185,7 @@ export class GroupCommit {
     const member = this.#member;
     this.#inFlight = true;
     while (this.#isDue) {
-      const { records: taken, since: oldestAt } = this.#queue.take();
-      const records = taken.map((record) => (record.type === "ExpireSession" ? this.#revised(record) : record));
+      const { records, since: oldestAt } = this.#queue.take();
       const since = Math.max(oldestAt, this.#dueSince ?? member.now);
       if (this.#queue.isEmpty) this.#emptied();
       else this.#dueSince ??= since;
@@ -196,14 +195,19 @@ export class GroupCommit {
       this.#loneSessionId = records.length === 1 && first && isOneCommand(first) ? first.sessionId : undefined;
       const roles = this.#roles;
       const isHeld = this.#entries.holdsDeadlines();
-      const entries = this.#entries.divide(records, isHeld);
+      const entries = [...this.#entries.divide(records, isHeld)];
       let committed = 0;
       try {
         for (; committed < entries.length; committed++) {
           // Whether a timer is due shows only in a state that has the entries before this one.
           if (isHeld) yield* member.ask({ type: "readBarrier" });
           if (roles !== this.#roles) break;
-          yield* this.#append(entries[committed] as readonly LogRecord[], first === undefined ? WAKE : undefined);
+          // The entries that were applied during the barrier may have given jobs to a session that expires in this one.
+          const entry = (entries[committed] as readonly LogRecord[]).map((record) =>
+            record.type === "ExpireSession" ? this.#revised(record) : record,
+          );
+          entries[committed] = entry;
+          yield* this.#append(entry, first === undefined ? WAKE : undefined);
         }
         if (first !== undefined) member.emit({ type: "committed", waitedMs: member.now - since });
       } catch (error) {
