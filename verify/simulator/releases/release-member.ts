@@ -292,7 +292,12 @@ export class ReleaseMember {
       }
       for (const { session, lastId } of sessions) {
         const added = session.outbox.filter(({ requestId }) => requestId > lastId);
-        this.#checkSends(entry.index, session.sessionId, added, doings);
+        const { sessionId } = session;
+        // A member with a flaw numbers its requests otherwise than the leader, so the same entry may acknowledge the first of them.
+        const isAcknowledged = entry.records.some(
+          (record) => record.type === "AckServerRequest" && record.sessionId === sessionId && record.requestId > lastId,
+        );
+        if (!isAcknowledged) this.#checkSends(entry.index, sessionId, added, doings);
       }
       if (entry.service?.some(({ type }) => type === "EndSessions") === true) {
         check(replicated.sessions.size === 0, "sessions end", () => `${this.memberId} has sessions after their end`);
