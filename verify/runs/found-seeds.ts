@@ -30,4 +30,6 @@ export const foundSeeds: readonly Step[] = [
   "npm run verify -- simulate --service --seed 820001195 --seeds 1",
   // The world of releases missed a server request that an acknowledgement in the same entry had removed.
   "npm run verify -- simulate --seed 810000108 --seeds 1",
+  // A time limit passed in an entry that the leader wrote after it had sent its workers away.
+  "npm run verify -- simulate --seed 810001573 --seeds 1",
 ];

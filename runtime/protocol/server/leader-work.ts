@@ -127,6 +127,11 @@ export class LeaderWork {
     return false;
   }
 
+  get hasOverdueAttempt(): boolean {
+    const { replicated, entryUnixMs } = this.#parts;
+    return replicated.work.overdue(entryUnixMs()).next().done !== true;
+  }
+
   get hasDueTimer(): boolean {
     const { replicated, entryUnixMs } = this.#parts;
     return (replicated.nextTimerUnixMs ?? Number.POSITIVE_INFINITY) <= entryUnixMs();
