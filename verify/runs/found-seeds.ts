@@ -32,4 +32,6 @@ export const foundSeeds: readonly Step[] = [
   "npm run verify -- simulate --seed 810000108 --seeds 1",
   // A time limit passed in an entry that the leader wrote after it had sent its workers away.
   "npm run verify -- simulate --seed 810001573 --seeds 1",
+  // A session was continued after the second proposal of its end had failed, while the first was still in doubt.
+  "npm run verify -- simulate --service --seed 830004485 --seeds 1",
 ];

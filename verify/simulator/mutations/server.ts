@@ -102,7 +102,8 @@ export const serverMutations: readonly Mutation[] = [
     seed: 930,
     doc: "a session is continued although an earlier proposal of its end may still enter the log",
     file: "server/server-endpoint.ts",
-    original: 'else if (failure.type === "ambiguous") this.#live.doubt(session, record, this.#now);',
+    original:
+      'else if (failure.type === "ambiguous" || session.endInDoubt) this.#live.doubt(session, record, this.#now);',
     mutated: "",
   },
   {
