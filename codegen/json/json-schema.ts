@@ -284,6 +284,11 @@ function presenceRules(part: Part, record: JsonRecord): readonly JsonSchema[] {
   const isAny = by.is === undefined && by.ranges === undefined;
   const condition = conditionSchema(isAny ? { is: [0] } : by, by, record);
   if (condition !== undefined) return [{ oneOf: [isAny || by.isNot ? condition : { not: condition }, isThere] }];
+  // A value is never empty if its own length says that it is there.
+  const value = presentStep(step, record.all);
+  const extent = value.kind === "bytes" || value.kind === "list" ? value.extent : undefined;
+  if (isAny && extent?.kind === "part" && extent.part === by.part && extent.scale.more === 0)
+    return [{ properties: { [part.name ?? ""]: { not: { enum: ["", [], {}] } } } }];
   // A flag that is no field is set for all of its fields or for none.
   const flag = fieldsOf(record.step).find((one) => one.name === by.part);
   const base = flag && presentStep(flag.step, record.all);

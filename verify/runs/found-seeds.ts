@@ -34,4 +34,6 @@ export const foundSeeds: readonly Step[] = [
   "npm run verify -- simulate --seed 810001573 --seeds 1",
   // A session was continued after the second proposal of its end had failed, while the first was still in doubt.
   "npm run verify -- simulate --service --seed 830004485 --seeds 1",
+  // The JSON Schema accepted an empty text whose `when` is its own length. The check took a later name of a number for a loss.
+  "HAWSER_SEED=1006459032 npx vitest run verify/conformance/json-streams/properties.test.ts -t strict.yaml|nothing-in-one",
 ];

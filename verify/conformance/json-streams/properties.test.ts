@@ -66,3 +66,26 @@ test("the reader and the JSON Schema take what any version can say, and no value
     if (!text.includes("fee")) expect(isValid(text), text).toBe(refusal === undefined);
   }
 });
+
+test("nothing-in-one-version.yaml: JSON names a number of an enum that only a later version names", async () => {
+  const schema = checkedSchema("test/codegen/emit/nothing-in-one-version.yaml", 0);
+  const [subject] = (await subjectsOf(schema, folder)) as [Subject];
+  const frame = Uint8Array.of(1, 1, 1);
+  expect(subject.json.toJson(subject.codec.decode(frame))).toBe('{"type":"Order","card":{},"state":"Open"}');
+  checkJson(subject, [frame], seededRandom(seed));
+});
+
+test("strict.yaml: the JSON Schema refuses an empty text whose `when` is its own length, as the reader does", async () => {
+  const [subject] = (await subjectsOf(checkedSchema("test/codegen/emit/steps/strict.yaml", 0), folder)) as [Subject];
+  const isValid = validatorOf(subject);
+  for (const [field, isRight] of [
+    ["", true],
+    ['"text":null,', true],
+    ['"text":"a",', true],
+    ['"text":"",', false],
+  ] as const) {
+    const text = `{"type":"Ending",${field}"data":""}`;
+    const isRead = !(outcome(() => subject.json.fromJson(text)) instanceof WireError);
+    expect([isRead, isValid(text)], text).toEqual([isRight, isRight]);
+  }
+});

@@ -15,7 +15,8 @@ export function checkJson(subject: Subject, frames: readonly Uint8Array[], rando
   for (const frame of frames) {
     const message = codec.decode(frame);
     const text = json.toJson(message);
-    deepStrictEqual(plain(json.fromJson(text)), plain(message), text);
+    const back = plain(json.fromJson(text));
+    deepStrictEqual(back, withNames(plain(message), back, subject.schema.model), text);
     ok(isValid(text), `the JSON Schema refuses ${text}`);
     for (let round = 0; round < 6; round++) {
       const changed = changedJson(text, random);
@@ -132,6 +133,18 @@ function isJson(text: string): boolean {
   } catch {
     return false;
   }
+}
+
+/** JSON names a number of an enum also if the frame's version does not. This takes over such names from what was read back. */
+function withNames(value: unknown, back: unknown, model: Model): unknown {
+  if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value;
+  if (typeof back === "string" && "unknown" in value) {
+    const names = model.all.types.flatMap(({ step }) => (step.kind === "number" ? (step.names ?? []) : []));
+    return names.some(({ name, number }) => name === back && number === value.unknown) ? back : value;
+  }
+  const inner = (item: unknown, key: string | number) => withNames(item, Object(back)[key], model);
+  if (Array.isArray(value)) return value.map(inner);
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, inner(item, key)]));
 }
 
 /** A value without absent properties, and with bytes of one class. */
