@@ -14,6 +14,12 @@ versions:
     status: frozen
     packing: byte
     doc: Adds digests of outcomes, epochs, versions of the state machine, timers, attempts at work and idempotency keys.
+  3:
+    status: draft
+    packing: byte
+    doc: >-
+      Adds migrations that keep the order of events, and skipped ids. Only entries that have one of these are written in
+      this format, so older members can use the store again after the next snapshot.
 
 frame:
   version: u8
@@ -189,12 +195,26 @@ types:
     doc: >-
       Limits on the size of the state, by their names. A limit that is absent has the value with which format 2 begins.
 
+  MigrationMode:
+    since: 3
+    doc: How a service with system tables changes its version.
+    enum: u8
+    unknown: reject
+    values:
+      Ordered: { tag: 1, doc: "Events that meet a closed table wait in their order, and the migration can be undone." }
+      Undo: { tag: 2, doc: "Calls off the migration that is under way, and returns to the version before it." }
+
   ServiceRecord:
     since: 2
     doc: One change to the replicated state that belongs to no session.
     union: u8
     cases:
-      Version: { tag: 1, doc: "This version is in force from here on.", fields: { version: MachineVersion } }
+      Version:
+        tag: 1
+        doc: This version is in force from here on.
+        fields:
+          version: MachineVersion
+          mode: { type: MigrationMode?, since: 3, doc: "If absent, events that meet a closed table count as failed." }
       RollCall: { tag: 2, doc: "Every member posts a note that says what it can run." }
       EndSessions:
         tag: 3
@@ -212,6 +232,12 @@ types:
         tag: 7
         doc: These limits are in force from here on. A leader writes its own if they differ, so that members agree.
         fields: { values: LimitValues }
+      SkipIds:
+        tag: 8
+        since: 3
+        doc: Later calls of the state machine get higher ids than this one, because imported rows may have the others.
+        fields:
+          lastId: { type: u53, example: 1000, doc: "Changes nothing if the ids are beyond it already." }
 
   EndReason:
     doc: Why a session ended.
@@ -262,6 +288,12 @@ types:
           payloads: { type: "list<u16, Payload>", count: 1.., doc: "The payloads of the commands, in order." }
           key: { type: CommandKey?, since: 2, doc: "A leader gives each command with a key a record of its own." }
           caller: { type: Caller?, since: 2 }
+          canPostpone:
+            type: bool?
+            since: 3
+            doc: >-
+              If true, a command that meets a closed table gets no stored answer, so its client can send it again. The
+              later commands of the session in the same entry are postponed with it.
       FinishWork:
         tag: 7
         since: 2

@@ -1,5 +1,6 @@
 import { decodeLogMessage, decodeSnapshotMessage } from "../../generated/log/codec.ts";
 import type { SnapshotChunk } from "../../generated/log/messages.ts";
+import { logFormatOf } from "../protocol/replicated/entry-format.ts";
 import type { AppliedEntry } from "../protocol/replicated/replicated-state.ts";
 import { WireError } from "../wire/index.ts";
 import { EngineError, type Entry } from "./consensus.ts";
@@ -11,9 +12,9 @@ import { lent } from "./lent-memory.ts";
  */
 export function readLogEntry({ index, payload }: Entry, indexBase = 0): AppliedEntry {
   try {
-    const { version: format, message } = decodeLogMessage(lent(payload));
+    const { version, message } = decodeLogMessage(lent(payload));
     const { proposedAt, records, check, service, epoch } = message;
-    return { index: indexBase + index, proposedAt, records, format, check, service, epoch };
+    return { index: indexBase + index, proposedAt, records, format: logFormatOf(version), check, service, epoch };
   } catch (error) {
     throw explained(error, `entry ${index} of the log`);
   }

@@ -1,5 +1,4 @@
 import { randomUUID } from "node:crypto";
-import { encodeLogMessage } from "../../generated/log/codec.ts";
 import { decodeClientMessage } from "../../generated/protocol/codec.ts";
 import type { ClientMessage, Member } from "../../generated/protocol/messages.ts";
 import { GatedConnections } from "../access/connections.ts";
@@ -25,6 +24,7 @@ import type {
 } from "../protocol/member/member-events.ts";
 import { readNotes, wantedIndex } from "../protocol/member/note-board.ts";
 import type { Outcome } from "../protocol/member/procedures.ts";
+import { encodeEntry } from "../protocol/replicated/entry-format.ts";
 import { migratorOf } from "../protocol/replicated/migrator.ts";
 import type { ServerEndpoint } from "../protocol/server/server-endpoint.ts";
 import { requestHeadOf } from "../protocol/shared/message-head.ts";
@@ -528,7 +528,7 @@ export class MemberShell {
     const { engine, distrustsEmptyState = false } = this.#options;
     switch (request.type) {
       case "append":
-        return engine.propose(encodeLogMessage(request.entry, request.format));
+        return engine.propose(encodeEntry(request.entry, request.format));
       case "readBarrier":
         return engine.readBarrier();
       case "followerBarrier":

@@ -1,5 +1,4 @@
 import { types } from "node:util";
-import { encodeLogMessage } from "../../generated/log/codec.ts";
 import type { LogRecord } from "../../generated/log/messages.ts";
 import type { SessionId } from "../../generated/protocol/messages.ts";
 import { readLogEntry } from "../engine/log-reading.ts";
@@ -7,6 +6,7 @@ import { limits } from "../protocol/member/limits.ts";
 import { MemberCore } from "../protocol/member/member-core.ts";
 import type { MemberCall, MemberEvent, MemberRequest } from "../protocol/member/member-events.ts";
 import type { Outcome } from "../protocol/member/procedures.ts";
+import { encodeEntry } from "../protocol/replicated/entry-format.ts";
 import { migratorOf, REWRITE_TIMER, type VersionChange } from "../protocol/replicated/migrator.ts";
 import type { AppliedEntry, StateEffect } from "../protocol/replicated/replicated-state.ts";
 import type { SessionInfo } from "../protocol/replicated/state-machine.ts";
@@ -66,7 +66,7 @@ export class TestLog {
       newEpoch: () => 1,
       // A test expects all records of a step in one entry.
       limits: { ...limits, batchBytesMax: never, batchRecordsMax: never, proposalQueueBytesMax: never },
-      logFormatMax: 2,
+      logFormatMax: 3,
       snapshotEntries: never,
       snapshotBytes: never,
       snapshotStretchMax: 1,
@@ -249,7 +249,7 @@ export class TestLog {
     if (request.type === "leftBehind") return migrator?.leftBehind(request.version);
     // Every entry is applied before the next request, so a read barrier has nothing to wait for.
     if (request.type !== "append") return undefined;
-    const bytes = encodeLogMessage(request.entry, request.format);
+    const bytes = encodeEntry(request.entry, request.format);
     const index = this.member.replicated.appliedIndex + 1;
     const read = () => readLogEntry({ index, term: 1, payload: new Uint8Array(bytes) });
     const apply = (entry: AppliedEntry) => this.#tell({ type: "entry", entry, byteLength: bytes.length });

@@ -35,7 +35,7 @@ test("an entry of a newer hawser is refused, where the records around it are not
   const log = root.openDB<Buffer, number>({ name: "log", ...options });
   const [index = 0] = log.getKeys({ reverse: true, limit: 1 });
   const entry = decodeEntry(log.get(index) ?? Buffer.alloc(0), index);
-  await log.put(index, Buffer.from(encodeEntry({ ...entry, payload: Buffer.from([3, ...entry.payload.subarray(1)]) })));
+  await log.put(index, Buffer.from(encodeEntry({ ...entry, payload: Buffer.from([4, ...entry.payload.subarray(1)]) })));
   await root.close();
 
   const engine = lmdbEngine({ directory });

@@ -1,4 +1,5 @@
 import type { LogRecord, ServiceRecord } from "../../../generated/log/messages.ts";
+import { logFormatOf } from "../replicated/entry-format.ts";
 import { needsFormat2 } from "../replicated/machine-versions.ts";
 import { migratorOf } from "../replicated/migrator.ts";
 import type { LogFormat } from "../replicated/service-state.ts";
@@ -52,7 +53,7 @@ export class EntryMaker {
   get firstFormat(): LogFormat {
     const { engine, stateMachine, versions, logFormatMax } = this.#member.options;
     const asksFirst = engine.hasNotes && !needsFormat2(stateMachine, versions) && this.#member.memberIds.length > 1;
-    return asksFirst ? 1 : logFormatMax;
+    return asksFirst ? 1 : logFormatOf(logFormatMax);
   }
 
   renewEpoch(): void {

@@ -46,7 +46,7 @@ export interface MemberOptions extends MemberState {
   /** Without it, the member knows no time zone. */
   readonly zones?: ZoneData;
   readonly limits: MemberLimits;
-  readonly logFormatMax: LogFormat;
+  readonly logFormatMax: LogFormat | 3;
   readonly snapshotEntries: number;
   readonly snapshotBytes: number;
   /** How many times `snapshotEntries` a large state may wait for its next snapshot. */

@@ -9,6 +9,14 @@ import { type Procedure, until } from "./procedures.ts";
 export interface Roll {
   readonly unable: readonly MemberId[];
   readonly silent: readonly MemberId[];
+  /** The members that can run the version, but accept no entry in format 3. */
+  readonly withoutFormat3: readonly MemberId[];
+}
+
+interface RollParts {
+  readonly member: MemberContext;
+  readonly notes: NoteBoard;
+  readonly commits: GroupCommit;
 }
 
 export function canRun({ formatMax, oldestVersion, version }: Abilities, wanted: number): boolean {
@@ -16,16 +24,8 @@ export function canRun({ formatMax, oldestVersion, version }: Abilities, wanted:
 }
 
 /** Asks the members whether they can run a version, until all have answered, one has said no, or the time is over. */
-export function* callRoll(
-  {
-    member,
-    notes,
-    commits,
-  }: { readonly member: MemberContext; readonly notes: NoteBoard; readonly commits: GroupCommit },
-  version: number,
-  timeoutMs: number,
-): Procedure<Roll> {
-  if (!notes.isShared) return { unable: [], silent: [] };
+export function* callRoll({ member, notes, commits }: RollParts, version: number, timeoutMs: number): Procedure<Roll> {
+  if (!notes.isShared) return { unable: [], silent: [], withoutFormat3: [] };
   const { role } = member;
   const isOver = () => member.role !== role || member.isStopping;
   const call = () => askForNotes({ member, commits });
@@ -43,6 +43,22 @@ export function* callRoll(
     // An answer can be lost.
     if (round % READS_PER_CALL === 0) yield* call();
   }
+}
+
+/**
+ * Asks the members whether an entry in format 3 may be written. Returns the reason if not. A member that does not answer counts
+ * by its last note, so that one which is down blocks nothing.
+ */
+export function* format3Problem(parts: RollParts): Procedure<string | undefined> {
+  const { member, notes } = parts;
+  if (notes.abilities.formatMax < 3) return `logFormatMax is ${notes.abilities.formatMax}: remove that setting`;
+  yield* callRoll(parts, member.replicated.service.version, ABSENT_AFTER_MS);
+  const { memberIds } = member;
+  const older = [...(yield* notes.read())].flatMap(([memberId, { formatMax }]) =>
+    formatMax < 3 && (memberIds.length === 0 || memberIds.includes(memberId)) ? [memberId] : [],
+  );
+  if (older.length === 0) return undefined;
+  return `${older.join(", ")} cannot read format 3 of the log: run this release of hawser on all members, without logFormatMax`;
 }
 
 /** Commits an entry at which every member posts a note, and returns its index. */
@@ -65,7 +81,8 @@ function rollOf(notes: Notes, memberIds: readonly MemberId[], version: number, i
   const answers = [...notes].filter(([, note]) => note.index >= index && !note.isStopped);
   const unable = answers.filter(([, note]) => !canRun(note, version)).map(([memberId]) => memberId);
   const silent = memberIds.filter((memberId) => !answers.some(([answered]) => answered === memberId));
-  return { unable, silent };
+  const withoutFormat3 = answers.filter(([, note]) => note.formatMax < 3).map(([memberId]) => memberId);
+  return { unable, silent, withoutFormat3 };
 }
 
 export function refuseUnless({ unable, silent }: Roll, version: number): void {
@@ -88,5 +105,6 @@ export function refuseNewer(notes: Notes, memberIds: readonly MemberId[], versio
   );
 }
 
+export const ABSENT_AFTER_MS = 2_000;
 export const READ_EVERY_MS = 50;
 export const READS_PER_CALL = 20;

@@ -11,7 +11,7 @@ import type { MemberContext } from "./member-context.ts";
 import type { Answers, MemberCall } from "./member-events.ts";
 import type { NoteBoard } from "./note-board.ts";
 import { outcomeOf, type Pending, type Procedure, until } from "./procedures.ts";
-import { callRoll, canRun, refuseNewer, refuseUnless } from "./roll-call.ts";
+import { ABSENT_AFTER_MS, callRoll, canRun, refuseNewer, refuseUnless } from "./roll-call.ts";
 import type { ServiceTime } from "./service-time.ts";
 import type { Snapshots } from "./snapshots.ts";
 import {
@@ -269,5 +269,3 @@ export class VersionChanges {
 function errorOf({ text, cause }: Refusal): EngineError {
   return new EngineError("ERR_STATE_MACHINE_VERSION", text, cause === undefined ? undefined : { cause });
 }
-
-const ABSENT_AFTER_MS = 2_000;

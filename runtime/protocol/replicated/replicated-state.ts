@@ -447,6 +447,9 @@ export class ReplicatedState {
       case "Limits":
         service.putLimitsInForce(record.values);
         return;
+      case "SkipIds":
+        service.skipIds(Math.max(0, record.lastId - service.lastId));
+        return;
       case "Retire":
         service.isRetired = true;
         return;

@@ -3,7 +3,7 @@ import { EPOCHS_MAX } from "../shared/history.ts";
 import { OutcomeChecks } from "./outcome-checks.ts";
 import { identityIn, identityValues, type StoreIdentity } from "./store-identity.ts";
 
-/** The version of `schema/log.yaml` in which entries and snapshots are stored. */
+/** The version of `schema/log.yaml` in which snapshots and ordinary entries are stored. */
 export type LogFormat = 1 | 2;
 
 /**
@@ -81,6 +81,11 @@ export class ServiceState {
     if (this.#format > 1) return;
     this.#format = format;
     this.#lastId = lastIdOfFormat1(index - 1);
+  }
+
+  /** @internal The id of the last call of the state machine. */
+  get lastId(): number {
+    return this.#lastId;
   }
 
   nextId(): number {

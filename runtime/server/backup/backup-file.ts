@@ -5,6 +5,7 @@ import { decodeSnapshotMessage } from "../../../generated/log/codec.ts";
 import type { SnapshotRecord } from "../../../generated/log/messages.ts";
 import { EngineError } from "../../engine/consensus.ts";
 import { StateChunks, systemRowIn } from "../../engine/inspection/state-chunks.ts";
+import { logFormatOf } from "../../protocol/replicated/entry-format.ts";
 import type { LogFormat } from "../../protocol/replicated/service-state.ts";
 import { identityIn, type StoreIdentity } from "../../protocol/replicated/store-identity.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
@@ -132,7 +133,8 @@ class Contents {
   #tables: StateChunks | undefined = new StateChunks();
 
   add(chunk: Uint8Array): BackupPart {
-    const { version: format, message } = snapshotChunkOf(chunk);
+    const { version, message } = snapshotChunkOf(chunk);
+    const format = logFormatOf(version);
     if (message.records.length === 0) throw damaged("a chunk of its snapshot is empty");
     if (this.#recordCount === 0 && format > 1 && message.records[1]?.type !== "Service") throw outOfOrder();
     for (const record of message.records) this.#count(record);

@@ -1,0 +1,25 @@
+import { encodeLogMessage } from "../../../generated/log/codec.ts";
+import type { LogEntry, LogRecord, ServiceRecord } from "../../../generated/log/messages.ts";
+import type { LogFormat } from "./service-state.ts";
+
+/**
+ * Encodes an entry of a log in the given format. An entry with something that only format 3 can say is written in that format,
+ * and the log stays in format 2. So a member that lacks format 3 can use the store again once a snapshot has replaced the entry.
+ */
+export function encodeEntry(entry: LogEntry, format: LogFormat): Uint8Array {
+  const needsFormat3 = entry.service?.some(isServiceRecordOfFormat3) || entry.records.some(isRecordOfFormat3);
+  return encodeLogMessage(entry, needsFormat3 ? 3 : format);
+}
+
+/** The format of a log that has a frame of this version. */
+export function logFormatOf(frameVersion: number): LogFormat {
+  return frameVersion === 1 ? 1 : 2;
+}
+
+function isServiceRecordOfFormat3(record: ServiceRecord): boolean {
+  return record.type === "SkipIds" || (record.type === "Version" && record.mode !== undefined);
+}
+
+function isRecordOfFormat3(record: LogRecord): boolean {
+  return record.type === "Commands" && record.canPostpone !== undefined;
+}
