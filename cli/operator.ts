@@ -27,7 +27,8 @@ export interface Leader {
   readonly version: number | undefined;
   /** Why some endpoints have not said to which store they belong. */
   readonly problems: readonly string[];
-  read(path: string): Promise<AsyncIterable<Uint8Array>>;
+  /** For answers of any length. A request with a body is a POST. */
+  read(path: string, body?: string): Promise<AsyncIterable<Uint8Array>>;
   get(path: string): Promise<Readonly<Record<string, unknown>>>;
   post(path: string, body?: string): Promise<Readonly<Record<string, unknown>>>;
 }
@@ -114,7 +115,7 @@ export async function findLeader(
         newestVersion: Math.max(0, ...members.map(({ newestVersion }) => newestVersion ?? 0)),
         version: chosen.version ?? undefined,
         problems,
-        read: (path) => ask(working, "GET", path),
+        read: (path, body) => ask(working, body === undefined ? "GET" : "POST", path, body),
         get,
         post,
       };
@@ -238,8 +239,11 @@ async function jsonOf(body: AsyncIterable<Uint8Array>, endpoint: URL): Promise<R
   }
 }
 
+/** What answers at a URL does not know a path of the admin endpoint. */
+export class UnknownPath extends CommandError {}
+
 export function noEndpoint({ origin }: URL): CommandError {
-  return new CommandError(`${origin} is no admin endpoint of hawser, or one of a version without this command`);
+  return new UnknownPath(`${origin} is no admin endpoint of hawser, or one of a version without this command`);
 }
 
 /** The endpoints of a command line, each once. */

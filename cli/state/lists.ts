@@ -1,9 +1,10 @@
 import { json as readJson } from "node:stream/consumers";
 import type { ListName } from "../../runtime/admin/state-lists.ts";
+import type { TableSummary } from "../../runtime/protocol/replicated/system-port.ts";
 import { forPeople } from "../backup-progress.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
 import { escaped } from "../log-lines.ts";
-import { findLeader, type Leader } from "../operator.ts";
+import { findLeader, type Leader, UnknownPath } from "../operator.ts";
 import type { Source, StateValues } from "./source.ts";
 
 export interface ListRequest {
@@ -14,51 +15,102 @@ export interface ListRequest {
   readonly parameters: URLSearchParams;
 }
 
-/** Prints no faster than the reader reads, and ends if the reader does. */
+/** A running service, a directory or a backup. */
+export interface OpenSource {
+  tables(): Promise<readonly TableSummary[]>;
+  /** The active version of the service; `undefined` if its release does not say it. */
+  version(): Promise<number | undefined>;
+  /** The schema, as a store keeps it; `undefined` if the service's release does not say it. */
+  schema(): Promise<string | undefined>;
+  /** The list has the state of a moment before this resolves. */
+  lines(name: ListName, parameters: URLSearchParams): Promise<AsyncIterable<string[]> | Iterable<string[]>>;
+}
+
 export async function printList(request: ListRequest, output: CommandOutput): Promise<void> {
-  const { limit } = request.values;
+  const { name, parameters } = request;
+  await reading(request, output, async (source) => {
+    const tables = async () => [(await source.tables()).map((table) => JSON.stringify(table))];
+    const batches = await (name === "tables" ? tables() : source.lines(name, parameters));
+    await printAll(batches, (lines) => lines.map(escaped).join("\n"), output);
+  });
+}
+
+/** Opens the source of a request for `read`, and adds `--limit` to the request's parameters. */
+export async function reading(
+  request: ListRequest,
+  output: CommandOutput,
+  read: (source: OpenSource) => Promise<void>,
+): Promise<void> {
+  const { command, source, values, parameters } = request;
+  const { limit } = values;
   if (limit !== undefined && !/^[1-9]\d{0,14}$/.test(limit))
     throw new CommandError(`--limit is "${limit}", it must be a whole number from 1`);
-  if (limit !== undefined) request.parameters.set("limit", limit);
-  const { source } = request;
-  const batches = "urls" in source ? served(source.urls, request, output) : stored(source.path, request, output);
+  if (limit !== undefined) parameters.set("limit", limit);
+  if ("urls" in source) {
+    const member = await findLeader(command, source.urls, values, { orFollower: true });
+    if (!member.isLeader) output.printError(`${member.memberId} does not lead, so it may lack the latest changes`);
+    return read(served(member));
+  }
+  try {
+    await read(await stored(source.path, values, output));
+  } catch (error) {
+    throw forPeople(error);
+  }
+}
+
+/** Prints no faster than the reader reads, and ends if the reader does. */
+export async function printAll(
+  batches: AsyncIterable<string[]> | Iterable<string[]>,
+  textOf: (lines: readonly string[]) => string,
+  output: CommandOutput,
+): Promise<void> {
   for await (const lines of batches) {
-    if (lines.length > 0) output.print(lines.map(escaped).join("\n"));
+    if (lines.length > 0) output.print(textOf(lines));
     if ((await output.drained?.()) === false) return;
   }
 }
 
-/** The lines of a list at an admin endpoint, as they arrive. */
-export async function* linesAt(member: Leader, name: ListName, parameters: URLSearchParams): AsyncGenerator<string[]> {
+export function served(member: Leader): OpenSource {
+  const get = async <Answer>(path: string) => (await readJson(await member.read(path))) as Answer;
+  return {
+    tables: async () => (await get<{ tables: TableSummary[] }>("api/tables")).tables,
+    version: async () => (await get<{ version?: number | null }>("api/leader")).version ?? undefined,
+    async schema() {
+      try {
+        return (await get<{ schema: string }>("api/schema")).schema;
+      } catch (error) {
+        if (error instanceof UnknownPath) return undefined;
+        throw error;
+      }
+    },
+    lines: async (name, parameters) => linesIn(await member.read(`api/${name}.jsonl?${parameters}`), member),
+  };
+}
+
+async function* linesIn(pieces: AsyncIterable<Uint8Array>, { memberId }: Leader): AsyncGenerator<string[]> {
   const decoder = new TextDecoder();
   let start = "";
-  for await (const piece of await member.read(`api/${name}.jsonl?${parameters}`)) {
+  for await (const piece of pieces) {
     const lines = decoder.decode(piece, { stream: true }).split("\n");
     lines[0] = start + lines[0];
     start = lines.pop() ?? "";
     yield lines;
   }
-  if (start !== "") throw new CommandError(`the list of ${member.memberId} ends within a line`);
-}
-
-async function* served(urls: readonly string[], request: ListRequest, output: CommandOutput) {
-  const { command, values, name, parameters } = request;
-  const member = await findLeader(command, urls, values, { orFollower: true });
-  if (!member.isLeader) output.printError(`${member.memberId} does not lead, so it may lack the latest changes`);
-  if (name !== "tables") return yield* linesAt(member, name, parameters);
-  const { tables } = (await readJson(await member.read("api/tables"))) as { readonly tables: readonly object[] };
-  yield tables.map((table) => JSON.stringify(table));
+  if (start !== "") throw new CommandError(`the list of ${memberId} ends within a line`);
 }
 
 /** These modules need generated code, and the other commands must run without it. */
-async function* stored(path: string, { values, name, parameters }: ListRequest, output: CommandOutput) {
+async function stored(path: string, { functions }: StateValues, output: CommandOutput): Promise<OpenSource> {
   const { storedState } = await import("./stored-state.ts");
   const { linesOf, stateList } = await import("../../runtime/admin/state-lists.ts");
-  try {
-    const inspection = await storedState(path, values.functions, output);
-    if (name === "tables") yield inspection.tables().map((table) => JSON.stringify(table));
-    else for (const piece of linesOf(stateList(name, inspection, parameters))) yield piece.slice(0, -1).split("\n");
-  } catch (error) {
-    throw forPeople(error);
+  const { inspection, version } = await storedState(path, functions, output);
+  function* split(pieces: Iterable<string>) {
+    for (const piece of pieces) yield piece.slice(0, -1).split("\n");
   }
+  return {
+    tables: async () => inspection.tables(),
+    version: async () => version,
+    schema: async () => inspection.json().schema,
+    lines: async (name, parameters) => split(linesOf(stateList(name, inspection, parameters))),
+  };
 }

@@ -1,4 +1,6 @@
 import { userInfo } from "node:os";
+import { json as readJson } from "node:stream/consumers";
+import type { OrderDone } from "../../runtime/protocol/replicated/system-port.ts";
 import { type CommandOutput, usageError } from "../command.ts";
 import { findLeader, type Leader, Refusal } from "../operator.ts";
 import type { Source, StateValues } from "./source.ts";
@@ -24,6 +26,8 @@ export class Orders {
   /** The lines that the service has applied, and how many of them have changed something. */
   doneCount = 0;
   changedCount = 0;
+  /** Is set once an order has moved `context.id`. */
+  lastId: number | undefined;
   leader: Leader;
   readonly #find: () => Promise<Leader>;
   readonly #operator: string;
@@ -44,27 +48,14 @@ export class Orders {
     this.#operator = operator;
   }
 
-  /** Shows its progress every two seconds. Throws `RefusedLine`, or a CommandError. */
-  async sendAll(
-    path: string,
-    lines: AsyncIterable<OrderLine> | Iterable<OrderLine>,
-    output: CommandOutput,
-  ): Promise<void> {
+  /** Shows its progress every two seconds. The lines of an array go into one entry. Throws `RefusedLine`, or a CommandError. */
+  async sendAll(path: string, lines: Iterable<OrderLine | readonly OrderLine[]>, output: CommandOutput): Promise<void> {
     const progress = setInterval(
       () => output.printError(`${this.doneCount} done, ${this.changedCount} changed`),
       2_000,
     );
     try {
-      let batch: OrderLine[] = [];
-      let characters = 0;
-      for await (const line of lines) {
-        batch.push(line);
-        characters += line.text.length;
-        if (batch.length < BATCH_LINES && characters < BATCH_CHARACTERS) continue;
-        await this.#sendInParts(path, batch);
-        [batch, characters] = [[], 0];
-      }
-      if (batch.length > 0) await this.#sendInParts(path, batch);
+      await inBatches(lines, (batch) => this.send(path, batch));
     } finally {
       clearInterval(progress);
     }
@@ -73,12 +64,20 @@ export class Orders {
   /** One entry. `path` ends with its parameters, if only with `?`. */
   async send(path: string, lines: readonly OrderLine[]): Promise<void> {
     const target = `${path}&operator=${encodeURIComponent(this.#operator)}`;
+    const { changed, lastId } = await this.ask<OrderDone>(target, lines);
+    this.changedCount += changed;
+    this.doneCount += lines.length;
+    this.lastId = lastId ?? this.lastId;
+  }
+
+  /** Posts lines to the leader, and returns its answer. */
+  async ask<Answer>(path: string, lines: readonly OrderLine[]): Promise<Answer> {
     const body = lines.map(({ text }) => text).join("\n");
+    // Only rows that exchange unique values are more than a batch.
+    const target = lines.length > BATCH_LINES ? `${path}&cycle` : path;
     for (let tries = 1; ; tries++) {
       try {
-        this.changedCount += Number((await this.leader.post(target, body))["changed"]);
-        this.doneCount += lines.length;
-        return;
+        return (await readJson(await this.leader.read(target, body))) as Answer;
       } catch (error) {
         if (!(error instanceof Refusal)) throw error;
         const { status, reason, position } = error;
@@ -88,18 +87,37 @@ export class Orders {
       }
     }
   }
+}
 
-  /** A refusal without a line may be about the size of the order, or come from a handler `changed`. Halves find the cause. */
-  async #sendInParts(path: string, lines: readonly OrderLine[]): Promise<void> {
+/** Passes the lines to `send` in batches, and never divides an array. */
+export async function inBatches<Line extends OrderLine>(
+  lines: Iterable<Line | readonly Line[]>,
+  send: (batch: readonly Line[]) => Promise<void>,
+): Promise<void> {
+  // A refusal without a line may be about the size of the order, or come from a handler `changed`. Halves find the cause.
+  const sendInParts = async (groups: readonly (readonly Line[])[]): Promise<void> => {
     try {
-      await this.send(path, lines);
+      await send(groups.flat());
     } catch (error) {
       if (!(error instanceof RefusedLine) || error.line !== undefined) throw error;
-      if (lines.length === 1) throw new RefusedLine(error.message, lines[0]);
-      await this.#sendInParts(path, lines.slice(0, lines.length >> 1));
-      await this.#sendInParts(path, lines.slice(lines.length >> 1));
+      if (groups.length === 1) throw new RefusedLine(error.message, groups[0]?.[0]);
+      await sendInParts(groups.slice(0, groups.length >> 1));
+      await sendInParts(groups.slice(groups.length >> 1));
     }
+  };
+  let batch: (readonly Line[])[] = [];
+  let [count, characters] = [0, 0];
+  for (const item of lines) {
+    const group = "text" in item ? [item] : item;
+    if (count > 0 && (count + group.length > BATCH_LINES || characters >= BATCH_CHARACTERS)) {
+      await sendInParts(batch);
+      [batch, count, characters] = [[], 0, 0];
+    }
+    batch.push(group);
+    count += group.length;
+    for (const { text } of group) characters += text.length;
   }
+  if (count > 0) await sendInParts(batch);
 }
 
 function userName(): string {
@@ -111,7 +129,7 @@ function userName(): string {
   }
 }
 
-const BATCH_LINES = 500;
+export const BATCH_LINES = 500;
 const BATCH_CHARACTERS = 128 * 1024;
 /** An order goes to a new leader if the former one has refused it. */
 const TRIES_MAX = 3;

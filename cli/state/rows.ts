@@ -1,23 +1,22 @@
-import { limits } from "../../runtime/admin/limits.ts";
-import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions, usageError } from "../command.ts";
+import { IMPORTED_ID_MAX } from "../../runtime/protocol/shared/imported-ids.ts";
+import { type Command, type CommandOutput, parseOptions, usageError } from "../command.ts";
 import { discreet } from "../discreet-command.ts";
-import { type InputFile, inputFile } from "../input-file.ts";
-import { escaped } from "../log-lines.ts";
-import { countText } from "../schema-file.ts";
+import type { CsvOptions } from "./csv/read-csv.ts";
+import { exportRows } from "./export-rows.ts";
+import { type ImportOptions, importRows } from "./import-rows.ts";
 import { printList } from "./lists.ts";
-import { type OrderLine, Orders, RefusedLine } from "./orders.ts";
+import { Orders, RefusedLine } from "./orders.ts";
 import { parametersOf, refuseOptions, sourceIn, stateOptions, stateUsage } from "./source.ts";
-import { LineError, LineSplitter, type TextLine } from "./text-lines.ts";
 
 export const rowsCommand: Command = discreet({
   name: "rows",
   summary: "print, import, mend or delete the rows of a service",
-  usage: `Prints the tables of a service with their sizes, or the rows of one, as JSON lines. The first parts of a key select
-the rows that begin with them. Write -- before a part that begins with a dash.
+  usage: `Prints the tables of a service with their sizes, or the rows of one, as JSON lines or CSV. The first parts of a key
+select the rows that begin with them. Write -- before a part that begins with a dash.
 
 Usage:
   hawser rows SOURCE [TABLE[.INDEX] [PART...]] [--from KEY] [--to KEY] [--after KEY] [--reverse] [--limit COUNT]
-  hawser rows URL... TABLE --put [FILE] [--new | --was ROW]
+  hawser rows URL... TABLE --put [FILE] [--csv] [--new | --was ROW]
   hawser rows URL... TABLE PART... --delete
 
 Options:
@@ -25,46 +24,60 @@ Options:
   --to KEY            the highest key to print
   --after KEY         continues a list after this key
   --reverse           begins with the highest key
-  --put               adds or replaces the rows of FILE or standard input, one on each line. You may repeat an import.
-                      It does not move context.id, so a new id can overwrite an imported row
+  --with-version      adds "$version" to each row, so that an import refuses it in another version of the service
+  --mid-migration     prints a table in the middle of its migration, although only some rows are converted
+  --put               adds or replaces the rows of FILE or standard input. It checks a whole file before it changes
+                      a row, and moves context.id past the imported keys. You may repeat an import
   --new               leaves a row as it is if its key exists
   --was ROW           puts one row, and only if the stored one is still this JSON
+  --rows-version N    the version of the service whose values the rows have, whatever their "$version" says
+  --last-id ID        moves context.id above this number instead of the keys. 0 leaves it as it is
+  --encoding NAME     the encoding of a file that is neither UTF-8 nor UTF-16, such as windows-1252
   --delete            deletes the row with this whole key
+  --csv               prints or reads CSV, with a column "$version". A FILE that ends in .csv or .tsv needs no --csv
+  --delimiter CHAR    a comma, a semicolon, | or tab. Default: a comma, or what the file uses
+  --decimal CHAR      the decimal mark: a point or a comma. Default: a point, or what the file's numbers show
+  --raw               CSV for programs: no byte order mark, no "$version", no apostrophes against spreadsheets
 ${stateUsage}
 
 Exit codes: 0 done; 1 a row was refused, or there was none to delete; 2 the command could not run, or was cut off.
 
 Examples:
   hawser rows http://127.0.0.1:7001 invoices.byCustomer acme
-  hawser rows shop.backup customers > customers.jsonl
-  hawser rows http://127.0.0.1:7001 customers --put customers.jsonl`,
+  hawser rows shop.backup customers --with-version > customers.jsonl
+  hawser rows http://127.0.0.1:7001 customers --csv > customers.csv
+  hawser rows http://127.0.0.1:7001 customers --put customers.csv`,
 
   async run(args, output) {
     const { values, positionals } = parseOptions("rows", args, { ...stateOptions, ...OPTIONS });
     const [source, [place, ...parts]] = sourceIn("rows", positionals);
-    if (!values.put) refuseOptions("rows", values, ["new", "was"], "without --put");
+    if (!values.put) refuseOptions("rows", values, IMPORT_OPTIONS, "without --put");
     if (place === undefined) {
-      refuseOptions("rows", values, [...RANGE_OPTIONS, "put", "delete"], "without a table");
+      refuseOptions("rows", values, [...EXPORT_OPTIONS, ...CSV_OPTIONS, "put", "delete"], "without a table");
       await printList({ command: "rows", source, values, name: "tables", parameters: parametersOf({}) }, output);
       return 0;
     }
-    const [, table, index] = /^([^.]*)(?:\.(.*))?$/s.exec(place) ?? [];
+    const [, table = "", index] = /^([^.]*)(?:\.(.*))?$/s.exec(place) ?? [];
     if (!values.put && !values.delete) {
       const [from, to, after] = [values.from, values.to, values.after].map(keyOf);
       const prefix = parts.length === 0 ? undefined : JSON.stringify(parts);
       const parameters = parametersOf({ table, index, prefix, from, to, after, reverse: values.reverse });
-      await printList({ command: "rows", source, values, name: "rows", parameters }, output);
+      const csv = csvOptionsOf(values, values.csv === true);
+      const hasVersion = values["with-version"] === true || (csv !== undefined && !csv.isRaw);
+      const keyParts = index === undefined ? parts.length : 0;
+      const options = { table, keyParts, csv, hasVersion, mayBeMixed: values["mid-migration"] === true };
+      await exportRows({ command: "rows", source, values, name: "rows", parameters }, options, output);
       return 0;
     }
-    refuseOptions("rows", values, [...RANGE_OPTIONS, ...(values.put ? ["delete"] : [])], "in this change");
+    refuseOptions("rows", values, [...EXPORT_OPTIONS, ...(values.put ? ["delete"] : CSV_OPTIONS)], "in this change");
     if (values.was !== undefined) refuseOptions("rows", values, ["new"], "with --was");
     if (index !== undefined) throw usageError("rows", "a change needs a table, not an index");
     if (values.put ? parts.length > 1 : parts.length === 0)
       throw usageError("rows", values.put ? "--put reads one file" : "--delete needs the key of a row");
+    const options = values.put ? importOptionsOf(values, table, parts[0] ?? "-") : undefined;
     const orders = await Orders.open("rows", source, values);
-    if (values.delete) return deleteRow(orders, `api/rows/delete?${parametersOf({ table })}`, parts, output);
-    const path = `api/rows/put?${parametersOf({ table, new: values.new, was: values.was !== undefined })}`;
-    return putRows(orders, path, inputFile(parts[0] ?? "-"), values.was, output);
+    if (options !== undefined) return importRows(orders, options, output);
+    return deleteRow(orders, `api/rows/delete?${parametersOf({ table })}`, parts, output);
   },
 });
 
@@ -85,65 +98,64 @@ async function deleteRow(orders: Orders, path: string, key: readonly string[], o
   return orders.changedCount === 0 ? 1 : 0;
 }
 
-async function putRows(
-  orders: Orders,
-  path: string,
-  file: InputFile,
-  was: string | undefined,
-  output: CommandOutput,
-): Promise<ExitCode> {
-  try {
-    if (was === undefined) await orders.sendAll(path, rowsIn(file), output);
-    else
-      await orders.send(path, [
-        await onlyRow(file),
-        { name: "--was", text: was.replace(/[\r\n]/g, " ").trim() || "null" },
-      ]);
-  } catch (error) {
-    const isRefused = error instanceof RefusedLine || error instanceof LineError;
-    const place = error instanceof LineError ? `${file.name}, line ${error.number}: ` : "";
-    if (isRefused) output.printError(escaped(place + error.message));
-    if (was === undefined && (isRefused || orders.doneCount > 0)) {
-      const done = orders.doneCount === 0 ? "No row is" : `The first ${orders.doneCount} of the rows are`;
-      output.printError(`${done} imported${isRefused ? "" : " for sure"}. You can repeat the whole import.`);
-    }
-    if (isRefused) return 1;
-    throw error;
-  } finally {
-    file.close();
-  }
-  const count = was === undefined ? orders.doneCount : 1;
-  output.print(`${countText(count, "row")} read, ${orders.changedCount} changed`);
-  return 0;
+function csvOptionsOf(values: Values, isCsv: boolean): CsvOptions | undefined {
+  if (!isCsv) return void refuseOptions("rows", values, ["raw", "delimiter", "decimal"], "without --csv");
+  const { decimal, raw } = values;
+  const delimiter = values.delimiter === "tab" || values.delimiter === "\\t" ? "\t" : values.delimiter;
+  if (delimiter !== undefined && !/^[,;|\t]$/.test(delimiter))
+    throw usageError("rows", "--delimiter must be a comma, a semicolon, | or tab");
+  if (decimal !== undefined && decimal !== "." && decimal !== ",")
+    throw usageError("rows", "--decimal must be a point or a comma");
+  return { delimiter, decimal, isRaw: raw };
 }
 
-async function onlyRow(file: InputFile): Promise<OrderLine> {
-  const rows: OrderLine[] = [];
-  for await (const row of rowsIn(file)) if (rows.push(row) > 1) break;
-  if (rows[0] !== undefined && rows.length === 1) return rows[0];
-  throw new CommandError(`--was needs exactly one new row in ${file.name}`);
-}
-
-async function* rowsIn(file: InputFile): AsyncGenerator<OrderLine> {
-  const splitter = new LineSplitter(limits.adminOrderBytesMax);
-  const rowOf = ({ number, text }: TextLine): OrderLine => {
-    if (text.startsWith("[") || text === "{")
-      throw new LineError(number, "each line must be one whole object; jq -c writes such lines");
-    return { name: `${file.name}, line ${number}`, text };
+function importOptionsOf(values: Values, table: string, path: string): ImportOptions {
+  const { encoding, was } = values;
+  const whole = (name: "rows-version" | "last-id", min: number, max: number) => {
+    const text = values[name];
+    if (text === undefined) return undefined;
+    if (/^\d+$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text);
+    throw usageError("rows", `--${name} must be a whole number from ${min} to ${max}`);
   };
-  for await (const chunk of file.chunks) for (const line of splitter.push(chunk)) yield rowOf(line);
-  for (const line of splitter.end()) yield rowOf(line);
+  try {
+    new TextDecoder(encoding);
+  } catch (cause) {
+    throw usageError("rows", `--encoding is "${encoding}", it must be a name such as windows-1252`, { cause });
+  }
+  return {
+    table,
+    path,
+    was,
+    encoding,
+    csv: csvOptionsOf(values, values.csv === true || /\.[ct]sv$/i.test(path)),
+    onlyNew: values.new === true,
+    version: whole("rows-version", 1, 2 ** 32 - 1),
+    lastId: whole("last-id", 0, IMPORTED_ID_MAX),
+  };
 }
 
-const RANGE_OPTIONS = ["from", "to", "after", "reverse", "limit"];
+type Values = ReturnType<typeof parseOptions<typeof OPTIONS>>["values"];
+
+const EXPORT_OPTIONS = ["from", "to", "after", "reverse", "limit", "with-version", "mid-migration"];
+const IMPORT_OPTIONS = ["new", "was", "rows-version", "last-id", "encoding"];
+const CSV_OPTIONS = ["csv", "raw", "delimiter", "decimal"];
 
 const OPTIONS = {
   from: { type: "string" },
   to: { type: "string" },
   after: { type: "string" },
   reverse: { type: "boolean" },
+  "with-version": { type: "boolean" },
+  "mid-migration": { type: "boolean" },
   put: { type: "boolean" },
   new: { type: "boolean" },
   was: { type: "string" },
+  "rows-version": { type: "string" },
+  "last-id": { type: "string" },
+  encoding: { type: "string" },
   delete: { type: "boolean" },
+  csv: { type: "boolean" },
+  raw: { type: "boolean" },
+  delimiter: { type: "string" },
+  decimal: { type: "string" },
 } as const;

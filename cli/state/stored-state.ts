@@ -17,12 +17,18 @@ import { restored } from "../../runtime/service/table-snapshots.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
 import { storedDefinition } from "./stored-definition.ts";
 
+export interface StoredState {
+  readonly inspection: Inspection;
+  /** The version of the service that was active. */
+  readonly version: number;
+}
+
 /** Loads the snapshot of a data directory, or a backup, by the schema in its catalog. */
 export async function storedState(
   path: string,
   functions: string | undefined,
   output: CommandOutput,
-): Promise<Inspection> {
+): Promise<StoredState> {
   try {
     const isDirectory = (await stat(path)).isDirectory();
     const records = isDirectory ? directoryRecords(path, output) : backupRecords(path);
@@ -44,10 +50,12 @@ async function inspectionOf(
   const timers = new Map<string, SnapshotRecord & { readonly type: "Timer" }>();
   // All is read before the tables are built, because a running server replaces its snapshot, and a backup's checksum comes last.
   const chunks: Uint8Array[] = [];
+  let version = 1;
   for await (const record of records) {
     if (record.type === "State") chunks.push(new Uint8Array(record.chunk));
     else if (record.type === "Work") work.push({ ...record, payload: new Uint8Array(record.payload) });
     else if (record.type === "Timer") timers.set(record.name, record);
+    else if (record.type === "Service") version = record.version;
   }
   const reader = new StateChunks();
   let first: ReturnType<StateChunks["read"]>;
@@ -72,7 +80,7 @@ async function inspectionOf(
     timers: () => timers.values(),
     work: () => work,
   };
-  return new ServiceInspection(database, new ServiceMessages(definition), scheduled);
+  return { inspection: new ServiceInspection(database, new ServiceMessages(definition), scheduled), version };
 }
 
 /** Frees each chunk that was read. */

@@ -9,10 +9,13 @@ export interface TextLine {
 export class LineError extends Error {
   override readonly name = "LineError";
   readonly number: number;
+  /** In CSV: the number of the column, with its name if it has one. */
+  readonly column: string | undefined;
 
-  constructor(number: number, problem: string) {
+  constructor(number: number, problem: string, column?: string) {
     super(problem);
     this.number = number;
+    this.column = column;
   }
 }
 
@@ -29,6 +32,11 @@ export class LineSplitter {
 
   constructor(lengthMax: number) {
     this.#lengthMax = lengthMax;
+  }
+
+  /** The line that is being read. */
+  get number(): number {
+    return this.#number;
   }
 
   *push(chunk: Uint8Array): Generator<TextLine> {
@@ -59,8 +67,7 @@ export class LineSplitter {
   *#endLine(): Generator<TextLine> {
     const number = this.#number++;
     const bytes = this.#encoding?.startsWith("utf-16") ? undefined : Buffer.from(this.#units, "latin1");
-    if (bytes ? !isUtf8(bytes) : !this.#units.isWellFormed())
-      throw new LineError(number, "the text is neither UTF-8 nor UTF-16: save the file as UTF-8");
+    if (bytes ? !isUtf8(bytes) : !this.#units.isWellFormed()) throw new LineError(number, NO_UNICODE);
     // `trim` also removes byte order marks, of which joined files have several.
     const text = (bytes?.toString() ?? this.#units).trim();
     this.#units = "";
@@ -68,7 +75,35 @@ export class LineSplitter {
   }
 }
 
-/** JSON begins with a character of ASCII, so a zero tells UTF-16 without a byte order mark. */
+/** The text of a whole file in UTF-8 or UTF-16, without its byte order mark. Throws `LineError`. */
+export function wholeText(bytes: Uint8Array): string {
+  try {
+    return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
+  } catch (error) {
+    // The splitter names the line.
+    const splitter = new LineSplitter(Number.POSITIVE_INFINITY);
+    for (const lines of [splitter.push(bytes), splitter.end()]) for (const _ of lines);
+    throw error;
+  }
+}
+
+/** Converts a file from an encoding that `TextDecoder` knows to UTF-8. Throws `LineError`. */
+export async function* inUtf8(chunks: AsyncIterable<Uint8Array>, encoding: string): AsyncGenerator<Uint8Array> {
+  const decoder = new TextDecoder(encoding);
+  const splitter = new LineSplitter(Number.POSITIVE_INFINITY);
+  const checked = (text: string) => {
+    const [valid = "", invalid] = text.split("\ufffd", 2);
+    const bytes = Buffer.from(valid);
+    for (const _ of splitter.push(bytes));
+    if (invalid !== undefined) throw new LineError(splitter.number, `the text is not ${decoder.encoding}`);
+    return bytes;
+  };
+  // Without `stream`, some releases of Node read windows-1252 as ISO 8859-1, which has no euro sign.
+  for await (const chunk of chunks) yield checked(decoder.decode(chunk, { stream: true }));
+  yield checked(decoder.decode());
+}
+
+/** JSON and the names of columns begin with a character of ASCII, so a zero tells UTF-16 without a byte order mark. */
 function encodingOf([first, second]: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" {
   if ((first === 0xff && second === 0xfe) || second === 0) return "utf-16le";
   return (first === 0xfe && second === 0xff) || first === 0 ? "utf-16be" : "utf-8";
@@ -76,3 +111,6 @@ function encodingOf([first, second]: Uint8Array): "utf-8" | "utf-16le" | "utf-16
 
 /** `copy` on Windows appends this character. */
 const END_OF_FILE = "\x1a";
+
+const NO_UNICODE =
+  "the text is neither UTF-8 nor UTF-16: save the file as UTF-8, or name its encoding, such as --encoding windows-1252";

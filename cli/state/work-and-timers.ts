@@ -3,7 +3,7 @@ import { type Command, type CommandOutput, type ExitCode, parseOptions, usageErr
 import { discreet } from "../discreet-command.ts";
 import { escaped } from "../log-lines.ts";
 import { countText } from "../schema-file.ts";
-import { linesAt, printList } from "./lists.ts";
+import { printList, served } from "./lists.ts";
 import { type OrderLine, Orders, RefusedLine } from "./orders.ts";
 import { parametersOf, refuseOptions, sourceIn, stateOptions, stateUsage } from "./source.ts";
 
@@ -91,7 +91,7 @@ async function run(subject: Subject, args: readonly string[], output: CommandOut
   const texts = new Set(operands.map(subject.named));
   const orders = await Orders.open(command, source, values);
   let skippedCount = 0;
-  for await (const lines of values.failed ? linesAt(orders.leader, list, parameters) : [])
+  for await (const lines of values.failed ? await served(orders.leader).lines(list, parameters) : [])
     for (const line of lines) {
       const text = subject.listed(line, action);
       if (text === undefined) skippedCount += 1;

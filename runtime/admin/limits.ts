@@ -51,6 +51,8 @@ export class AdminLimits {
   readonly adminStreamsMax: number = 4;
   /** Greatest number of rows, jobs or timers in one change by an operator. Commands wait while it is applied. */
   readonly adminOrderLinesMax: number = 1_000;
+  /** @internal The same for rows that exchange unique values, and so cannot be divided. The size of an entry limits them too. */
+  readonly adminCycleLinesMax: number = 32_000;
   /** Greatest length of the JSON of one change by an operator. JSON is several times as long as the row that it describes. */
   readonly adminOrderBytesMax: number = 16 * 1024 * KiB;
 }

@@ -1,6 +1,15 @@
+import { isDeepStrictEqual } from "node:util";
 import type { Action } from "../../generated/tables/messages.ts";
-import { type Order, OrderError, type RowOrder, type StateJson } from "../protocol/replicated/system-port.ts";
+import {
+  type Order,
+  OrderError,
+  type RowOrder,
+  type RowPut,
+  type RowsOrder,
+  type StateJson,
+} from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { IMPORTED_ID_MAX } from "../protocol/shared/imported-ids.ts";
 import { limits } from "./limits.ts";
 import { checkParameters, tableOf } from "./state-lists.ts";
 
@@ -10,17 +19,10 @@ export type OrderReader = (body: string, parameters: URLSearchParams, json: Stat
 /** By path. Each body has JSON lines. */
 export const orderReaders: Readonly<Record<string, OrderReader>> = {
   "/api/rows/put": (body, parameters, json) => {
-    checkParameters(parameters, ["table", "operator"], ["new", "was"]);
-    const table = knownTable(parameters, json);
-    const rows = eachLine(body, (line) => json.readRow(table, line));
-    const onlyNew = parameters.has("new");
-    if (!parameters.has("was")) return { type: "ChangeRows", table, changes: rows.map((put) => ({ put })), onlyNew };
-    const [put, was, ...more] = rows;
-    if (put === undefined || was === undefined || more.length > 0 || onlyNew)
-      throw new InvalidArgumentError("was needs two lines, the new row and the present one, and excludes new");
-    if (json.keyText(table, undefined, put) !== json.keyText(table, undefined, was))
-      throw new OrderError("the new row has another key than the present one: put it, and delete the other", 0);
-    return { type: "ChangeRows", table, changes: [{ put, was }], onlyNew };
+    checkParameters(parameters, ["table", "operator", "version", "last-id"], ["new", "was", "cycle"]);
+    const order = rowsToPut(body, parameters, json);
+    refuseRepeatedKeys(order, json);
+    return order;
   },
   "/api/rows/delete": (body, parameters, json) => {
     checkParameters(parameters, ["table", "operator"], []);
@@ -32,6 +34,29 @@ export const orderReaders: Readonly<Record<string, OrderReader>> = {
   ...actionReaders("Cancel"),
   ...actionReaders("Drop"),
 };
+
+/** Reads the rows of a put, or of its check. Throws like an `OrderReader`. */
+export function rowsToPut(body: string, parameters: URLSearchParams, json: StateJson): RowsOrder {
+  const table = knownTable(parameters, json);
+  const told = numberOf(parameters, "version", 1, 2 ** 32 - 1);
+  const putOf = (line: string): RowPut => {
+    const { row, version } = json.readRow(table, line);
+    return { put: row, version: told ?? version ?? "unknown" };
+  };
+  const puts = eachLine(body, putOf, parameters.has("cycle") ? limits.adminCycleLinesMax : limits.adminOrderLinesMax);
+  const onlyNew = parameters.has("new");
+  const lastId = numberOf(parameters, "last-id", 0, IMPORTED_ID_MAX);
+  const order = { type: "ChangeRows", table, onlyNew, lastId } as const;
+  if (parameters.has("was")) {
+    const [put, was, ...more] = puts;
+    if (put === undefined || was === undefined || more.length > 0 || onlyNew)
+      throw new InvalidArgumentError("was needs two lines, the new row and the present one, and excludes new");
+    if (json.keyText(table, undefined, put.put) !== json.keyText(table, undefined, was.put))
+      throw new OrderError("the new row has another key than the present one: put it, and delete the other", 0);
+    return { ...order, changes: [{ ...put, was: was.put }] };
+  }
+  return { ...order, changes: puts };
+}
 
 /** What the log says about the giver of an order. All operators share one token, so the name is only a claim. */
 export function operatorOf(parameters: URLSearchParams): string {
@@ -52,6 +77,26 @@ function actionReaders(action: Action): Readonly<Record<string, OrderReader>> {
       return { type: "ChangeTimers", action, names: eachLine(body, nameIn) };
     },
   };
+}
+
+/** A row that is there twice loses nothing. */
+function refuseRepeatedKeys({ table, changes }: RowsOrder, json: StateJson): void {
+  const rows = (changes as readonly RowPut[]).map(({ put }) => put);
+  const positions = new Map<string, number>();
+  for (const [position, row] of rows.entries()) {
+    const key = json.keyText(table, undefined, row);
+    const first = positions.get(key) ?? position;
+    positions.set(key, first);
+    if (!isDeepStrictEqual(rows[first], row))
+      throw new OrderError(`the row at position ${first} has the key ${key} too, with other values`, position);
+  }
+}
+
+function numberOf(parameters: URLSearchParams, name: string, min: number, max: number): number | undefined {
+  const text = parameters.get(name);
+  if (text === null) return undefined;
+  if (/^\d+$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text);
+  throw new InvalidArgumentError(`${name} must be a whole number from ${min} to ${max}`);
 }
 
 function workIdIn(line: string): number {
@@ -76,8 +121,7 @@ function knownTable(parameters: URLSearchParams, json: StateJson): string {
   return table;
 }
 
-function eachLine<Item>(body: string, read: (line: string) => Item): Item[] {
-  const { adminOrderLinesMax: most } = limits;
+function eachLine<Item>(body: string, read: (line: string) => Item, most = limits.adminOrderLinesMax): Item[] {
   const lines = body.trimEnd().split("\n", most + 1);
   if (lines.length > most) throw new OrderError(`an order has at most ${most} lines: divide it`);
   return lines.map((line, position) => {

@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import type { IncomingMessage, ServerResponse } from "node:http";
+import type { ServerResponse } from "node:http";
 import { UnavailableError } from "../engine/consensus.ts";
 import type { Inspection } from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
@@ -9,7 +9,7 @@ import { type Answer, HEADERS, json, refusal } from "./http-answer.ts";
 import { limits } from "./limits.ts";
 import { type OperatorRoute, route, sent } from "./operations.ts";
 import { checkParameters, type ListName, linesOf, pageOf, stateList } from "./state-lists.ts";
-import { type OrderReader, operatorOf, orderReaders } from "./state-orders.ts";
+import { type OrderReader, operatorOf, orderReaders, rowsToPut } from "./state-orders.ts";
 
 /** The routes that show and change the rows, jobs and timers of a service, by path. */
 export function stateRoutes(server: Server): Readonly<Record<string, OperatorRoute>> {
@@ -30,12 +30,14 @@ export function stateRoutes(server: Server): Readonly<Record<string, OperatorRou
         streamCount -= 1;
       }
     });
-  const order = (read: OrderReader) => ({
-    ...route("POST", (parameters, response) => give(server, read, parameters, response.req)),
-    hasBody: true,
-  });
+  const order = (read: OrderReader) =>
+    posted((body, parameters) =>
+      server.order(read(body, parameters, inspectionOf(server).json()), operatorOf(parameters)),
+    );
   return Object.fromEntries([
     ["/api/tables", route("GET", async (parameters) => tablesOf(server, parameters))],
+    ["/api/schema", route("GET", async (parameters) => schemaOf(server, parameters))],
+    ["/api/rows/check", posted((body, parameters) => checkRows(server, body, parameters))],
     ...LISTS.map((name) => [`/api/${name}`, page(name)]),
     ...LISTS.map((name) => [`/api/${name}.jsonl`, stream(name)]),
     ...Object.entries(orderReaders).map(([path, read]) => [path, order(read)]),
@@ -47,6 +49,17 @@ function tablesOf(server: Server, parameters: URLSearchParams): Answer {
   return json(200, { tables: inspectionOf(server).tables() });
 }
 
+function schemaOf(server: Server, parameters: URLSearchParams): Answer {
+  checkParameters(parameters, [], []);
+  return json(200, { schema: inspectionOf(server).json().schema });
+}
+
+function checkRows(server: Server, body: string, parameters: URLSearchParams): object {
+  checkParameters(parameters, ["table", "version", "absent"], ["new", "was", "cycle"]);
+  const order = rowsToPut(body, parameters, inspectionOf(server).json());
+  return server.checkRows(order, parameters.get("absent")?.split(",") ?? []);
+}
+
 function inspectionOf(server: Server): Inspection {
   const { phase, loading } = server.status();
   if (phase === "starting" || loading !== undefined)
@@ -56,20 +69,28 @@ function inspectionOf(server: Server): Inspection {
   throw new InvalidArgumentError("the state machine is not made by service(), so hawser cannot read its state");
 }
 
-async function give(server: Server, read: OrderReader, parameters: URLSearchParams, request: IncomingMessage) {
+/** A route whose requests have lines in their body. */
+function posted(answer: (body: string, parameters: URLSearchParams) => object | Promise<object>): OperatorRoute {
+  const withBody: OperatorRoute["answer"] = async (parameters, response) => {
+    const body = await bodyOf(response.req);
+    return typeof body === "string" ? json(200, await answer(body, parameters)) : body;
+  };
+  return { ...route("POST", withBody), hasBody: true };
+}
+
+/** Returns a refusal if the body is too long, or no text. */
+async function bodyOf(request: AsyncIterable<Buffer>): Promise<string | Answer> {
   const { adminOrderBytesMax: most } = limits;
   const pieces: Buffer[] = [];
   let byteCount = 0;
   // The rest of a long body is read too, because a client that is still sending would miss the refusal.
-  for await (const piece of request as AsyncIterable<Buffer>) {
+  for await (const piece of request) {
     byteCount += piece.length;
     if (byteCount <= most) pieces.push(piece);
   }
   if (byteCount > most) return refusal(413, `the body has ${byteCount} bytes, the limit is ${most}: divide it`);
   const body = Buffer.concat(pieces);
-  if (!isUtf8(body)) return refusal(400, "the body must be UTF-8");
-  const order = read(new TextDecoder().decode(body), parameters, inspectionOf(server).json());
-  return json(200, await server.order(order, operatorOf(parameters)));
+  return isUtf8(body) ? new TextDecoder().decode(body) : refusal(400, "the body must be UTF-8");
 }
 
 /** A list that fails halfway ends without HTTP's last chunk, so that every client notices. */

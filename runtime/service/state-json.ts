@@ -1,4 +1,10 @@
-import type { JobSummary, StateJson, TimerSummary } from "../protocol/replicated/system-port.ts";
+import {
+  type JobSummary,
+  MIXED_VERSION,
+  type StateJson,
+  type TimerSummary,
+  VERSION_PROPERTY,
+} from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { isBytes, type JsonCodec, jsonCodec, WireError } from "../wire/index.ts";
 import { parseJson, RoundedNumber, shortened } from "../wire/json/parse-json.ts";
@@ -21,6 +27,7 @@ export function stateJsonOf(definition: ServiceDefinition): StateJson {
 }
 
 class CatalogJson implements StateJson {
+  readonly schema: string;
   readonly #definition: ServiceDefinition;
   readonly #rows: JsonCodec<Message>;
   readonly #pieces: JsonCodec<Message>;
@@ -37,6 +44,7 @@ class CatalogJson implements StateJson {
       });
       return jsonCodec<Message>(shapes, typeName, () => checks);
     };
+    this.schema = catalog.schema;
     this.#definition = definition;
     this.#rows = codecOf("row", "RowMessage");
     this.#pieces = codecOf("work", "WorkMessage");
@@ -48,10 +56,12 @@ class CatalogJson implements StateJson {
     return this.#rows.toJson(message).slice(`{"type":"${message.type}","row":`.length, -1);
   }
 
-  readRow(table: string, text: string): object {
+  readRow(table: string, text: string): ReturnType<StateJson["readRow"]> {
     const type = tableNamed(this.#definition, table).message;
     try {
-      return Reflect.get(this.#rows.fromJsonValue({ type, row: parseJson(text) }), "row");
+      const json = parseJson(text);
+      const version = takeVersion(json);
+      return { row: Reflect.get(this.#rows.fromJsonValue({ type, row: json }), "row"), version };
     } catch (cause) {
       if (!(cause instanceof WireError)) throw cause;
       const path = cause.path.replace(new RegExp(`^(json|${type}(\\.row)?)`), table);
@@ -97,6 +107,17 @@ class CatalogJson implements StateJson {
     if (own === undefined) throw unknownName(`${table} has no index`, index, Object.keys(indexes));
     return indexKey(own, key);
   }
+}
+
+function takeVersion(json: unknown): number | typeof MIXED_VERSION | undefined {
+  const object = Object(json);
+  if (!Object.hasOwn(object, VERSION_PROPERTY)) return undefined;
+  const version = object[VERSION_PROPERTY];
+  delete object[VERSION_PROPERTY];
+  if (version === MIXED_VERSION || (Number.isSafeInteger(version) && version >= 1)) return version;
+  throw new InvalidArgumentError(
+    `${VERSION_PROPERTY} must be a version of the service, which is a whole number from 1`,
+  );
 }
 
 /** A part may also be its text, because a command line and a search field have no types. */

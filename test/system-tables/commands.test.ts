@@ -32,7 +32,8 @@ beforeEach(() => {
 
 async function listed(...args: string[]) {
   const { exitCode, stdout, stderr } = await runHawser(args);
-  expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: "" });
+  const note = args[0] === "rows" && args.length > 2 ? expect.stringMatching(/^the rows have version \d.*\n$/) : "";
+  expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: note });
   return stdout.split("\n").flatMap((line) => (line === "" ? [] : [JSON.parse(line)]));
 }
 
@@ -142,7 +143,7 @@ describe("hawser rows", () => {
     await from.run(({ tables }) => rows.map((row) => tables.users.put(row)));
     const { stdout } = await hawser("rows", from.url, "users");
     expect((await hawser("rows", await backupOf(from), "users")).stdout).toBe(stdout);
-    expect((await hawser("rows", to.url, "users", "--put", fileWith(stdout))).printed).toBe("6 rows read, 6 changed\n");
+    expect((await hawser("rows", to.url, "users", "--put", fileWith(stdout))).stdout).toBe("6 rows read, 6 changed\n");
     expect([...(to.server.inspect()?.rows("users") ?? [])]).toEqual(rows);
     expect((await hawser("rows", to.url, "users", "--put", fileWith(stdout))).printed).toBe("6 rows read, 0 changed\n");
     const key = ["18446744073709551615", "00ff05", "true", "A", uid];
@@ -165,9 +166,7 @@ describe("hawser rows", () => {
       expect(exitCode).toBe(1);
       return stderr.replace(file, "FILE");
     };
-    expect(await put('{"id":-1,"mail":"a"}')).toMatch(
-      /^FILE, line 602: users\.id: .*\nThe first 500 of the rows are imported/,
-    );
+    expect(await put('{"id":-1,"mail":"a"}')).toMatch(/^FILE, line 602: users\.id: .*\nNo row is imported/);
     expect(await put('{"id":1,"mial":"a"}')).toMatch(/^FILE, line 602: users\.mial: is no field/);
     expect(await put('{"id":1,')).toMatch(/^FILE, line 602: /);
     expect(await put("[")).toMatch(/^FILE, line 602: each line must be one whole object/);
@@ -208,7 +207,7 @@ describe("hawser rows", () => {
     expect((await hawser("rows", url, "users")).stdout).toBe(linesOf(rows));
     const head = spawnHawser("rows", url, "users");
     head.child.stdout.once("data", () => head.child.stdout.destroy());
-    expect(await head.ended).toEqual({ code: 0, errors: "" });
+    expect(await head.ended).toEqual({ code: 0, errors: expect.stringMatching(/^the rows have version 1.*\n$/) });
   }, 120_000);
 
   test("reads at a follower, and follows the leader during an import", async () => {
@@ -228,7 +227,7 @@ describe("hawser rows", () => {
     await log.lead("b");
     importer.child.stdin.end();
     expect((await importer.ended).code).toBe(0);
-    const stderr = "a does not lead, so it may lack the latest changes\n";
+    const stderr = expect.stringMatching(/^a does not lead, so it may lack the latest changes\nthe rows have.*\n$/);
     expect(await hawser("rows", a, "users")).toMatchObject({ stdout: linesOf(users(600)), stderr });
   }, 60_000);
 });

@@ -153,8 +153,8 @@ export class GroupCommit {
   }
 
   /** Like `commit`, for a record that comes from no client. */
-  commitRecord(record: LogRecord): Procedure<number> {
-    return this.#commit([record], undefined);
+  commitRecord(record: LogRecord, service?: readonly ServiceRecord[]): Procedure<number> {
+    return this.#commit([record], service);
   }
 
   *#commit(records: readonly LogRecord[], service: readonly ServiceRecord[] | undefined): Procedure<number> {

@@ -75,7 +75,7 @@ export class MemberCore {
     const commits = new GroupCommit(member, entries, endpoint?.revisedEnd);
     const snapshots = new Snapshots(member, guard, commits);
     const basics = { member, time, notes, guard, entries, commits, snapshots };
-    const parts = { ...basics, changes: new VersionChanges(basics), orders: new Orders(member, commits) };
+    const parts = { ...basics, changes: new VersionChanges(basics), orders: new Orders(member, commits, notes) };
     const leadership = new Leadership(parts);
     this.endpoint = endpoint;
     this.#member = member;

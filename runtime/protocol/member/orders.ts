@@ -1,34 +1,42 @@
 import { migratorOf } from "../replicated/migrator.ts";
+import type { ServiceState } from "../replicated/service-state.ts";
 import {
   OPERATOR_SESSION,
   type Order,
   type OrderDone,
   OrderError,
+  type RowsOrder,
   type SystemPort,
 } from "../replicated/system-port.ts";
+import { lastIdAbove } from "../shared/imported-ids.ts";
 import { UnavailableError } from "./engine-errors.ts";
 import type { GroupCommit } from "./group-commit.ts";
 import type { MemberContext } from "./member-context.ts";
+import type { NoteBoard } from "./note-board.ts";
 import { outcomeOf, type Procedure, until } from "./procedures.ts";
+import { format3Problem } from "./roll-call.ts";
 
 /** Puts the orders of operators into the log, and the rules of the time zones that the service wants. */
 export class Orders {
   readonly #member: MemberContext;
   readonly #commits: GroupCommit;
+  readonly #notes: NoteBoard;
   readonly #system: SystemPort | undefined;
   /** The zones whose rules this leader has yet to renew. */
   #outdated: string[] = [];
   #isWritingZones = false;
 
-  constructor(member: MemberContext, commits: GroupCommit) {
+  constructor(member: MemberContext, commits: GroupCommit, notes: NoteBoard) {
     this.#member = member;
     this.#commits = commits;
+    this.#notes = notes;
     this.#system = migratorOf(member.options.stateMachine)?.system;
   }
 
   /** Each order has an entry of its own, and no other is under way, so the last outcome is this order's. */
   *give(order: Order, operator: string): Procedure<OrderDone> {
-    return yield* this.#commits.alone(this.#propose(order, operator));
+    const lastId = order.type === "ChangeRows" ? yield* this.#idsToSkip(order) : undefined;
+    return yield* this.#commits.alone(this.#propose(order, operator, lastId));
   }
 
   /** Notes that this member has begun to lead. */
@@ -65,23 +73,50 @@ export class Orders {
     this.#isWritingZones = false;
   }
 
-  *#propose(order: Order, caller: string): Procedure<OrderDone> {
+  /** The id that `context.id` must be moved above for these rows, if any. Commands go on while the members are asked. */
+  *#idsToSkip(order: RowsOrder): Procedure<number | undefined> {
+    const member = this.#member;
+    const { service } = member.replicated;
+    member.assertLeader();
+    const system = obeying(this.#system, service);
+    const lastId = order.lastId ?? lastIdAbove(service.lastId, system.encode(order, service.version).ids);
+    if (lastId <= service.lastId) return undefined;
+    const problem = yield* format3Problem({ member, notes: this.#notes, commits: this.#commits });
+    if (problem === undefined) return lastId;
+    const otherwise = "If the table takes no keys from context.id, import with --last-id 0";
+    throw new OrderError(`context.id must move past the key ${lastId}, but ${problem}. ${otherwise}`, 0);
+  }
+
+  *#propose(order: Order, caller: string, lastId: number | undefined): Procedure<OrderDone> {
     const member = this.#member;
     const { replicated } = member;
-    const { version, isRetired } = replicated.service;
     member.assertLeader();
-    if (isRetired) throw new OrderError("the service has moved to another store");
-    if (this.#system === undefined) throw new OrderError("orders need a service whose schema has systemTables");
-    if (version < this.#system.since)
-      throw new OrderError(`orders need version ${this.#system.since}, and ${version} is in force: run hawser upgrade`);
-    const payloads = [this.#system.encode(order, version)];
+    // Rows are checked against the stored ones, so the state must have every entry.
+    if (order.type === "ChangeRows") yield* member.ask({ type: "readBarrier" });
+    member.assertLeader();
+    const system = obeying(this.#system, replicated.service);
+    const { payload, addedCount } = system.encode(order, replicated.service.version);
+    const payloads = [payload];
     const ids = { sessionId: OPERATOR_SESSION, firstRequestId: 1, lowestPendingRequestId: 1 };
-    const index = yield* this.#commits.commitRecord({ type: "Commands", ...ids, payloads, caller });
+    const skip = lastId === undefined ? undefined : ([{ type: "SkipIds", lastId }] as const);
+    const index = yield* this.#commits.commitRecord({ type: "Commands", ...ids, payloads, caller }, skip);
     const last = replicated.lastOrder;
     if (last?.index !== index) throw new UnavailableError("the order is in the log, but its outcome is unknown");
-    if ("error" in last) throw last.error;
-    return last;
+    if (!("error" in last))
+      return { index, changed: last.changed - addedCount, ...(lastId !== undefined && { lastId }) };
+    const { error } = last;
+    if (addedCount === 0 || !(error instanceof OrderError) || error.position === undefined) throw error;
+    const position = error.position < addedCount ? undefined : error.position - addedCount;
+    throw new OrderError(error.message, position, { cause: error.cause });
   }
+}
+
+/** Throws `OrderError` unless the service obeys orders at present. */
+export function obeying(system: SystemPort | undefined, { version, isRetired }: ServiceState): SystemPort {
+  if (isRetired) throw new OrderError("the service has moved to another store");
+  if (system === undefined) throw new OrderError("orders need a service whose schema has systemTables");
+  if (version >= system.since) return system;
+  throw new OrderError(`orders need version ${system.since}, and ${version} is in force: run hawser upgrade`);
 }
 
 const RETRY_MS = 1_000;

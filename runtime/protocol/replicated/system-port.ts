@@ -13,8 +13,10 @@ export interface SystemPort {
   readonly wantedZone: string | undefined;
   /** The zones whose rules are from a release of the time zone database before this one. */
   zonesOlderThan(release: string): readonly string[];
-  /** The payload for the log. Throws `OrderError` if the order does not fit the schema, or is too long. */
-  encode(order: Order, version: number): Uint8Array;
+  /** Throws `OrderError` if the order does not fit the schema or the version, or is too long. */
+  encode(order: Order, version: number): EncodedOrder;
+  /** Checks rows as `encode` does, and says how they relate to the stored ones. It refuses a row that changes a field in `absent`. */
+  check(order: RowsOrder, version: number, absent: readonly string[]): CheckedRows;
   /** Applies an order of the log, and returns how many rows, jobs or timers it has changed. If it throws, it has changed none. */
   obey(payload: Uint8Array, context: ApplyContext): number;
   /** Keeps the events of these entries as failures for the operator, without a call of their handlers. */
@@ -26,24 +28,70 @@ export const OPERATOR_SESSION = "00000000-0000-0000-0000-000000000000";
 
 /** What an operator or the leader tells a service. Rows and keys are as handlers see them. */
 export type Order =
-  | {
-      readonly type: "ChangeRows";
-      readonly table: string;
-      readonly changes: readonly RowOrder[];
-      readonly onlyNew: boolean;
-    }
+  | RowsOrder
   | { readonly type: "ChangeJobs"; readonly action: Action; readonly workIds: readonly WorkId[] }
   | { readonly type: "ChangeTimers"; readonly action: Action; readonly names: readonly string[] }
   | { readonly type: "PutZone"; readonly zone: string; readonly rules: ZoneRules | undefined };
 
-export type RowOrder =
-  /** `was`: the row that must be stored at present. */
-  { readonly put: object; readonly was?: object | undefined } | { readonly delete: readonly unknown[] };
+export interface RowsOrder {
+  readonly type: "ChangeRows";
+  readonly table: string;
+  readonly changes: readonly RowOrder[];
+  readonly onlyNew: boolean;
+  /** Later calls get a `context.id` above this one. By default the keys of the rows decide. */
+  readonly lastId?: number | undefined;
+}
+
+export type RowOrder = RowPut | { readonly delete: readonly unknown[] };
+
+export interface RowPut {
+  readonly put: object;
+  /** The row that must be stored at present. */
+  readonly was?: object | undefined;
+  /** The version of the service that the values belong to. Without it nothing is checked, as for the rows of a test. */
+  readonly version?: number | typeof MIXED_VERSION | "unknown" | undefined;
+}
+
+/** The property of an exported row, or the column, that has the version of its values. No field can have this name. */
+export const VERSION_PROPERTY = "$version";
+/** The version of rows that were exported in the middle of their migration. */
+export const MIXED_VERSION = "mixed";
+
+export interface EncodedOrder {
+  /** For the log. */
+  readonly payload: Uint8Array;
+  /** The number of deletes that come before the order's own changes, and free unique values for them. */
+  readonly addedCount: number;
+  /** The numbers in the keys of the rows that `context.id` could meet. */
+  readonly ids: readonly number[];
+}
+
+export interface CheckedRows {
+  readonly rows: readonly RowFacts[];
+  /** The migration steps that have converted rows of the table, so that older rows would be wrong in it. */
+  readonly earlierSteps: readonly string[];
+}
+
+/** What an import must know of a row to find conflicts within a file, and to order its rows. Keys and values are JSON. */
+export interface RowFacts {
+  readonly key: string;
+  readonly isStored: boolean;
+  /** The numbers in the key that `context.id` could meet. */
+  readonly ids: readonly number[];
+  /** The unique indexes in which the row gets another value, or none. `holder` is the key of the row that has that value now. */
+  readonly uniques: readonly {
+    readonly index: string;
+    readonly value?: string | undefined;
+    readonly holder?: string | undefined;
+  }[];
+}
 
 /** The entry that has applied an order, and how many rows, jobs or timers it has changed. */
 export interface OrderDone {
   readonly index: number;
   readonly changed: number;
+  /** Is there if the order has moved `context.id`: later ids are above this one. */
+  readonly lastId?: number;
 }
 
 /** An order was refused, and has changed nothing. */
@@ -103,8 +151,11 @@ export interface Inspection {
 
 /** The JSON of a service's state, as in its HTTP API. Wrong names and wrong JSON throw `InvalidArgumentError`. */
 export interface StateJson {
+  /** The schema, as a store keeps it. */
+  readonly schema: string;
   rowText(table: string, row: object): string;
-  readRow(table: string, text: string): object;
+  /** `version` is the value of `VERSION_PROPERTY`, if the text has it. */
+  readRow(table: string, text: string): { readonly row: object; readonly version: RowPut["version"] };
   /** The parts of a row's key in the table or in an index, as an array. */
   keyText(table: string, index: string | undefined, row: object): string;
   /** Reads the first parts of a key, or all. A number or a boolean may also be a string. */

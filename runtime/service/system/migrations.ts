@@ -67,8 +67,13 @@ export class Migrations {
 
   /** Whether a pass will still get the row with this key. */
   isAhead(table: StoredTable, key: TreeKey): boolean {
+    return this.passAhead(table, key) !== undefined;
+  }
+
+  /** The next pass that will get the row with this key. */
+  passAhead(table: StoredTable, key: TreeKey): Pass | undefined {
     const place = this.#placeOf(this.present);
-    return place !== undefined && passAhead(place, table.definition, key) !== undefined;
+    return place && passAhead(place, table.definition, key);
   }
 
   /** For the writes of others than a pass; `undefined` if no pass is left. */

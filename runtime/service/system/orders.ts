@@ -3,23 +3,58 @@ import { decodeOrderMessage, encodeOrderMessage } from "../../../generated/table
 import type { OrderMessage, RowChange } from "../../../generated/tables/messages.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
 import { entryRefusedError } from "../../protocol/replicated/state-machine-report.ts";
-import { type Order, OrderError, type RowOrder } from "../../protocol/replicated/system-port.ts";
+import {
+  type CheckedRows,
+  type EncodedOrder,
+  type Order,
+  OrderError,
+  type RowOrder,
+  type RowsOrder,
+} from "../../protocol/replicated/system-port.ts";
 import { closedTableError } from "../../protocol/shared/closed-tables.ts";
 import { limits as sharedLimits } from "../../protocol/shared/limits.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { existsIn, type FamilyCodec } from "../definition.ts";
 import { fieldsLost, firstLost, versionsFrom } from "../lost-fields.ts";
 import { rowName } from "../row-fit.ts";
+import { bytesOf } from "../row-text.ts";
+import { stateJsonOf } from "../state-json.ts";
 import { type Row, rowIn, type StoredTable } from "../stored-table.ts";
 import { keyInJson, keyOfJson } from "../timer-names.ts";
 import type { Transactions } from "../transactions.ts";
+import { DuplicateError } from "../unique-index.ts";
+import { holderOf, idsIn, RowImport } from "./row-imports.ts";
 import type { SystemRules } from "./system-rules.ts";
 
 /** See `SystemPort.encode`. */
-export function encodeOrder(calls: Transactions, order: Order, version: number): Uint8Array {
-  const payload = refusing(undefined, () => encodeOrderMessage(messageOf(calls, order, version), 2));
-  if (payload.length <= sharedLimits.payloadBytesMax) return payload;
-  throw new OrderError(`the order is ${payload.length} bytes, the limit is ${sharedLimits.payloadBytesMax}: divide it`);
+export function encodeOrder(calls: Transactions, order: Order, version: number): EncodedOrder {
+  return refusing(undefined, () => {
+    if (order.type !== "ChangeRows") return { payload: payloadOf(order), addedCount: 0, ids: [] };
+    const { changes, rows, table, addedCount } = changesOf(calls, order, version);
+    // The repair of one row brings no new key.
+    const isRepair = order.changes.some((change) => "put" in change && change.was !== undefined);
+    const ids = isRepair ? [] : rows.flatMap((row) => idsIn(table, row));
+    return { payload: payloadOf({ type: "ChangeRows", changes, onlyNew: order.onlyNew }), addedCount, ids };
+  });
+}
+
+/** See `SystemPort.check`. */
+export function checkRows(
+  calls: Transactions,
+  order: RowsOrder,
+  version: number,
+  absent: readonly string[],
+): CheckedRows {
+  return refusing(undefined, () => {
+    const { changes, rows, rowImport } = changesOf(calls, order, version);
+    payloadOf({ type: "ChangeRows", changes, onlyNew: order.onlyNew });
+    const json = stateJsonOf(calls.code.definition);
+    const factsOf = (row: Row) => rowImport.factsOf(row, order.onlyNew ? [] : absent, json);
+    return {
+      rows: rows.map((row, position) => refusing(position, () => factsOf(row))),
+      earlierSteps: rowImport.earlierSteps,
+    };
+  });
 }
 
 /** See `SystemPort.obey`. */
@@ -41,19 +76,42 @@ export function obey(calls: Transactions, system: SystemRules, payload: Uint8Arr
   return changed;
 }
 
-function messageOf(calls: Transactions, order: Order, version: number): OrderMessage {
-  if (order.type !== "ChangeRows") return order;
+function payloadOf(message: OrderMessage): Uint8Array {
+  const payload = encodeOrderMessage(message, 2);
+  if (payload.length <= sharedLimits.payloadBytesMax) return payload;
+  throw new OrderError(`the order is ${payload.length} bytes, the limit is ${sharedLimits.payloadBytesMax}: divide it`);
+}
+
+/** `rows` are those of the puts as they will be stored, because encoding can change a value. */
+function changesOf(calls: Transactions, order: RowsOrder, version: number) {
   const table = calls.database.table(order.table);
+  const rowImport = new RowImport(calls, table, version);
   const schemaVersion = versionOfRows(calls, table, version);
   const versions = calls.system?.migrations.rowVersions();
   const encode = (row: object) =>
     encodeWhole(calls, table, row as Row, versions?.stored(table, row as Row) ?? schemaVersion);
-  const changeOf = (change: RowOrder): RowChange =>
-    "put" in change
-      ? { type: "Put", row: encode(change.put), was: change.was && encode(change.was) }
-      : { type: "Delete", table: table.definition.tag, key: keyInJson(table.rows.keys, change.delete) };
-  const changes = order.changes.map((change, position) => refusing(position, () => changeOf(change)));
-  return { type: "ChangeRows", changes, onlyNew: order.onlyNew };
+  const deletion = (key: readonly unknown[]): RowChange => {
+    return { type: "Delete", table: table.definition.tag, key: keyInJson(table.rows.keys, key) };
+  };
+  const rows: Row[] = [];
+  const changeOf = (change: RowOrder): RowChange => {
+    if (!("put" in change)) return deletion(change.delete);
+    rowImport.checkVersion(change);
+    const row = encode(change.put);
+    rows.push(table.decodeBytes(row));
+    return { type: "Put", row, was: change.was && encode(change.was) };
+  };
+  const own = order.changes.map((change, position) => refusing(position, () => changeOf(change)));
+  const replacesAll = !order.onlyNew && own.every((change) => change.type === "Put" && change.was === undefined);
+  const inTheWay = replacesAll ? rowImport.inTheWay(rows) : [];
+  const added = inTheWay.map((row) => deletion(table.definition.key.map(({ name }) => row[name])));
+  // A migration that has stopped is tried again by a timer, which may convert a row just before this order is applied.
+  const pinned = (change: RowChange, position: number): RowChange => {
+    const stored = table.rows.tree.get(table.keyOf(rows[position] as Row));
+    return change.type === "Put" && stored !== undefined ? { ...change, was: bytesOf(stored) } : change;
+  };
+  const changes = replacesAll && table.isClosed && added.length === 0 ? own.map(pinned) : [...added, ...own];
+  return { table, rowImport, rows, changes, addedCount: added.length };
 }
 
 /** The codec drops the values of `ignorable` fields that the version lacks, such as those of an export from before a migration. */
@@ -110,7 +168,13 @@ function changeRow(calls: Transactions, system: SystemRules, change: RowChange, 
     throw system.migrations.isPassing
       ? migratedError()
       : new Error(`version ${schemaVersion} of the schema lacks ${table.definition.name}`);
-  database.put(table, row, versionOfRows(calls, table, context.version));
+  try {
+    database.put(table, row, versionOfRows(calls, table, context.version));
+  } catch (cause) {
+    const unique = table.uniques.find(({ name }) => cause instanceof DuplicateError && name === cause.index);
+    const holder = unique && holderOf(table, unique, row);
+    throw holder === undefined ? cause : new Error(`${unique?.error.message}: ${rowName(table, holder)}`, { cause });
+  }
   return true;
 }
 

@@ -1,8 +1,15 @@
 import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
-import type { Order, SystemFigures, SystemPort } from "../../protocol/replicated/system-port.ts";
+import type {
+  CheckedRows,
+  EncodedOrder,
+  Order,
+  RowsOrder,
+  SystemFigures,
+  SystemPort,
+} from "../../protocol/replicated/system-port.ts";
 import type { Transactions } from "../transactions.ts";
-import { encodeOrder, obey } from "./orders.ts";
+import { checkRows, encodeOrder, obey } from "./orders.ts";
 import type { SystemRules } from "./system-rules.ts";
 
 /** Gives a member the system tables of a service, whichever database a snapshot has brought. */
@@ -33,8 +40,12 @@ export class ServiceSystem implements SystemPort {
     return [...this.#rules.tables.zones.all()].flatMap(({ zone, rules }) => (rules.release < release ? [zone] : []));
   }
 
-  encode(order: Order, version: number): Uint8Array {
+  encode(order: Order, version: number): EncodedOrder {
     return encodeOrder(this.#calls(), order, version);
+  }
+
+  check(order: RowsOrder, version: number, absent: readonly string[]): CheckedRows {
+    return checkRows(this.#calls(), order, version, absent);
   }
 
   obey(payload: Uint8Array, context: ApplyContext): number {

@@ -1,0 +1,34 @@
+// A spreadsheet runs a cell that looks like a formula, and rewrites one that looks like a number or a date, even in quotes. An
+// apostrophe before the cell prevents both. Exported files depend on `isAtRisk`: a change would make their imports keep or lose one.
+
+/** Puts an apostrophe before a text that a spreadsheet would change, and before such a text that has apostrophes already. */
+export function protect(text: string): string {
+  return isAtRisk(text) ? `'${text}` : text;
+}
+
+/** The inverse of `protect`. Other apostrophes stay, as in 's-Hertogenbosch. */
+export function unprotect(cell: string): string {
+  return cell.startsWith("'") && isAtRisk(cell) ? cell.slice(1) : cell;
+}
+
+/** `undefined` unless the text is a word for true or false, as people and spreadsheets in several languages write them. */
+export function booleanOf(text: string): boolean | undefined {
+  if (TRUE.test(text) || /^(?:1|t|y|yes)$/i.test(text)) return true;
+  return FALSE.test(text) || /^(?:0|f|n|no)$/i.test(text) ? false : undefined;
+}
+
+/** Excel saves a number with more digits in a rounded form, such as 1.23457E+11. */
+export const SAVED_DIGITS_MAX = 11;
+
+function isAtRisk(whole: string): boolean {
+  const text = whole.replace(/^'+/, "");
+  if (text === "" || /^[\s=+\-@＝＋－＠]/.test(text) || TRUE.test(text.trim()) || FALSE.test(text.trim())) return true;
+  if (/^(?:0|[1-9]\d*)$/.test(text)) return text.length > SAVED_DIGITS_MAX;
+  return /\p{Nd}/u.test(text) && (text.match(/\p{L}+/gu) ?? []).every((word) => WORD_OF_NUMBERS.test(word));
+}
+
+const TRUE = /^(?:true|wahr|vrai|verdadero|verdadeiro|vero|waar|sant|sand|tosi|prawda|pravda|igaz|истина)$/iu;
+const FALSE = /^(?:false|falsch|faux|falso|onwaar|falskt|falsk|usann|epätosi|fałsz|nepravda|hamis|ложь)$/iu;
+/** Exponents, times of day, currencies, and the names of months. */
+const WORD_OF_NUMBERS =
+  /^(?:[aeprtz]|am|pm|chf|eur|usd|kr|zł|[年月日]|(?:jan|ene|gen|f[eé][bv]|m[aä]r|mrz|a[pbv]r|ma[yig]|ju[nli]|giu|lug|a[ugo][goû]|se[pt]|o[cktu]t|nov|d[eéi][cz])\p{L}{0,7})$/iu;

@@ -1,0 +1,74 @@
+import { MIXED_VERSION, VERSION_PROPERTY } from "../../runtime/protocol/replicated/system-port.ts";
+import { CommandError, type CommandOutput } from "../command.ts";
+import { escaped } from "../log-lines.ts";
+import type { CsvOptions } from "./csv/read-csv.ts";
+import { type ListRequest, type OpenSource, printAll, reading } from "./lists.ts";
+
+export interface ExportOptions {
+  readonly table: string;
+  /** How many parts of the table's key the request has. */
+  readonly keyParts: number;
+  /** `undefined` for JSON lines. */
+  readonly csv: CsvOptions | undefined;
+  /** Whether each row says its version. */
+  readonly hasVersion: boolean;
+  /** Whether the table may be in the middle of its migration. */
+  readonly mayBeMixed: boolean;
+}
+
+/** Prints rows, and says on standard error which version they have. */
+export function exportRows(request: ListRequest, options: ExportOptions, output: CommandOutput): Promise<void> {
+  const { table, csv, hasVersion } = options;
+  return reading(request, output, async (source) => {
+    const columns = csv && (await (await import("./csv/columns.ts")).columnsOf(await source.schema(), table));
+    const before = await versionOf(source, options);
+    if (before === undefined && hasVersion) throw new CommandError("the server does not say its version");
+    const batches = await source.lines("rows", request.parameters);
+    // The service has taken the rows between these two questions.
+    const version = await versionOf(source, options).then(
+      (after) => (after === before ? after : changed(batches)),
+      () => changed(batches),
+    );
+    if (version !== undefined) output.printError(noteOf(version, options));
+    if (csv === undefined || columns === undefined) {
+      const end = hasVersion ? `,"${VERSION_PROPERTY}":${JSON.stringify(version)}}` : "}";
+      return printAll(batches, (lines) => lines.map((line) => escaped(line.slice(0, -1) + end)).join("\n"), output);
+    }
+    const { CsvWriter } = await import("./csv/write-csv.ts");
+    const writer = new CsvWriter(columns, csv, hasVersion ? String(version) : undefined);
+    // CSV has no escapes for control characters. A file needs them as they are, but a terminal would obey them.
+    const shown = (text: string) =>
+      process.stdout.isTTY ? text.replace(/^\ufeff/, "").replace(/[^\t\n]+/g, escaped) : text;
+    output.print(shown(writer.header));
+    await printAll(batches, (lines) => shown(writer.rows(lines)), output);
+  });
+}
+
+type Version = number | typeof MIXED_VERSION;
+
+/** One row can always be read, because a migration that has stopped may need it repaired. */
+async function versionOf(source: OpenSource, options: ExportOptions): Promise<Version | undefined> {
+  const { table, keyParts, mayBeMixed } = options;
+  const version = await source.version();
+  const summary = (await source.tables()).find(({ name }) => name === table);
+  if (summary?.isClosed !== true) return version;
+  if (mayBeMixed || keyParts === summary.key.length) return MIXED_VERSION;
+  const cure = "Export it after the migration, ask for one row by its whole key, or give --mid-migration";
+  throw new CommandError(`${midMigration(table)}. ${cure}`);
+}
+
+/** Ends the list, whose connection would keep the process alive. */
+async function changed(batches: AsyncIterable<unknown> | Iterable<unknown>): Promise<never> {
+  for await (const _ of batches) break;
+  throw new CommandError("the service has changed its version just now: repeat the command");
+}
+
+function noteOf(version: Version, { table, hasVersion }: ExportOptions): string {
+  if (version === MIXED_VERSION) return midMigration(table);
+  const advice = hasVersion ? "" : `. Import them with --rows-version ${version}, or export them --with-version`;
+  return `the rows have version ${version} of the service${advice}`;
+}
+
+function midMigration(table: string): string {
+  return `${table} is in the middle of a migration, so rows may be missing or not converted yet`;
+}

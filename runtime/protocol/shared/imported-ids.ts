@@ -1,0 +1,19 @@
+/**
+ * The number that `context.id` must be above, so that it never meets these numbers from the keys of imported rows.
+ *
+ * No schema says which fields get `context.id`, and any of them may have 32 bits. So a key far above the present id, such as a timestamp
+ * or the id of another system, moves nothing: the move would make working commands fail. A run of keys is followed past that limit,
+ * because stopping within it would give out the next key at once.
+ */
+export function lastIdAbove(lastId: number, ids: readonly number[]): number {
+  // A service whose ids have outgrown a type has no field of that type for them.
+  const limit = lastId < 2 ** 31 ? 2 ** 30 : lastId < 2 ** 32 ? 3 * 2 ** 30 : IMPORTED_ID_MAX;
+  let last = lastId;
+  for (const id of Float64Array.from(ids).sort()) if (id > last && (id <= limit || id - last <= RUN_GAP_MAX)) last = id;
+  return last;
+}
+
+/** Ids are safe integers, and half of those stay free for the service. */
+export const IMPORTED_ID_MAX: number = 2 ** 52;
+
+const RUN_GAP_MAX = 1_000;

@@ -1,0 +1,143 @@
+import { isDeepStrictEqual } from "node:util";
+import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
+import { MIXED_VERSION, type RowFacts, type RowPut, type StateJson } from "../../protocol/replicated/system-port.ts";
+import { closedTableError } from "../../protocol/shared/closed-tables.ts";
+import { IMPORTED_ID_MAX } from "../../protocol/shared/imported-ids.ts";
+import { existsIn } from "../definition.ts";
+import { rowName } from "../row-fit.ts";
+import type { Row, StoredTable } from "../stored-table.ts";
+import type { Transactions } from "../transactions.ts";
+import type { UniqueIndex } from "../unique-index.ts";
+import { passesOf } from "./passes.ts";
+import type { SystemRules } from "./system-rules.ts";
+
+/**
+ * What the leader decides about rows for one table, before they get into the log. None of this may move to where orders are applied,
+ * because an order must have the same outcome in every release.
+ */
+export class RowImport {
+  readonly #calls: Transactions;
+  readonly #system: SystemRules;
+  readonly #table: StoredTable;
+  readonly #version: number;
+  readonly #uniques: readonly UniqueIndex[];
+
+  /** `version`: the active version of the service. */
+  constructor(calls: Transactions, table: StoredTable, version: number) {
+    this.#calls = calls;
+    this.#system = calls.system as SystemRules;
+    this.#table = table;
+    this.#version = version;
+    this.#uniques = table.uniques.filter((unique) => unique.holdsIn(calls.code.schemaVersionOf(version)));
+  }
+
+  /** The migration steps of this code that have converted the table's rows since version 1. */
+  get earlierSteps(): readonly string[] {
+    return this.#steps(1, this.#version);
+  }
+
+  /** Throws unless the row's values have the version that the table has at its key. */
+  checkVersion({ put, was, version }: RowPut): void {
+    if (version === undefined) return;
+    const [table, row] = [this.#table, put as Row];
+    const { migrations, isStalled, tables } = this.#system;
+    if (table.isClosed && !isStalled) throw closedTableError(table.definition.name);
+    const needed = this.#versionAt(row);
+    if (version === needed || (typeof version !== "number" && was !== undefined)) return;
+    const migration = migrations.isPassing ? migrations.present : undefined;
+    const steps = migration === undefined ? [] : this.#steps(migration.from, migration.to);
+    const progress = needed === this.#version ? "has passed" : "has yet to convert";
+    const need =
+      steps.length > 0
+        ? `the migration ${progress} ${rowName(table, row)}, so it needs values of version ${needed}`
+        : `the table needs values of version ${needed}`;
+    const cure = `If the row has such values, give --rows-version ${needed}`;
+    if (version === MIXED_VERSION) throw new Error(`the row was exported during a migration, and ${need}. ${cure}`);
+    if (version !== "unknown") {
+      const between = this.#steps(version, needed);
+      const why = between.length > 0 ? `an import does not run ${between.join(" and ")}` : "an import converts nothing";
+      throw new Error(`the row has version ${version}, but ${need}, and ${why}. ${cure}`);
+    }
+    // A removed table has rows of one version only, and the row at which the migration has stopped is known to be unconverted.
+    if (steps.length === 0 || !existsIn(this.#calls.code.schemaVersionOf(this.#version), table.definition)) return;
+    if (needed !== this.#version && tables.problems.get(REWRITE_TIMER)?.text.includes(rowName(table, row))) return;
+    throw new Error(`the row does not say its version, and ${need}. ${cure}`);
+  }
+
+  /**
+   * The stored rows that must be deleted before these rows are put in their order, because an earlier row takes a unique value
+   * which they give up. Each of them is among these rows, so handlers see one change of it.
+   */
+  inTheWay(rows: readonly Row[]): readonly Row[] {
+    if (this.#uniques.length === 0) return [];
+    const table = this.#table;
+    const positions = new Map(rows.map((row, position) => [table.keyOf(row), position]));
+    const found = new Map<number, Row>();
+    for (const [position, row] of rows.entries())
+      for (const unique of this.#uniques) {
+        const holder = holderOf(table, unique, row);
+        const later = holder && positions.get(table.keyOf(holder));
+        if (holder === undefined || later === undefined || later <= position) continue;
+        if (!isDeepStrictEqual(valuesIn(unique, holder), valuesIn(unique, rows[later]))) found.set(later, holder);
+      }
+    return [...found.values()];
+  }
+
+  /** Throws if the row would replace a stored value in one of the `absent` fields. */
+  factsOf(row: Row, absent: readonly string[], json: StateJson): RowFacts {
+    const table = this.#table;
+    const { name } = table.definition;
+    const text = table.rows.tree.get(table.keyOf(row));
+    const stored = text === undefined ? undefined : table.decode(text);
+    const lost = stored && absent.find((field) => !isDeepStrictEqual(stored[field], row[field]));
+    if (lost !== undefined)
+      throw new Error(`${rowName(table, row)} would lose its ${lost}, because the file has no such column: add it`);
+    const changed = this.#uniques.filter((one) => !isDeepStrictEqual(valuesIn(one, stored), valuesIn(one, row)));
+    const uniques = changed.map((unique) => {
+      const holder = holderOf(table, unique, row);
+      const parts: unknown[] = JSON.parse(json.keyText(name, unique.name, row));
+      return {
+        index: unique.name,
+        value: valuesIn(unique, row) && JSON.stringify(parts.slice(0, unique.fields.length)),
+        holder: holder && json.keyText(name, undefined, holder),
+      };
+    });
+    return { key: json.keyText(name, undefined, row), isStored: stored !== undefined, ids: idsIn(table, row), uniques };
+  }
+
+  #versionAt(row: Row): number {
+    const { migrations } = this.#system;
+    const pass = migrations.passAhead(this.#table, this.#table.keyOf(row));
+    if (pass === undefined || migrations.present === undefined) return this.#version;
+    const { from, to } = migrations.present;
+    if (passesOf(this.#calls.code, from, to)[0]?.version === pass.version) return from;
+    return from < to ? pass.version - 1 : pass.version;
+  }
+
+  #steps(from: number, to: number): readonly string[] {
+    const passes = passesOf(this.#calls.code, from, to);
+    return passes.flatMap(({ name, table }) => (table === this.#table.definition ? [name] : []));
+  }
+}
+
+/** Another stored row that has the values of this one in a unique index. */
+export function holderOf(table: StoredTable, unique: UniqueIndex, row: Row): Row | undefined {
+  const prefix = valuesIn(unique, row);
+  const texts = prefix && table.indexes.get(unique.name)?.scan({ prefix, limit: 2 }, undefined);
+  return texts?.map((text) => table.decode(text)).find((other) => table.keyOf(other) !== table.keyOf(row));
+}
+
+/** The numbers in a row's key that a service could have taken from `context.id`: whole numbers, and texts such as 17 or order-17. */
+export function idsIn({ definition }: StoredTable, row: Row): readonly number[] {
+  return definition.key.flatMap(({ name, kind }) => {
+    const part = row[name];
+    const digits = kind === "string" ? /(?:^\D*|[^\p{L}\d])(\d{1,30})$/u.exec(part as string)?.[1] : undefined;
+    const id = Number(kind === "number" || kind === "bigint" ? part : digits);
+    return id > 0 && id <= IMPORTED_ID_MAX ? [id] : [];
+  });
+}
+
+function valuesIn({ fields }: UniqueIndex, row: Row | undefined): unknown[] | undefined {
+  const values = fields.map((name) => row?.[name]);
+  return values.includes(undefined) ? undefined : values;
+}
