@@ -202,5 +202,13 @@ async function engineOf(store: SelectedStore, values: Values): Promise<Consensus
   const { etcdEngine } = await import("../runtime/engine/etcd/index.ts");
   const tls = cert === undefined ? undefined : { cert, key };
   const snapshots = isOnDisk ? { directory, address, tls, inEtcd: false } : undefined;
-  return etcdEngine({ ...store.options, memberId: member ?? "hawser-restore", snapshots });
+  return etcdEngine({
+    ...store.options,
+    memberId: member ?? "hawser-restore",
+    snapshots,
+    electionTimeoutMs: ELECTION_TIMEOUT_MS,
+  });
 }
+
+/** Nobody competes with a restore, so it keeps its claim through a slow moment. It still replaces a killed restore in time. */
+const ELECTION_TIMEOUT_MS = 4_000;

@@ -28,6 +28,8 @@ export interface Entrant extends Pass {
   readonly client: ClientIdentity;
   /** The claims that came with its token. */
   readonly proven: unknown;
+  /** The version of the state machine for which its claims were encoded, if it has any. */
+  readonly version?: number | undefined;
   /** Why its claims cannot be used. */
   readonly denial?: Denial | undefined;
 }
@@ -47,10 +49,10 @@ export type Finding =
 
 /**
  * Why a connection, watch or poll ends. `outdated`: the token has ended or the claims have changed, so the client may return.
- * It has a `failure` if a rule has thrown.
+ * It has a `failure` if a rule has thrown, and `isOfVersion` if the claims must be encoded for another version of the service.
  */
 export type Ending =
-  | { readonly type: "outdated"; readonly failure?: Denial | undefined }
+  | { readonly type: "outdated"; readonly failure?: Denial | undefined; readonly isOfVersion?: true }
   | { readonly type: "unproven" }
   | { readonly type: "forbidden"; readonly reason: string };
 
@@ -120,7 +122,13 @@ export class Gate {
       if (claims === undefined || claims === null) return plain;
       const caller = this.#stamp(guard, owner, claims);
       if (typeof caller !== "string") return { ...plain, denial: caller };
-      return { client, proven, caller, account: guard.shareOf(askingOf(caller)) ?? plain.account };
+      return {
+        client,
+        proven,
+        caller,
+        version: this.#parts.version(),
+        account: guard.shareOf(askingOf(caller)) ?? plain.account,
+      };
     } catch (error) {
       return { ...plain, denial: { type: "undecided", error, isOfRule } };
     }
@@ -166,7 +174,9 @@ export class Gate {
     const hasFailed = denial !== undefined && !isClosedTable(denial.error);
     const hasChanged = present.caller !== entrant.caller || present.denial?.type !== entrant.denial?.type;
     if (hasFailed) return { type: "outdated", failure: denial };
-    return hasChanged ? { type: "outdated" } : undefined;
+    if (!hasChanged) return undefined;
+    const isOfVersion = entrant.version !== undefined && entrant.version !== this.#parts.version();
+    return isOfVersion ? { type: "outdated", isOfVersion } : { type: "outdated" };
   }
 
   #stamp(guard: Guard, owner: string | undefined, claims: unknown): string | Denial {

@@ -1,7 +1,7 @@
-import type { WorkId, WorkOutcome, WorkRequest } from "../../generated/protocol/messages.ts";
+import type { WorkOutcome, WorkRequest } from "../../generated/protocol/messages.ts";
 import { decodeExtensionMessage } from "../../generated/web-work-extension/codec.ts";
 import { extensionOf } from "../protocol/client/extension-calls.ts";
-import { Deadlines } from "../protocol/collections/deadlines.ts";
+import type { IsAttemptOver } from "../protocol/client/gateway-work.ts";
 import { isRequestError, RequestError } from "../protocol/shared/errors.ts";
 import { mistakeDetail } from "../protocol/shared/mistake-detail.ts";
 import { givenBytes } from "../protocol/shared/own-bytes.ts";
@@ -24,10 +24,12 @@ import { problemOf } from "./worker.ts";
  * Connects a client that acts for many callers. Servers accept its requests only if they know it as their gateway.
  * `onWork` gets each attempt once that the cluster assigns after `takeWork`. One that is over has the `timeout` 0.
  */
-export async function connectGateway(options: ConnectOptions, onWork: (job: TakenJob) => void): Promise<Gateway> {
-  const taken = new TakenAttempts();
+export async function connectGateway(
+  options: ConnectOptions,
+  onWork: (job: TakenJob) => void,
+  isAttemptOver?: IsAttemptOver,
+): Promise<Gateway> {
   const takeWork: CheckedConnectOptions["takeWork"] = ({ request, storeId, isNew }) => {
-    if (request.timeout !== 0 && !taken.add(request, isNew, performance.now())) return;
     const { workId, attempt, capability, timeout } = request;
     const workKey = storeId === undefined ? undefined : workKeyOf(storeId, workId);
     const payload = givenBytes(request.payload);
@@ -40,9 +42,11 @@ export async function connectGateway(options: ConnectOptions, onWork: (job: Take
   };
   // A command that had to wait for room would hold up those of all other callers, so the leader refuses it instead.
   const capabilities = { ...options.capabilities, [refusalsCapability]: "1" };
-  const opening = Client.open<BytesCodec>({ ...checkConnectOptions({ ...options, capabilities }), takeWork }).then(
-    (client) => new Gateway(client, taken),
-  );
+  const opening = Client.open<BytesCodec>({
+    ...checkConnectOptions({ ...options, capabilities }),
+    takeWork,
+    isAttemptOver,
+  }).then((client) => new Gateway(client));
   return await opening;
 }
 
@@ -66,11 +70,9 @@ export interface Submitted {
 /** The requests that only a gateway makes. For queries and watches, pass `caller` to the methods of `client`. */
 export class Gateway {
   readonly client: Client;
-  readonly #taken: TakenAttempts;
 
-  constructor(client: Client, taken: TakenAttempts) {
+  constructor(client: Client) {
     this.client = client;
-    this.#taken = taken;
   }
 
   async submit(command: Uint8Array, options: SubmitOptions, trace?: TraceContext): Promise<Submitted> {
@@ -115,8 +117,6 @@ export class Gateway {
     let outcome = given;
     if (given.type === "Done") outcome = { type: "Done", result };
     else if (given.type === "Failed") outcome = { type: "Failed", problem: problemOf(given.problem) };
-    // A returned job comes again with the same number of its attempt.
-    else this.#taken.delete(workId);
     let answer: Uint8Array;
     try {
       answer = await this.client.request(result, options, {
@@ -126,37 +126,10 @@ export class Gateway {
       if (isRequestError(error) && error.cause === "AttemptOver") return false;
       throw error;
     }
-    this.#taken.delete(workId, attempt);
     if (answer.length === 0 || decodeExtensionMessage(answer).message.type !== "Mistake") return true;
     throw new RequestError("ERR_ATTEMPT_OVER", "applied", `the attempt has ended, but ${mistakeDetail}`, {
       cause: "Mistake",
     });
-  }
-}
-
-/** The attempts that a gateway has got. Servers repeat them on every connection until they are over. */
-class TakenAttempts {
-  readonly #attempts = new Map<WorkId, number>();
-  readonly #ends = new Deadlines<WorkId>();
-
-  /**
-   * Returns false for a repetition. `isNew`: whether it is none, if the server has shown that. An attempt that somebody else has
-   * returned comes again with its number, and after an outage the server repeats attempts beyond their time limits.
-   */
-  add({ workId, attempt, timeout = 0 }: WorkRequest, isNew: boolean | undefined, now: number): boolean {
-    const dueBy = isNew === false ? Number.NEGATIVE_INFINITY : now;
-    for (let due = this.#ends.takeDue(dueBy); due !== undefined; due = this.#ends.takeDue(dueBy)) this.delete(due);
-    if (isNew !== true && (this.#attempts.get(workId) ?? 0) >= attempt) return false;
-    this.#attempts.set(workId, attempt);
-    this.#ends.set(workId, now + timeout);
-    return true;
-  }
-
-  /** Forgets a job, unless its newest attempt is a later one. */
-  delete(workId: WorkId, attempt: number = Number.POSITIVE_INFINITY): void {
-    if ((this.#attempts.get(workId) ?? 0) > attempt) return;
-    this.#attempts.delete(workId);
-    this.#ends.delete(workId);
   }
 }
 

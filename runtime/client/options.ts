@@ -1,7 +1,7 @@
 import { observationOf, transportOf } from "#needs-node";
 import type { ProtocolVersion } from "../../generated/protocol/codec.ts";
 import type { Member } from "../../generated/protocol/messages.ts";
-import type { ClientEffect, Staleness } from "../protocol/client/client-events.ts";
+import type { ClientEffect, ClientSessionOptions, Staleness } from "../protocol/client/client-events.ts";
 import { limits as clientSessionLimits } from "../protocol/client/limits.ts";
 import type { SavedSession } from "../protocol/client/request-id-reserve.ts";
 import { capabilityProblem } from "../protocol/server/admission.ts";
@@ -159,7 +159,9 @@ export interface CheckedConnectOptions extends CheckedObservation {
   readonly workMax: number | undefined;
   /** @internal */
   readonly workVersions?: readonly number[] | undefined;
-  /** Gets the jobs of a gateway, with their repetitions. */
+  /** @internal */
+  readonly isAttemptOver?: ClientSessionOptions["isAttemptOver"];
+  /** Gets the jobs of a gateway. */
   readonly takeWork?: (arrival: ClientEffect & { readonly type: "startWork" }) => void;
   readonly renewSession: boolean;
   readonly acknowledge: "taken" | "explicit";

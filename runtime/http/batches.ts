@@ -7,7 +7,7 @@ import type { Caller } from "./callers.ts";
 import type { Commands } from "./commands.ts";
 import type { Reply } from "./exchange.ts";
 import type { Body, Messages } from "./messages.ts";
-import { Problem, problemOf } from "./problem.ts";
+import { Problem, problemOf, versionChanged } from "./problem.ts";
 import type { ObservedRequest, RequestObserver } from "./request-observer.ts";
 import type { VersionInForce } from "./version-in-force.ts";
 import type { WorkRoutes } from "./work-routes.ts";
@@ -57,9 +57,14 @@ export class Batches {
       const type = messages.typeOfCommand(content);
       const flow = this.#commandFlows.get(type);
       if (flow === undefined) throw noSuchCommand(type);
-      const answer = (caller: Caller) => {
-        const sent = messages.read(content, "command", [flow.ask], inForce);
-        return commands.answer({ flow, sent, key }, caller, content.format);
+      const answer = async (caller: Caller) => {
+        try {
+          const sent = messages.read(content, "command", [flow.ask], inForce);
+          return await commands.answer({ flow, sent, key }, caller, content.format);
+        } catch (error) {
+          // A second try would come after the later commands of the batch.
+          throw (await version.explains(error, caller, inForce)) ? versionChanged() : error;
+        }
       };
       return { route: `/commands/${flow.ask}`, answer };
     });

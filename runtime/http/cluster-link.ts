@@ -79,7 +79,7 @@ export class ClusterLink {
       this.#timer ??= setInterval(() => this.#noteLink(), NOTE_EVERY_MS).unref();
       const options = { ...SESSION, members: this.#route.members(), transport: this.#route.transport, signal };
       try {
-        const gateway = await connectGateway(options, (job) => this.#handlers.work(job));
+        const gateway = await connectGateway(options, (job) => this.#handlers.work(job), this.#route.isAttemptOver);
         this.#gateway = gateway;
         void this.#follow(gateway);
         return gateway;

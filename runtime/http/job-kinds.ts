@@ -1,24 +1,19 @@
-import { setTimeout as delay } from "node:timers/promises";
 import { attemptOver } from "../protocol/client/extension-calls.ts";
-import { reservedPrefix } from "../protocol/shared/negotiation.ts";
 import type { GatewayRoute } from "../server/gateway-door.ts";
-import type { Server } from "../server/server.ts";
-import type { ClusterLink } from "./cluster-link.ts";
-import { noLeader, Problem } from "./problem.ts";
+import type { CatchUp } from "./catch-up.ts";
+import { Problem } from "./problem.ts";
 
 /**
  * Sees to it that a report is about a job of the kind that its route names, because its sender was admitted for that kind. The
  * message `FinishWork` has no field for the kind, so this member looks the job up in its own state.
  */
 export class JobKinds {
-  readonly #server: Server;
   readonly #route: GatewayRoute;
-  readonly #link: ClusterLink;
+  readonly #catchUp: CatchUp;
 
-  constructor(server: Server, route: GatewayRoute, link: ClusterLink) {
-    this.#server = server;
+  constructor(route: GatewayRoute, catchUp: CatchUp) {
     this.#route = route;
-    this.#link = link;
+    this.#catchUp = catchUp;
   }
 
   /** Rejects with the error for the worker if the report must not be passed on. */
@@ -30,20 +25,9 @@ export class JobKinds {
     if (kind !== named) throw new Problem(403, "ERR_FORBIDDEN", `job ${workId} is not of the kind ${named}`);
   }
 
-  /** This member may lag behind the one that has given the job out. The answer to an empty request says how far the log goes. */
+  /** This member may lag behind the one that has given the job out. */
   async #kindAtLeader(workId: number): Promise<string | undefined> {
-    const gateway = await this.#link.gateway();
-    const { timeoutMs } = this.#link;
-    const endsAt = performance.now() + timeoutMs;
-    await gateway.takeWork(NO_KIND, 0, { timeoutMs }).catch(() => Promise.reject(noLeader()));
-    const index = gateway.client.commitIndex;
-    while (this.#server.appliedIndex < index) {
-      if (performance.now() >= endsAt) throw noLeader("this member lags behind the leader; ask another member");
-      await delay(LOOK_EVERY_MS);
-    }
+    await this.#catchUp.hasAdvanced();
     return this.#route.kindOf(workId);
   }
 }
-
-const NO_KIND = `${reservedPrefix}none`;
-const LOOK_EVERY_MS = 20;

@@ -1,19 +1,22 @@
 import type { Problem } from "./problem.ts";
 
+/** A promise if the member must catch up before it knows the reason. It never rejects. */
+type Refusal = Problem | Promise<Problem>;
+
 /**
  * The life of a watch or a poll. An `AbortController` would make a signal, an event, and an error with a stack, which cost more
  * than the rest of a poll.
  */
 export class Lasting {
   #listeners: (() => void)[] | undefined = [];
-  #refusal: Problem | undefined;
+  #refusal: Refusal | undefined;
 
   get isOver(): boolean {
     return this.#listeners === undefined;
   }
 
   /** Why it was ended, if its caller must be told. */
-  get refusal(): Problem | undefined {
+  get refusal(): Refusal | undefined {
     return this.#refusal;
   }
 
@@ -24,7 +27,7 @@ export class Lasting {
   }
 
   /** Only the first call counts. */
-  end(refusal?: Problem): void {
+  end(refusal?: Refusal): void {
     const listeners = this.#listeners;
     if (listeners === undefined) return;
     this.#listeners = undefined;

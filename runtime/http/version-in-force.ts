@@ -1,16 +1,28 @@
 import { setTimeout as delay } from "node:timers/promises";
+import { isRequestError } from "../protocol/shared/errors.ts";
 import type { GatewayRoute } from "../server/gateway-door.ts";
+import type { Caller } from "./callers.ts";
+import type { CatchUp } from "./catch-up.ts";
 import type { ClusterLink } from "./cluster-link.ts";
 import type { CheckedHttpApiOptions } from "./options.ts";
-import { unknownVersion } from "./problem.ts";
+import { Problem, unknownVersion, versionChanged } from "./problem.ts";
 
 /** Says which version of the schema is in force, as far as this member has applied the log. */
 export class VersionInForce {
   readonly #options: CheckedHttpApiOptions;
   readonly #machine: GatewayRoute["stateMachine"] & { schemaVersionOf?(machineVersion: number): number };
   readonly #link: ClusterLink;
+  readonly #gate: GatewayRoute["gate"];
+  readonly #catchUp: CatchUp;
 
-  constructor(options: CheckedHttpApiOptions, { stateMachine }: GatewayRoute, link: ClusterLink) {
+  constructor(
+    options: CheckedHttpApiOptions,
+    { stateMachine, gate }: GatewayRoute,
+    link: ClusterLink,
+    catchUp: CatchUp,
+  ) {
+    this.#gate = gate;
+    this.#catchUp = catchUp;
     this.#options = options;
     this.#machine = stateMachine;
     this.#link = link;
@@ -26,6 +38,31 @@ export class VersionInForce {
     return isKnown ? this.#machine.schemaVersionOf(version) : undefined;
   }
 
+  /** Answers a request that is encoded for the active version. If it is refused because that was another one, it runs again. */
+  async run<Result>(caller: Caller, answer: (caller: Caller, inForce: number) => Promise<Result>): Promise<Result> {
+    const inForce = this.known ?? (await this.learn());
+    try {
+      return await answer(caller, inForce);
+    } catch (error) {
+      if (!(await this.explains(error, caller, inForce))) throw error;
+    }
+    const { denial, caller: stamp, version } = this.#gate.enter(caller.client, caller.proven);
+    // The next request meets the refusal when it is admitted.
+    if (denial !== undefined) throw versionChanged();
+    return await answer({ ...caller, caller: stamp, version }, this.known ?? (await this.learn()));
+  }
+
+  /**
+   * Whether a request may have been refused only because it was encoded for a version that is no longer active. Rejects with a
+   * `Problem` that tells the caller to try again, if this member cannot find out.
+   */
+  async explains(error: unknown, { version }: Caller, inForce: number): Promise<boolean> {
+    const { oldestVersion, version: newest } = this.#machine;
+    if (oldestVersion === newest || this.#machine.schemaVersionOf === undefined || !isRefusal(error)) return false;
+    await this.#catchUp.hasAdvanced();
+    return this.known !== inForce || (version !== undefined && this.#machine.schemaVersionOf(version) !== inForce);
+  }
+
   /** Rejects with a `Problem` that tells the caller to try again, if the version does not become known in time. */
   async learn(): Promise<number> {
     const endsAt = performance.now() + this.#link.timeoutMs;
@@ -38,6 +75,13 @@ export class VersionInForce {
       await delay(LOOK_EVERY_MS);
     }
   }
+}
+
+/** Whether a request had no effect, and its caller would not repeat it. */
+function isRefusal(error: unknown): boolean {
+  if (error instanceof Problem) return error.status === 400;
+  if (!isRequestError(error) || error.outcome !== "not-applied" || error.cause === "Migrating") return false;
+  return error.code === "ERR_INVALID_REQUEST" || error.code === "ERR_FORBIDDEN";
 }
 
 const LOOK_EVERY_MS = 20;

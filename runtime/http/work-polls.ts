@@ -69,6 +69,7 @@ export class WorkPolls {
       const jobs: TakenJob[] = [];
       if (lasting.isOver) return resolve(jobs);
       let byteLength = 0;
+      let extraCount = 0;
       let timer: NodeJS.Timeout | undefined;
       const leave = (): void => {
         if (!this.#polls.delete(poll)) return;
@@ -82,10 +83,15 @@ export class WorkPolls {
         leave();
         resolve(jobs);
       };
+      const endUnlessJobComes = (): void => {
+        if (this.#link.connected?.client.awaitsWork(this.#capability) && extraCount++ < EXTRA_WAITS_MAX)
+          timer = setTimeout(endUnlessJobComes, ARRIVAL_MS);
+        else end();
+      };
       const poll: Poll = {
         versions,
         known: () => {
-          if (this.#polls.has(poll)) timer ??= setTimeout(end, Math.max(waitMs, ARRIVAL_MS));
+          if (this.#polls.has(poll)) timer ??= setTimeout(endUnlessJobComes, Math.max(waitMs, ARRIVAL_MS));
         },
         give: (job) => {
           this.#wanted -= 1;
@@ -161,7 +167,8 @@ export class WorkPolls {
     if (this.#kept.size > 0) void this.handBack([...this.#kept]);
     this.#handBackSpare();
     this.#kept.clear();
-    // The jobs that were on their way arrive before the first answer, and are handed back before the second.
+    // The jobs that were on their way arrive before the first answer, are confirmed before the second, and handed back before the third.
+    await this.#tell(gateway);
     await this.#tell(gateway);
     await this.#tell(gateway);
   }
@@ -282,3 +289,5 @@ const SPARE_KEPT_MS = 50;
 const SPARE_TIMEOUT_MIN_MS = 1_000;
 /** A job that waits follows the cluster's answer within this time. */
 const ARRIVAL_MS = 20;
+/** How often a poll waits that long again for a job whose confirmation is on its way. */
+const EXTRA_WAITS_MAX = 50;

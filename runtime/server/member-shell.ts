@@ -338,7 +338,10 @@ export class MemberShell {
       const { door } = this;
       const isGateway = door.admits(request, request.capabilities) && door.isWayOfMembers(connectionId);
       if (isGateway) this.#gated.forget(connectionId);
-      return (isGateway ? undefined : this.#gated.refusal(connectionId, request)) ?? door.authorize(request);
+      const refusal = isGateway ? undefined : this.#gated.refusal(connectionId, request);
+      if (refusal === undefined) return door.authorize(request);
+      // A refusal ends the client, and a leader that was replaced without knowing it has outdated rows.
+      return this.gate.hasRules ? this.#options.engine.readBarrier().then(() => refusal) : refusal;
     };
   }
 

@@ -1,7 +1,14 @@
 import { createReadStream, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { get } from "node:http";
 import { gzipSync } from "node:zlib";
-import { limits, restoreBackup, type ServerOptions, type ServerReport, verifyBackup } from "hawser/server";
+import {
+  limits,
+  NotLeaderError,
+  restoreBackup,
+  type ServerOptions,
+  type ServerReport,
+  verifyBackup,
+} from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { describe, expect, test, vi } from "vitest";
 import { ask, authorization, cleanup, open, serve, token } from "../support/admin-stage.ts";
@@ -236,6 +243,8 @@ describe("hawser restore", () => {
     const cut = [readFileSync(at("b")).subarray(0, -1)];
     await expect(restoreBackup(engine(), cut)).rejects.toMatchObject({ code: "ERR_BACKUP_DAMAGED" });
     await expect(startIn(at("data"))).rejects.toMatchObject({ code: "ERR_RESTORE_UNFINISHED" });
+    const deposed = Object.assign(engine(), { propose: () => Promise.reject(new NotLeaderError()) });
+    await expect(restoreBackup(deposed, createReadStream(at("b")))).rejects.toThrow(/lost its claim.*repeat it/);
     await restoreBackup(engine(), createReadStream(at("b")));
     const { server } = await startIn(at("data"), { snapshotAtStop: false });
     const { appliedIndex } = server;

@@ -107,7 +107,7 @@ test("only members that know the secret get anything", async () => {
   const { copy } = await holding(files, file);
   const place = { ...copy.place, secret: new Uint8Array(32) };
   const error = await rejectionOf(fetchSnapshot({ ...copy, place }, await openFiles(), never));
-  expect(error.message).toContain("status 401");
+  expect(error.message).toContain("status 401: the member has restarted");
   for (const path of ["/", `/${file.digest}/parts`, "/../../etc/passwd"]) {
     expect((await fetch(`${copy.place.address}${path}`)).status).toBe(401);
   }

@@ -334,6 +334,8 @@ test.each([
 test.each([
   "frame.version is 77, expected 5",
   "Order.amuont is no field, expected amount",
+  "provider said: Charge.amount is no field, expected sum",
+  "Charge.name is no field, expected title",
   "Order.Charge.amuont is no field, expected amount",
   "no such user zraft-recall",
 ])("a handler that fails for another reason has had its attempt: %s", async (problem) => {
@@ -362,6 +364,88 @@ test.each(["Charge.amuont is no field, expected amount", "ERR_WIRE_UNSUPPORTED_V
     expect(ends).toEqual([expect.stringContaining(problem), "b done"]);
   },
 );
+
+const DECODER_TEXTS = [
+  "provider said: Charge.currency is no field, expected sum",
+  "terminal answered: ERR_WIRE_UNSUPPORTED_VERSION",
+  "frame.version is 2, expected 1",
+  "frame.version is 1, expected 9",
+];
+
+describe.each(DECODER_TEXTS)("a job that fails with %j", (problem) => {
+  /** Polls until the job `good` is done, and fails each run of `bad`. Returns the number of those runs. */
+  async function workUntilGood({ url, add, ends }: Shop, headers: Record<string, string>) {
+    let badCount = 0;
+    await add("bad");
+    while (!ends.includes("good done")) {
+      const job = await post(`${url}/work/Charge?waitMs=100`, undefined, headers);
+      const path = `${url}/work/Charge/${job.headers.get("work-id")}/1`;
+      if (job.body?.["name"] === "good") await post(`${path}/done`, {});
+      if (job.body?.["name"] !== "bad") continue;
+      if (++badCount === 1) await add("good");
+      await post(`${path}/failed`, { problem });
+    }
+    return badCount;
+  }
+
+  test("has had its attempt at an HTTP worker that names its versions", async () => {
+    const shop = await startShop(second);
+    expect(await workUntilGood(shop, { "work-versions": "1, 2" })).toBe(1);
+    expect(shop.ends).toEqual([`bad failed: ${problem}`, "good done"]);
+  });
+
+  test.each(["EUR", "USD"])("holds up no other job in %s at a client that names none, and ends", async (currency) => {
+    const { server, add, ends, unreadable } = await startShop(second);
+    const Charge = ({ name }: AnyMessage): AnyMessage => {
+      if (name === "bad") throw new Error(problem);
+      return { type: "Charged" };
+    };
+    const own = second.clientCodec(2);
+    const codec = { ...own, work: { decode: own.work.decode } };
+    const worker = await connect({ members: { a: server.address }, codec, work: { Charge } });
+    onTestFinished(() => worker.close());
+    await add("bad", { currency });
+    await until(() => ends.length + unreadable().length > 0);
+    await add("good", { currency });
+    await expect.poll(() => ends.toSorted()).toEqual([`bad failed: ${problem}`, "good done"]);
+  });
+});
+
+test("one job that a poll without names keeps refusing holds up no other", async () => {
+  const { url, add, unreadable } = await startShop(second);
+  const refuse = () => post(`${url}/work/Charge/1/1/failed`, { problem: "frame.version is 2, expected 1" });
+  await add("bad", { currency: "USD" });
+  await post(`${url}/work/Charge`);
+  await refuse();
+  await post(`${url}/work/Charge?waitMs=300000`);
+  await add("good", { currency: "USD" });
+  await refuse();
+  while ((await post(`${url}/work/Charge?waitMs=300000`)).body?.["name"] === "bad") await refuse();
+  expect(unreadable()).not.toContainEqual(expect.objectContaining({ workId: 2 }));
+});
+
+test("a job that polls without names keep refusing while they do others has had its attempt in the end", async () => {
+  const { url, add, ends } = await startShop(second);
+  // Idle polls make the leader offer the job again at once, so that no pause lengthens this test.
+  const stopping = new AbortController();
+  onTestFinished(() => stopping.abort());
+  const work = async () => {
+    const { signal } = stopping;
+    const job = await fetch(`${url}/work/Charge?waitMs=300000`, { method: "POST", signal });
+    const path = `${url}/work/Charge/${job.headers.get("work-id")}/1`;
+    if (((await job.json()) as AnyMessage)["name"] === "good") return post(`${path}/done`, {});
+    const count = ends.length;
+    await add("good", { currency: "USD" });
+    await until(() => ends.length > count);
+    return post(`${path}/failed`, { problem: "frame.version is 2, expected 1" });
+  };
+  const loop = async () => {
+    for (;;) await work();
+  };
+  for (let count = 0; count < 12; count++) loop().catch(() => {});
+  await add("bad", { currency: "USD" });
+  await expect.poll(() => ends).toContain("bad failed: frame.version is 2, expected 1");
+});
 
 test("a job that waits for a new worker outlives its time limit and a restart", async () => {
   const directory = newDirectory();

@@ -41,6 +41,13 @@ export class SharedLog {
     await Promise.all(Array.from(this.#members.values(), (member) => member.takeRole()));
   }
 
+  /** Makes another member the leader, and tells only that one. */
+  replaceUnnoticed(memberId: string): void {
+    this.#leader = memberId;
+    this.#term += 1;
+    void this.#members.get(memberId)?.takeRole();
+  }
+
   append(payload: Uint8Array): { readonly index: number; readonly term: number } {
     const position = { index: this.#entries.length + 1, term: this.#term };
     this.#entries.push({ ...position, payload });

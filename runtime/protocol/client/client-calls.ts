@@ -1,5 +1,6 @@
 import type {
   ClientResponse,
+  FinishWork,
   Position,
   QueryError,
   QueryResponse,
@@ -208,6 +209,12 @@ export class ClientCalls {
   /** Notes that a long frame is under way. Requests and answers may wait behind it, so nothing is sent again. */
   progressed(now: number): void {
     this.#progressedAt = now;
+  }
+
+  /** The report about a job that waits for this answer, if there is one. */
+  reportOf({ requestId }: ClientResponse): Pick<FinishWork, "workId" | "attempt"> | undefined {
+    const request = this.#pending.command(requestId)?.extras?.request;
+    return request?.type === "FinishWork" ? request : undefined;
   }
 
   /** Resolves the call that an answer belongs to. Late and repeated answers belong to no call and are ignored. */

@@ -1,5 +1,6 @@
 import type { ProtocolVersion } from "../../../generated/protocol/codec.ts";
 import type {
+  ClientResponse,
   History,
   Member,
   MemberId,
@@ -39,6 +40,7 @@ import {
 import type { ClientFigures } from "./client-tally.ts";
 import { ClientWatches } from "./client-watches.ts";
 import { ClientWork } from "./client-work.ts";
+import { type Arrival, GatewayWork } from "./gateway-work.ts";
 import { LeaderSearch } from "./leader-search.ts";
 import { type ClientSessionLimits, limits } from "./limits.ts";
 import type { SavedSession } from "./request-id-reserve.ts";
@@ -83,6 +85,7 @@ export class ClientSession {
   #storeId: string | undefined;
   /** The last entry before the present connection, and whether its server sends notices about work. */
   #welcome = { index: 0, hasNotices: false };
+  readonly #gatewayWork: GatewayWork | undefined;
   /** Whether the present frame has brought a gateway a job. */
   #owesConfirmation = false;
   /** Whether the cluster has granted the present session to this client. */
@@ -107,6 +110,8 @@ export class ClientSession {
     this.#search = new LeaderSearch(options, this.#limits, this.#route, this.#output);
     this.#watches = new ClientWatches(this.#output, this.#limits);
     this.#work = workMax === undefined ? undefined : new ClientWork(workMax, this.#calls, this.#output, this.#limits);
+    const start = (job: Arrival) => this.#output.add({ type: "startWork", ...job, storeId: this.#storeId });
+    this.#gatewayWork = options.takesNotices === true ? new GatewayWork(start, options.isAttemptOver) : undefined;
     this.#inbox = new ServerRequestInbox(resumed !== undefined, this.#output, this.#limits);
   }
 
@@ -118,6 +123,11 @@ export class ClientSession {
   /** Index of the newest log entry that is known to hold a command of this session; 0 if no server has reported one. */
   get commitIndex(): number {
     return this.#calls.commitIndex;
+  }
+
+  /** @internal Whether a gateway has got a job of this type, which it passes on when the leader has its confirmation. */
+  awaitsWork(capability: string): boolean {
+    return this.#gatewayWork?.awaits(capability) === true;
   }
 
   /** The state's name, for tests and diagnostics. */
@@ -378,7 +388,7 @@ export class ClientSession {
       case "ClientResponse":
       case "QueryResponse":
         this.#saw(state, message.type === "ClientResponse" ? message.commitIndex : message.logIndex);
-        if (message.type === "ClientResponse") this.#work?.answering(message.commitIndex);
+        if (message.type === "ClientResponse") this.#answering(state, message);
         this.#calls.answered(message, this.#now);
         this.#search.served();
         return;
@@ -400,7 +410,7 @@ export class ClientSession {
         return;
       case "WorkRequest":
         this.#saw(state, message.logIndex);
-        this.#workArrived(message);
+        this.#workArrived(state, message);
         return;
       case "EpochBegan":
         this.#seen = message.first;
@@ -413,13 +423,21 @@ export class ClientSession {
         return;
       case "KeepAliveResponse":
         this.#output.tally.keptAlive(state.keepAlives.roundTripMs(message.timestamp, this.#now));
+        this.#gatewayWork?.confirmed(state.keepAlives.answered(), this.#now);
         return;
       default: // Other messages are signs of life, which were noted before, or late answers to an earlier handshake.
         return;
     }
   }
 
-  #workArrived(request: WorkRequest): void {
+  #answering({ keepAlives }: Connected, answer: ClientResponse): void {
+    this.#work?.answering(answer.commitIndex);
+    const report = this.#gatewayWork && this.#calls.reportOf(answer);
+    if (report && this.#gatewayWork?.reported(report, answer.commitIndex, keepAlives.nextNumber))
+      this.#owesConfirmation = true;
+  }
+
+  #workArrived({ keepAlives }: Connected, request: WorkRequest): void {
     const storeId = storeIn(request.capability);
     if (storeId !== undefined) {
       this.#storeId = storeId;
@@ -429,8 +447,10 @@ export class ClientSession {
     } else {
       const { index, hasNotices } = this.#welcome;
       const isNew = hasNotices ? request.logIndex > index : undefined;
-      this.#owesConfirmation ||= this.#options.takesNotices === true && request.timeout !== 0;
-      this.#output.add({ type: "startWork", request, storeId: this.#storeId, isNew });
+      this.#owesConfirmation ||= this.#gatewayWork !== undefined && request.timeout !== 0;
+      if (this.#gatewayWork === undefined)
+        this.#output.add({ type: "startWork", request, storeId: this.#storeId, isNew });
+      else this.#gatewayWork.arrived({ request, isNew }, keepAlives.nextNumber, this.#now);
     }
   }
 
@@ -483,6 +503,7 @@ export class ClientSession {
     }
     this.#sessionId = sessionId;
     if (continued && !this.#isGranted) this.#calls.skipTo(this.#options.firstFreeId?.(sessionId) ?? 0);
+    if (!continued) this.#gatewayWork?.renewed();
     this.#isGranted = true;
     this.#welcome = { index: answer.history?.index ?? 0, hasNotices: false };
     if (hasHistory(version) && answer.history !== undefined) this.#seen = positionOf(answer.history);
@@ -617,6 +638,7 @@ export class ClientSession {
     this.#output.hangUp();
     this.#calls.hold(reason);
     this.#watches.hold(reason);
+    this.#gatewayWork?.disconnected();
   }
 
   // ---------------------------------------------------------------- time

@@ -23,6 +23,8 @@ export class KeepAlives {
   #answerDueAt: number | undefined;
   /** The newest keep-alive, while it has no answer. */
   #unanswered: { readonly timestamp: Timestamp; readonly sentAt: number } | undefined;
+  #sentCount = 0;
+  #answeredCount = 0;
 
   constructor(options: KeepAlivesOptions, now: number) {
     this.#options = options;
@@ -32,6 +34,17 @@ export class KeepAlives {
   /** When a keep-alive or the server's answer is due. */
   get nextDeadline(): number {
     return Math.min(this.#nextAt, this.#answerDueAt ?? Number.POSITIVE_INFINITY);
+  }
+
+  /** The number of the next keep-alive, from 1. The server answers them in order. */
+  get nextNumber(): number {
+    return this.#sentCount + 1;
+  }
+
+  /** Notes the answer to a keep-alive, and returns that keep-alive's number. */
+  answered(): number {
+    this.#answeredCount += 1;
+    return this.#answeredCount;
   }
 
   /** Whether the server has sent nothing in time. */
@@ -61,6 +74,7 @@ export class KeepAlives {
   probe(now: number): Timestamp {
     const timestamp = Math.round(now + this.#options.epochOffsetMs);
     this.#unanswered = { timestamp, sentAt: now };
+    this.#sentCount += 1;
     return timestamp;
   }
 

@@ -2,6 +2,7 @@ import type { LogRecord, ServiceRecord } from "../../../generated/log/messages.t
 import { holdsCommands } from "../server/commands.ts";
 import type { ProposalFailure } from "../server/server-events.ts";
 import { STORAGE_FULL } from "../server/server-handshakes.ts";
+import { callerParts } from "../shared/caller-text.ts";
 import { NotLeaderError, UnavailableError } from "./engine-errors.ts";
 import type { EntryMaker } from "./entry-maker.ts";
 import type { MemberContext } from "./member-context.ts";
@@ -18,6 +19,9 @@ import { ProposalQueue } from "./proposal-queue.ts";
  * follows. So it waits for the next entry, and at most for `limits.acknowledgementWaitMaxMs`.
  *
  * The commands of a session are committed in order: if one fails, the later ones fail too.
+ *
+ * A rollback overtakes the waiting records. Those with claims or results were checked against the newer version, so they fail
+ * with a request to try again, and the endpoint checks them anew.
  */
 export class GroupCommit {
   readonly #member: MemberContext;
@@ -40,6 +44,8 @@ export class GroupCommit {
   #wantsWake = false;
   /** Number of changes of role so far. */
   #roles = 0;
+  /** The newest version of the service that was active when a waiting record arrived. */
+  #queuedVersion = 0;
 
   /** `revised`: the record for the end of a session that has waited in the queue. */
   constructor(member: MemberContext, entries: EntryMaker, revised: (end: LogRecord) => LogRecord = (end) => end) {
@@ -56,6 +62,7 @@ export class GroupCommit {
   /** Adds a record to the next batch. It fails in this step if the queue is over `limits.proposalQueueBytesMax`. */
   add(record: LogRecord): void {
     const { now, options } = this.#member;
+    this.#queuedVersion = Math.max(this.#queuedVersion, options.replicated.service.version);
     // Once a command has found no room, later ones must be refused too until the sender knows of it. Otherwise
     // they would be applied out of order.
     if ((this.#refused.length > 0 && holdsCommands(record)) || !this.#queue.add(record, now)) {
@@ -177,6 +184,7 @@ export class GroupCommit {
   }
 
   #emptied(): void {
+    this.#queuedVersion = 0;
     this.#dueSince = undefined;
     this.#acknowledgementsDueAt = NEVER;
   }
@@ -185,6 +193,10 @@ export class GroupCommit {
     const member = this.#member;
     this.#inFlight = true;
     while (this.#isDue) {
+      if (member.replicated.service.version < this.#queuedVersion) {
+        this.#failOvertaken();
+        continue;
+      }
       const { records, since: oldestAt } = this.#queue.take();
       const since = Math.max(oldestAt, this.#dueSince ?? member.now);
       if (this.#queue.isEmpty) this.#emptied();
@@ -221,6 +233,14 @@ export class GroupCommit {
     this.#inFlight = false;
   }
 
+  #failOvertaken(): void {
+    const overtaken = this.#queue.takeCommandsOf(this.#queue.sessionsWith(dependsOnVersion));
+    this.#queuedVersion = this.#member.replicated.service.version;
+    if (this.#queue.isEmpty) this.#emptied();
+    for (const record of overtaken)
+      this.#member.tell({ type: "proposalFailed", record, failure: { type: "unavailable" } });
+  }
+
   #fail(records: readonly LogRecord[], error: unknown): void {
     const member = this.#member;
     const sessionIds = new Set(records.filter(holdsCommands).map(({ sessionId }) => sessionId));
@@ -236,6 +256,11 @@ export class GroupCommit {
   #append(records: readonly LogRecord[], service?: readonly ServiceRecord[]): Pending<{ readonly index: number }> {
     return this.#member.ask(this.#entries.next(records, service));
   }
+}
+
+function dependsOnVersion(record: LogRecord): boolean {
+  if (record.type === "FinishWork" && record.outcome.type === "Done") return true;
+  return "caller" in record && callerParts(record.caller ?? "").claims !== undefined;
 }
 
 function isOneCommand(record: LogRecord): boolean {

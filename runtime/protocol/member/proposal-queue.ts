@@ -64,6 +64,18 @@ export class ProposalQueue {
     return { records: this.#takeArrived(), since: this.#arrivedAt };
   }
 
+  /** The sessions that have such a record waiting. */
+  sessionsWith(isWanted: (record: LogRecord) => boolean): ReadonlySet<SessionId> {
+    const sessionIds = new Set(this.#arrived.filter(isWanted).map(({ sessionId }) => sessionId));
+    for (const [sessionId, line] of this.#lines) {
+      for (const waiting of line.takeAll()) {
+        line.push(waiting);
+        if (isWanted(waiting.record)) sessionIds.add(sessionId);
+      }
+    }
+    return sessionIds;
+  }
+
   /** Removes and returns the commands of some sessions, in order for each session. */
   takeCommandsOf(sessionIds: ReadonlySet<SessionId>): readonly LogRecord[] {
     const taken: LogRecord[] = [];

@@ -12,7 +12,7 @@ import { type ParkedGroup, ParkedWork, type Unanswered } from "./parked-work.ts"
 import type { ServerEndpointOptions } from "./server-events.ts";
 import { type DeliveryParts, type WorkContent, WorkDelivery } from "./work-delivery.ts";
 import { WorkGrace } from "./work-grace.ts";
-import { type Wording, WorkWording } from "./work-wording.ts";
+import { refusedJobsMin, type Wording, WorkWording } from "./work-wording.ts";
 
 /** The parts of the endpoint that the leader's care for work uses. */
 export interface WorkParts extends DeliveryParts {
@@ -59,6 +59,8 @@ export class LeaderWork {
   /** How many jobs of each capability have come back unread, and are not asked for yet. */
   readonly #unread = new Map<string, number>();
   readonly #backlogs = new Map<string, Backlog>();
+  /** How many jobs polls without names have done, by version and capability. */
+  readonly #doneByUnnamed = new Map<string, number>();
   /** When the leader's session ends if it has nothing to do, or is replaced after a failure. */
   #ownDueAt: number | undefined;
   #hasOwnFailed = false;
@@ -290,6 +292,12 @@ export class LeaderWork {
     }
   }
 
+  /** Whether a report on a running attempt has a result that only a version after the active one can hold. */
+  hasNewerResult({ workId, attempt, outcome }: FinishWork): boolean {
+    if (outcome.type !== "Done" || this.#parts.replicated.attempt(workId)?.attempt !== attempt) return false;
+    return this.#wording.result(outcome.result) === undefined;
+  }
+
   /** Returns the request about work that the log gets for a client's. */
   requested(session: LiveSession, request: FinishWork | TakeWork, now: number): FinishWork | TakeWork {
     const logged = request.type === "FinishWork" ? this.#reported(session, request, now) : request;
@@ -337,16 +345,17 @@ export class LeaderWork {
     const { attempt } = followed;
     followed.isReported = true;
     if (outcome.type === "Done") {
-      if (session.isGateway) this.#noteDone(attempt);
+      this.#noteDone(session, followed);
       const result = this.#wording.result(outcome.result);
       if (result === outcome.result) return report;
       if (result !== undefined) return { ...report, outcome: { type: "Done", result } };
       this.#couldNotAnswer(session, followed);
     }
     if (outcome.type === "Failed") {
-      // An earlier leader may have sent the notice. Without one, the words may be a caller's.
+      // An earlier leader may have sent the notice. Without one, or from a worker that knows it, the words may be a caller's.
       const mayBeRecalled = followed.isRecalled === true || followed.state === "inherited";
-      const isRecall = mayBeRecalled && outcome.problem.endsWith(recallNotice);
+      const knowsNotice = session.isGateway || this.#wording.hasNamed(session, attempt.capability);
+      const isRecall = mayBeRecalled && !knowsNotice && outcome.problem.endsWith(recallNotice);
       if (!isRecall && !this.#couldNotDecode(session, followed, outcome.problem)) return report;
       followed.isRecalled = true;
     }
@@ -368,12 +377,12 @@ export class LeaderWork {
   }
 
   /** Notes a result in a version that the service cannot read. The worker is not to do the job again and again. */
-  #couldNotAnswer({ sessionId, isGateway }: LiveSession, followed: Followed): void {
+  #couldNotAnswer({ sessionId }: LiveSession, followed: Followed): void {
     const { sessions, service } = this.#parts.replicated;
     const trouble = this.#troubleOf(followed.attempt.workId);
     followed.isRecalled = true;
     // Such a worker answers in the version of its job, and may have got it before a way back.
-    const mayAdapt = isGateway || askedWorkVersions(sessions.get(sessionId)?.capabilities ?? {}) !== undefined;
+    const mayAdapt = askedWorkVersions(sessions.get(sessionId)?.capabilities ?? {}) !== undefined;
     if (mayAdapt && trouble.isAskedAgain !== true) {
       trouble.isAskedAgain = true;
       return;
@@ -393,22 +402,22 @@ export class LeaderWork {
     const { attempt } = followed;
     const wording = followed.wording ?? this.#wordingFor(session, attempt);
     const { isGateway, sessionId } = session;
-    // A client that names its versions has got one of them, so its handler has failed to decode something else.
-    if (!isGateway && askedWorkVersions(this.#parts.replicated.sessions.get(sessionId)?.capabilities ?? {}))
+    // A worker that names its versions has got one of them, so its handler has failed to decode something else.
+    if (wording === undefined || (followed.isNamed ?? this.#wording.hasNamed(session, attempt.capability)))
       return false;
     const before = isGateway
       ? this.#troubles.get(attempt.workId)?.unnamedRead
-      : this.#wording.knownVersions(session, attempt.capability);
+      : this.#wording.knownVersions(session, attempt);
     const refusesJson = isGateway && this.#wording.refusesJson(problem, attempt.capability);
-    const read = wording && (refusesJson ? [] : this.#wording.readAfter(problem, wording, before));
+    const read = refusesJson ? [] : this.#wording.readAfter(problem, wording, before);
     if (read === undefined) return false;
     const trouble = this.#troubleOf(attempt.workId);
-    if (session.isGateway) {
-      trouble.unnamedRead = read;
-      this.#wording.distrust(followed.sessionId, attempt.capability, read);
-    } else {
-      this.#wording.learn(session.sessionId, read);
-    }
+    const isBelieved = isGateway
+      ? !this.#isOftenOvertaken(trouble, attempt.capability, wording)
+      : this.#wording.refused(sessionId, attempt.workId, wording.version, read);
+    if (!isBelieved) return false;
+    if (isGateway) trouble.unnamedRead = read;
+    else trouble.isRefused = true;
     trouble.isUnread = !this.#wording.versionsOf(attempt).some((version) => read.includes(version));
     if (trouble.isUnread && session.isGateway && trouble.otherPolls < this.#idlePolls(attempt.capability)) {
       // The next poll may be that of a newer worker.
@@ -417,6 +426,17 @@ export class LeaderWork {
       trouble.unnamedRead = undefined;
     }
     return true;
+  }
+
+  /**
+   * Whether polls without names keep refusing a job while they do others of its type and version. An old worker beside a new one
+   * explains that for a while. In the end the job itself is the cause, and its attempts must count.
+   */
+  #isOftenOvertaken(trouble: Trouble, capability: string, { version }: Wording): boolean {
+    const doneCount = this.#doneByUnnamed.get(`${version} ${capability}`) ?? 0;
+    const { count = 0, doneCount: before = doneCount } = trouble.overtaken ?? {};
+    trouble.overtaken = { count: doneCount === before ? count : count + 1, doneCount };
+    return trouble.overtaken.count >= OVERTAKEN_MAX;
   }
 
   #idlePolls(capability: string): number {
@@ -447,6 +467,8 @@ export class LeaderWork {
       const trouble = this.#troubles.get(workId);
       if (trouble !== undefined) trouble.isUnread = false;
       followed.wording = wording;
+      // A repetition goes to no other poll.
+      followed.isNamed ??= state === "unsent" ? this.#wording.hasNamed(session, capability) : undefined;
       if (state === "unsent") followed.state = hasNotices ? "unconfirmed" : "sent";
       if (followed.state === "sent") this.#stopAwaiting(followed);
       return { workId, attempt: attempt.attempt, capability, payload: wording.payload, timeout };
@@ -534,16 +556,22 @@ export class LeaderWork {
   #noteUnread({ sessionId }: LiveSession, { workId, capability }: RunningAttempt): void {
     this.#unread.set(capability, (this.#unread.get(capability) ?? 0) + 1);
     const read = this.#troubles.get(workId)?.unnamedRead;
-    const { parkedCount = 0, isMixed = false } = this.#backlogs.get(capability) ?? {};
+    const { parkedCount = 0, isMixed = false, refused: earlier = [] } = this.#backlogs.get(capability) ?? {};
+    const others = earlier.filter((other) => other !== workId && this.#troubles.has(other));
     // A worker that has refused a field of JSON has said nothing about other jobs.
-    const unnamedRead = read?.length === 0 ? undefined : read;
-    this.#backlogs.set(capability, { sessionId, unnamedRead, parkedCount, isMixed });
+    const refused = read?.length ? [workId, ...others].slice(0, refusedJobsMin) : earlier;
+    const unnamedRead = read?.length && refused.length === refusedJobsMin ? read : undefined;
+    this.#backlogs.set(capability, { sessionId, unnamedRead, refused, parkedCount, isMixed });
   }
 
-  /** Notes a result from a gateway, which may show that only some of its workers are old. */
-  #noteDone(attempt: RunningAttempt): void {
-    const backlog = this.#backlogs.get(attempt.capability);
+  /** Notes a result, which shows what its worker reads. From a gateway it may show that only some workers are old. */
+  #noteDone({ sessionId, isGateway }: LiveSession, { attempt, wording, isNamed }: Followed): void {
+    const backlog = isGateway ? this.#backlogs.get(attempt.capability) : undefined;
     if (backlog?.unnamedRead !== undefined) backlog.isMixed ||= this.#wouldComeBack(attempt, backlog.unnamedRead);
+    if (isNamed !== false || wording?.version === undefined) return;
+    const key = `${wording.version} ${attempt.capability}`;
+    if (isGateway) this.#doneByUnnamed.set(key, (this.#doneByUnnamed.get(key) ?? 0) + 1);
+    else this.#wording.did(sessionId, wording.version);
   }
 
   /** Whether a job that the leader has taken has come back unread, or would. */
@@ -621,7 +649,11 @@ export class LeaderWork {
     // Jobs that return at the same moment share their entries.
     const stepMs = 2 ** Math.floor(Math.log2(Math.max(restMs / 8, 1)));
     const renewAt = Math.floor((now + restMs) / stepMs) * stepMs;
-    this.#parked.add(attempt, { versions, unanswered }, Math.min(now + retryMs, renewAt));
+    this.#parked.add(
+      attempt,
+      { versions, unanswered, isApart: trouble.isRefused === true },
+      Math.min(now + retryMs, renewAt),
+    );
   }
 
   /** How many of these jobs would reach a worker that reads them. */
@@ -634,7 +666,7 @@ export class LeaderWork {
       const { sessionId, heldMax, held } = worker.load;
       const session = sessionOf(sessionId);
       if (session?.connection === undefined || !worker.accepts(line)) continue;
-      const known = this.#wording.knownVersions(session, capability);
+      const known = this.#wording.knownVersions(session, { workId, capability });
       if (this.#cannotAnswer(sessionId, unanswered)) continue;
       const reads =
         versions.length === 0 || (known?.some((version) => versions.includes(version)) ?? !session.isGateway);
@@ -645,6 +677,9 @@ export class LeaderWork {
   }
 
   #handBack(followed: Followed, now: number): void {
+    const gateway = followed.state === "unconfirmed" ? this.#parts.sessionOf(followed.sessionId) : undefined;
+    // The gateway may only be slow. It reads this notice before the answer to its keep-alive, and drops the job.
+    if (gateway !== undefined) this.#delivery.addAtOnce(gateway, overNotice(followed.attempt));
     this.#parked.delete(followed.attempt.workId);
     this.#stopAwaiting(followed);
     followed.state = "returning";
@@ -714,6 +749,8 @@ interface Followed {
   excusedUntil: number | undefined;
   /** The job as it was sent. */
   wording: Wording | undefined;
+  /** Whether its worker, or each poll of its gateway, had named its versions when this leader first sent the job. */
+  isNamed?: boolean | undefined;
   isRecalled?: boolean;
   /** Whether its worker has reported on it. */
   isReported?: boolean;
@@ -728,6 +765,10 @@ interface Trouble {
   otherPolls: number;
   /** What the workers without names read that have got it from a gateway. */
   unnamedRead?: readonly number[] | undefined;
+  /** Whether a client has reported that it cannot decode this very job. */
+  isRefused?: boolean;
+  /** How often polls did other jobs between two refusals of this one, and how many they had done at the last. */
+  overtaken?: { readonly count: number; readonly doneCount: number };
   /** Whether a worker has had the chance to give its result in another version. */
   isAskedAgain?: boolean;
   unanswered?: Unanswered;
@@ -740,6 +781,8 @@ interface Backlog {
   /** The worker or gateway that has returned it. */
   readonly sessionId: SessionId;
   unnamedRead: readonly number[] | undefined;
+  /** The last few jobs whose frames polls without names have refused. */
+  readonly refused: readonly WorkId[];
   /** Whether another worker of the gateway has done a job that `unnamedRead` cannot say. */
   isMixed: boolean;
   /** How many jobs were parked since the leader last asked for some. */
@@ -773,6 +816,8 @@ const PARKED_PART = 0.9;
 const FIRST_RETRY_MS = 1_000;
 const RETRY_MAX_MS = 300_000;
 const OTHER_POLLS_MAX = 8;
+/** If half of the workers are old, one job in 65,000 meets one of them this often in a row. */
+const OVERTAKEN_MAX = 16;
 /** The leader takes this many jobs from the queue for each that it has just parked, and returns those that can be read. */
 const SWEEP_GROWTH = 4;
 const SWEEP_MAX = 4_096;

@@ -38,14 +38,17 @@ export class ParkedWork {
     return this.#releases.next;
   }
 
-  /** `releaseAt`: when the job returns to the queue at the latest, in monotonic milliseconds. */
+  /**
+   * `isApart`: what a worker has reported about this job says nothing about similar ones. `releaseAt`: when the job returns to the
+   * queue at the latest, in monotonic milliseconds.
+   */
   add(
     attempt: RunningAttempt,
-    { versions, unanswered }: Pick<ParkedGroup, "versions" | "unanswered">,
+    { versions, unanswered, isApart }: Pick<ParkedGroup, "versions" | "unanswered"> & { readonly isApart: boolean },
     releaseAt: number,
   ): void {
     const { workId, capability } = attempt;
-    const name = `${versions} ${unanswered?.version} ${unanswered?.by} ${capability}`;
+    const name = `${isApart && workId} ${versions} ${unanswered?.version} ${unanswered?.by} ${capability}`;
     const group = this.#groups.get(name) ?? { capability, versions, unanswered, workIds: new Set() };
     group.workIds.add(workId);
     this.#groups.set(name, group);

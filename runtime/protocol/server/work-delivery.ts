@@ -56,6 +56,13 @@ export class WorkDelivery {
     return true;
   }
 
+  /** Sends a notice ahead of the jobs that wait, if the session has a connection. */
+  addAtOnce({ connection }: LiveSession, notice: WorkContent): void {
+    const { output, replicated } = this.#parts;
+    if (connection !== undefined)
+      output.send(connection, { type: "WorkRequest", ...notice, logIndex: replicated.appliedIndex });
+  }
+
   /** Stops sending to a session whose connection has ended. */
   end(sessionId: SessionId): void {
     if (this.#lines.delete(sessionId)) this.#paused.delete(sessionId);

@@ -1,4 +1,4 @@
-import type { SessionId } from "../../../generated/protocol/messages.ts";
+import type { SessionId, WorkId } from "../../../generated/protocol/messages.ts";
 import type { ReplicatedState } from "../replicated/replicated-state.ts";
 import type { RunningAttempt } from "../replicated/state-effect.ts";
 import type { StateMachine } from "../replicated/state-machine.ts";
@@ -25,6 +25,7 @@ interface Schema {
     };
   };
   schemaVersionOf(version: number): number;
+  isVersionedField(capability: string, field: string): boolean;
   reworded(family: "work" | "workResult", frame: Uint8Array, version: number): Uint8Array | undefined;
 }
 
@@ -32,15 +33,16 @@ interface Schema {
  * Chooses the version of the schema in which a worker gets a job, and writes its result in a version that is in force.
  *
  * A worker that names its versions gets the newest of them that says the job without loss. One that names none gets the
- * oldest, and the leader learns from its report if it could not decode that.
+ * oldest, and the leader learns from its report if it could not decode that. The text of a report may also come from
+ * a caller or another service, so it counts for its own job only, until several jobs have had the same fate.
  */
 export class WorkWording {
   readonly #replicated: ReplicatedState;
   readonly #service: Schema | undefined;
   /** The service, if it has a choice of versions. */
   readonly #schema: Schema | undefined;
-  /** What workers read whose reports have shown it. */
-  readonly #learned = new Map<SessionId, readonly number[]>();
+  /** What the reports of workers without names have shown about each version: that they read it, or the jobs that they refused. */
+  readonly #learned = new Map<SessionId, Map<number, "reads" | Set<WorkId>>>();
   /** Whether each version says a job that has come back. A parked job is looked at before each of its time limits. */
   readonly #tried = new WeakMap<Uint8Array, boolean[]>();
   /** What each gateway has said about its polls, by capability. */
@@ -60,7 +62,7 @@ export class WorkWording {
   for(session: LiveSession, attempt: RunningAttempt, unnamedRead: readonly number[] | undefined): Wording | undefined {
     if (this.#schema === undefined) return { payload: attempt.payload, version: undefined };
     const inForce = this.#inForce;
-    const known = this.knownVersions(session, attempt.capability);
+    const known = this.knownVersions(session, attempt);
     const named = inForce.filter((version) => known?.includes(version)).reverse();
     if (!session.isGateway) return this.#first(attempt, known === undefined ? inForce : named);
     if (this.#polls.get(session.sessionId)?.get(attempt.capability)?.hasUnnamed === false) {
@@ -74,12 +76,24 @@ export class WorkWording {
     return this.#first(attempt, [...read.filter((version) => version >= since), ...older, ...named]);
   }
 
-  /** The versions that a worker reads, or that the polls of a gateway have named; `undefined` if nothing is known. */
-  knownVersions({ sessionId, isGateway }: LiveSession, capability: string): readonly number[] | undefined {
+  /** The versions in which a worker reads a job, or that the polls of a gateway have named; `undefined` if nothing is known. */
+  knownVersions(
+    { sessionId, isGateway }: LiveSession,
+    { workId, capability }: Pick<RunningAttempt, "workId" | "capability">,
+  ): readonly number[] | undefined {
     if (isGateway) return this.#polls.get(sessionId)?.get(capability)?.named;
-    return (
-      this.#learned.get(sessionId) ?? askedWorkVersions(this.#replicated.sessions.get(sessionId)?.capabilities ?? {})
-    );
+    const learned = this.#learned.get(sessionId);
+    if (learned === undefined) return this.#namedBy(sessionId);
+    return this.#schema?.definition.versions.filter((version) => {
+      const refused = learned.get(version);
+      return !(refused instanceof Set) || (!refused.has(workId) && refused.size < refusedJobsMin);
+    });
+  }
+
+  /** Whether a worker, or each poll of a gateway, has named its versions. It then gets no job that it cannot decode. */
+  hasNamed({ sessionId, isGateway }: LiveSession, capability: string): boolean {
+    if (isGateway) return this.#polls.get(sessionId)?.get(capability)?.hasUnnamed === false;
+    return this.#namedBy(sessionId) !== undefined;
   }
 
   /** The versions up to the one in force that say a job without loss. */
@@ -93,17 +107,24 @@ export class WorkWording {
    */
   readAfter(problem: string, { payload, version }: Wording, before?: readonly number[]): readonly number[] | undefined {
     if (this.#schema === undefined || version === undefined) return undefined;
-    const others = (before ?? this.#schema.definition.versions).filter((other) => other !== version);
-    const [, found, expected = ""] = WRONG_VERSION.exec(problem) ?? [];
-    if (found === undefined) return problem.includes("ERR_WIRE_UNSUPPORTED_VERSION") ? others : undefined;
-    if (Number(found) === version) return others.filter((other) => expected.split(", ").includes(`${other}`));
+    const { versions } = this.#schema.definition;
+    const [, found, list = ""] = WRONG_VERSION.exec(problem) ?? [];
+    const expected = Number(found) === version ? list.split(", ").map(Number) : undefined;
     // A schema may give a version another number on the wire. Otherwise the handler has failed to decode something else.
-    return payload.subarray(0, FRAME_HEAD_BYTES).includes(Number(found) % 256) ? others : undefined;
+    const isAboutJob =
+      found === undefined
+        ? problem.includes("ERR_WIRE_UNSUPPORTED_VERSION")
+        : expected !== undefined || payload.subarray(0, FRAME_HEAD_BYTES).includes(Number(found) % 256);
+    const read = (before ?? versions).filter((other) => other !== version && (expected?.includes(other) ?? true));
+    // A worker reads some version. If it has refused all of this schema, it must have named another.
+    const isPossible = read.length > 0 || expected?.every((other) => !versions.includes(other)) === true;
+    return isAboutJob && isPossible ? read : undefined;
   }
 
-  /** Whether a worker over HTTP has refused a field of this job's JSON, which has all fields of the newest version. */
+  /** Whether a worker over HTTP has refused a field of this job's JSON that its release may lack. */
   refusesJson(problem: string, capability: string): boolean {
-    return this.#schema !== undefined && UNKNOWN_FIELD.exec(problem)?.[1] === capability;
+    const [, type, field = ""] = UNKNOWN_FIELD.exec(problem) ?? [];
+    return type === capability && this.#schema?.isVersionedField(capability, field) === true;
   }
 
   /**
@@ -126,19 +147,26 @@ export class WorkWording {
     }
   }
 
-  learn(sessionId: SessionId, versions: readonly number[]): void {
-    this.#learned.set(sessionId, versions);
+  /** Notes that a worker reads at most these versions of a job. Returns false if its results have shown that it reads `sent`. */
+  refused(sessionId: SessionId, workId: WorkId, sent: number | undefined, read: readonly number[]): boolean {
+    const learned = this.#learnedOf(sessionId);
+    if (sent === undefined || learned.get(sent) === "reads") return false;
+    for (const version of this.#schema?.definition.versions ?? []) {
+      const refused = learned.get(version) ?? new Set();
+      if (refused !== "reads" && !read.includes(version) && refused.size < refusedJobsMin)
+        learned.set(version, refused.add(workId));
+    }
+    return true;
+  }
+
+  /** Notes that a worker without names has done a job in this version. */
+  did(sessionId: SessionId, version: number): void {
+    this.#learnedOf(sessionId).set(version, "reads");
   }
 
   declare(sessionId: SessionId, capability: string, versions: PollVersions): void {
     if (this.#schema?.definition.flows.some(({ ask }) => ask === capability) !== true) return;
     this.#polls.set(sessionId, (this.#polls.get(sessionId) ?? new Map()).set(capability, versions));
-  }
-
-  /** Corrects the polls of a gateway that have all named a version, if one of them could not decode it. */
-  distrust(sessionId: SessionId, capability: string, read: readonly number[]): void {
-    const polls = this.#polls.get(sessionId);
-    if (polls?.get(capability)?.hasUnnamed === false) polls.set(capability, { named: read, hasUnnamed: false });
   }
 
   /** Forgets a session's connection. The next one may belong to a newer program. */
@@ -151,6 +179,16 @@ export class WorkWording {
   get #inForce(): readonly number[] {
     const newest = this.#schema?.schemaVersionOf(this.#replicated.service.version) ?? 0;
     return this.#schema?.definition.versions.filter((version) => version <= newest) ?? [];
+  }
+
+  #namedBy(sessionId: SessionId): readonly number[] | undefined {
+    return askedWorkVersions(this.#replicated.sessions.get(sessionId)?.capabilities ?? {});
+  }
+
+  #learnedOf(sessionId: SessionId): Map<number, "reads" | Set<WorkId>> {
+    const learned = this.#learned.get(sessionId) ?? new Map();
+    this.#learned.set(sessionId, learned);
+    return learned;
   }
 
   #says(payload: Uint8Array, version: number): boolean {
@@ -171,10 +209,14 @@ export class WorkWording {
   }
 }
 
+/** Workers without names must refuse this many different jobs before the leader concludes anything about other jobs. */
+export const refusedJobsMin = 3;
+
 /** `frame.version is 2, expected 1`, also as Python's `repr` shows it. */
 const WRONG_VERSION = /frame\.version(?: |', \d+, ')is (\d+), expected (\d+(?:, \d+)*)/;
 /** What the generated readers of JSON say about a field of a later version. The path begins with the message's name. */
-const UNKNOWN_FIELD = /(?<![\w.])(\w{1,256})\.[\w.[\]]{1,256}(?: |', \d+, ')is no field, (?:expected|there are none)/;
+const UNKNOWN_FIELD =
+  /(?<![\w.])(\w{1,256})\.(\w{1,256})(?:[.[][\w.[\]]{1,256})?(?: |', \d+, ')is no field, (?:expected|there are none)/;
 /** A greater number in the place of the version is taken for wrong bytes, and not for a later release. */
 const VERSIONS_AHEAD_MAX = 8;
 /** The magic and the version of a frame are within these bytes. */

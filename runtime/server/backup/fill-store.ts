@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { encodeLogMessage } from "../../../generated/log/codec.ts";
-import { type ConsensusEngine, EngineError } from "../../engine/consensus.ts";
+import { type ConsensusEngine, EngineError, NotLeaderError } from "../../engine/consensus.ts";
 import { readLogEntry } from "../../engine/log-reading.ts";
 import { limits } from "../limits.ts";
 
@@ -46,10 +46,16 @@ export async function fillStore(
     await engine.readBarrier();
     await engine.saveSnapshot(index, chunks);
   } catch (error) {
+    if (failure === undefined && error instanceof NotLeaderError) error.message = lostClaim(error);
     throw failure ?? error;
   } finally {
     await engine.stop();
   }
+}
+
+function lostClaim({ leader }: NotLeaderError): string {
+  const cause = leader === undefined ? "etcd has not answered in time" : `the server ${leader} has taken it over`;
+  return `the restore has lost its claim on the store, because ${cause}: repeat it while no server runs`;
 }
 
 function notEmpty(problem: string): EngineError {

@@ -6,9 +6,9 @@ export const serverMutations: readonly Mutation[] = [
     name: "ack-before-commit",
     doc: "a command is answered as soon as it is proposed",
     file: "server/session-requests.ts",
-    original: "      session.proposals.add(requestId);\n",
+    original: "    session.proposals.add(message.requestId);\n",
     mutated:
-      '      session.proposals.add(requestId);\n      this.#output.send(recipient, { type: "ClientResponse", requestId, result: new Uint8Array(4), commitIndex: 0 });\n',
+      '    session.proposals.add(message.requestId);\n    this.#output.send(recipient, { type: "ClientResponse", requestId: message.requestId, result: new Uint8Array(4), commitIndex: 0 });\n',
   },
   {
     name: "runs-with-gaps",

@@ -188,6 +188,7 @@ async function* get(
         .end();
     });
     const { statusCode, statusMessage } = response;
+    if (statusCode === 401) throw new Error(OUTDATED_SECRET);
     if (statusCode !== 200 && statusCode !== 206) throw new Error(`status ${statusCode}, ${statusMessage}`);
     yield* response;
   } catch (error) {
@@ -258,3 +259,7 @@ function listening(server: Server, address: string, option: string): Promise<num
     });
   });
 }
+
+/** Each process has a secret of its own, so no key or setting is wrong. */
+const OUTDATED_SECRET =
+  "status 401: the member has restarted and not yet announced its snapshots again, or another process has its address";

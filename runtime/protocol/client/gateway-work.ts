@@ -1,0 +1,131 @@
+import type { FinishWork, WorkId, WorkRequest } from "../../../generated/protocol/messages.ts";
+import { Deadlines } from "../collections/deadlines.ts";
+
+/** A job as it has reached a gateway. `isNew`: it is no repetition; `undefined` if the leader is too old to show that. */
+export interface Arrival {
+  readonly request: WorkRequest;
+  readonly isNew: boolean | undefined;
+}
+
+/** Says whether an attempt has certainly ended. */
+export type IsAttemptOver = (attempt: Pick<WorkRequest, "workId" | "attempt" | "logIndex">) => boolean;
+
+/**
+ * Gives each attempt that reaches a gateway to at most one of its workers.
+ *
+ * The leader repeats running attempts on every new connection, and a job that is handed back comes again with the same attempt
+ * number. So an attempt is remembered until it has ended, and log indexes tell a repetition from the next assignment.
+ *
+ * The leader also takes a job back if the gateway's keep-alive, which confirms it, does not arrive. So a job waits here until the
+ * leader has answered that keep-alive.
+ *
+ * Units: instants are monotonic milliseconds.
+ */
+export class GatewayWork {
+  readonly #start: (arrival: Arrival) => void;
+  readonly #isOver: IsAttemptOver;
+  readonly #taken = new Map<WorkId, Taken>();
+  /** When to check whether an attempt has ended elsewhere: by its time limit, or by a report at another member. */
+  readonly #checks = new Deadlines<WorkId>();
+  /** The jobs that wait for the answer to a keep-alive, oldest first. */
+  readonly #unconfirmed = new Map<WorkId, Received>();
+  /** The repetitions of the present connection. If a report has handed the attempt back, one may be the next assignment. */
+  readonly #repeated = new Map<WorkId, Received>();
+
+  constructor(start: (arrival: Arrival) => void, isOver: IsAttemptOver = () => true) {
+    this.#start = start;
+    this.#isOver = isOver;
+  }
+
+  /** Whether a job of this type waits for the answer to a keep-alive. */
+  awaits(capability: string): boolean {
+    for (const { request } of this.#unconfirmed.values()) if (request.capability === capability) return true;
+    return false;
+  }
+
+  /** `keepAlive`: the number of the next keep-alive on this connection. */
+  arrived({ request, isNew }: Arrival, keepAlive: number, now: number): void {
+    const { workId, attempt } = request;
+    if (request.timeout === 0) {
+      this.#withdrawn(request);
+      return;
+    }
+    // After an outage the leader repeats attempts beyond their time limits.
+    if (isNew !== false) this.#forgetEnded(now);
+    const received = { request, isNew, keepAlive, at: now };
+    const known = this.#taken.get(workId);
+    if (isNew === true || known === undefined || known.attempt < attempt) this.#take(received);
+    else if (known.attempt === attempt) this.#repeated.set(workId, received);
+  }
+
+  /** Starts the jobs that the leader has seen confirmed. `answeredCount`: the keep-alives that it has answered on this connection. */
+  confirmed(answeredCount: number, now: number): void {
+    for (const [workId, { request, isNew, keepAlive, at }] of this.#unconfirmed) {
+      if (keepAlive > answeredCount) return;
+      this.#unconfirmed.delete(workId);
+      const timeout = request.timeout && Math.max(0, Math.floor(request.timeout - (now - at)));
+      this.#start({ request: { ...request, timeout }, isNew });
+    }
+  }
+
+  /** Notes a report that entry `index` has applied. Returns true if that has revealed a job, which `keepAlive` must confirm. */
+  reported({ workId, attempt }: Pick<FinishWork, "workId" | "attempt">, index: number, keepAlive: number): boolean {
+    const known = this.#taken.get(workId);
+    if (known === undefined || known.attempt > attempt || known.logIndex >= index) return false;
+    const repeated = this.#repeated.get(workId);
+    this.#forget(workId);
+    if (repeated === undefined || repeated.request.logIndex < index) return false;
+    this.#take({ ...repeated, isNew: true, keepAlive });
+    return true;
+  }
+
+  /** Drops the jobs that no worker has got. The leader repeats them on the next connection, or gives them to others. */
+  disconnected(): void {
+    for (const workId of this.#unconfirmed.keys()) this.#forget(workId);
+    this.#repeated.clear();
+  }
+
+  /** Forgets all attempts, because a new session gets no repetitions of them. */
+  renewed(): void {
+    for (const workId of this.#taken.keys()) this.#forget(workId);
+  }
+
+  #take(received: Received): void {
+    const { workId, attempt, logIndex, timeout = 0 } = received.request;
+    this.#forget(workId);
+    this.#taken.set(workId, { attempt, logIndex });
+    this.#checks.set(workId, received.at + timeout);
+    this.#unconfirmed.set(workId, received);
+  }
+
+  /** The gateway counts the jobs that it has asked for by their type, which a notice of a cancel lacks. */
+  #withdrawn(notice: WorkRequest): void {
+    const waiting = this.#unconfirmed.get(notice.workId)?.request;
+    const isWaiting = waiting?.attempt === notice.attempt;
+    if (isWaiting) this.#forget(notice.workId);
+    this.#start({ request: isWaiting ? { ...waiting, timeout: 0 } : notice, isNew: true });
+  }
+
+  /** The time limit alone does not show the end, because the leader waits longer after an outage. */
+  #forgetEnded(now: number): void {
+    for (let workId = this.#checks.takeDue(now); workId !== undefined; workId = this.#checks.takeDue(now)) {
+      const isOver = !this.#unconfirmed.has(workId) && this.#isOver({ workId, ...(this.#taken.get(workId) as Taken) });
+      if (isOver) this.#forget(workId);
+      else this.#checks.set(workId, now + CHECK_AGAIN_MS);
+    }
+  }
+
+  #forget(workId: WorkId): void {
+    for (const all of [this.#taken, this.#checks, this.#unconfirmed, this.#repeated]) all.delete(workId);
+  }
+}
+
+type Taken = Pick<WorkRequest, "attempt" | "logIndex">;
+
+interface Received extends Arrival {
+  /** The number of the keep-alive that confirms it. */
+  readonly keepAlive: number;
+  readonly at: number;
+}
+
+const CHECK_AGAIN_MS = 10_000;
