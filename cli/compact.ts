@@ -114,6 +114,10 @@ function placeOf({ record, count, expiresAt }: Finding & { readonly type: "inSna
       return `${countText(count, "error")} of handlers: each ends with its failure, which hawser timers --failed or hawser work --failed lists`;
     case "Migration":
       return "the row that a migration has last looked at: let the migration end";
+    case "Waiting":
+      return `${countText(count, "timer or job")} waiting for a migration: let the migration end`;
+    case "UndoPart":
+      return "the undo log of a migration: let the migration end";
     case "Catalog":
       return "the stored schema";
     case "Timer":

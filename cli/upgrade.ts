@@ -1,6 +1,8 @@
-import { type Command, CommandError, parseOptions } from "./command.ts";
+import type { MigrationStep } from "../runtime/protocol/replicated/migrator.ts";
+import { type Command, CommandError, type CommandOutput, parseOptions } from "./command.ts";
 import { discreet } from "./discreet-command.ts";
 import { findLeader, operatorOptions, operatorUsage } from "./operator.ts";
+import { countText } from "./schema-file.ts";
 
 export const upgradeCommand: Command = discreet({
   name: "upgrade",
@@ -14,9 +16,10 @@ Usage:
   hawser upgrade URL... [--to VERSION] [--accept-loss] [--try]
 
 Options:
-  --to VERSION        the version, which may be a lower one. Default: the one that the code of all members declares
+  --to VERSION        the version, which may be a lower one. Default: the one that the code of all members declares.
+                      If a migration has stalled, the version before it calls the migration off
   --accept-loss       go on although data is lost that the version has no place for. Try without it first, to see which
-  --try               only tries the change of a service on the leader's copy, and changes nothing
+  --try               a dry run on the leader's copy, which prints the rows that each migration step reads and changes
 ${operatorUsage}
 
 Exit codes: 0 the change is complete, or its trial has passed; 2 it has failed, or the answer was lost.
@@ -38,14 +41,17 @@ Example:
       `${leader.memberId} leads, and ${values.try ? "tries the change on a copy" : "asks all members"}`,
     );
     const parameters = [to && `version=${to}`, values["accept-loss"] && "accept-loss"].filter(Boolean);
-    const { index, version } = await leader.post(
-      `api/${values.try ? "try-upgrade" : "upgrade"}?${parameters.join("&")}`,
-    );
+    const {
+      index,
+      version,
+      steps = [],
+    } = await leader.post(`api/${values.try ? "try-upgrade" : "upgrade"}?${parameters.join("&")}`);
     // A leader with an earlier release of hawser does not notice that its own code is the old one.
     if (to === undefined && leader.newestVersion > Number(version)) {
       const problem = `a member has version ${leader.newestVersion}, and the leader's code only ${version}, which is in force`;
       throw new CommandError(`${problem}: run the new release on all members first`);
     }
+    printSteps(steps as readonly MigrationStep[], output);
     if (values.try)
       output.print(`version ${version} has passed its trial with the state of entry ${index}; nothing has changed`);
     // Each upgrade writes an entry, also one that finds its version in force.
@@ -55,3 +61,11 @@ Example:
     return 0;
   },
 });
+
+function printSteps(steps: readonly MigrationStep[], output: CommandOutput): void {
+  for (const { name, rowsRead, rowsChanged } of steps) {
+    output.printError(`${name}: ${countText(rowsRead, "row")} read, ${rowsChanged} changed`);
+    if (rowsRead > 0 && rowsChanged === 0)
+      output.printError(`warning: ${name} has written nothing. It must call put, because its return value is ignored`);
+  }
+}

@@ -166,7 +166,7 @@ groups:
         expr: max by (job) (hawser_server_problems{problem="migration_stalls"}) == 1
         for: 1m
         annotations:
-          description: A batch of a migration throws, so its tables stay closed. hawser timers --failed shows the error, and hawser rows can repair the row.
+          description: A batch of a migration throws, so its tables stay closed. hawser timers --failed shows the error. Repair the row with hawser rows, or call the migration off with hawser upgrade --to.
       - alert: WorkWaits
         expr: min by (job) (hawser_server_work{state="waiting"}) > 0
         for: 15m

@@ -10,6 +10,10 @@ doc: >
 versions:
   1: { status: frozen, packing: byte, doc: "The first format." }
   2: { status: frozen, packing: byte, doc: "Adds the catalog, the system tables and the orders of operators." }
+  3:
+    status: draft
+    packing: byte
+    doc: Adds events that wait for a migration, and its undo log. They are gone when the migration has ended.
 
 frame:
   magic: rows
@@ -45,9 +49,9 @@ types:
 
   Layout:
     since: 2
-    doc: How a row, a job, a job's result or the key of a timer is stored.
+    doc: How a row, a job, a job's result, the key of a timer or a command is stored.
     struct:
-      kind: { type: Text, doc: "`row`, `work`, `workResult` or `timer`." }
+      kind: { type: Text, doc: "`row`, `work`, `workResult`, `timer` or `command`." }
       id: { type: Text, doc: "The tag in decimal, or the name of a timer." }
       name: Text
       version: Version
@@ -129,10 +133,33 @@ types:
         doc: Rows are written in the new version, or deleted with their table.
         fields: { table: TableTag }
       Reword: { tag: 4, doc: "The jobs of a system table are written in the new version.", fields: { table: TableTag } }
+      Undo: { tag: 5, since: 3, doc: "The rows that a migration has changed are put back, because it is called off." }
+      Resume:
+        tag: 6
+        since: 3
+        doc: The events that have waited run, before the closed tables open.
+        fields:
+          newest: { type: Count, doc: "The position of the newest waiting event when the last batch ended." }
+      Forget: { tag: 7, since: 3, doc: "The undo log is deleted." }
+
+  Event:
+    since: 3
+    doc: Something that a handler has yet to hear of.
+    union: u8
+    cases:
+      Timer: { tag: 1, doc: "A timer has fired, which may be the retry of a failure.", fields: { dueAt: Timestamp } }
+      Session:
+        tag: 2
+        doc: A session has begun, or with a reason ended.
+        fields: { session: Session, endReason: Text? }
+      Job:
+        tag: 3
+        doc: The last attempt at a job has ended.
+        fields: { workId: WorkId, piece: Frame, policy: Policy, attempts: Count, end: JobEnd, endedAt: Timestamp }
 
   RowChange:
     since: 2
-    doc: What an operator does to one row.
+    doc: What an operator or an undo log does to one row.
     union: u8
     cases:
       Put:
@@ -269,6 +296,7 @@ messages:
         step: Step
         after: { type: Row?, doc: "The last row that the step has looked at." }
         closed: { type: "list<u16, TableTag>", doc: "The tables that only the migration may use." }
+        isOrdered: { type: bool?, since: 3, doc: "If true, events wait for closed tables, and there is an undo log." }
 
     Problem:
       tag: 10
@@ -276,6 +304,24 @@ messages:
       doc: >-
         What a handler has thrown. Versions of Node word errors differently, so no digest has it and it decides nothing.
       fields: { name: TimerName, text: Text }
+
+    Waiting:
+      tag: 11
+      since: 3
+      doc: An event whose handler has met a closed table. It has the name that its failure would have.
+      fields:
+        position: { type: Count, doc: "Events run in this order." }
+        name: TimerName
+        event: Event
+
+    UndoPart:
+      tag: 12
+      since: 3
+      doc: Takes back a part of one batch of a migration. The parts of a batch are applied together.
+      fields:
+        batch: Count
+        part: Count
+        changes: { type: "list<u16, RowChange>", doc: "No two changes of a batch have the same key." }
 
   # The payloads of a record `Commands` whose session is the nil UUID. Its caller names the operator.
   order:

@@ -161,6 +161,8 @@ class Carry {
         return name === undefined ? undefined : { ...row, name };
       }
       case "Migration":
+      case "Waiting":
+      case "UndoPart":
         return undefined;
       default:
         return row;

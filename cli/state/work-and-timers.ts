@@ -152,7 +152,7 @@ const TIMERS: Subject = {
     return kind === "migration" && !name.startsWith("[") && action !== "retry" ? undefined : JSON.stringify(name);
   },
   skipped: {
-    why: "a migration that has stopped cannot be given up. Mend its cause, and use --retry (see docs/operating/state.md)",
+    why: "a stalled migration cannot be given up. Fix its cause and use --retry, or call it off with hawser upgrade --to",
     exitCode: 1,
   },
 };

@@ -20,8 +20,16 @@ export function readinessOf(status: ServerStatus): Readiness {
     linkProblem(status) ??
     lagProblem(status);
   const { commitProblem } = status;
-  const problem = commitProblem === undefined ? clockProblem(status) : COMMIT_PROBLEMS[commitProblem];
+  const problem =
+    commitProblem === undefined ? (migrationProblem(status) ?? clockProblem(status)) : COMMIT_PROBLEMS[commitProblem];
   return { ready: reason === undefined, reason: reason ?? null, ...(problem !== undefined && { problem }) };
+}
+
+/** The member stays ready, because it serves the open tables, and all members have the same stall. */
+function migrationProblem({ isMigrationStalled = false }: ServerStatus): string | undefined {
+  return isMigrationStalled
+    ? "a migration has stalled, so its tables are closed: hawser timers --failed shows why, and hawser upgrade --to calls it off"
+    : undefined;
 }
 
 function clockProblem({ timeAheadMs }: ServerStatus): string | undefined {

@@ -22,6 +22,7 @@ export {
 } from "../engine/consensus.ts";
 export { type Limits, limits } from "../limits.ts";
 export { type Jobs, jobsOf } from "../protocol/replicated/jobs-of.ts";
+export type { MigrationStep } from "../protocol/replicated/migrator.ts";
 export type {
   ApplyContext,
   CommandContext,

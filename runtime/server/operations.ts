@@ -1,6 +1,8 @@
+import type { MigrationStep } from "../protocol/replicated/migrator.ts";
+
 /** Options of `Server.upgrade`. */
 export interface UpgradeOptions {
-  /** The version to put in force, which may be a lower one. Default: the state machine's `version`. */
+  /** The version to put in force, which may be a lower one. The former version calls off a stalled migration. Default: the state machine's `version`. */
   readonly version?: number | undefined;
   /** How long to wait for the members' answers. Default: 30 s. */
   readonly timeoutMs?: number | undefined;
@@ -17,6 +19,8 @@ export interface UpgradeOptions {
 export interface Upgrade {
   readonly index: number;
   readonly version: number;
+  /** What each function of `migrations` has done in the dry run. Left out if the change has none. */
+  readonly steps?: readonly MigrationStep[] | undefined;
 }
 
 /** Options of `Server.moveLeadership`. */

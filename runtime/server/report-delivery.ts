@@ -73,6 +73,8 @@ function troubleOf(report: ServerReport): string | undefined {
       return `the last leader ended without a check of the entries ${report.from} to ${report.to}; changed code may have decided them again`;
     case "versionIncomplete":
       return `the change to version ${report.version} is not complete: ${report.problem}`;
+    case "migrationStepIdle":
+      return `${report.step} reads ${report.rowsRead} rows and changes none: it must call put, because its return value is ignored`;
     case "logUnchecked":
       return "the log is in format 1, whose outcomes are not checked; upgrade it, or set logFormatMax: 1";
     case "clockDiffers":

@@ -39,6 +39,8 @@ export interface ServerStatus {
   readonly version?: number;
   /** Whether the rows of a service are still being written in that version. Left out otherwise. */
   readonly isRewriting?: boolean;
+  /** @internal Whether the last batch of a migration has failed. Left out otherwise. */
+  readonly isMigrationStalled?: boolean;
   /** @internal The newest version that this member's code has. Left out if the server does not know. */
   readonly newestVersion?: number;
   /** @internal Whose data the store has. A restored copy has the same. Left out until the log names it. */

@@ -47,7 +47,9 @@ export function keptProblems(
   };
   for (const { workId, capability, payload } of kept.work()) check("work", workId, payload, capability);
   for (const { workId, piece } of system?.queued.all() ?? []) check("work", workId, piece);
-  for (const { workId, piece, end } of system?.failedJobs.all() ?? []) {
+  const waiting = [...(system?.waiting.all() ?? [])];
+  const waitingJobs = waiting.flatMap(({ event }) => (event.type === "Job" ? [event] : []));
+  for (const { workId, piece, end } of concat(system?.failedJobs.all() ?? [], waitingJobs)) {
     check("work", workId, piece);
     if (end.type === "Done") check("workResult", workId, end.result);
     if (end.type === "Done" && end.claims !== undefined) check("callerClaims", workId, end.claims);
@@ -56,16 +58,22 @@ export function keptProblems(
   const sinces = new Map(
     definition.timers.flatMap(({ name, since = 1 }) => (handlers.timers?.[name] ? [[name, since]] : [])),
   );
-  for (const name of kept.timerNames()) {
+  const waitingNames = new Set(waiting.map(({ name }) => name));
+  for (const name of concat(kept.timerNames(), waitingNames)) {
     // The names of the schema's timers begin with `["kind",`. The others are hawser's own, or those of a wrapper.
     if (!name.startsWith('["')) continue;
     const kind = name.slice(2, name.indexOf('"', 2));
     const problem =
       timerProblem(sinces.get(kind), trial?.wayBack) ?? misread(storedCatalog?.problemOf("timer", kind, 0));
-    if (problem === undefined || trial?.context.timers.cancel(name) === false) continue;
+    if (problem === undefined || (!waitingNames.has(name) && trial?.context.timers.cancel(name) === false)) continue;
     findings.add(`timer ${kind}`, () => `the timer ${name} ${problem}`);
   }
   return [...findings.texts, ...keyProblems(definition, messages, kept, trial?.wayBack)];
+}
+
+function* concat<First, Second>(first: Iterable<First>, second: Iterable<Second>): Generator<First | Second> {
+  yield* first;
+  yield* second;
 }
 
 /** `capability`: the name under which the replicated state has the job, if it has it. */

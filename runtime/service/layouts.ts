@@ -5,6 +5,8 @@ export interface ServiceCatalog {
   /** The `JsonShapes` of `RowMessage`, `WorkMessage`, `WorkResultMessage` and `CallerClaimsMessage` as JSON, as far as the schema has these families. */
   readonly json: string;
   readonly layouts: readonly Layout[];
+  /** The layouts of the commands, which the log stores. Code that 0.2.0 has generated lacks them. */
+  readonly commands?: readonly Omit<Layout, "kind">[] | undefined;
 }
 
 /** How a row, a job, a result of work or the key of a timer is stored. */
@@ -31,7 +33,7 @@ export interface Layout {
  * Says why code with the layout `own` would misread what was written with `stored`, or returns `undefined` if it reads all of it
  * correctly. A name may change, but it may not move to another value or tag. Enums and unions may get new cases.
  */
-export function misreading(stored: Layout, own: Layout): string | undefined {
+export function misreading(stored: Pick<Layout, "values">, own: Pick<Layout, "values">): string | undefined {
   const pending: (readonly [Value, Value])[] = [[treeOf(stored), treeOf(own)]];
   const compared = new Map<readonly Value[], Set<readonly Value[]>>();
   for (const [was, is] of pending) {
@@ -76,7 +78,7 @@ interface Value {
 /** The pairs of a stored value and the value as which it is read, or the reason why there are none. */
 type Pairs = readonly (readonly [Value, Value])[] | string;
 
-function treeOf({ values }: Layout): Value {
+function treeOf({ values }: Pick<Layout, "values">): Value {
   const root: Value = { path: "", name: "", form: "", contents: [] };
   const byPath = new Map<string, Value>();
   let around: Value[] = [];

@@ -2,7 +2,7 @@ import { jobsOf } from "../protocol/replicated/jobs-of.ts";
 import type { WorkId, WorkOptions } from "../protocol/replicated/state-machine.ts";
 import { existsIn, type Message, type TimerDefinition } from "./definition.ts";
 import type { Context } from "./service-code.ts";
-import { tooMuchWork } from "./system/kept-jobs.ts";
+import { jobTimer, tooMuchWork } from "./system/kept-jobs.ts";
 import type { SystemRules } from "./system/system-rules.ts";
 import { timerName } from "./timer-names.ts";
 import type { Transactor } from "./transactor.ts";
@@ -24,12 +24,12 @@ export class ServiceActions implements Actions {
     this.timers = Object.fromEntries(definition.timers.map((timer) => [timer.name, this.#timer(timer)]));
     this.work = {
       add: (job, options) => this.#addWork(job, options),
-      cancel: (workId) => this.#rules?.jobs.cancel(workId) ?? calls.context.work.cancel(workId),
+      cancel: (workId) => this.#rules?.jobs.cancel(this.#openJob(workId)) ?? calls.context.work.cancel(workId),
       inOrder: (line, job, ...options: readonly unknown[]) => {
         if (options.length > 0) throw new TypeError("work.inOrder takes no options: write them beside the handler");
         return this.#system("work.inOrder").jobs.inOrder(line, job);
       },
-      retry: (workId, options) => this.#system("work.retry").jobs.retry(workId, options),
+      retry: (workId, options) => this.#system("work.retry").jobs.retry(this.#openJob(workId), options),
     };
     this.send = (sessionId, request) =>
       calls.context.send(sessionId, messages.codec("serverRequest").encode(request as Message, calls.schemaVersion));
@@ -46,12 +46,12 @@ export class ServiceActions implements Actions {
       },
       cancel: (key) => {
         const { timers } = calls.context;
-        const name = timerName(timer, key);
-        this.#rules?.timers.forget(name);
-        return timers.cancel(name);
+        const name = this.#openTimer(timer, key);
+        const hasWaited = this.#rules?.timers.forget(name) === true;
+        return timers.cancel(name) || hasWaited;
       },
       repeat: (key, repetition) => this.#system("repeat").timers.repeat(this.#settable(timer, key), repetition),
-      get: (key) => this.#system("get of a timer").timers.get(timerName(timer, key)),
+      get: (key) => this.#system("get of a timer").timers.get(this.#openTimer(timer, key)),
     };
   }
 
@@ -61,7 +61,18 @@ export class ServiceActions implements Actions {
     if (!existsIn(schemaVersion, timer)) {
       throw new TypeError(`the timer ${timer.name} cannot be set: version ${schemaVersion} of the schema lacks it`);
     }
-    return timerName(timer, key);
+    return this.#openTimer(timer, key);
+  }
+
+  #openTimer(timer: TimerDefinition, key: unknown): string {
+    const name = timerName(timer, key);
+    this.#rules?.waiting.checkOpen(name, "timer");
+    return name;
+  }
+
+  #openJob(workId: WorkId): WorkId {
+    if (Number.isSafeInteger(workId)) this.#rules?.waiting.checkOpen(jobTimer(workId), "job");
+    return workId;
   }
 
   #addWork(job: Message, options: WorkOptions | undefined): WorkId {

@@ -1,4 +1,5 @@
 import type { SnapshotRecord, WorkStage } from "../../generated/log/messages.ts";
+import type { JobEnd, SessionEvents } from "../../generated/tables/messages.ts";
 import { REWRITE_TIMER } from "../protocol/replicated/migrator.ts";
 import type {
   Inspection,
@@ -9,6 +10,7 @@ import type {
   TableSummary,
   TimerSummary,
 } from "../protocol/replicated/system-port.ts";
+import { saysClosedTable } from "../protocol/shared/closed-tables.ts";
 import type { Database } from "./database.ts";
 import { unknownName } from "./findings.ts";
 import type { RowText } from "./row-text.ts";
@@ -18,7 +20,7 @@ import type { Row, StoredTable } from "./stored-table.ts";
 import { NEVER } from "./system/failures.ts";
 import { jobTimer } from "./system/kept-jobs.ts";
 import { timerStateOf } from "./system/kept-timers.ts";
-import type { SystemRow, SystemTables } from "./system/system-tables.ts";
+import type { SystemTables } from "./system/system-tables.ts";
 import { timerNamed } from "./timer-names.ts";
 
 /** Shows an operator the rows, jobs and timers of a service. It needs no handler. */
@@ -65,7 +67,7 @@ export class ServiceInspection implements Inspection {
   }
 
   timers({ onlyFailed = false }: { readonly onlyFailed?: boolean } = {}): Iterable<TimerSummary> {
-    return this.#timers(this.#database.copy().system, onlyFailed ? [] : this.#scheduled.timers());
+    return this.#timers(this.#database.copy().system, onlyFailed ? undefined : this.#scheduled.timers());
   }
 
   json(): StateJson {
@@ -75,23 +77,31 @@ export class ServiceInspection implements Inspection {
   *#jobs(tables: SystemTables | undefined, records: Iterable<SnapshotRecord> | undefined): Generator<JobSummary> {
     const pieceOf = (frame: Uint8Array) => this.#messages.tryDecode("work", frame)?.message;
     const lineOf = (workId: number) => tables?.heads.firstInIndex(workId)?.line;
+    const outcomeOf = (end: JobEnd) =>
+      end.type === "Done"
+        ? { result: this.#messages.tryDecode("workResult", end.result)?.message }
+        : { problem: end.problem };
     for (const { workId, piece, attempts, end, failedAt, throws } of tables?.failedJobs.all() ?? []) {
       const job = { workId, state: "failed", piece: pieceOf(piece), line: lineOf(workId), attempts } as const;
-      const outcome =
-        end.type === "Done"
-          ? { result: this.#messages.tryDecode("workResult", end.result)?.message }
-          : { problem: end.problem };
       const name = jobTimer(workId);
       const thrown = throws > 0 && {
         throws,
         error: tables?.problems.get(name)?.text,
         untilUnixMs: this.#nextTry(name),
       };
-      yield { ...job, failedAtUnixMs: failedAt, ...outcome, ...thrown };
+      const summary = { ...job, failedAtUnixMs: failedAt, ...outcomeOf(end), ...thrown };
+      if (!isRetriedForMigration(tables, name)) yield summary;
+      else if (records !== undefined) yield { ...summary, state: "running", waitsForMigration: true };
     }
     for (const { workId, piece, attempts, problem, failedAt } of tables?.handledJobs.all() ?? [])
       yield { workId, state: "handled", piece: pieceOf(piece), attempts, failedAtUnixMs: failedAt, problem };
     if (records === undefined) return;
+    for (const { event } of tables?.waiting.all() ?? []) {
+      if (event.type !== "Job") continue;
+      const { workId, piece, attempts, end } = event;
+      const job = { workId, state: "running", piece: pieceOf(piece), line: lineOf(workId), attempts } as const;
+      yield { ...job, ...outcomeOf(end), waitsForMigration: true };
+    }
     for (const record of records) {
       if (record.type !== "Work") continue;
       const { workId, payload, attempts: { stage = "Waiting", begun = 0, until = undefined } = {} } = record;
@@ -108,15 +118,27 @@ export class ServiceInspection implements Inspection {
       yield { workId, state: "queued", piece: pieceOf(piece), line, attempts: 0 };
   }
 
-  *#timers(tables: SystemTables | undefined, records: Iterable<SnapshotRecord>): Generator<TimerSummary> {
-    for (const failed of tables?.failedTimers.all() ?? []) {
-      const { name, failedAt, dueAt } = failed;
+  *#timers(tables: SystemTables | undefined, records: Iterable<SnapshotRecord> | undefined): Generator<TimerSummary> {
+    for (const { name, failedAt, dueAt, events } of tables?.failedTimers.all() ?? []) {
       const tries = {
         failedAtUnixMs: failedAt,
         retryAtUnixMs: this.#nextTry(name),
         error: tables?.problems.get(name)?.text,
       };
-      yield { name, ...this.#subjectOf(name, failed), state: "failed", ...timerStateOf(tables, name, dueAt), ...tries };
+      const subject = this.#subjectOf(name, events);
+      const summary = { name, ...subject, state: "failed", ...timerStateOf(tables, name, dueAt), ...tries } as const;
+      if (!isRetriedForMigration(tables, name)) yield summary;
+      else if (records !== undefined) yield { ...summary, ...WAITS };
+    }
+    if (records === undefined) return;
+    for (const { name, event } of tables?.waiting.all() ?? []) {
+      if (event.type === "Session") {
+        const subject = this.#subjectOf(name, { ...event, isNew: event.endReason === undefined });
+        yield { name, ...subject, ...WAITS, dueAtUnixMs: undefined };
+      } else if (event.type === "Timer" && name.startsWith("[")) {
+        const { throws, ...state } = timerStateOf(tables, name, event.dueAt);
+        if (throws === 0) yield { name, ...this.#subjectOf(name), ...WAITS, ...state };
+      }
     }
     for (const record of records) {
       if (record.type !== "Timer" || !record.name.startsWith("[")) continue;
@@ -125,8 +147,7 @@ export class ServiceInspection implements Inspection {
     }
   }
 
-  #subjectOf(name: string, failed?: SystemRow<"FailedTimer">): Pick<TimerSummary, "kind" | "key"> {
-    const events = failed?.events;
+  #subjectOf(name: string, events?: SessionEvents): Pick<TimerSummary, "kind" | "key"> {
     if (events) return { kind: events.isNew ? "sessionCreated" : "sessionEnded", key: events.session.sessionId };
     if (name === REWRITE_TIMER) return { kind: "migration", key: this.#database.system?.migration.first()?.to };
     try {
@@ -142,10 +163,17 @@ export class ServiceInspection implements Inspection {
   }
 }
 
+/** A migration by the rules of 0.2.0 stores an event that meets a closed table like a failure, and only its error tells. */
+function isRetriedForMigration(tables: SystemTables | undefined, name: string): boolean {
+  const migration = tables?.migration.first();
+  return migration !== undefined && !migration.isOrdered && saysClosedTable(tables?.problems.get(name)?.text ?? "");
+}
+
 function* decoded(table: StoredTable, texts: Iterable<RowText>): Generator<Row> {
   for (const text of texts) yield table.decode(text);
 }
 
+const WAITS = { state: "waiting", waitsForMigration: true } as const;
 const STATES: Readonly<Record<WorkStage, JobSummary["state"]>> = {
   Delayed: "delayed",
   Waiting: "waiting",

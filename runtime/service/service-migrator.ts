@@ -26,6 +26,7 @@ import { changeProblems, rowsLeftIn } from "./system/change-checks.ts";
 import { PassTrial } from "./system/pass-trial.ts";
 import { passesOf } from "./system/passes.ts";
 import { ServiceSystem } from "./system/service-system.ts";
+import { tryUndo } from "./system/undo-trial.ts";
 import { viewOf } from "./table-snapshots.ts";
 import { Transactions } from "./transactions.ts";
 
@@ -95,14 +96,18 @@ export class ServiceMigrator implements Migrator {
     const { to, acceptsLoss } = tried;
     const version = code.schemaVersionOf(to);
     const target = { codec: this.#rowCodec, version, from: code.schemaVersionOf(tried.from), acceptsLoss };
+    if (tried.mode === "Undo") return tryUndo(() => this.#present.calls, tried, target);
     const obstacles = changeProblems(this.#present.calls, tried.from, to);
-    if (obstacles.length > 0) return { finish: () => obstacles };
+    if (obstacles.length > 0) return { steps: [], finish: () => obstacles };
     const passes = passesOf(code, tried.from, to);
     const rows = new RowTrial(this.#database, target, new Set(passes.map(({ table }) => table.name)));
     await rows.lookAhead();
     const passTrial = passes.length === 0 ? undefined : new PassTrial(code, this.#database, passes, tried, target);
     await passTrial?.lookAhead(() => this.#database);
     return {
+      get steps() {
+        return passTrial?.steps ?? [];
+      },
       finish: ({ from, isRewriting, context, kept, tablesBytesMax }) => {
         if (from !== tried.from) return [`version ${from} has begun during the trial`];
         const database = this.#database;

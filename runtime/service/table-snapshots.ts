@@ -27,7 +27,7 @@ export function viewOf(database: Database, version: VersionInForce): Iterable<Ui
   // A new store is in version 1 until its first entry, and `schemaVersionOf` need not know that version.
   const schemaVersion = definition.versions.includes(version.schema) ? version.schema : undefined;
   const head = hasCatalog ? catalogChunk(catalog, schemaVersion) : undefined;
-  return views.open(chunksOf(head, rowsOf(stored), rewrittenUpTo, rowsOf(system?.stored ?? [])));
+  return views.open(chunksOf(head, rowsOf(stored), rewrittenUpTo, rowsOf(system?.stored ?? []), system?.format));
 }
 
 /** The version that is in force at a snapshot. */
@@ -152,6 +152,7 @@ class ChunkReader {
       if (this.#version !== undefined) checkSchemaVersion(definition, this.#version, message.schemaVersion);
       this.isOwn = Buffer.compare(chunk, catalogChunk(definition.catalog, message.schemaVersion)) === 0;
       if (!this.isOwn) database.storedCatalog = new StoredCatalog(message, definition.catalog);
+      database.commandLayouts = database.storedCatalog?.commands ?? "stored";
     } else if (message.type === "SystemRows") {
       for (const bytes of message.rows) {
         const stored = systemCodec.decode(bytes).message;
@@ -182,11 +183,13 @@ function* chunksOf(
   tables: readonly Iterable<RowText>[],
   rewrittenUpTo: RowText | undefined,
   systemTables: readonly Iterable<RowText>[],
+  systemFormat: 2 | 3 = 2,
 ): Generator<Uint8Array> {
   if (catalog !== undefined) yield* partsOf(catalog);
   for (const rows of rowsInChunks(tables)) yield encodeTablesMessage({ type: "Rows", rows }, 1);
   if (rewrittenUpTo !== undefined) yield encodeTablesMessage({ type: "Rewriting", after: bytesOf(rewrittenUpTo) }, 1);
-  for (const rows of rowsInChunks(systemTables)) yield* partsOf(encodeTablesMessage({ type: "SystemRows", rows }, 2));
+  for (const rows of rowsInChunks(systemTables))
+    yield* partsOf(encodeTablesMessage({ type: "SystemRows", rows }, systemFormat));
 }
 
 function* rowsInChunks(tables: readonly Iterable<RowText>[]): Generator<readonly Uint8Array[]> {

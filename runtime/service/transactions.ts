@@ -42,7 +42,12 @@ export class Transactions implements Transactor {
       const own = { id, index, version, atUnixMs, tables, timers, work, send };
       refusePromise(handler(own), "a handler");
       this.followChanges(own);
+      this.database.rethrowClosed();
+      if (this.database.opensAll) this.system?.migrations.recordChanges();
       isKept = true;
+    } catch (error) {
+      this.database.rethrowClosed();
+      throw error;
     } finally {
       this.end(isKept);
     }

@@ -31,6 +31,12 @@ export class UndoList {
     return this.#newest.pop();
   }
 
+  /** Oldest first. */
+  *all(): Generator<Change> {
+    for (const page of this.#pages) yield* deserialize(page) as Change[];
+    yield* this.#newest;
+  }
+
   clear(): void {
     if (this.#pages.length > 0) this.#pages = [];
     if (this.#newest.length > 0) this.#newest = [];

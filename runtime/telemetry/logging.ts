@@ -361,6 +361,11 @@ const serverLines: Lines<ServerReport> = {
     message: "some rows are not in the version that is in force",
     fields: ({ version, problem }) => ({ version, problem }),
   },
+  migrationStepIdle: {
+    level: "warn",
+    message: "a migration step changes no row: it must call put, because its return value is ignored",
+    fields: ({ step, rowsRead }) => ({ step, rowsRead }),
+  },
   upgradePending: {
     level: "info",
     message: "this code has a newer version than the one in force; hawser upgrade begins it",

@@ -137,7 +137,9 @@ export class TestLog {
   async change(change: VersionChange, waits: boolean): Promise<void> {
     const outcome = await this.#step(async () => {
       const earlier = waits ? await this.#migrate() : undefined;
-      if (earlier && "error" in earlier) return earlier;
+      const { replicated, stateMachine } = this.member;
+      const mode = migratorOf(stateMachine)?.system?.modeOf(replicated.service.version, change.to);
+      if (earlier && "error" in earlier && mode !== "Undo") return earlier;
       this.#awaitsMigration = waits;
       const begun = await this.#call({ type: "changeVersion", change });
       this.#awaitsMigration = false;

@@ -20,8 +20,34 @@ describe("a command that meets a closed table", () => {
     expect([await replayed(), await replayed(), people()]).toEqual([null, "true", ["m0", "m1", "m2", "m7"]]);
   });
 
-  test("is refused with the cause Migrating by hawser's client, whose queries wait", async () => {
-    const { server, built, stall, finish } = await startMigratingClub();
+  test("is sent again by hawser's client, and its later commands wait behind it", async () => {
+    const { server, built, runs, stall, finish } = await startMigratingClub();
+    await using client = await connect({ members: { a: server.address }, codec: built.clientCodec(1) });
+    await stall();
+    const submit = (n: number) => client.submit({ type: "Run", n }, n % 3 === 0 ? { idempotencyKey: `${n}` } : {});
+    const calls = [7, 100, 8, 102].map(submit);
+    await expect.poll(() => runs.filter((n) => n === 7).length).toBeGreaterThan(1);
+    calls.push(...[9, 101].map(submit));
+    await finish();
+    await Promise.all(calls);
+    expect(runs.slice(runs.lastIndexOf(7))).toEqual([7, 100, 8, 102, 9, 101]);
+    expect(new Set(runs.slice(3, runs.lastIndexOf(7)))).toEqual(new Set([7]));
+  });
+
+  test("fails when its time is over, and the next one goes on", async () => {
+    const { server, built, stall } = await startMigratingClub();
+    await using client = await connect({ members: { a: server.address }, codec: built.clientCodec(1) });
+    await stall();
+    const [first, second] = [
+      client.submit({ type: "Run", n: 7 }, { timeoutMs: 400 }),
+      client.submit({ type: "Run", n: 100 }),
+    ];
+    await expect(first).rejects.toMatchObject({ code: "ERR_TIMEOUT" });
+    await expect(second).resolves.toEqual({ type: "Done" });
+  });
+
+  test("is refused with the cause Migrating once the client has waited for its limit, and queries still wait", async () => {
+    const { server, built, stall, finish } = await startMigratingClub({ migrationWaitMaxMs: 1 });
     const client = await connect({ members: { a: server.address }, codec: built.clientCodec(1) });
     onTestFinished(() => client.disconnect());
     const join = () => client.submit({ type: "Run", n: 7 }, { idempotencyKey: "seven" });

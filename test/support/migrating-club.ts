@@ -1,6 +1,6 @@
 import { connect } from "hawser/client";
 import { httpApi } from "hawser/http";
-import { type Server, startServer } from "hawser/server";
+import { type GivenLimits, type Server, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { type Handlers, type Service, service } from "hawser/service";
 import { expect, onTestFinished } from "vitest";
@@ -39,7 +39,7 @@ flows:
 
 export const clubApi: BuiltService<Types>["api"] = built.api;
 
-/** `Run` adds a user or a person, and `done` adds the person `mailed`. `onRow` is called before a user becomes a person. */
+/** `Run` adds a user, a person or from 100 on a count, and `done` adds the person `mailed`. `onRow` is called before a user becomes a person. */
 export function club(
   runs: unknown[] = [],
   onRow?: (id: unknown, index: number) => void,
@@ -49,7 +49,7 @@ export function club(
     commands: {
       Run({ n }, { tables, work, version }) {
         runs.push(n);
-        tables[version === 1 ? "users" : "people"].put({ id: n, mail: `m${n}` });
+        tables[Number(n) >= 100 ? "counts" : version === 1 ? "users" : "people"].put({ id: n, mail: `m${n}` });
         if (n === 0) work.add({ type: "Mail" });
         return { type: "Done" };
       },
@@ -84,7 +84,7 @@ export interface MigratingClub {
 }
 
 /** A server with three users and a job. */
-export async function startMigratingClub(): Promise<MigratingClub> {
+export async function startMigratingClub(limits: GivenLimits = {}): Promise<MigratingClub> {
   let [isMended, firstIndex] = [false, 0];
   const runs: unknown[] = [];
   const stateMachine = club(runs, (id, index) => {
@@ -97,7 +97,7 @@ export async function startMigratingClub(): Promise<MigratingClub> {
     address: "tcp://127.0.0.1:0",
     engine: memoryEngine(),
     stateMachine,
-    limits: { rowsRewrittenPerEntryMax: 1 },
+    limits: { rowsRewrittenPerEntryMax: 1, ...limits },
     onReport() {},
   });
   const http = httpApi({ server, api: built.api });

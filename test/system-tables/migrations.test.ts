@@ -79,20 +79,6 @@ test("a timer that meets a closed table fires after the migration", async () => 
   expect(mails(rows("people"))).toBe("bcde");
 });
 
-test("a timer waits no longer than 8 s after a long migration", async () => {
-  const users: Passes<Types>["users"] = (row, { tables, atUnixMs }) => {
-    if (atUnixMs > START && atUnixMs < START + 100_000) throw new Error("not now");
-    tables.people.put(row);
-  };
-  const own: Own = { migrations: { 2: { up: { users } } }, timers: { tick: (_, { tables }) => tables.people.size } };
-  const { machine, run, timers } = await club(own);
-  await run(({ timers }) => timers.tick.set(1, START + 1));
-  await machine.upgrade(2, { wait: false });
-  await machine.advance(100_000);
-  const waiting = timers().find(({ kind }) => kind === "tick");
-  expect((waiting?.retryAtUnixMs ?? Number.NaN) - machine.nowUnixMs).toBeLessThanOrEqual(8_000);
-});
-
 describe("the trial refuses", () => {
   test.each<[string, Passes<Types>, string, string[]?]>([
     [

@@ -269,7 +269,7 @@ export const alerts: readonly Alert[] = [
     expression: 'max by (job) (hawser_server_problems{problem="migration_stalls"}) == 1',
     for: "1m",
     meaning:
-      "A batch of a migration throws, so its tables stay closed. hawser timers --failed shows the error, and hawser rows can repair the row.",
+      "A batch of a migration throws, so its tables stay closed. hawser timers --failed shows the error. Repair the row with hawser rows, or call the migration off with hawser upgrade --to.",
   },
   {
     name: "WorkWaits",

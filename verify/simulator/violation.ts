@@ -70,6 +70,8 @@ export type PromiseName =
   | "unique rows"
   | "switch"
   | "migrations"
+  | "events in order"
+  | "called off"
   | "rules obeyed"
   | "allowed calls pass"
   | "true claims"

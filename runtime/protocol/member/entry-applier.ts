@@ -25,6 +25,7 @@ export class EntryApplier {
     heap?.changed();
     time.clock.applied(...clocks());
     member.tell({ type: "applied", effects: isPast ? effects.filter(({ type }) => !PAST.has(type)) : effects });
+    this.#parts.commits.applied(effects);
     changes.applied(entry, effects, isPast);
     if (refuseEntries?.includes(entry.index)) this.#refused(entry.index, effects);
     // The check of an entry for deadlines waits for the next entry, so that a deadline costs one entry and not two.
@@ -33,6 +34,7 @@ export class EntryApplier {
     if (entry.service !== undefined) this.#noteRetirement();
     if (isChange(entry)) snapshots.changed(byteLength);
     else if (!isStarting && isRollCall(entry)) notes.post(member.phase !== "serving");
+    if (!isStarting) this.#parts.layouts.applied();
     snapshots.takeIfDue();
   }
 

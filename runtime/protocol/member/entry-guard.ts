@@ -1,6 +1,8 @@
 import type { MachineVersions } from "../replicated/machine-versions.ts";
+import { migratorOf } from "../replicated/migrator.ts";
 import type { AppliedEntry } from "../replicated/replicated-state.ts";
 import { identityIn } from "../replicated/store-identity.ts";
+import { OPERATOR_SESSION } from "../replicated/system-port.ts";
 import { EngineError } from "./engine-errors.ts";
 import type { MemberContext } from "./member-context.ts";
 import type { NoteBoard } from "./note-board.ts";
@@ -9,7 +11,7 @@ import { outcomeOf, type Pending, type Procedure } from "./procedures.ts";
 import { divergence, inability } from "./release-rules.ts";
 
 /**
- * Keeps a member from applying an entry that its code cannot run, that belongs to another service, or that shows its outcomes
+ * Keeps a member from applying an entry that its code cannot run or read, that belongs to another service, or that shows its outcomes
  * to be wrong. Without a declared version a member goes on after such an outcome, but in a cluster it then stands aside.
  */
 export class EntryGuard {
@@ -45,7 +47,8 @@ export class EntryGuard {
     const differing = divergence(member.replicated, entry);
     const error =
       (differing === undefined ? undefined : this.#diverged(differing, entry)) ??
-      this.#unable(entry, member.options.versions);
+      this.#unable(entry, member.options.versions) ??
+      this.#misread(entry);
     if (error !== undefined) member.procedures.run(this.#refuse(entry, error));
     return error === undefined;
   }
@@ -85,6 +88,24 @@ export class EntryGuard {
     return undefined;
   }
 
+  /** Only a start meets commands that other code has written behind the snapshot. */
+  #misread({ index, records }: AppliedEntry): EngineError | undefined {
+    const member = this.#member;
+    const { stateMachine, acceptDivergence } = member.options;
+    const system = migratorOf(stateMachine)?.system;
+    if (system === undefined || member.phase !== "starting" || this.hasAccepted) return undefined;
+    for (const record of records) {
+      if (record.type !== "Commands" || record.sessionId === OPERATOR_SESSION) continue;
+      const problem = record.payloads.map((payload) => system.misreading(payload)).find(Boolean);
+      if (problem === undefined) continue;
+      if (acceptDivergence !== index) return misreadError(index, problem);
+      member.report({ type: "divergenceAccepted", index });
+      this.hasAccepted = true;
+      break;
+    }
+    return undefined;
+  }
+
   #unable(entry: AppliedEntry, { oldestVersion, version }: MachineVersions): EngineError | undefined {
     const objection = inability(this.#member.replicated, entry, this.#member.options.versions);
     if (objection === undefined) return undefined;
@@ -113,6 +134,14 @@ function divergedError(index: number): EngineError {
     `the state machine diverges at entry ${index}: clients got other outcomes. In a cluster with a leader, start ` +
       "this member again, and it gets the leader's state. Otherwise start the code that answered, and stop it " +
       `cleanly. To go on with this code's decisions and end all sessions, set acceptDivergence: ${index}`,
+  );
+}
+
+function misreadError(index: number, problem: string): EngineError {
+  return new EngineError(
+    "ERR_STATE_MACHINE_VERSION",
+    `this code would misread a command in entry ${index} of the log (${problem}): start the former code once and stop it ` +
+      `cleanly. To go on with this code's reading and end all sessions, set acceptDivergence: ${index}`,
   );
 }
 

@@ -1,11 +1,14 @@
 import type { LogRecord, ServiceRecord } from "../../../generated/log/messages.ts";
+import type { StateEffect } from "../replicated/state-effect.ts";
 import { holdsCommands } from "../server/commands.ts";
+import type { ServerEndpoint } from "../server/server-endpoint.ts";
 import type { ProposalFailure } from "../server/server-events.ts";
 import { STORAGE_FULL } from "../server/server-handshakes.ts";
 import { callerParts } from "../shared/caller-text.ts";
 import { NotLeaderError, UnavailableError } from "./engine-errors.ts";
 import type { EntryMaker } from "./entry-maker.ts";
 import type { MemberContext } from "./member-context.ts";
+import { PostponedCommands } from "./postponed-commands.ts";
 import { type Pending, type Procedure, until } from "./procedures.ts";
 import { ProposalQueue } from "./proposal-queue.ts";
 
@@ -26,7 +29,9 @@ import { ProposalQueue } from "./proposal-queue.ts";
 export class GroupCommit {
   readonly #member: MemberContext;
   readonly #entries: EntryMaker;
+  /** Gives the record for the end of a session that has waited in the queue. */
   readonly #revised: (end: LogRecord) => LogRecord;
+  readonly #postponed: PostponedCommands;
   readonly #queue: ProposalQueue;
   /** The records that have found no room in the present step. */
   #refused: LogRecord[] = [];
@@ -46,11 +51,15 @@ export class GroupCommit {
   #roles = 0;
   /** The newest version of the service that was active when a waiting record arrived. */
   #queuedVersion = 0;
+  /** The entries of the present batch that are not proposed yet. */
+  #unsent: (readonly LogRecord[])[] = [];
+  /** The index of the last batch's entry. It is infinite after a failed proposal, which may still enter the log. */
+  #lastIndex = 0;
 
-  /** `revised`: the record for the end of a session that has waited in the queue. */
-  constructor(member: MemberContext, entries: EntryMaker, revised: (end: LogRecord) => LogRecord = (end) => end) {
+  constructor(member: MemberContext, entries: EntryMaker, endpoint?: ServerEndpoint) {
     this.#member = member;
-    this.#revised = revised;
+    this.#revised = endpoint?.revisedEnd ?? ((end) => end);
+    this.#postponed = new PostponedCommands(member, (sessionId) => endpoint?.isClient(sessionId) === true);
     this.#entries = entries;
     this.#queue = new ProposalQueue(member.options.limits);
   }
@@ -79,6 +88,18 @@ export class GroupCommit {
       if (isLone && this.#beginsAt === NEVER) this.#beginsAt = now;
       else this.#awaitTurn();
     }
+  }
+
+  /** Fails the waiting commands of sessions whose earlier commands an entry has postponed, so that they come again in order. */
+  applied(effects: readonly StateEffect[]): void {
+    const sessionIds = this.#postponed.applied(effects);
+    if (sessionIds.size === 0) return;
+    const isBehind = (record: LogRecord) => holdsCommands(record) && sessionIds.has(record.sessionId);
+    const behind = [...this.#unsent.flat().filter(isBehind), ...this.#queue.takeCommandsOf(sessionIds)];
+    this.#unsent = this.#unsent.map((records) => records.filter((record) => !isBehind(record)));
+    if (this.#queue.isEmpty) this.#emptied();
+    for (const record of behind)
+      this.#member.tell({ type: "proposalFailed", record, failure: { type: "unavailable" } });
   }
 
   /** Ensures that another entry follows in which deadlines pass. It is an entry of its own only if no record waits. */
@@ -130,6 +151,7 @@ export class GroupCommit {
     this.#entries.renewEpoch();
     this.#wantsWake = false;
     this.#queue.clear();
+    this.#unsent = [];
     this.#emptied();
   }
 
@@ -207,26 +229,29 @@ export class GroupCommit {
       this.#loneSessionId = records.length === 1 && first && isOneCommand(first) ? first.sessionId : undefined;
       const roles = this.#roles;
       const isHeld = this.#entries.holdsDeadlines();
-      const entries = [...this.#entries.divide(records, isHeld)];
-      let committed = 0;
+      this.#unsent = [...this.#entries.divide(records, isHeld)];
+      let entry: readonly LogRecord[] = NO_RECORDS;
       try {
-        for (; committed < entries.length; committed++) {
-          // Whether a timer is due shows only in a state that has the entries before this one.
-          if (isHeld) yield* member.ask({ type: "readBarrier" });
+        while (this.#unsent.length > 0) {
+          // Whether a timer is due, or a command was postponed, shows only in a state that has the entries before this one.
+          const isBehind = this.#postponed.isActive && member.replicated.appliedIndex < this.#lastIndex;
+          if (isHeld || isBehind) yield* member.ask({ type: "readBarrier" });
           if (roles !== this.#roles) break;
           // The entries that were applied during the barrier may have given jobs to a session that expires in this one.
-          const entry = (entries[committed] as readonly LogRecord[]).map((record) =>
-            record.type === "ExpireSession" ? this.#revised(record) : record,
+          entry = (this.#unsent.shift() as readonly LogRecord[]).map((record) =>
+            record.type === "ExpireSession" ? this.#revised(record) : this.#postponed.marked(record),
           );
-          entries[committed] = entry;
-          yield* this.#append(entry, first === undefined ? WAKE : undefined);
+          this.#lastIndex = Number.POSITIVE_INFINITY;
+          const { index } = yield* this.#append(entry, first === undefined ? WAKE : undefined);
+          this.#lastIndex = member.indexBase + index;
+          entry = NO_RECORDS;
         }
         if (first !== undefined) member.emit({ type: "committed", waitedMs: member.now - since });
       } catch (error) {
         if (roles !== this.#roles) continue;
         // Even if the records were committed, no client was answered. Clients send the commands again, and the
         // replicated state applies each only once.
-        this.#fail(entries.slice(committed).flat(), error);
+        this.#fail([...entry, ...this.#unsent.splice(0).flat()], error);
         if (isWake) member.tell({ type: "wakeFailed" });
       }
     }
@@ -276,5 +301,6 @@ function failureOf(error: unknown): ProposalFailure {
 }
 
 const NEVER = Number.POSITIVE_INFINITY;
+const NO_RECORDS: readonly LogRecord[] = [];
 const AWAIT_TURN = { type: "awaitTurn" } as const;
 const WAKE: readonly ServiceRecord[] = [{ type: "Wake" }];

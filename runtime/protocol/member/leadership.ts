@@ -3,6 +3,7 @@ import type { MemberId } from "../../../generated/protocol/messages.ts";
 import { needsFormat2 } from "../replicated/machine-versions.ts";
 import { EngineError } from "./engine-errors.ts";
 import type { EntryGuard } from "./entry-guard.ts";
+import type { LayoutSnapshots } from "./layout-snapshots.ts";
 import type { MemberContext } from "./member-context.ts";
 import type { Notes } from "./note-board.ts";
 import type { Orders } from "./orders.ts";
@@ -13,6 +14,7 @@ export interface LeadingParts extends ChangingParts {
   readonly guard: EntryGuard;
   readonly changes: VersionChanges;
   readonly orders: Orders;
+  readonly layouts: LayoutSnapshots;
 }
 
 /** One time in which this member leads. */
@@ -135,6 +137,8 @@ export class Leadership {
       if (!changes.lacksVersion) changes.led();
       if (changes.lacksVersion || service.owedGap !== undefined || guard.hasAccepted) yield* this.#changeLog(term);
       else if (service.format === 1 && member.options.logFormatMax > 1 && !this.#isNewStore) this.#leaveFormat1();
+      // A failure is reported, and the next snapshot has the layouts.
+      yield* outcomeOf(this.#parts.layouts.prepare());
     }
     // Without a snapshot the refused commands would be applied at a start without the option. A failure is reported.
     if (this.refusedIndex > 0) yield* outcomeOf(snapshots.save(this.refusedIndex));

@@ -45,6 +45,11 @@ export class MemberLimits {
    * started. Later such requests are refused.
    */
   readonly newStoreFormatWaitMs: number = 10_000;
+  /**
+   * @internal How long the commands of one client wait for a migration in their order. After that, those that use a closed table fail with the
+   * cause `"Migrating"`, and the others go on. It is below the default timeout of a call.
+   */
+  readonly migrationWaitMaxMs: number = 30_000;
   /** Default of how long an upgrade waits for the answers of all members. */
   readonly rollCallTimeoutMs: number = 30_000;
   /**

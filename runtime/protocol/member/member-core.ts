@@ -9,6 +9,7 @@ import { EntryMaker } from "./entry-maker.ts";
 import { FollowerQueries } from "./follower-queries.ts";
 import { GroupCommit } from "./group-commit.ts";
 import { GroupRead } from "./group-read.ts";
+import { LayoutSnapshots } from "./layout-snapshots.ts";
 import { Leadership } from "./leadership.ts";
 import { moveLeadership } from "./leadership-move.ts";
 import { MemberContext } from "./member-context.ts";
@@ -72,10 +73,15 @@ export class MemberCore {
     const notes = new NoteBoard(member);
     const guard = new EntryGuard(member, notes);
     const entries = new EntryMaker(member, time.clock, endpoint);
-    const commits = new GroupCommit(member, entries, endpoint?.revisedEnd);
+    const commits = new GroupCommit(member, entries, endpoint);
     const snapshots = new Snapshots(member, guard, commits);
     const basics = { member, time, notes, guard, entries, commits, snapshots };
-    const parts = { ...basics, changes: new VersionChanges(basics), orders: new Orders(member, commits, notes) };
+    const parts = {
+      ...basics,
+      layouts: new LayoutSnapshots(member, commits, snapshots),
+      changes: new VersionChanges(basics),
+      orders: new Orders(member, commits, notes),
+    };
     const leadership = new Leadership(parts);
     this.endpoint = endpoint;
     this.#member = member;

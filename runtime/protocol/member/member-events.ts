@@ -2,7 +2,7 @@ import type { LogEntry, LogRecord } from "../../../generated/log/messages.ts";
 import type { MemberId, QueryFailure, SessionId } from "../../../generated/protocol/messages.ts";
 import type { ZoneRules } from "../../../generated/tables/messages.ts";
 import type { MachineVersions } from "../replicated/machine-versions.ts";
-import type { TriedChange, VersionChange, VersionTrial } from "../replicated/migrator.ts";
+import type { MigrationStep, TriedChange, VersionChange, VersionTrial } from "../replicated/migrator.ts";
 import type { AppliedEntry, ReplicatedState } from "../replicated/replicated-state.ts";
 import type { LogFormat } from "../replicated/service-state.ts";
 import type { StateMachine } from "../replicated/state-machine.ts";
@@ -137,14 +137,22 @@ export type MemberCall =
     }
   | { readonly type: "setTime"; readonly force: boolean };
 
+/** The entry of a change of version, or the last one that its dry run has seen. */
+export interface Upgraded {
+  readonly index: number;
+  readonly version: number;
+  /** Left out if the change has no migration steps. */
+  readonly steps?: readonly MigrationStep[];
+}
+
 export interface Answers {
   readonly start: undefined;
   /** `undefined`: the leader must answer. */
   readonly query: Uint8Array | (QueryFailure & { readonly type: "InvalidRequest" }) | undefined;
   readonly snapshot: { readonly index: number };
-  readonly upgrade: { readonly index: number; readonly version: number };
-  readonly changeVersion: number;
-  readonly tryVersion: { readonly index: number; readonly version: number };
+  readonly upgrade: Upgraded;
+  readonly changeVersion: Upgraded;
+  readonly tryVersion: Upgraded;
   readonly order: OrderDone;
   readonly backup: { readonly index: number };
   readonly confirm: undefined;

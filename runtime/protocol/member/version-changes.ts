@@ -1,6 +1,12 @@
-import type { ServiceRecord } from "../../../generated/log/messages.ts";
+import type { MigrationMode, ServiceRecord } from "../../../generated/log/messages.ts";
 import { isVersion } from "../replicated/machine-versions.ts";
-import { type Migrator, migratorOf, type VersionChange, type VersionTrial } from "../replicated/migrator.ts";
+import {
+  type Migrator,
+  migratorOf,
+  REWRITE_TIMER,
+  type VersionChange,
+  type VersionTrial,
+} from "../replicated/migrator.ts";
 import type { AppliedEntry, StateEffect } from "../replicated/replicated-state.ts";
 import { InvalidArgumentError } from "../shared/errors.ts";
 import { textOfThrown } from "../shared/thrown-text.ts";
@@ -8,10 +14,10 @@ import { EngineError, UnavailableError } from "./engine-errors.ts";
 import type { EntryMaker } from "./entry-maker.ts";
 import type { GroupCommit } from "./group-commit.ts";
 import type { MemberContext } from "./member-context.ts";
-import type { Answers, MemberCall } from "./member-events.ts";
+import type { Answers, MemberCall, Upgraded } from "./member-events.ts";
 import type { NoteBoard } from "./note-board.ts";
 import { outcomeOf, type Pending, type Procedure, until } from "./procedures.ts";
-import { ABSENT_AFTER_MS, callRoll, canRun, refuseNewer, refuseUnless } from "./roll-call.ts";
+import { ABSENT_AFTER_MS, callRoll, canRun, type Roll, refuseNewer, refuseUnless } from "./roll-call.ts";
 import type { ServiceTime } from "./service-time.ts";
 import type { Snapshots } from "./snapshots.ts";
 import {
@@ -79,26 +85,25 @@ export class VersionChanges {
       throw new InvalidArgumentError("an upgrade waits for all members, so the server's option members must name them");
     }
     // A way back in the middle of the rewriting would find rows in a removed table that were deleted from its copy since.
-    yield* this.#earlierChange();
-    refuseUnless(yield* callRoll(this.#parts, version, timeoutMs), version);
+    yield* this.#earlierChange(version);
+    const roll = yield* callRoll(this.#parts, version, timeoutMs);
+    refuseUnless(roll, version);
     if (call.version === undefined) refuseNewer(yield* notes.read(), member.memberIds, version);
-    const index = yield* this.#putInForce({ to: version, acceptsLoss });
-    const thrown = this.#thrown?.index === index ? this.#thrown : undefined;
+    const upgraded = yield* this.#putInForce({ to: version, acceptsLoss }, roll);
+    const thrown = this.#thrown?.index === upgraded.index ? this.#thrown : undefined;
     const problems = thrown ? [`versionChanged has thrown: ${textOfThrown(thrown.error)}`] : yield* this.#outcome();
-    if (problems.length === 0) return { index, version };
+    if (problems.length === 0) return upgraded;
     const text = `version ${version} is in force, but its change is not complete: ${problems.join(". Also, ")}`;
     throw errorOf({ text, cause: thrown?.error });
   }
 
   /** Throws the `EngineError` that `upgrade` would throw after its trial. */
   *try(call: MemberCall & { readonly type: "tryVersion" }): Procedure<Answers["tryVersion"]> {
-    const change = { to: this.#runnable(call.version), acceptsLoss: call.acceptsLoss };
+    const to = this.#runnable(call.version);
     if (this.#migrator === undefined) throw new InvalidArgumentError("only the changes of a service can be tried");
-    yield* this.#earlierChange();
-    const index = yield* this.#parts.commits.alone(
-      this.#afterTrial(change, yield* this.#beginTrial(change), undefined),
-    );
-    return { index, version: change.to };
+    yield* this.#earlierChange(to);
+    const change = { to, acceptsLoss: call.acceptsLoss, mode: this.#modeOf(to) };
+    return yield* this.#parts.commits.alone(this.#afterTrial(change, yield* this.#beginTrial(change), undefined));
   }
 
   /** Puts the oldest version of this code in force. */
@@ -110,15 +115,20 @@ export class VersionChanges {
     const mustAnswer = replicated.service.format === 1;
     const roll = yield* callRoll(this.#parts, version, mustAnswer ? limits.rollCallTimeoutMs : ABSENT_AFTER_MS);
     refuseUnless(mustAnswer ? roll : { ...roll, silent: [] }, version);
-    yield* this.#putInForce({ to: version, acceptsLoss: false });
+    yield* this.#putInForce({ to: version, acceptsLoss: false }, roll);
     this.#follow();
   }
 
-  /** Returns the entry at which the version begins. Throws `EngineError`, and changes nothing, if its trial fails. */
-  *change(change: VersionChange): Procedure<number> {
+  /** Throws `EngineError`, and changes nothing, if the dry run fails. `roll`: what the other members have answered. */
+  *change({ to, acceptsLoss }: VersionChange, roll?: Roll): Procedure<Upgraded> {
+    const change = { to, acceptsLoss, mode: this.#modeOf(to, roll) };
     // Most rows are looked at while the service goes on.
     const trial = yield* this.#beginTrial(change);
-    return yield* this.#parts.commits.alone(this.#afterTrial(change, trial, { type: "Version", version: change.to }));
+    const record = { type: "Version", version: to, ...(change.mode && { mode: change.mode }) } as const;
+    const upgraded = yield* this.#parts.commits.alone(this.#afterTrial(change, trial, record));
+    for (const { name: step, rowsRead, rowsChanged } of upgraded.steps ?? [])
+      if (rowsRead > 0 && rowsChanged === 0) this.#member.report({ type: "migrationStepIdle", step, rowsRead });
+    return upgraded;
   }
 
   /** Reports what a new leader finds: a change that is under way or has left rows behind, and a version that waits. */
@@ -134,8 +144,10 @@ export class VersionChanges {
 
   /** `isPast`: whether a start applies the entry again. */
   applied(entry: AppliedEntry, effects: readonly StateEffect[], isPast: boolean): void {
-    if (entry.service === undefined && !this.#isPaused) return;
     const { replicated } = this.#member;
+    // Fixed code would replay a failed batch with another outcome, so after a crash it can only start from a later snapshot.
+    if (!isPast && replicated.isRewriting && effects.some(isFailedBatch)) this.#parts.snapshots.request();
+    if (entry.service === undefined && !this.#isPaused) return;
     const forMs =
       this.#migrator === undefined || isPast ? 0 : pauseAfter(entry, replicated, this.#migrator, this.#isPaused);
     if (forMs > 0 || this.#isPaused) this.#member.emit({ type: "expectPause", forMs });
@@ -160,6 +172,14 @@ export class VersionChanges {
     return version;
   }
 
+  /** A member that lacks format 3 would refuse the record, so such a cluster migrates by the rules of format 2. */
+  #modeOf(to: number, roll?: Roll): MigrationMode | undefined {
+    const { appliedIndex, service } = this.#member.replicated;
+    const mode = appliedIndex === 0 ? undefined : this.#migrator?.system?.modeOf(service.version, to);
+    const isAccepted = this.#parts.notes.abilities.formatMax >= 3 && !roll?.withoutFormat3.length;
+    return isAccepted || mode === "Undo" ? mode : undefined;
+  }
+
   *#beginTrial(change: VersionChange): Procedure<VersionTrial | undefined> {
     const { member, entries, time } = this.#parts;
     const { replicated } = member;
@@ -173,21 +193,22 @@ export class VersionChanges {
     return this.#migrator !== undefined && appliedIndex > 0 && service.version !== to;
   }
 
-  *#putInForce(change: VersionChange): Procedure<number> {
+  *#putInForce(change: VersionChange, roll: Roll): Procedure<Upgraded> {
     const isBack = change.to < this.#member.replicated.service.version;
-    const index = yield* this.change(change);
+    const upgraded = yield* this.change(change, roll);
+    const { index } = upgraded;
     this.#member.report({ type: "versionChanged", index, version: change.to });
     // Older code can start only from a snapshot after the last entry of the newer version.
     if (isBack && !this.#member.replicated.isRewriting) yield* this.#parts.snapshots.saveAnswered(index);
-    return index;
+    return upgraded;
   }
 
-  /** Ends the trial, and proposes the record if there is one. Returns the last entry. */
+  /** Ends the trial, and proposes the record if there is one. */
   *#afterTrial(
     change: VersionChange,
     begun: VersionTrial | undefined,
     record: ServiceRecord | undefined,
-  ): Procedure<number> {
+  ): Procedure<Upgraded> {
     const { member, commits, entries, time } = this.#parts;
     const { replicated, engine } = member.options;
     yield* member.ask({ type: "readBarrier" });
@@ -197,23 +218,24 @@ export class VersionChanges {
       );
     if (record !== undefined) this.#completion = undefined;
     const trial = this.#needsTrial(change) ? (begun ?? (yield* this.#beginTrial(change))) : undefined;
-    if (trial === undefined) return record === undefined ? replicated.appliedIndex : yield* commits.commit(record);
-    const announces = engine.expectsPauses === true && engine.hasNotes === true;
+    const announces = trial !== undefined && engine.expectsPauses === true && engine.hasNotes === true;
     if (announces) yield* commits.commit(...TRIAL_BEGINS);
     try {
-      const refusal = refusalOfVersion(trial, { replicated, limits: entries.limits }, change.to, time.read());
+      const refusal = trial && refusalOfVersion(trial, { replicated, limits: entries.limits }, change.to, time.read());
       if (refusal !== undefined) throw errorOf(refusal);
-      return record === undefined ? replicated.appliedIndex : yield* commits.commit(record);
+      const index = record === undefined ? replicated.appliedIndex : yield* commits.commit(record);
+      return { index, version: change.to, ...(trial?.steps.length && { steps: trial.steps }) };
     } finally {
       // Any further entry ends the pause.
       if (announces) yield* outcomeOf(commits.commit());
     }
   }
 
-  *#earlierChange(): Procedure {
+  /** Waits for the end of the change that is under way, unless it has stalled and the change to `to` calls it off. */
+  *#earlierChange(to: number): Procedure {
     yield* this.#rewritten(() => this.#stall !== undefined);
     const stall = this.#stall;
-    if (stall === undefined) return;
+    if (stall === undefined || this.#modeOf(to) === "Undo") return;
     throw errorOf({
       text: `the change to version ${this.#member.replicated.service.version} is not complete: ${stall}`,
     });
@@ -264,6 +286,11 @@ export class VersionChanges {
       this.#member.report({ type: "versionIncomplete", version, problem: problems.join(". Also, ") });
     return problems;
   }
+}
+
+function isFailedBatch(effect: StateEffect): boolean {
+  if (effect.type !== "stateMachineError" || effect.isKept !== true) return false;
+  return effect.timer === REWRITE_TIMER || effect.event === "versionChanged";
 }
 
 function errorOf({ text, cause }: Refusal): EngineError {

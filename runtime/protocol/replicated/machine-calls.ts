@@ -50,6 +50,7 @@ export class MachineCalls {
       resume: (job) => staged.resume(job),
       reschedule: (workId, delayMs) => staged.reschedule(workId, delayMs),
       nextId: () => parts.service.nextId(),
+      commitChanges: () => staged.commit(),
       report: (where, error) => {
         const { index, effects } = parts.entry;
         effects.push({ type: "stateMachineError", ...where, index, sessionId: undefined, error: legible(error) });

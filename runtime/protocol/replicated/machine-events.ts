@@ -1,3 +1,4 @@
+import type { MigrationMode } from "../../../generated/log/messages.ts";
 import type { SessionId } from "../../../generated/protocol/messages.ts";
 import { givenBytes } from "../shared/own-bytes.ts";
 import { legible, refusalOf } from "../shared/refusal.ts";
@@ -36,8 +37,10 @@ export class MachineEvents {
     );
   }
 
-  versionChanged(from: number): void {
-    this.#notify({ event: "versionChanged" }, undefined, (context) => this.#machine.versionChanged?.(from, context));
+  versionChanged(from: number, migrationMode: MigrationMode | undefined): void {
+    this.#notify({ event: "versionChanged" }, undefined, (context) =>
+      this.#machine.versionChanged?.(from, Object.assign(context, migrationMode && { migrationMode })),
+    );
   }
 
   timerFired(name: string, dueAtUnixMs: number): void {

@@ -1,3 +1,4 @@
+import type { MigrationMode } from "../../../generated/log/messages.ts";
 import type { KeyRecord } from "./key-records.ts";
 import type { ApplyContext, Guard, StateMachine, WorkId } from "./state-machine.ts";
 import type { Inspection, ScheduledState, SystemPort } from "./system-port.ts";
@@ -48,6 +49,17 @@ export interface VersionChange {
   readonly to: number;
   /** Whether rows, values and answers may be lost that the version has no place for. */
   readonly acceptsLoss: boolean;
+  readonly mode?: MigrationMode | undefined;
+}
+
+/** What one function of `migrations` has done in a dry run. */
+export interface MigrationStep {
+  /** Such as `migrations.2.up.users`. */
+  readonly name: string;
+  /** The rows that the function was called for. */
+  readonly rowsRead: number;
+  /** How often it has added, changed or deleted a row of any table. */
+  readonly rowsChanged: number;
 }
 
 export interface TriedChange extends VersionChange {
@@ -57,6 +69,7 @@ export interface TriedChange extends VersionChange {
 }
 
 export interface VersionTrial {
+  readonly steps: readonly MigrationStep[];
   /** Makes the change on a copy of the present state, and says what speaks against it. Nothing takes effect. */
   finish(stage: TrialStage): readonly string[];
 }

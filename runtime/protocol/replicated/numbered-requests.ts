@@ -1,6 +1,7 @@
 import type { CommandKey, Failure, LogRecord } from "../../../generated/log/messages.ts";
 import type { RequestId } from "../../../generated/protocol/messages.ts";
 import { encodeExtensionMessage } from "../../../generated/work-extension/codec.ts";
+import { isClosedTable } from "../shared/closed-tables.ts";
 import { limits as sharedLimits } from "../shared/limits.ts";
 import { legible, UnusableResult } from "../shared/refusal.ts";
 import { checkedResult } from "./application-bytes.ts";
@@ -58,7 +59,13 @@ export class NumberedRequests {
     const windowEnd = (session.lowestPendingRequestId ?? lowestPendingRequestId) + sharedLimits.requestWindow;
     const firstId = record.type === "Commands" ? record.firstRequestId : record.requestId;
     const count = record.type === "Commands" ? record.payloads.length : 1;
-    const answers = new RunAnswers(session, index, effects, firstId + count);
+    const answers = new RunAnswers(
+      session,
+      index,
+      effects,
+      firstId + count,
+      record.type === "Commands" && record.canPostpone === true,
+    );
     const asker = session.infoFor(record.type === "TakeWork" ? undefined : record.caller);
     for (let position = 0; position < count; position++) {
       const requestId = firstId + position;
@@ -66,6 +73,7 @@ export class NumberedRequests {
       if (known.state !== "new") answers.repeated(requestId, known);
       else if (requestId >= windowEnd) return false;
       else if (record.type !== "Commands") this.#aboutWork(asker, record, answers);
+      else if (session.postponedIndex === index) answers.postponed(requestId);
       else if (record.key === undefined)
         this.#command(asker, requestId, record.payloads[position] as Uint8Array, answers);
       else this.#keyedCommand(asker, requestId, record.payloads[position] as Uint8Array, record.key, answers);
@@ -89,7 +97,8 @@ export class NumberedRequests {
       } else {
         this.#calls.drop();
         this.#digest.refusal();
-        answers.refused(requestId, error, guardOf(this.#parts.machine) !== undefined);
+        if (answers.canPostpone && isClosedTable(error)) answers.postponed(requestId);
+        else answers.refused(requestId, error, guardOf(this.#parts.machine) !== undefined);
       }
       return;
     }
@@ -128,10 +137,10 @@ export class NumberedRequests {
     } else {
       this.#command(session, requestId, payload, answers);
       const answer = answers.kept.at(-1);
-      if (answer?.refusal !== undefined) return;
+      if (answer?.requestId !== requestId || answer.refusal !== undefined) return;
       const expiresAt = Math.min(atUnixMs + keptFor, Number.MAX_SAFE_INTEGER);
       this.#digest.key(index);
-      keys.add({ owner, name, fingerprint, index, result: answer?.result, expiresAt });
+      keys.add({ owner, name, fingerprint, index, result: answer.result, expiresAt });
     }
   }
 

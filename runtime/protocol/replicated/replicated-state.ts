@@ -427,7 +427,7 @@ export class ReplicatedState {
         if (service.owedGap !== undefined) this.#skipIds(service.owedGap);
         // With a second gap, a later restore of the same backup would begin below these ids.
         service.owedGap &&= 0;
-        this.#events.versionChanged(from);
+        this.#events.versionChanged(from, record.mode);
         const rewording = migratorOf(this.#stateMachine)?.rewording(from, record.version);
         if (rewording !== undefined) reword(this.#keeping, rewording, this.#entry.atUnixMs);
         return;

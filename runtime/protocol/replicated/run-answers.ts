@@ -13,6 +13,8 @@ import { detailOfThrown, reportOfThrown } from "./state-machine-report.ts";
 export class RunAnswers {
   /** The answers to store with the session. */
   readonly kept: CachedResponse[] = [];
+  /** Whether a command that meets a closed table is postponed instead of refused. */
+  readonly canPostpone: boolean;
   readonly #session: Session;
   readonly #index: number;
   readonly #effects: StateEffect[];
@@ -27,7 +29,8 @@ export class RunAnswers {
   #effectCount = 0;
 
   /** `index`: the log entry that holds the commands. `endRequestId`: the id after the last of them. */
-  constructor(session: Session, index: number, effects: StateEffect[], endRequestId: RequestId) {
+  constructor(session: Session, index: number, effects: StateEffect[], endRequestId: RequestId, canPostpone: boolean) {
+    this.canPostpone = canPostpone;
     this.#session = session;
     this.#index = index;
     this.#effects = effects;
@@ -59,6 +62,13 @@ export class RunAnswers {
     this.kept.push({ requestId, index: this.#index, result: undefined, refusal: undefined });
     this.#effects.push({ type: "stateMachineError", call: "apply", index: this.#index, sessionId, error });
     this.#effects.push({ type: "evicted", sessionId, requestId });
+  }
+
+  /** Notes that a command waits for a migration. It stays new, so it is applied when its client sends it again. */
+  postponed(requestId: RequestId): void {
+    const { sessionId } = this.#session;
+    this.#session.postponedIndex = this.#index;
+    this.#effects.push({ type: "refused", sessionId, requestId, detail: "", isPostponed: true });
   }
 
   /** Notes that the replicated state has refused a request without the state machine. */

@@ -25,6 +25,8 @@ export type StateEffect =
       readonly detail: string;
       /** Set if the replicated state has refused the request, and not the state machine. `detail` is empty then. */
       readonly failure?: Failure | undefined;
+      /** @internal Set if the refusal is not stored, because the command only waits for a migration and may come again. */
+      readonly isPostponed?: true;
     }
   | { readonly type: "evicted"; readonly sessionId: SessionId; readonly requestId: RequestId }
   | { readonly type: "dispatch"; readonly sessionId: SessionId }

@@ -1,4 +1,4 @@
-import type { WorkPolicy } from "../../../generated/log/messages.ts";
+import type { MigrationMode, WorkPolicy } from "../../../generated/log/messages.ts";
 import type { ApplyContext, WorkId } from "./state-machine.ts";
 import type { StateMachineReport } from "./state-machine-report.ts";
 
@@ -20,6 +20,8 @@ export interface SystemCalls {
   reschedule(workId: WorkId, delayMs: number): boolean;
   /** Another id like `context.id`. */
   nextId(): number;
+  /** Lets the changes so far take effect, so that `discard` no longer drops them. */
+  commitChanges(): void;
   /** Reports an error after which the call goes on. */
   report(where: ErrorPlace, error: unknown): void;
 }
@@ -45,6 +47,8 @@ export interface WithSystemCalls {
   readonly system: SystemCalls;
   /** Only in `timerFired`. */
   readonly dueAtUnixMs?: number;
+  /** Only in `versionChanged`. */
+  readonly migrationMode?: MigrationMode | undefined;
   /** Only in `workDone` and `workFailed`. */
   readonly policy?: WorkPolicy | undefined;
 }

@@ -1,4 +1,4 @@
-import type { SnapshotRecord } from "../../../generated/log/messages.ts";
+import type { MigrationMode, SnapshotRecord } from "../../../generated/log/messages.ts";
 import type { Action, ZoneRules } from "../../../generated/tables/messages.ts";
 import type { ApplyContext, WorkId } from "./state-machine.ts";
 
@@ -9,6 +9,13 @@ export interface SystemPort {
   readonly figures: SystemFigures;
   /** Why the change of version that is under way does not get on; `undefined` if it does. */
   readonly stall: string | undefined;
+  /** Whether tables are closed by a migration for which events and commands wait. */
+  readonly keepsOrder: boolean;
+  /** The mode that a change of version should have if all members accept format 3; `undefined` if it needs none. */
+  modeOf(from: number, to: number): MigrationMode | undefined;
+  readonly commandLayouts: CommandLayouts;
+  /** Says why this code misreads a command that other code has written after the loaded snapshot; `undefined` if it does not. */
+  misreading(command: Uint8Array): string | undefined;
   /** A time zone whose rules the leader is to write into the log. */
   readonly wantedZone: string | undefined;
   /** The zones whose rules are from a release of the time zone database before this one. */
@@ -22,6 +29,12 @@ export interface SystemPort {
   /** Keeps the events of these entries as failures for the operator, without a call of their handlers. */
   refuseEntries(indexes: ReadonlySet<number>): void;
 }
+
+/**
+ * What the loaded snapshot says about the layouts of this code's commands. `missing`: it lacks some, or there is no snapshot.
+ * `changed`: it has other ones for the same commands.
+ */
+export type CommandLayouts = "stored" | "missing" | "changed";
 
 /** The session of the records that hold orders. No session has this id, so members of earlier releases ignore them. */
 export const OPERATOR_SESSION = "00000000-0000-0000-0000-000000000000";
@@ -210,6 +223,8 @@ export interface JobSummary {
   readonly throws?: number | undefined;
   /** What it has thrown last. */
   readonly error?: string | undefined;
+  /** Set if the job's last attempt has ended, and its handler waits for a table that a migration has closed. */
+  readonly waitsForMigration?: boolean | undefined;
 }
 
 export interface TimerSummary {
@@ -230,4 +245,6 @@ export interface TimerSummary {
   readonly retryAtUnixMs?: number | undefined;
   readonly throws?: number | undefined;
   readonly error?: string | undefined;
+  /** Set if the timer is due, and its handler waits for a table that a migration has closed. */
+  readonly waitsForMigration?: boolean | undefined;
 }

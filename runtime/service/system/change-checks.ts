@@ -5,7 +5,7 @@ import type { SystemRules } from "./system-rules.ts";
 
 /** What speaks against a change of version, whatever the rows contain. */
 export function changeProblems({ code, database, system }: Transactions, from: number, to: number): readonly string[] {
-  if (system?.migrations.isPassing)
+  if (system?.migrations.isPassing || database.keepsOrder)
     return [`the migration to version ${from} has not ended: let code with oldestVersion: ${from} run until it has`];
   // Commands have changed the copies of such rows since, so a deleted row would return.
   const versions = [code.schemaVersionOf(to), ...passesOf(code, from, to).flatMap((pass) => [pass.from, pass.to])];
@@ -28,11 +28,12 @@ export function changeProblems({ code, database, system }: Transactions, from: n
 }
 
 /** What a version without system tables has no place for. */
-export function rowsLeftIn({ tables, since }: SystemRules): readonly string[] {
+export function rowsLeftIn({ tables, since, isStalled }: SystemRules): readonly string[] {
   const { failedJobs, failedTimers, lines, repeatingTimers } = tables.figures;
   const counts = {
     "failed jobs": failedJobs,
-    "failed timers": failedTimers,
+    // A stalled migration ends with the rollback that calls it off.
+    "failed timers": failedTimers - (isStalled ? 1 : 0),
     "lines of jobs": lines,
     "repeating timers": repeatingTimers,
   };

@@ -1,4 +1,4 @@
-import type { Session, SessionEvents } from "../../../generated/tables/messages.ts";
+import type { Event, Session, SessionEvents } from "../../../generated/tables/messages.ts";
 import { userOf } from "../../protocol/replicated/session.ts";
 import type { ApplyContext, SessionInfo } from "../../protocol/replicated/state-machine.ts";
 import { entryRefusedError } from "../../protocol/replicated/state-machine-report.ts";
@@ -9,6 +9,7 @@ import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import type { Context } from "../service-code.ts";
 import type { Transactor } from "../transactor.ts";
 import type { SystemTables } from "./system-tables.ts";
+import type { WaitingEvents } from "./waiting-events.ts";
 
 /** What `reject` throws. It is no failure of the handler, so it passes `Failures.attempt`. */
 export class Rejection extends Error {
@@ -17,27 +18,34 @@ export class Rejection extends Error {
 
 /** Runs the handlers of events, keeps their errors, and sets the timers for their next tries. */
 export class Failures {
+  readonly waiting: WaitingEvents;
   readonly #calls: Transactor;
   readonly #tables: SystemTables;
 
-  constructor(calls: Transactor, tables: SystemTables) {
+  constructor(calls: Transactor, tables: SystemTables, waiting: WaitingEvents) {
+    this.waiting = waiting;
     this.#calls = calls;
     this.#tables = tables;
   }
 
-  /** Runs `handle`. If that throws, its changes are undone, `keep` runs in a transaction of its own, and the error is reported. */
+  /**
+   * Runs `handle`. If that throws, its changes are undone, `keep` runs in a transaction of its own, and the error is reported. If it
+   * has only met a closed table, the event that `toWait` gives waits for the migration instead.
+   */
   attempt(
     context: ApplyContext,
     where: ErrorPlace,
     handle: (own: Context) => unknown,
     keep: (error: unknown) => void,
+    toWait?: () => readonly [name: string, event: Event],
   ): void {
     try {
       if (this.#isRefused(context)) throw entryRefusedError(context.index);
       this.#calls.run(context, handle);
     } catch (error) {
       if (error instanceof Rejection && where.event === "workDone") throw error;
-      this.#calls.run(context, () => keep(error));
+      const waits = toWait !== undefined && this.waiting.isAccepting && isClosedTable(error);
+      this.#calls.run(context, () => (waits ? this.waiting.add(...toWait()) : keep(error)));
       // A closed table is no fault of the handler, and opens soon.
       if (!isClosedTable(error)) systemCallsOf(context).report({ ...where, isKept: true }, error);
     }

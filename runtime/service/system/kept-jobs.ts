@@ -1,4 +1,4 @@
-import type { Action, JobEnd, Policy } from "../../../generated/tables/messages.ts";
+import type { Action, Event, JobEnd, Policy } from "../../../generated/tables/messages.ts";
 import { copyOfPayload, refusePromise } from "../../protocol/replicated/application-bytes.ts";
 import { pauseAfter, planOf } from "../../protocol/replicated/job.ts";
 import { limitError, moreRoom } from "../../protocol/replicated/limits.ts";
@@ -33,14 +33,16 @@ export class KeptJobs {
 
   /** Failures are never refused, so new jobs are, when the failed ones take too much memory. */
   checkFailures(): void {
-    const { bytes } = this.#tables.failedJobs.stored;
+    const bytes = this.#tables.failedJobs.stored.bytes + this.#tables.waiting.stored.bytes;
     if (bytes === 0) return;
     const limits = limitsOf(this.#calls.context);
     if (bytes <= limits.workPendingBytesMax) return;
     const advice = moreRoom(limits, "workPendingBytesMax");
     throw limitError(
       "workPendingBytesMax",
-      `too many jobs have failed: retry or drop them with hawser work, or ${advice}`,
+      this.#tables.waiting.size > 0
+        ? `too many events wait for the migration: let it end or call it off, or ${advice}`
+        : `too many jobs have failed: retry or drop them with hawser work, or ${advice}`,
     );
   }
 
@@ -66,6 +68,8 @@ export class KeptJobs {
     const { delayMs } = planOf(options);
     const job = Number.isSafeInteger(workId) ? this.#tables.failedJobs.get(workId) : undefined;
     if (job === undefined) return system.reschedule(workId, delayMs);
+    // Its handler is called when the migration has ended.
+    if (this.#failures.waiting.get(jobTimer(workId)) !== undefined) return true;
     if (job.throws > 0) system.keepTimer(jobTimer(workId), context.atUnixMs + delayMs);
     else this.#resume(job, delayMs);
     return true;
@@ -74,13 +78,23 @@ export class KeptJobs {
   /** Returns false if the action does not apply to the job. */
   obey(action: Action, workId: WorkId): boolean {
     if (action === "Retry") return this.retry(workId);
-    return action === "Cancel" ? this.cancel(workId) : this.#drop(workId) || this.#tables.handledJobs.delete(workId);
+    if (action === "Drop") return this.#drop(workId) || this.#tables.handledJobs.delete(workId);
+    if (this.cancel(workId)) return true;
+    if (!this.#failures.waiting.remove(jobTimer(workId))) return false;
+    this.#lines.release(workId, false);
+    return true;
   }
 
   /** Calls `done` or `failed` for a job that leaves the replicated state. Throws only a `Rejection`. */
   ended(payload: Uint8Array, end: JobEnd, context: WorkContext & Partial<WithSystemCalls>): void {
     const { workId, attempt: attempts, atUnixMs: failedAt, policy = planOf({}).policy } = context;
     this.#tell({ workId, piece: payload, policy, attempts, end, failedAt, throws: 0 }, context.capability, context);
+  }
+
+  /** Calls `done` or `failed` for a job whose end has waited for a migration. */
+  resumed(event: Event & { readonly type: "Job" }, context: ApplyContext): void {
+    const { workId, piece, policy, attempts, end, endedAt } = event;
+    this.#tellLate({ workId, piece, policy, attempts, end, failedAt: endedAt, throws: 0 }, context);
   }
 
   /** Returns false if the timer is not one of those that jobs need. */
@@ -108,7 +122,11 @@ export class KeptJobs {
 
   #tellAgain(workId: WorkId, context: ApplyContext): void {
     const job = this.#tables.failedJobs.get(workId);
-    if (job === undefined) return;
+    if (job !== undefined) this.#tellLate(job, context);
+  }
+
+  /** The replicated state no longer has the job, so it cannot begin the next attempt after a `Rejection`. */
+  #tellLate(job: EndedJob, context: ApplyContext): void {
     const capability = this.#calls.code.messages.tryDecode("work", job.piece)?.message.type ?? "";
     try {
       this.#tell(job, capability, context);
@@ -120,16 +138,28 @@ export class KeptJobs {
     }
   }
 
-  /** `job.throws` is 0 only in the call in which the job leaves the replicated state. */
   #tell(job: EndedJob, capability: string, context: ApplyContext, instead?: () => void): void {
     const { workId, end } = job;
     const handle = (own: Context) =>
       end.type === "Done" ? this.#done(job, end, own) : this.#failed(job, end.problem, own);
     const where = { event: end.type === "Done" ? "workDone" : "workFailed", workId, capability } as const;
-    this.#failures.attempt(context, where, instead ?? handle, (error) => {
+    const keep = (error: unknown) => {
       this.#tables.failedJobs.put(this.reword({ ...job, throws: job.throws + 1 }));
       this.#failures.tryLater(jobTimer(workId), job.throws + 1, this.#tables.failedJobs.size, error);
+    };
+    this.#failures.attempt(context, where, instead ?? handle, keep, () => {
+      const { piece, policy, attempts, failedAt: endedAt } = job;
+      const event: Event =
+        job.throws > 0
+          ? { type: "Timer", dueAt: context.atUnixMs }
+          : { type: "Job", workId, piece, policy, attempts, end, endedAt };
+      return [jobTimer(workId), event];
     });
+  }
+
+  /** Whether the job leaves the replicated state in the running call, which frees its room there. */
+  #isLeaving(job: EndedJob): boolean {
+    return job.throws === 0 && !this.#failures.waiting.isResuming;
   }
 
   #done(job: EndedJob, { result, worker, claims }: JobEnd & { readonly type: "Done" }, own: Context): void {
@@ -143,7 +173,7 @@ export class KeptJobs {
     const context = Object.assign(own, { workId, attempt, session, reject, caller });
     this.#forget(workId);
     refusePromise(handlers.work?.[piece.type]?.done?.(piece, answer, context), "a handler");
-    this.#lines.release(workId, job.throws === 0);
+    this.#lines.release(workId, this.#isLeaving(job));
   }
 
   /** The rule holds for each call of `done`, so a kept result does not count once its worker is dismissed. */
@@ -168,7 +198,7 @@ export class KeptJobs {
     if (handler?.failed === undefined) return;
     refusePromise(handler.failed(piece, problem, Object.assign(own, { workId, attempt: attempts })), "a handler");
     if (!this.#forget(workId)) return;
-    this.#lines.release(workId, job.throws === 0);
+    this.#lines.release(workId, this.#isLeaving(job));
     if (own.version < (code.definition.systemTablesSince ?? 0)) return;
     this.#tables.handledJobs.put({ workId, piece: kept.piece, attempts, problem, failedAt });
     this.#trimHandled();
@@ -200,6 +230,7 @@ export class KeptJobs {
     if (!this.#tables.failedJobs.delete(workId)) return false;
     this.#tables.problems.delete(jobTimer(workId));
     this.#calls.context.timers.cancel(jobTimer(workId));
+    this.#failures.waiting.remove(jobTimer(workId));
     return true;
   }
 

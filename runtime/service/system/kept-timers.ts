@@ -28,14 +28,16 @@ export class KeptTimers {
     this.#failures = failures;
   }
 
-  /** A handler has set or cancelled the timer. */
-  forget(name: string): void {
+  /** A handler has set or cancelled the timer. Returns whether it was waiting for a migration. */
+  forget(name: string): boolean {
     this.#tables.schedules.delete(name);
     this.#failures.forgetTimer(name);
+    return this.#failures.waiting.remove(name);
   }
 
   get(name: string): TimerState | undefined {
-    const atUnixMs = systemCallsOf(this.#calls.context).timerAt(name);
+    const event = this.#failures.waiting.get(name)?.event;
+    const atUnixMs = event?.type === "Timer" ? event.dueAt : systemCallsOf(this.#calls.context).timerAt(name);
     return atUnixMs === undefined ? undefined : timerStateOf(this.#tables, name, atUnixMs);
   }
 
@@ -64,6 +66,7 @@ export class KeptTimers {
       throw error;
     }
     this.#failures.forgetTimer(name);
+    this.#failures.waiting.remove(name);
   }
 
   fired(name: string, context: ApplyContext & Partial<WithSystemCalls>): void {
@@ -90,22 +93,31 @@ export class KeptTimers {
       const { kind, key } = timerNamed(name, definition.timers);
       return handlers.timers?.[kind]?.(key, Object.assign(own, { dueAtUnixMs }));
     };
-    this.#failures.attempt(context, { event: "timerFired", timer: name }, handle, (error) => {
+    const keep = (error: unknown) => {
       if (schedule?.awaitsZone) this.#rulesOf(schedule);
       this.#failures.keepTimer(name, dueAtUnixMs, error);
-    });
+    };
+    this.#failures.attempt(context, { event: "timerFired", timer: name }, handle, keep, () => [
+      name,
+      { type: "Timer", dueAt: dueAtUnixMs },
+    ]);
   }
 
-  /** Without `endReason` the session has begun. The end of a session waits behind a beginning whose handler throws. */
+  /** Without `endReason` the session has begun. The end of a session waits behind a beginning that has failed or waits. */
   sessionChanged(info: SessionInfo, endReason: SessionEndReason | undefined, context: ApplyContext): void {
     const name = `session ${info.sessionId}`;
-    const waiting = this.#tables.failedTimers.get(name);
-    const events = { session: storedSession(info), isNew: endReason === undefined || waiting !== undefined, endReason };
-    const handle = (own: Context) =>
-      waiting === undefined ? this.#tell(events, own) : this.#tables.failedTimers.put({ ...waiting, events });
-    this.#failures.attempt(context, { call: endReason ? "sessionEnded" : "sessionCreated" }, handle, (error) =>
-      this.#failures.keepTimer(name, context.atUnixMs, error, events),
-    );
+    const { waiting } = this.#failures;
+    const failed = this.#tables.failedTimers.get(name);
+    const session = storedSession(info);
+    const events = { session, isNew: endReason === undefined || failed !== undefined, endReason };
+    const event = { type: "Session", session, endReason } as const;
+    const handle = (own: Context) => {
+      if (failed !== undefined) return this.#tables.failedTimers.put({ ...failed, events });
+      return waiting.isAccepting && waiting.get(name) ? waiting.add(name, event) : this.#tell(events, own);
+    };
+    const keep = (error: unknown) => this.#failures.keepTimer(name, context.atUnixMs, error, events);
+    const where = { call: endReason ? "sessionEnded" : "sessionCreated" } as const;
+    this.#failures.attempt(context, where, handle, keep, () => [name, event]);
   }
 
   /** Returns false if the action does not apply to the timer. */
@@ -113,15 +125,18 @@ export class KeptTimers {
     const { context } = this.#calls;
     const hasFailed = this.#tables.failedTimers.get(name) !== undefined;
     if (action === "Retry") {
-      if (hasFailed) systemCallsOf(context).keepTimer(name, context.atUnixMs);
+      if (hasFailed && this.#failures.waiting.get(name) === undefined)
+        systemCallsOf(context).keepTimer(name, context.atUnixMs);
       return hasFailed;
     }
     if (name === REWRITE_TIMER)
-      throw new Error("a migration cannot be given up: mend its row or its code, and retry it");
+      throw new Error(
+        "a migration cannot be given up: repair its row or its code and retry it, or call it off with hawser upgrade --to",
+      );
     if (!hasFailed && (action === "Drop" || !name.startsWith("["))) return false;
     const schedule = action === "Drop" ? this.#tables.schedules.get(name) : undefined;
     this.#failures.forgetTimer(name);
-    const wasSet = context.timers.cancel(name);
+    const wasSet = context.timers.cancel(name) || this.#failures.waiting.remove(name);
     this.#plan(name, schedule && this.#after(schedule, context.atUnixMs));
     return wasSet;
   }

@@ -4,7 +4,7 @@ import { refusePromise } from "../../protocol/replicated/application-bytes.ts";
 import { limitsOf } from "../../protocol/replicated/limits-in-force.ts";
 import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
-import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
+import { systemCallsOf, type WithSystemCalls } from "../../protocol/replicated/system-calls.ts";
 import type { RowVersions } from "../database.ts";
 import { existsIn, type TableDefinition } from "../definition.ts";
 import type { TreeKey } from "../keys.ts";
@@ -19,8 +19,13 @@ import { losesFields, type PassPlace, passAhead, rowVersionsAt } from "./passed-
 import { type Pass, passesOf } from "./passes.ts";
 import { runPass } from "./run-pass.ts";
 import type { SystemRow, SystemTables } from "./system-tables.ts";
+import { UndoLog } from "./undo-log.ts";
+import type { Waiting } from "./waiting-events.ts";
 
 type Migration = SystemRow<"Migration">;
+
+/** Calls the handler of an event that has waited. */
+type Resume = (waiting: Waiting, context: ApplyContext) => void;
 
 /** A step that looks at each row of a table. */
 interface TableStep {
@@ -32,14 +37,24 @@ interface TableStep {
 /**
  * Changes the version in batches, forwards and back: `versionChanged`, then the passes, then all rows and kept jobs are written
  * anew. Each batch is one transaction, so one that throws is kept like a failed timer, and tried again.
+ *
+ * The leader makes a migration with passes an ordered one if all members can run that. Events then wait for closed tables and run
+ * after the passes, and an undo log lets an operator call the passes off. Without it the rules are those of 0.2.0, whose logs must
+ * give the same digests.
  */
 export class Migrations {
+  readonly undoLog: UndoLog;
   readonly #calls: Transactor;
   readonly #tables: SystemTables;
   readonly #jobs: KeptJobs;
   readonly #failures: Failures;
+  readonly #resume: Resume;
+  /** Whether the running transaction is a batch. */
+  #isAdvancing = false;
 
-  constructor(calls: Transactor, tables: SystemTables, jobs: KeptJobs, failures: Failures) {
+  constructor(calls: Transactor, tables: SystemTables, jobs: KeptJobs, failures: Failures, resume: Resume) {
+    this.undoLog = new UndoLog(calls, tables);
+    this.#resume = resume;
     this.#calls = calls;
     this.#tables = tables;
     this.#jobs = jobs;
@@ -55,6 +70,11 @@ export class Migrations {
   get isPassing(): boolean {
     const type = this.present?.step.type;
     return type === "Begin" || type === "Pass";
+  }
+
+  /** The version to which the present migration can be called off; `undefined` if it cannot. */
+  get undoesTo(): number | undefined {
+    return this.isPassing && this.present?.isOrdered ? this.present.from : undefined;
   }
 
   /** The present migration, if this code lacks the step at which it stands. */
@@ -82,9 +102,13 @@ export class Migrations {
     return place && rowVersionsAt(this.#calls.code.definition, place);
   }
 
-  begin(from: number, context: ApplyContext): void {
+  begin(from: number, context: ApplyContext & Partial<WithSystemCalls>): void {
     const { code, database } = this.#calls;
     const to = context.version;
+    if (context.migrationMode === "Undo" && this.undoesTo === to) {
+      this.#attempt({ ...(this.present as Migration), from, to, step: { type: "Undo" }, after: undefined }, context);
+      return;
+    }
     const passes = passesOf(code, from, to);
     const [before, after] = [code.schemaVersionOf(from), code.schemaVersionOf(to)];
     const isClosed = (table: TableDefinition) =>
@@ -92,14 +116,57 @@ export class Migrations {
       // Any pass may read a field that a command would drop.
       passes.some((pass) => pass.table === table || losesFields(code.definition, table, before, after));
     const closed = database.stored.flatMap(({ definition }) => (isClosed(definition) ? [definition.tag] : []));
-    this.#attempt({ from, to, step: { type: "Begin" }, after: undefined, closed }, context);
+    const isOrdered = context.migrationMode === undefined ? undefined : true;
+    this.#attempt({ from, to, step: { type: "Begin" }, after: undefined, closed, isOrdered }, context);
   }
 
   /** Runs the next batch. Returns false if no migration is under way. */
   goOn(context: ApplyContext): boolean {
     const migration = this.present;
-    if (migration !== undefined) this.#attempt(migration, context);
-    return migration !== undefined;
+    if (migration === undefined) return false;
+    if (migration.step.type === "Resume") this.#resumeEvents(migration.step.newest, context);
+    this.#attempt(migration, context);
+    return true;
+  }
+
+  /**
+   * Adds what the running transaction has changed to the undo log, and closes its tables, if it is a batch or an operator's repair of a
+   * closed table. So no command sees a sum that `changed` has kept for half of the rows.
+   */
+  recordChanges(): void {
+    if (this.undoesTo === undefined) return;
+    const migration = this.present as Migration;
+    const replaced = this.#calls.database.replacedRows();
+    const tables = [...replaced.keys()];
+    if (!this.#isAdvancing && !tables.some(({ isClosed }) => isClosed)) return;
+    this.undoLog.record(replaced);
+    const closed = new Set([...migration.closed, ...tables.map(({ definition }) => definition.tag)]);
+    this.#tables.migration.put({ ...migration, closed: [...closed] });
+    this.#closeTables();
+  }
+
+  /** Runs a batch of the waiting events, each as a call of its own. `newest`: the last position after the batch before. */
+  #resumeEvents(newest: number, context: ApplyContext): void {
+    const { database, code } = this.#calls;
+    const { waiting } = this.#failures;
+    const system = systemCallsOf(context);
+    const schemaVersion = code.schemaVersionOf(context.version);
+    for (const table of database.stored) table.isClosed &&= !existsIn(schemaVersion, table.definition);
+    // A batch also makes up for the events that have come meanwhile, so the queue gets shorter under any load.
+    let count = limitsOf(context).rowsRewrittenPerEntryMax + Math.max(0, waiting.newest - newest);
+    waiting.isResuming = true;
+    try {
+      for (let next = this.#tables.waiting.first(); next && count > 0; next = this.#tables.waiting.first(), count--) {
+        const { position } = next;
+        this.#calls.run(context, () => this.#tables.waiting.delete(position));
+        this.#resume(next, { ...context, id: system.nextId() });
+        // A later handler that throws would otherwise discard the timers and jobs of this one.
+        system.commitChanges();
+      }
+    } finally {
+      waiting.isResuming = false;
+      this.#closeTables();
+    }
   }
 
   #attempt(migration: Migration, context: ApplyContext): void {
@@ -108,10 +175,12 @@ export class Migrations {
       this.#failures.forgetTimer(REWRITE_TIMER);
       this.#store(this.#advance(migration, own));
     };
+    this.#isAdvancing = true;
     this.#failures.attempt(context, where, handle, (error) => {
       this.#store(migration);
       this.#failures.keepTimer(REWRITE_TIMER, context.atUnixMs, error);
     });
+    this.#isAdvancing = false;
     this.#closeTables();
   }
 
@@ -127,14 +196,22 @@ export class Migrations {
     database.rowVersions = this.rowVersions(migration);
     if (migration.step.type === "Begin")
       refusePromise(code.handlers.versionChanged?.(migration.from, own), "a handler");
+    if (migration.step.type === "Undo" && this.undoLog.undoBatch(own)) return migration;
     for (const [at, { step, table, pass }] of steps.entries()) {
+      if (pass === undefined && this.#tables.waiting.size > 0) {
+        database.rowVersions = undefined;
+        const resume = { type: "Resume", newest: this.#failures.waiting.newest } as const;
+        this.#calls.followChanges(own);
+        for (const written of database.replacedRows().keys()) close(written);
+        return { ...migration, step: resume, after: undefined, closed: [...closed] };
+      }
       if (pass === undefined) this.#endPasses(own, closed);
       const { tree } = table.rows;
       const last = at === 0 ? lastKey(migration, table) : undefined;
       for (let pair = tree.nextHigherPair(last); pair !== undefined; pair = tree.nextHigherPair(pair[0])) {
         if (pass === undefined) this.#rewrite(table, pair[1]);
         else runPass(this.#calls, pass, pair[0], own, close);
-        count -= 1;
+        count -= step.type === "Forget" ? ROWS_PER_UNDO_PART : 1;
         if (count <= 0) return { ...migration, step, after: bytesOf(pair[1]), closed: [...closed] };
       }
       if (step.type === "Rewrite") closed.delete(step.table);
@@ -154,6 +231,11 @@ export class Migrations {
 
   #rewrite(table: StoredTable, text: RowText): void {
     const { database, schemaVersion, context } = this.#calls;
+    if (table === this.#tables.undoLog.stored) {
+      const { batch, part } = table.decode(text);
+      database.delete(table, [batch, part]);
+      return;
+    }
     if (table.isSystem) {
       database.put(table, this.#jobs.reword(table.decode(text) as { readonly piece: Uint8Array }));
       return;
@@ -186,9 +268,10 @@ export class Migrations {
   /** The steps from the migration's own on; `undefined` if this code lacks that one. */
   #stepsLeft({ from, to, step }: Migration): readonly TableStep[] | undefined {
     const { code, database } = this.#calls;
-    const { queued, failedJobs, handledJobs } = this.#tables;
+    const { queued, failedJobs, handledJobs, undoLog } = this.#tables;
+    const isAfterPasses = step.type === "Undo" || step.type === "Resume";
     const steps: readonly TableStep[] = [
-      ...passesOf(code, from, to).map((pass): TableStep => {
+      ...(isAfterPasses ? [] : passesOf(code, from, to)).map((pass): TableStep => {
         const { tag } = pass.table;
         return {
           step: { type: "Pass", version: pass.version, table: tag },
@@ -200,14 +283,18 @@ export class Migrations {
       ...[queued, failedJobs, handledJobs].map(
         ({ stored: table }): TableStep => ({ step: { type: "Reword", table: table.definition.tag }, table }),
       ),
+      { step: { type: "Forget" }, table: undoLog.stored },
     ];
-    const at = step.type === "Begin" ? 0 : steps.findIndex((one) => isDeepStrictEqual(one.step, { ...step }));
+    const at =
+      step.type === "Begin" || isAfterPasses ? 0 : steps.findIndex((one) => isDeepStrictEqual(one.step, { ...step }));
     return at < 0 ? undefined : steps.slice(at);
   }
 
   #closeTables(): void {
-    const closed = this.present?.closed;
-    for (const table of this.#calls.database.stored) table.isClosed = closed?.includes(table.definition.tag) === true;
+    const { database } = this.#calls;
+    const { closed, isOrdered, step } = this.present ?? {};
+    database.keepsOrder = isOrdered === true && !OPEN_STEPS.has(step?.type);
+    for (const table of database.stored) table.isClosed = closed?.includes(table.definition.tag) === true;
   }
 }
 
@@ -215,4 +302,8 @@ function lastKey({ after }: Migration, table: StoredTable): TreeKey | undefined 
   return after && table.keyOf(table.decodeBytes(after));
 }
 
+/** In these steps only the tables are closed that the version lacks. */
+const OPEN_STEPS: ReadonlySet<Step["type"] | undefined> = new Set(["Rewrite", "Reword", "Forget"] as const);
+/** Deleting a part of the undo log takes about as long as writing so many rows. */
+const ROWS_PER_UNDO_PART = 25;
 const TIMER_FIRED = { event: "timerFired", timer: REWRITE_TIMER } as const;

@@ -1,4 +1,4 @@
-import type { TriedChange } from "../../protocol/replicated/migrator.ts";
+import type { MigrationStep, TriedChange } from "../../protocol/replicated/migrator.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { nextTurn } from "../../shell/next-turn.ts";
 import type { Database } from "../database.ts";
@@ -18,18 +18,26 @@ import { type PutListener, runPass } from "./run-pass.ts";
 type Work = Generator<undefined, void, undefined>;
 
 /**
- * Tries the passes of a change on a copy of the tables, while commands go on. Then it catches up with the rows that these have
- * changed, so that few are left for `finish`, during which commands wait.
+ * The dry run of the passes of a change. It runs them on a copy of the tables while commands go on, and then catches up with the rows
+ * that these have changed, so that little is left for `finish`, during which commands wait.
+ *
+ * Catching up repeats the passes for single rows. That is exact only if each row is converted by itself, and not if passes read
+ * tables or `changed` keeps a sum. So a problem counts only when a whole run on one state has found it. For the same reason `finish`
+ * repeats the whole run if the rows depend on each other, and are few enough for commands to wait.
  */
 export class PassTrial {
+  /** The result of the last whole run. */
+  steps: readonly MigrationStep[] = [];
   readonly #code: ServiceCode;
   readonly #passes: readonly Pass[];
   readonly #change: TriedChange;
   readonly #target: RowTarget;
-  readonly #findings = new Findings();
+  #findings = new Findings();
+  /** Whether a whole run has found a problem. */
+  #isRefused = false;
   /** The names of the tables that `versionChanged` has used. */
   readonly #usedByHandler = new Set<string>();
-  /** The tables as the trial has last read them. */
+  /** The tables as the dry run has last read them. */
   #seen: Database;
   /** The same after the passes. */
   #tried: Transactions;
@@ -46,20 +54,25 @@ export class PassTrial {
   }
 
   async lookAhead(present: () => Database): Promise<void> {
-    for (const _ of this.#untilThrown(this.#passAll())) await nextTurn();
-    for (let round = 0; round < ROUNDS_MAX && this.#findings.isEmpty; round++) {
+    for (const _ of this.#wholeRun(present())) await nextTurn();
+    for (let round = 0; round < ROUNDS_MAX && !this.#isRefused && !this.#repeatsWholeRun; round++) {
       let turns = 0;
       for (const _ of this.#untilThrown(this.#catchUp(present()))) {
         turns += 1;
         await nextTurn();
       }
-      if (turns <= 1) return;
+      if (!this.#findings.isEmpty) for (const _ of this.#wholeRun(present())) await nextTurn();
+      else if (turns <= 1) return;
     }
   }
 
   /** What speaks against the passes, and by how many bytes they let the tables of the new version grow. */
   finish(database: Database): { readonly problems: readonly string[]; readonly growth: number } {
-    if (this.#findings.isEmpty) Array.from(this.#untilThrown(this.#catchUp(database)));
+    if (!this.#isRefused && !isSame(database, this.#seen)) {
+      const isWhole = this.#repeatsWholeRun;
+      if (!isWhole) Array.from(this.#untilThrown(this.#catchUp(database)));
+      if (isWhole || !this.#findings.isEmpty) Array.from(this.#wholeRun(database));
+    }
     const bytesOf = ({ stored }: Database) =>
       stored.reduce((sum, { bytes, definition }) => sum + (existsIn(this.#target.version, definition) ? bytes : 0), 0);
     const growth = bytesOf(this.#tried.database) - bytesOf(database) + this.#growth;
@@ -69,13 +82,37 @@ export class PassTrial {
     return { problems: this.#findings.texts, growth };
   }
 
+  get #repeatsWholeRun(): boolean {
+    const { readCount, stored } = this.#tried.database;
+    const hasRun = this.steps.some(({ rowsRead }) => rowsRead > 0);
+    const mayDepend = !hasRun || readCount > 0 || stored.some((table) => table.isFollowed || table.uniques.length > 0);
+    return mayDepend && this.steps.reduce((sum, { rowsRead }) => sum + rowsRead, 0) <= REPEATED_ROWS_MAX;
+  }
+
+  *#wholeRun(database: Database): Work {
+    this.#seen = database.copy();
+    this.#tried = new Transactions(this.#code, database.copy());
+    this.#findings = new Findings();
+    this.#growth = 0;
+    // The jobs and timers of an earlier run would count against the limits.
+    this.#change.context.discard();
+    yield* this.#untilThrown(this.#passAll());
+    this.#isRefused = !this.#findings.isEmpty;
+  }
+
   *#passAll(): Work {
     const { database } = this.#tried;
+    const steps = this.#passes.map((pass) => ({ pass, counts: { name: pass.name, rowsRead: 0, rowsChanged: 0 } }));
+    this.steps = steps.map(({ counts }) => counts);
     this.#callVersionChanged();
-    for (const pass of this.#passes) {
+    for (const { pass, counts } of steps) {
       this.#checkOrder(pass, pass.table.name);
-      const { tree } = tableOf(database, pass).rows;
-      yield* this.#inBatches(keysOf(tree), (key, own) => this.#pass(pass, key, own));
+      yield* this.#inBatches(keysOf(tableOf(database, pass).rows.tree), (key, own) => {
+        const { changeCount } = database;
+        this.#pass(pass, key, own);
+        counts.rowsRead += 1;
+        counts.rowsChanged += database.changeCount - changeCount;
+      });
     }
     if (!this.#findings.isEmpty) return;
     for (const table of new Set(this.#passes.map((pass) => tableOf(database, pass))))
@@ -112,6 +149,8 @@ export class PassTrial {
     const earlier = new Transactions(this.#code, this.#seen);
     const [now, tried] = [present.copy(), this.#tried.database];
     this.#seen = now;
+    // What `changed` has written for the old form of a row cannot be taken back, so it would count twice.
+    for (const table of tried.stored) table.isFollowed = false;
     const reset = (tag: number, key: TreeKey) => {
       const table = tried.tableTagged(tag) as StoredTable;
       table.replace(key, table.rows.tree.get(key), now.tableTagged(tag)?.rows.tree.get(key));
@@ -198,6 +237,10 @@ export class PassTrial {
   }
 }
 
+function isSame(database: Database, earlier: Database): boolean {
+  return Buffer.compare(database.sums.digest(), earlier.sums.digest()) === 0;
+}
+
 /** A context that tells which tables a handler takes from it. */
 function watched(own: Context, onUse: (table: string) => void): Context {
   const tables = new Proxy(own.tables, {
@@ -224,3 +267,5 @@ function* keysOf(tree: {
 const UNDO = new Error("the transaction is undone");
 const ROWS_PER_TURN = 500;
 const ROUNDS_MAX = 8;
+/** So many rows keep commands waiting for about half a second. */
+const REPEATED_ROWS_MAX = 50_000;

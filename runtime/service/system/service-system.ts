@@ -1,7 +1,9 @@
+import type { MigrationMode } from "../../../generated/log/messages.ts";
 import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
 import type {
   CheckedRows,
+  CommandLayouts,
   EncodedOrder,
   Order,
   RowsOrder,
@@ -10,6 +12,7 @@ import type {
 } from "../../protocol/replicated/system-port.ts";
 import type { Transactions } from "../transactions.ts";
 import { checkRows, encodeOrder, obey } from "./orders.ts";
+import { passesOf } from "./passes.ts";
 import type { SystemRules } from "./system-rules.ts";
 
 /** Gives a member the system tables of a service, whichever database a snapshot has brought. */
@@ -29,7 +32,34 @@ export class ServiceSystem implements SystemPort {
   get stall(): string | undefined {
     if (!this.#rules.isStalled) return undefined;
     const text = this.#rules.tables.problems.get(REWRITE_TIMER)?.text.replace(/^Error: /, "") ?? "a batch has failed";
-    return `${text}. The migration is tried again after pauses, and hawser rows can mend a row meanwhile`;
+    const { undoesTo } = this.#rules.migrations;
+    const undo = undoesTo === undefined ? "" : `. hawser upgrade --to ${undoesTo} calls it off`;
+    return `${text}. The migration is tried again after pauses, and hawser rows can repair a row meanwhile${undo}`;
+  }
+
+  get keepsOrder(): boolean {
+    return this.#calls().database.keepsOrder;
+  }
+
+  modeOf(from: number, to: number): MigrationMode | undefined {
+    if (this.#rules.isStalled && this.#rules.migrations.undoesTo === to) return "Undo";
+    return passesOf(this.#calls().code, from, to).length > 0 ? "Ordered" : undefined;
+  }
+
+  get commandLayouts(): CommandLayouts {
+    const { code, database } = this.#calls();
+    return code.definition.catalog?.commands === undefined ? "stored" : database.commandLayouts;
+  }
+
+  misreading(command: Uint8Array): string | undefined {
+    const { code, database } = this.#calls();
+    const { storedCatalog, commandLayouts } = database;
+    if (storedCatalog === undefined || commandLayouts === "stored") return undefined;
+    const decoded = code.messages.tryDecode("command", command);
+    // A frame that cannot be read does not say which command it is.
+    if (decoded === undefined) return storedCatalog.anyCommandProblem;
+    const problem = storedCatalog.problemOf("command", decoded.message.type, decoded.version);
+    return problem && `${decoded.message.type}: ${problem}`;
   }
 
   get wantedZone(): string | undefined {

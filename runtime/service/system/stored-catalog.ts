@@ -1,43 +1,71 @@
+import { isDeepStrictEqual } from "node:util";
 import { encodeTablesMessage } from "../../../generated/tables/codec.ts";
 import type { TablesMessage } from "../../../generated/tables/messages.ts";
+import type { CommandLayouts } from "../../protocol/replicated/system-port.ts";
 import { type Layout, misreading, type ServiceCatalog } from "../layouts.ts";
+
+type AnyLayout = Omit<Layout, "kind"> & { readonly kind: Layout["kind"] | "command" };
 
 /** The first chunk of each snapshot of this code. */
 export function catalogChunk(catalog: ServiceCatalog, schemaVersion: number | undefined): Uint8Array {
   const last = chunks.get(catalog);
   if (last !== undefined && last.schemaVersion === schemaVersion) return last.chunk;
-  const layoutOf = ({ values, ...layout }: Layout) => ({
+  const layoutOf = ({ values, ...layout }: AnyLayout) => ({
     ...layout,
     values: values.map(([path, form]) => ({ path, form })),
   });
-  const layouts = catalog.layouts.map(layoutOf);
-  const chunk = encodeTablesMessage({ type: "Catalog", ...catalog, layouts, schemaVersion }, 2);
+  const { schema, json } = catalog;
+  const layouts = layoutsIn(catalog).map(layoutOf);
+  const chunk = encodeTablesMessage({ type: "Catalog", schema, json, layouts, schemaVersion }, 2);
   chunks.set(catalog, { schemaVersion, chunk });
   return chunk;
 }
 
 /** The layouts in which other code has written a snapshot. Only those count in which something is stored. */
 export class StoredCatalog {
-  readonly #stored: readonly Layout[];
-  readonly #own: readonly Layout[];
+  readonly #stored: readonly AnyLayout[];
+  readonly #own: readonly AnyLayout[];
   readonly #problems = new Map<string, string | undefined>();
 
   constructor({ layouts }: TablesMessage & { readonly type: "Catalog" }, own: ServiceCatalog) {
     this.#stored = layouts.map(({ kind, values, ...layout }) => {
-      return { ...layout, kind: kind as Layout["kind"], values: values.map(({ path, form }) => [path, form] as const) };
+      return {
+        ...layout,
+        kind: kind as AnyLayout["kind"],
+        values: values.map(({ path, form }) => [path, form] as const),
+      };
     });
-    this.#own = own.layouts;
+    this.#own = layoutsIn(own);
+  }
+
+  /** How the stored layouts of commands relate to those of this code. */
+  get commands(): CommandLayouts {
+    const own = this.#own.filter(isCommand);
+    if (own.some(({ name, version }) => this.problemOf("command", name, version))) return "changed";
+    const stored = this.#stored.filter(isCommand);
+    return own.length === 0 || isDeepStrictEqual(own, stored) ? "stored" : "missing";
+  }
+
+  /** Says which stored command this code cannot read as it was written; `undefined` if there is none. */
+  get anyCommandProblem(): string | undefined {
+    const own = this.#own.filter(isCommand);
+    for (const { id, name, version } of own.length === 0 ? [] : this.#stored.filter(isCommand)) {
+      const present = own.find((layout) => layout.id === id && layout.version === version);
+      const problem = present ? this.problemOf("command", present.name, version) : "this code lacks it";
+      if (problem !== undefined) return `${name} in version ${version}: ${problem}`;
+    }
+    return undefined;
   }
 
   /** Says why this code misreads what it takes for the table, message or timer with this name; `undefined` if it does not. */
-  problemOf(kind: Layout["kind"], name: string, version: number): string | undefined {
+  problemOf(kind: AnyLayout["kind"], name: string, version: number): string | undefined {
     const key = `${kind} ${version} ${name}`;
     if (!this.#problems.has(key)) this.#problems.set(key, this.#compare(kind, name, version));
     return this.#problems.get(key);
   }
 
-  #compare(kind: Layout["kind"], name: string, version: number): string | undefined {
-    const alike = (layout: Layout) => layout.kind === kind && layout.version === version;
+  #compare(kind: AnyLayout["kind"], name: string, version: number): string | undefined {
+    const alike = (layout: AnyLayout) => layout.kind === kind && layout.version === version;
     const own = this.#own.find((layout) => alike(layout) && layout.name === name);
     const stored = this.#stored.find((layout) => alike(layout) && layout.id === own?.id);
     if (own === undefined || stored === undefined) return undefined;
@@ -45,6 +73,14 @@ export class StoredCatalog {
       return `${stored.name} is stored with the tag ${stored.id}, which this code gives to ${name}`;
     return misreading(stored, own);
   }
+}
+
+function layoutsIn({ layouts, commands = [] }: ServiceCatalog): readonly AnyLayout[] {
+  return [...layouts, ...commands.map((layout) => ({ ...layout, kind: "command" as const }))];
+}
+
+function isCommand({ kind }: AnyLayout): boolean {
+  return kind === "command";
 }
 
 const chunks = new WeakMap<

@@ -1,11 +1,12 @@
 import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
-import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
+import type { ApplyContext, SessionEndReason } from "../../protocol/replicated/state-machine.ts";
 import type { Transactor } from "../transactor.ts";
-import { Failures } from "./failures.ts";
+import { Failures, sessionInfoOf } from "./failures.ts";
 import { KeptJobs } from "./kept-jobs.ts";
 import { KeptTimers } from "./kept-timers.ts";
 import { Migrations } from "./migrations.ts";
 import type { SystemTables } from "./system-tables.ts";
+import { type Waiting, WaitingEvents } from "./waiting-events.ts";
 
 /**
  * The rules that a service follows from `systemTables.since` on.
@@ -16,9 +17,10 @@ import type { SystemTables } from "./system-tables.ts";
  *
  * Invariants: (1) before `since` no system row is written and no digest changes, unless a way back has left rows; (2) recording a
  * failure meets no limit, and no digest has the text of an error; (3) a timer ends only by a handler that returns, a cancel or a
- * drop, and a job only as done, handled, cancelled or dropped; (4) each failed timer and each schedule has a timer with its name;
+ * drop, and a job only as done, handled, cancelled or dropped; (4) each failed timer and each schedule has a timer or a
+ * waiting event with its name;
  * (5) a line with jobs has one head, which is a job of the replicated state or a failed one; (6) a removed table loses no row before
- * all passes of its migration have ended.
+ * all passes of its migration have ended; (7) no closed table opens while an event waits.
  */
 export class SystemRules {
   readonly since: number;
@@ -26,14 +28,18 @@ export class SystemRules {
   readonly timers: KeptTimers;
   readonly jobs: KeptJobs;
   readonly migrations: Migrations;
+  readonly waiting: WaitingEvents;
 
   constructor(calls: Transactor, tables: SystemTables) {
-    const failures = new Failures(calls, tables);
+    this.waiting = new WaitingEvents(calls, tables);
+    const failures = new Failures(calls, tables, this.waiting);
     this.since = calls.code.definition.systemTablesSince as number;
     this.tables = tables;
     this.timers = new KeptTimers(calls, tables, failures);
     this.jobs = new KeptJobs(calls, tables, failures);
-    this.migrations = new Migrations(calls, tables, this.jobs, failures);
+    this.migrations = new Migrations(calls, tables, this.jobs, failures, (waiting, context) =>
+      this.#resume(waiting, context),
+    );
   }
 
   /** Whether the last batch of a migration has thrown. */
@@ -51,5 +57,11 @@ export class SystemRules {
     if (name === REWRITE_TIMER) return this.migrations.goOn(context);
     if (!this.jobs.timerFired(name, context)) this.timers.fired(name, context);
     return true;
+  }
+
+  #resume({ name, event }: Waiting, context: ApplyContext): void {
+    if (event.type === "Job") this.jobs.resumed(event, context);
+    else if (event.type === "Timer") this.timerFired(name, Object.assign(context, { dueAtUnixMs: event.dueAt }));
+    else this.timers.sessionChanged(sessionInfoOf(event.session), event.endReason as SessionEndReason, context);
   }
 }

@@ -31,6 +31,8 @@ export class SystemTables {
   readonly wantedZones: SystemTable<"WantedZone">;
   readonly migration: SystemTable<"Migration">;
   readonly problems: SystemTable<"Problem">;
+  readonly waiting: SystemTable<"Waiting">;
+  readonly undoLog: SystemTable<"UndoPart">;
   readonly stored: StoredTable[] = [];
   /** These sums cover the rows that no limit refuses. If such rows counted, failures at full tables would keep the tables full. */
   readonly unlimitedSums: RowSums = new RowSums();
@@ -61,6 +63,13 @@ export class SystemTables {
     this.wantedZones = table("WantedZone", 8, unlimited, [text("zone")]);
     this.migration = table("Migration", 9, unlimited, [number("to")]);
     this.problems = table("Problem", 10, this.problemSums, [text("name")]);
+    this.waiting = table("Waiting", 11, unlimited, [number("position")], text("name"));
+    this.undoLog = table("UndoPart", 12, unlimited, [number("batch"), number("part")]);
+  }
+
+  /** The version of `schema/tables.yaml` that holds all rows. */
+  get format(): 2 | 3 {
+    return this.migration.first()?.isOrdered ? 3 : 2;
   }
 
   get isEmpty(): boolean {
@@ -111,7 +120,7 @@ export class SystemTable<Type extends SystemMessage["type"]> {
   }
 
   /** The first row with this value in the table's index, or the first of the index. */
-  firstInIndex(value?: number): SystemRow<Type> | undefined {
+  firstInIndex(value?: number | string): SystemRow<Type> | undefined {
     return this.#first(this.stored.indexes.get(INDEX) as RowOrder, value === undefined ? {} : { prefix: [value] });
   }
 
@@ -139,7 +148,11 @@ export class SystemTable<Type extends SystemMessage["type"]> {
 
 /** Gives the messages of the family `system` the form of those of the family `row`. */
 export const systemCodec: FamilyCodec = {
-  encode: (message) => encodeSystemMessage({ ...rowIn(message), type: message.type } as SystemMessage, 2),
+  encode(message) {
+    const row = { ...rowIn(message), type: message.type } as SystemMessage;
+    const needsFormat3 = row.type === "Migration" ? row.isOrdered : row.type === "Waiting" || row.type === "UndoPart";
+    return encodeSystemMessage(row, needsFormat3 ? 3 : 2);
+  },
   decode(frame) {
     const { version, message: row } = decodeSystemMessage(frame);
     const message = { type: row.type, row };

@@ -36,8 +36,8 @@ const bugs: readonly Mutation[] = [
     seed: 18,
     doc: "the end of a session does not wait for a beginning that has thrown",
     file: timers,
-    original: "waiting === undefined ? this.#tell(events, own) :",
-    mutated: "endReason !== undefined || !waiting ? this.#tell({ ...events, isNew: !endReason }, own) :",
+    original: "if (failed !== undefined) return this.#tables.failedTimers.put({ ...failed, events });",
+    mutated: "if (failed !== undefined) return this.#tell({ ...events, isNew: false }, own);",
   },
   {
     name: "done-job-stays",
@@ -185,6 +185,27 @@ const bugs: readonly Mutation[] = [
     file: database,
     original: "versions?.stored(table, given as Row) ?? version",
     mutated: "version",
+  },
+  {
+    name: "tables-open-before-events",
+    doc: "the tables open although timers and results still wait for them",
+    file: migrations,
+    original: "if (pass === undefined && this.#tables.waiting.size > 0) {",
+    mutated: 'if (pass === undefined && this.#tables.waiting.size > 0 && migration.step.type !== "Resume") {',
+  },
+  {
+    name: "newest-event-first",
+    doc: "the events that have waited for a migration run in the reverse order",
+    file: "../service/system/waiting-events.ts",
+    original: "position: this.newest + 1,",
+    mutated: "position: (this.#tables.waiting.first()?.position ?? 1_000_000) - 1,",
+  },
+  {
+    name: "undo-stops-early",
+    doc: "calling off a migration takes back only its last batch",
+    file: "../service/system/undo-log.ts",
+    original: "return undoLog.size > 0;",
+    mutated: "return false;",
   },
   {
     name: "restart-opens-tables",

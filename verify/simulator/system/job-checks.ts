@@ -59,14 +59,14 @@ export class JobChecks {
     const listed = all.filter(({ state }) => state !== "handled").sort((a, b) => a.workId - b.workId);
     const [ids, owed] = [listed.map(({ workId }) => workId), [...this.#jobs.keys()]];
     check(ids.join() === owed.join(), "events kept", () => `the jobs [${ids}] are listed, and [${owed}] are owed`);
-    for (const { workId, state, line, piece } of listed) {
+    for (const { workId, state, line, piece, waitsForMigration } of listed) {
       const job = this.#jobs.get(workId) as Job;
       const told = () =>
         `job ${workId} is ${state} in ${line} with ${JSON.stringify(piece)}, not ${JSON.stringify(job)}`;
       const isInPlace = line === job.line && (state === "queued") !== this.#isHead(job);
       check(isInPlace && (piece as Mail).letters.join() === job.letters.join(), "lines", told);
-      check(!job.awaitsCall || state === "failed", "events kept", told);
-      job.mayHaveFailed = state === "failed";
+      check(!job.awaitsCall || state === "failed" || waitsForMigration === true, "events kept", told);
+      job.mayHaveFailed = state === "failed" || (job.awaitsCall && waitsForMigration === true);
     }
   }
 

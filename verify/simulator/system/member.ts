@@ -52,7 +52,7 @@ export class Member {
       zones,
       newEpoch: () => 1,
       limits,
-      logFormatMax: 2,
+      logFormatMax: cluster.plan.isOrdered ? 3 : 2,
       snapshotEntries: never,
       snapshotBytes: never,
       snapshotStretchMax: 1,

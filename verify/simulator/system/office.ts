@@ -1,3 +1,4 @@
+import { isClosedTable } from "../../../runtime/protocol/shared/closed-tables.ts";
 import {
   DuplicateError,
   type Handlers,
@@ -20,6 +21,8 @@ export interface Plan {
   readonly hasFailedHandler: boolean;
   /** How often a handler throws. */
   readonly throws: number;
+  /** Whether the members accept format 3, so that events wait for closed tables and a migration can be called off. */
+  readonly isOrdered: boolean;
   /** From this time on, handlers begin nothing and throw no error of their own. */
   calmAtUnixMs: number;
 }
@@ -32,6 +35,8 @@ export class Office {
   readonly machine: Service<Types>;
   /** The handlers write their notes on the present entry here. The shell empties the list before each entry. */
   readonly notes: Note[] = [];
+  /** The notes that no row can have, because they were taken during the undo of a migration. */
+  readonly undoNotes: WeakSet<Note> = new WeakSet();
   readonly #plan: Plan;
 
   constructor(plan: Plan) {
@@ -51,17 +56,17 @@ export class Office {
       const item = tables.items.get(user.id);
       if (item !== undefined) tables.items.put(item);
     };
-    const session = (sessionId: string, event: "created" | "ended", context: Context) => {
+    const session = this.#event((sessionId: string, event: "created" | "ended", context: Context) => {
       this.#note(context, { type: "session", sessionId, event });
       this.#act(context, event, 1);
-    };
+    });
     return {
       commands: { Act: (_, context) => ({ type: this.#act(context, "", 5).happens(0.1) ? "Refused" : "Done" }) },
       timers: {
-        tick: (key, context) => {
+        tick: this.#event((key, context) => {
           this.#note(context, { type: "fired", key, dueAt: context.dueAtUnixMs });
           this.#act(context, "", 1);
-        },
+        }),
       },
       work: { Mail: this.#mail() },
       changed: {
@@ -101,7 +106,7 @@ export class Office {
         if (staysAlone(letters[0] ?? "")) throw new Error("combine throws");
         return { type: "Mail", letters };
       },
-      done: ({ letters }, sent, context) => {
+      done: this.#event(({ letters }, sent, context) => {
         const { workId, attempt } = context;
         // The checks then find a result that belongs to another attempt, too.
         const isOwn = sent.workId === workId && sent.attempt === attempt;
@@ -109,8 +114,21 @@ export class Office {
         const rejects = this.#act(context, "done", 1, workId).happens(0.15) && !this.#isCalm(context);
         this.#note(context, { type: rejects ? "rejected" : "returned", workId });
         if (rejects) context.reject("done rejects");
-      },
-      ...(this.#plan.hasFailedHandler && { failed }),
+      }),
+      ...(this.#plan.hasFailedHandler && { failed: this.#event(failed) }),
+    };
+  }
+
+  /** A call that only has to wait for a migration is no call for the checks, so its notes are taken back. */
+  #event<Arguments extends unknown[]>(handler: (...given: Arguments) => void): (...given: Arguments) => void {
+    return (...given) => {
+      const { length } = this.notes;
+      try {
+        handler(...given);
+      } catch (error) {
+        if (this.#plan.isOrdered && isClosedTable(error)) this.notes.length = length;
+        throw error;
+      }
     };
   }
 
@@ -188,6 +206,8 @@ export class Office {
     const notes = [...(receipt?.index === index ? receipt.notes : []), this.notes.push(note) - 1];
     const lastWorkId = note.type === "add" ? note.workId : (receipt?.lastWorkId ?? 0);
     tables.receipts.put({ id: 0, index, notes, lastWorkId });
+    // While a migration is called off, the rows that `changed` writes are ignored.
+    if (tables.receipts.get(0)?.index !== index) this.undoNotes.add(note);
   }
 
   #chance(context: Context, name: string): Chance | undefined {

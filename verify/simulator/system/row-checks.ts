@@ -17,9 +17,18 @@ export class RowChecks {
   #unpassed = new Set<number>();
   /** The items that an operator has changed during a migration, so that the pass may get them or not. */
   readonly #mended = new Set<number>();
+  /** The items from before the present migration. */
+  #before = "";
+  #isUndoing = false;
+
+  undoBegan(): void {
+    this.#isUndoing = true;
+    this.#unpassed.clear();
+  }
 
   migrationBegan(): void {
     this.#checkPassed();
+    this.#before = listOf(this.#items.values());
     this.#unpassed = new Set(this.#items.keys());
     this.#mended.clear();
   }
@@ -28,6 +37,7 @@ export class RowChecks {
     if (!note.isKept) return;
     if (note.type === "changed") this.#changed(note);
     if (note.type !== "put" && note.type !== "delete" && note.type !== "user") return;
+    this.#checkUndone();
     check(this.#unpassed.size === 0, "migrations", () => "a handler changes a table that is being migrated");
     if (note.type === "delete") this.#items.delete(note.id);
     else if (note.type === "user") setOrDelete(this.#users, note.id, note.user);
@@ -37,6 +47,7 @@ export class RowChecks {
   /** `changed`: the number that the operator was told, or `undefined` after a refusal. */
   obey(changes: readonly RowChange[], onlyNew: boolean, changed: number | undefined): void {
     if (changed === undefined) return;
+    this.#checkUndone();
     let count = 0;
     for (const change of changes) {
       const item = change.type === "Put" ? (decodeRowMessage(change.row).message.row as Item) : undefined;
@@ -66,7 +77,7 @@ export class RowChecks {
     check(stored(former).length === 0, "migrations", () => `${former} still has rows`);
   }
 
-  #changed({ callId, before, after }: Noted & { type: "changed" }): void {
+  #changed({ callId, before, after, isUndo }: Noted & { type: "changed" }): void {
     const { id } = (after ?? before) as Item;
     const call = `${callId} ${id}`;
     const isNet = textOf(before) === textOf(this.#followed.get(id)) && textOf(before) !== textOf(after);
@@ -75,13 +86,25 @@ export class RowChecks {
     });
     this.#reported.add(call);
     setOrDelete(this.#followed, id, after);
+    if (isUndo) setOrDelete(this.#items, id, after);
     // Only the pass writes a count above 0.
-    if (after === undefined || after.passes === 0) return;
+    if (isUndo || after === undefined || after.passes === 0) return;
     check(this.#unpassed.delete(id) || this.#mended.delete(id), "migrations", () => `item ${id} is passed twice`);
     this.#items.set(id, after);
   }
 
+  #checkUndone(): void {
+    const items = listOf(this.#items.values());
+    check(
+      !this.#isUndoing || items === this.#before,
+      "called off",
+      () => `the items are ${items}, not ${this.#before}`,
+    );
+    this.#isUndoing = false;
+  }
+
   #checkPassed(): void {
+    this.#checkUndone();
     check(this.#unpassed.size === 0, "migrations", () => `no pass has got the items [${[...this.#unpassed]}]`);
     this.#mended.clear();
   }

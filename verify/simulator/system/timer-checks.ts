@@ -61,7 +61,8 @@ export class TimerChecks {
   compare(listed: readonly TimerSummary[]): void {
     const ticks = listed.filter(({ kind }) => kind === "tick");
     const sessions = listed.filter(({ kind }) => kind.startsWith("session"));
-    const names = [...ticks, ...sessions].map(({ key }) => String(key)).sort();
+    // The beginning and the end of a session may both wait for a migration.
+    const names = [...ticks.map(({ key }) => String(key)), ...new Set(sessions.map(({ key }) => String(key)))].sort();
     const owed = [...this.#timers.keys(), ...this.#sessionEvents.keys()].map(String).sort();
     check(names.join() === owed.join(), "events kept", () => `[${names}] are listed, and [${owed}] are owed`);
     for (const { key, dueAtUnixMs, throws = 0 } of ticks) {

@@ -1,7 +1,7 @@
 import { decodeOrderMessage } from "../../../generated/tables/codec.ts";
 import type { OrderMessage } from "../../../generated/tables/messages.ts";
 import type { ReplicatedLimits } from "../../../runtime/protocol/replicated/limits.ts";
-import { migratorOf } from "../../../runtime/protocol/replicated/migrator.ts";
+import { migratorOf, REWRITE_TIMER } from "../../../runtime/protocol/replicated/migrator.ts";
 import type { AppliedEntry } from "../../../runtime/protocol/replicated/replicated-state.ts";
 import {
   type Inspection,
@@ -15,6 +15,7 @@ import type { Receipt } from "./generated/messages.ts";
 import { JobChecks } from "./job-checks.ts";
 import type { Noted } from "./notes.ts";
 import { Office, type Plan } from "./office.ts";
+import { OrderChecks } from "./order-checks.ts";
 import { RowChecks } from "./row-checks.ts";
 import { TimerChecks } from "./timer-checks.ts";
 
@@ -24,15 +25,18 @@ export class Witness {
   /** As an operator sees them after the last entry. */
   jobs: readonly JobSummary[] = [];
   readonly #office: Office;
+  readonly #isOrdered: boolean;
   readonly #observer: Observer;
   readonly #timers = new TimerChecks();
   readonly #jobs = new JobChecks();
   readonly #rows = new RowChecks();
+  readonly #order = new OrderChecks();
   readonly #sessions = new Set<string>();
 
   constructor(plan: Plan, limits: ReplicatedLimits, observer: Observer) {
     this.#office = new Office(plan);
     this.#observer = observer;
+    this.#isOrdered = plan.isOrdered;
     this.state = new TestMember(this.#office.machine, limits);
   }
 
@@ -50,12 +54,17 @@ export class Witness {
     const inspection = migratorOf(stateMachine)?.inspect(replicated.scheduled) as Inspection;
     const moment = { now: entry.proposedAt, hasSwitched: service.version > 1 };
     if (from !== service.version) this.#observer.count(`system: version ${from} to ${service.version}`);
-    if ((from === 3) !== (service.version === 3)) this.#rows.migrationBegan();
+    if (entry.service?.some((record) => record.type === "Version" && record.mode === "Undo")) {
+      this.#observer.count("system: a migration is called off");
+      this.#rows.undoBegan();
+    } else if ((from === 3) !== (service.version === 3)) this.#rows.migrationBegan();
+    const hasStalled = effects.some((one) => one.type === "stateMachineError" && one.timer === REWRITE_TIMER);
     for (const effect of effects) if (effect.type === "attemptEnded") this.#jobs.attemptEnded(effect.workId);
     const orders = this.#read(entry);
-    for (const note of this.#noted(inspection, entry.index)) {
+    for (const note of this.#noted(inspection, entry.index, hasStalled)) {
       this.#observer.note(() => `  ${JSON.stringify(note)}`);
       if (note.type in EVENTS) this.#observer.count(`system: ${note.type} ${note.isKept ? "returns" : "is undone"}`);
+      this.#order.follow(note);
       this.#timers.follow(note, moment);
       this.#jobs.follow(note, moment);
       this.#rows.follow(note);
@@ -66,6 +75,8 @@ export class Witness {
     this.jobs = [...inspection.jobs()];
     const isUnused = [...timers, ...this.jobs].every(({ state }) => state !== "failed" && state !== "handled");
     check(moment.hasSwitched || isUnused, "switch", () => "version 1 keeps a failure");
+    if (this.#isOrdered) this.#order.compare(timers, this.jobs, inspection);
+    if (this.#order.hasWaiting) this.#observer.count("system: an event waits for a migration");
     this.#timers.compare(timers);
     // A timer that has waited for its zone until this entry has got its time from the former rules.
     for (const order of orders) if (order.type === "PutZone" && order.rules) this.#timers.periods = order.rules.periods;
@@ -87,10 +98,13 @@ export class Witness {
     });
   }
 
-  #noted(inspection: Inspection, index: number): readonly Noted[] {
+  #noted(inspection: Inspection, index: number, hasStalled: boolean): readonly Noted[] {
     const [receipt] = inspection.rows("receipts") as Iterable<unknown> as Iterable<Receipt>;
     const kept = new Set(receipt?.index === index ? receipt.notes : []);
-    return this.#office.notes.map((note, place) => ({ ...note, isKept: kept.has(place) }));
+    return this.#office.notes.map((note, place) => {
+      const isUndo = this.#office.undoNotes.has(note);
+      return { ...note, isKept: isUndo ? !hasStalled : kept.has(place), isUndo };
+    });
   }
 
   #obey(order: OrderMessage, now: number): void {

@@ -1,6 +1,6 @@
-import { encodeLogMessage } from "../../../generated/log/codec.ts";
 import type { LogEntry, LogRecord, WorkOutcome } from "../../../generated/log/messages.ts";
 import { readLogEntry } from "../../../runtime/engine/log-reading.ts";
+import { encodeEntry } from "../../../runtime/protocol/replicated/entry-format.ts";
 import { limits, type ReplicatedLimits } from "../../../runtime/protocol/replicated/limits.ts";
 import type { LogFormat } from "../../../runtime/protocol/replicated/service-state.ts";
 import type { Order } from "../../../runtime/protocol/replicated/system-port.ts";
@@ -40,6 +40,7 @@ export class SystemWorld implements Cluster {
       seed,
       hasFailedHandler: chance.happens(0.7),
       throws: chance.oneOf(0.1, 0.3),
+      isOrdered: seed % 3 !== 0,
       calmAtUnixMs: Number.POSITIVE_INFINITY,
     };
     this.limits = {
@@ -71,7 +72,7 @@ export class SystemWorld implements Cluster {
   }
 
   append(entry: LogEntry, format: LogFormat): void {
-    const payload = encodeLogMessage(entry, format);
+    const payload = encodeEntry(entry, format);
     const index = this.log.push(new Uint8Array(payload));
     const types = [...(entry.service ?? []), ...entry.records].map(({ type }) => type);
     this.#observer.note(() => `entry ${index} at ${entry.proposedAt}: ${types.join(", ")}`);
@@ -114,13 +115,15 @@ export class SystemWorld implements Cluster {
   /** Reports on some of the running attempts, and takes further jobs. */
   #work(failures: number): void {
     const chance = this.#chance;
-    const reports = this.#witness.jobs.flatMap(({ workId, state, attempts: attempt }): LogRecord[] => {
-      if (state !== "running" || chance.happens(failures / 2)) return [];
-      const outcome: WorkOutcome = chance.happens(failures)
-        ? { type: "Failed", problem: "the worker fails" }
-        : { type: "Done", result: encodeWorkResultMessage({ type: "Sent", workId, attempt }, 1) };
-      return [{ type: "FinishWork", ...this.#numbers(), workId, attempt, outcome, isGateway: true }];
-    });
+    const reports = this.#witness.jobs.flatMap(
+      ({ workId, state, attempts: attempt, waitsForMigration }): LogRecord[] => {
+        if (state !== "running" || waitsForMigration || chance.happens(failures / 2)) return [];
+        const outcome: WorkOutcome = chance.happens(failures)
+          ? { type: "Failed", problem: "the worker fails" }
+          : { type: "Done", result: encodeWorkResultMessage({ type: "Sent", workId, attempt }, 1) };
+        return [{ type: "FinishWork", ...this.#numbers(), workId, attempt, outcome, isGateway: true }];
+      },
+    );
     this.#propose(...reports, { type: "TakeWork", ...this.#numbers(), capability: "Mail", count: 3 });
   }
 

@@ -4,11 +4,12 @@ import { familyNamed } from "../../../model/service-model.ts";
 import { claimsFamily } from "../../../schema/caller-claims.ts";
 import type { SchemaDocument } from "../../../schema/document.ts";
 import { storedSchemaText } from "../../../schema/stored-schema.ts";
-import { layoutsOf, storedFamilies } from "./layouts.ts";
+import { frameLayoutsOf, layoutsOf, storedFamilies } from "./layouts.ts";
 
 /** Declares the constant `catalog`, which has the shape of `ServiceCatalog` in hawser/service. */
 export function catalogDeclaration(model: Model, document: SchemaDocument): string {
-  const layouts = layoutsOf(model).map((layout) => `    ${JSON.stringify(layout)},\n`);
+  const lines = (layouts: readonly object[]) => layouts.map((layout) => `    ${JSON.stringify(layout)},\n`).join("");
+  const commands = frameLayoutsOf(model, ["command"]).map(({ kind, ...layout }) => layout);
   return `const catalog: {
   readonly schema: string;
   readonly json: string;
@@ -19,11 +20,19 @@ export function catalogDeclaration(model: Model, document: SchemaDocument): stri
     readonly version: number;
     readonly values: readonly (readonly [path: string, form: string])[];
   }[];
+  readonly commands: readonly {
+    readonly id: string;
+    readonly name: string;
+    readonly version: number;
+    readonly values: readonly (readonly [path: string, form: string])[];
+  }[];
 } = {
   schema: ${JSON.stringify(storedSchemaText(document))},
   json: ${JSON.stringify(JSON.stringify(storedShapes(model)))},
   layouts: [
-${layouts.join("")}  ],
+${lines(layoutsOf(model))}  ],
+  commands: [
+${lines(commands)}  ],
 };`;
 }
 

@@ -1,0 +1,49 @@
+import { hasSystemTables, migratorOf } from "../replicated/migrator.ts";
+import type { CommandLayouts } from "../replicated/system-port.ts";
+import type { GroupCommit } from "./group-commit.ts";
+import type { MemberContext } from "./member-context.ts";
+import type { Procedure } from "./procedures.ts";
+import type { Snapshots } from "./snapshots.ts";
+
+/**
+ * Sees to it that the newest snapshot has the layouts of the commands in the log behind it. With them `EntryGuard` refuses code that
+ * would misread those commands after a crash, which the digests of outcomes cannot show for the last entries.
+ */
+export class LayoutSnapshots {
+  readonly #member: MemberContext;
+  readonly #commits: GroupCommit;
+  readonly #snapshots: Snapshots;
+  #isDone = false;
+
+  constructor(member: MemberContext, commits: GroupCommit, snapshots: Snapshots) {
+    this.#member = member;
+    this.#commits = commits;
+    this.#snapshots = snapshots;
+  }
+
+  /** A leader with changed commands must not serve yet, or the same code would be refused after a crash. */
+  *prepare(): Procedure {
+    if (this.#layouts !== "changed") return;
+    yield* this.#snapshots.save(yield* this.#commits.commit());
+    this.#isDone = true;
+  }
+
+  /** Notes that an entry was applied after the start. */
+  applied(): void {
+    const { isLeader, options, procedures, replicated } = this.#member;
+    if (this.#isDone || !(isLeader || options.engine.savesOnEveryMember)) return;
+    if (!hasSystemTables(options.stateMachine, replicated.service.version)) return;
+    const layouts = this.#layouts;
+    this.#isDone = true;
+    if (layouts === "stored") return;
+    // A new store's snapshot is short, so its first commands can wait for it.
+    if (isLeader && replicated.appliedIndex === 1) procedures.start(this.#commits.alone(this.#snapshots.save(1)));
+    else this.#snapshots.request();
+  }
+
+  get #layouts(): CommandLayouts {
+    return this.#isDone
+      ? "stored"
+      : (migratorOf(this.#member.options.stateMachine)?.system?.commandLayouts ?? "stored");
+  }
+}

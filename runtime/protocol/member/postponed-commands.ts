@@ -1,0 +1,63 @@
+import type { LogRecord } from "../../../generated/log/messages.ts";
+import type { SessionId } from "../../../generated/protocol/messages.ts";
+import { migratorOf } from "../replicated/migrator.ts";
+import type { StateEffect } from "../replicated/state-effect.ts";
+import type { SystemPort } from "../replicated/system-port.ts";
+import type { MemberContext } from "./member-context.ts";
+
+/**
+ * Lets the commands of a client wait for a migration, in their order.
+ *
+ * The leader cannot know which tables a command will use, so it marks all of them while tables are closed. A marked command that
+ * meets a closed table stays new, and its client is told to send it again. Its session's later commands are postponed too: those in
+ * the same entry by the replicated state, and the others by `GroupCommit`, which proposes an entry only after it has seen the outcome
+ * of the one before.
+ *
+ * A gateway's commands are refused instead, because all its callers would wait behind one. So are those of a client that has waited for
+ * `limits.migrationWaitMaxMs`, or a stalled migration would keep it from the open tables for good.
+ */
+export class PostponedCommands {
+  readonly #member: MemberContext;
+  readonly #system: SystemPort | undefined;
+  readonly #isClient: (sessionId: SessionId) => boolean;
+  /** When each session has begun to wait for the present migration. */
+  readonly #since = new Map<SessionId, number>();
+  /** Whether this member has marked a record during the present migration. */
+  #hasMarked = false;
+
+  /** `isClient`: whether a session is served, and is not that of a gateway. */
+  constructor(member: MemberContext, isClient: (sessionId: SessionId) => boolean) {
+    this.#member = member;
+    this.#system = migratorOf(member.options.stateMachine)?.system;
+    this.#isClient = isClient;
+  }
+
+  /** Whether commands can be postponed at present. */
+  get isActive(): boolean {
+    return this.#system?.keepsOrder === true;
+  }
+
+  /** The record as it goes into the log. */
+  marked(record: LogRecord): LogRecord {
+    if (record.type !== "Commands" || !this.isActive || !this.#isClient(record.sessionId)) return record;
+    const { now, options } = this.#member;
+    const waitedMs = now - (this.#since.get(record.sessionId) ?? now);
+    if (waitedMs >= options.limits.migrationWaitMaxMs) return record;
+    this.#hasMarked = true;
+    return { ...record, canPostpone: true };
+  }
+
+  /** Returns the sessions whose commands an entry has postponed. */
+  applied(effects: readonly StateEffect[]): ReadonlySet<SessionId> {
+    if (!this.#hasMarked) return NONE;
+    const sessionIds = new Set(
+      effects.flatMap((one) => (one.type === "refused" && one.isPostponed ? one.sessionId : [])),
+    );
+    for (const sessionId of sessionIds) if (!this.#since.has(sessionId)) this.#since.set(sessionId, this.#member.now);
+    this.#hasMarked = this.isActive;
+    if (!this.#hasMarked) this.#since.clear();
+    return sessionIds;
+  }
+}
+
+const NONE: ReadonlySet<SessionId> = new Set();

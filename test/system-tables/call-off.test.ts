@@ -1,0 +1,99 @@
+import type { Passes } from "hawser/service";
+import { expect, test } from "vitest";
+import { begin, build, count, mail, type Own, START, schemaOf, type Types } from "../support/club.ts";
+
+type Step = NonNullable<Passes<Types>["users"]>;
+
+const built = await build(schemaOf(2));
+const SUM = 0;
+const IDS = [1, 2, 3, 4, 5];
+
+/** Converts the counts in place, and stalls at the last one. The dry run has the time `START`, so it passes. */
+const counts: Step = (row, { tables, atUnixMs }) => {
+  if (row["id"] === 5 && atUnixMs > START) throw new Error("not five");
+  if (row["id"] !== SUM) tables.counts.put({ ...row, paid: Number(row["paid"]) * 100, note: "in cents" });
+};
+const users: Step = (row, { tables }) => tables.people.put(row);
+
+async function stalled(own: Own = {}, up: Passes<Types> = { users, counts }) {
+  const club = await begin(built, { migrations: { 2: { up } }, ...own }, { limits: { rowsRewrittenPerEntryMax: 2 } });
+  const { machine, run, rows } = club;
+  await run(({ tables }) =>
+    IDS.map((id) => [tables.users.put({ id, mail: `m${id}` }), tables.counts.put(count(id, { paid: id }))]),
+  );
+  const state = () => ["users", "people", "counts"].map(rows);
+  const before = state();
+  await expect(machine.upgrade(2)).rejects.toThrow(/not five.*hawser upgrade --to 1 calls it off/);
+  expect(state()).not.toEqual(before);
+  return { ...club, state, before };
+}
+
+test("a rollback calls off a stalled migration, and restores its rows without a down", async () => {
+  const { machine, run, state, before, timers } = await stalled();
+  await machine.upgrade(1);
+  expect([state(), timers(), machine.figures.timers]).toEqual([before, [], 0]);
+  expect(await run(({ version, tables }) => [version, tables.users.size])).toEqual([1, 5]);
+});
+
+test("changed hears of the restored rows, and the sum that it keeps is restored once", async () => {
+  const own: Own = {
+    changed: {
+      counts({ before, after, row }, { tables, work }) {
+        if (row["id"] === SUM) return;
+        const paid = Number(tables.counts.get(SUM)?.["paid"] ?? 0) + Number(after?.["paid"] ?? 0);
+        tables.counts.put(count(SUM, { paid: Math.max(0, paid - Number(before?.["paid"] ?? 0)) }));
+        work.inOrder("mirror", mail(`${row["id"]}=${row["paid"]}`));
+      },
+    },
+  };
+  const { machine, state, before, drain } = await stalled(own);
+  await machine.upgrade(1);
+  expect(state()).toEqual(before);
+  const mirror = new Map((await drain()).map((text) => String(text).split("=") as [string, string]));
+  expect([...mirror.values()]).toEqual(["1", "2", "3", "4", "5"]);
+});
+
+test("an operator's repairs of closed tables are undone too", async () => {
+  const { machine, operator, state, before } = await stalled();
+  await operator.put("counts", count(9));
+  await operator.delete("counts", 5);
+  await operator.put("counts", count(5, { paid: 7 }));
+  await machine.upgrade(1);
+  expect(state()).toEqual(before);
+});
+
+test("what has waited runs in the former version, on the restored rows", async () => {
+  const tick: NonNullable<Own["timers"]>["tick"] = (_, { tables, version }) =>
+    tables.counts.put(count(9, { paid: tables.counts.get(2)?.["paid"], owed: version }));
+  const { machine, run, rows } = await stalled({ timers: { tick } });
+  await run(({ timers, atUnixMs }) => timers.tick.set(1, atUnixMs + 1));
+  await machine.advance(5);
+  await machine.upgrade(1);
+  expect(rows("counts").at(-1)).toMatchObject({ id: 9, paid: 2, owed: 1 });
+});
+
+test("it is refused if commands have since written what the former version cannot hold", async () => {
+  const stalling: Step = (row, context) => {
+    if (row["id"] === 5 && context.atUnixMs > START) throw new Error("not five");
+    users(row, context);
+  };
+  const { machine, run, rows } = await stalled({}, { users: stalling });
+  await run(({ tables }) => tables.counts.put(count(1, { note: "new" })));
+  await expect(machine.upgrade(1)).rejects.toThrow("its note would be lost");
+  await machine.upgrade(1, { acceptLoss: true });
+  expect([rows("users").length, rows("people"), rows("counts")[0]?.["note"]]).toEqual([5, [], undefined]);
+});
+
+test("a table that changed writes during a migration is closed, so nobody sees half of a sum", async () => {
+  const own: Own = {
+    changed: { people: (_, { tables }) => tables.counts.put(count(9, { paid: tables.people.size })) },
+  };
+  const stalling: Step = (row, context) => {
+    if (row["id"] === 5 && context.atUnixMs > START) throw new Error("not five");
+    users(row, context);
+  };
+  const { machine, run, state, before } = await stalled(own, { users: stalling });
+  await expect(run(({ tables }) => tables.counts.get(9))).rejects.toThrow("the table counts is being migrated");
+  await machine.upgrade(1);
+  expect(state()).toEqual(before);
+});

@@ -1,0 +1,62 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { connect } from "hawser/client";
+import { type ConsensusEngine, startServer } from "hawser/server";
+import { expect, onTestFinished, test } from "vitest";
+import { build, clubOf, count, type Own, runner, schemaOf } from "../support/club.ts";
+import { SharedLog } from "../support/shared-log.ts";
+import { slowed } from "../support/slowed-engine.ts";
+
+const built = await build(schemaOf(2));
+const own: Own = { migrations: { 2: { up: { users: (row, { tables }) => tables.people.put(row) }, down: {} } } };
+
+/** An engine whose commits return some turns before their entries are applied. */
+function late(engine: ConsensusEngine): ConsensusEngine {
+  const wrapped = slowed(engine, nextTurn);
+  wrapped.start = (application) =>
+    engine.start({
+      ...application,
+      async onEntry(entry) {
+        for (let turn = 0; turn < 4; turn++) await nextTurn();
+        return application.onEntry(entry);
+      },
+    });
+  return wrapped;
+}
+
+test.each([false, true])("commands keep their order through a migration; a change of leader: %s", async (changes) => {
+  const log = new SharedLog("a");
+  const start = async (memberId: string) => {
+    const server = await startServer({
+      memberId,
+      address: "tcp://127.0.0.1:0",
+      engine: late(log.member(memberId)),
+      stateMachine: clubOf(built, own, { oldestVersion: 1 }),
+      limits: { rowsRewrittenPerEntryMax: 1, batchRecordsMax: 2, runCommandsMax: 2 },
+      onReport() {},
+    });
+    onTestFinished(() => server.stop());
+    return server;
+  };
+  const [a, b] = [await start("a"), await start("b")];
+  await a.upgrade({ version: 1 }).catch(() => "the log takes no snapshot");
+  await using client = await connect({ members: { a: a.address, b: b.address }, codec: built.clientCodec(1) });
+  const run = runner((command) => client.submit(command));
+  await run(({ tables }) => Array.from({ length: 40 }, (_, id) => tables.users.put({ id, mail: `m${id}` })));
+  const upgrade = a.upgrade().catch(() => "the log takes no snapshot");
+  const calls = [];
+  for (let number = 0; number < 120; number++) {
+    calls.push(
+      run(({ tables, version }) => {
+        // Only every seventh command uses the closed table, so the others could pass it.
+        if (number % 7 === 3) tables[version === 1 ? "users" : "people"].has(version === 1 ? 0 : "m0");
+        tables.counts.put(count(tables.counts.size, { paid: number, owed: version }));
+      }),
+    );
+    await nextTurn();
+    if (changes && number === 60) await log.lead("b");
+  }
+  await Promise.all([upgrade, ...calls]);
+  const rows = [...((changes ? b : a).inspect()?.rows("counts") ?? [])];
+  expect(rows.map(({ paid }) => paid)).toEqual(calls.map((_, number) => number));
+  expect(rows.filter(({ owed }) => owed === 2).length).toBeGreaterThan(60);
+});
