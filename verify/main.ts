@@ -12,7 +12,6 @@ const programs: Readonly<Record<string, () => Promise<unknown>>> = {
   simulate: () => import("./simulator/simulate.ts"),
   "simulate-etcd": () => import("./etcd-simulation/simulate.ts"),
   "simulate-mutations": () => import("./simulator/mutation-table.ts"),
-  soak: () => import("./soak/main.ts"),
   tests: () => import("./runs/tests.ts"),
 };
 

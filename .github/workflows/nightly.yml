@@ -48,4 +48,3 @@ jobs:
           path: |
             verify/fuzz/findings
             /tmp/hawser-nemesis-*
-            /tmp/hawser-soak-*

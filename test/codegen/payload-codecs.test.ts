@@ -8,8 +8,8 @@ import { afterAll, expect, expectTypeOf, test } from "vitest";
 import { generate } from "../../codegen/generate.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import type * as tickets from "../../examples/tickets/generated/codec.ts";
-import { clientCodec, serverCodec, serverRequestMessageCodec } from "../../verify/soak/generated/codec.ts";
 import { root } from "../support/run-program.ts";
+import { clientCodec, serverCodec, serverRequestMessageCodec } from "./generated/codec.ts";
 
 /** Tests the codec objects that `hawser generate` writes for clients and state machines. */
 const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));
@@ -116,7 +116,7 @@ test("a schema without families of a session has no codec for either side of one
 
 test("a program that does not use them has none of them in its bundle", () => {
   const program = (names: string) =>
-    `export { ${names} } from ${JSON.stringify(join(root, "verify/soak/generated/codec.ts"))};`;
+    `export { ${names} } from ${JSON.stringify(join(root, "test/codegen/generated/codec.ts"))};`;
   const bundled = (names: string) => {
     const stdin = { contents: program(names), resolveDir: root };
     const conditions = ["hawser-source"];

@@ -5,12 +5,12 @@ import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, test } from "vitest";
 import { Counter } from "../../examples/counter/counter.ts";
 import { serverCodec } from "../../examples/counter/generated/codec.ts";
+import { MadeUpDisk } from "../support/made-up-disk.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { anySeed } from "../support/seed.ts";
 import { seededRandom } from "../support/seeded-random.ts";
 import { makeDirectory } from "./data-directory.ts";
 import { compiledLibrary } from "./holder.ts";
-import { MadeUpDisk } from "./made-up-disk.ts";
 
 test.for(["start", "upgrade"])(
   "an end at any write of the change to format 2 by %s loses nothing",

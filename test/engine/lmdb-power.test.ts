@@ -2,12 +2,12 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { tries } from "../support/effort.ts";
+import { MadeUpDisk } from "../support/made-up-disk.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { anySeed } from "../support/seed.ts";
 import { seededRandom } from "../support/seeded-random.ts";
 import { makeDirectory, startEngine } from "./data-directory.ts";
 import { compiledLibrary } from "./holder.ts";
-import { MadeUpDisk } from "./made-up-disk.ts";
 
 // A process notes each write and flush. From these notes the test makes disks as power cuts may leave them.
 

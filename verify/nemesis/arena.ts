@@ -1,195 +1,222 @@
-import { generateKeyPair } from "hawser/keys";
-import { freePorts } from "../../examples/cluster/etcd-process.ts";
-import { TcpProxy } from "../../test/support/proxy.ts";
-import { ClientGroup } from "./client-group.ts";
+import { execFile } from "node:child_process";
+import { appendFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { sourceFlags } from "../../test/support/node-flags.ts";
 import type { EtcdCluster } from "./etcd-cluster.ts";
-import { readOverHttp } from "./http-reads.ts";
-import type { ClientSettings, ServerSettings } from "./process-messages.ts";
-import type { RunRecord } from "./run-record.ts";
-import { type MemberState, ServerMember } from "./server-member.ts";
+import { Server, type ServerOwner, type ServerSettings } from "./server.ts";
 
-/** The parts of an arena. */
 export interface ArenaOptions {
-  readonly etcd: EtcdCluster;
-  readonly record: RunRecord;
-  readonly seed: number;
-  /** The directory for logs. */
   readonly directory: string;
-  /** The prefix of the servers' keys in etcd. */
-  readonly prefix: string;
-  readonly skipsBarrier: ServerSettings["skipsBarrier"];
-  /** Whether servers keep snapshots on their own disks. Otherwise the snapshots are in etcd. */
+  /** `undefined` for one server on LMDB. */
+  readonly etcd: EtcdCluster | undefined;
+  /** Whether the members of a cluster keep their snapshots on their own disks, and not in etcd. */
   readonly keepsSnapshots: boolean;
-  /** Values for single servers that differ from the default. */
-  readonly electionTimeoutMs?: Readonly<Record<string, number>>;
-  readonly clients: readonly Pick<ClientSettings, "does" | "isImpatient" | "isPage">[];
+  /** How long the nemesis waits for anything that must happen. */
+  readonly patienceMs: number;
+  trouble(text: string): void;
 }
 
-/** Servers on an etcd cluster with their clients. Every link between them can be broken. */
-export class Arena implements AsyncDisposable {
-  readonly etcd: EtcdCluster;
-  readonly record: RunRecord;
-  readonly servers: readonly ServerMember[];
-  /** The direct addresses of the servers by name, without the links. */
-  readonly addresses: Readonly<Record<string, string>>;
+export interface CommandResult {
+  readonly isOk: boolean;
+  readonly output: string;
+  readonly errors: string;
+}
+
+/** The roles of the users. Clients over TCP have no user. */
+export const ROLES = { ann: "user", bob: "user", eve: "user", page: "user", web: "worker" } as const;
+export type User = keyof typeof ROLES;
+
+export function tokenOf(user: User | "operator"): string {
+  return user.repeat(12);
+}
+
+/** The servers of a run, with the tools of their operator. */
+export class Arena implements ServerOwner, AsyncDisposable {
+  readonly directory: string;
+  readonly etcd: EtcdCluster | undefined;
+  readonly servers: Server[] = [];
+  readonly archive: string;
+  readonly trouble: (text: string) => void;
   readonly #options: ArenaOptions;
-  /** The links from each server to the members of etcd, in their order. */
-  readonly #etcdLinks: ReadonlyMap<string, readonly TcpProxy[]>;
-  /** The links to each server from the clients, in their order, and then from those of the chores. */
-  readonly #clientLinks: ReadonlyMap<string, readonly TcpProxy[]>;
-  readonly #httpAddresses: readonly string[];
-  readonly #readsStopped = new AbortController();
-  #reading: Promise<unknown> | undefined;
-  #groups: readonly ClientGroup[] = [];
-  /** The session ids of the clients at the beginning. */
-  sessionIds: readonly string[] = [];
-  /** The version of the state machine that the last upgrade has put in force. */
-  version = 1;
+  /** Each restore and each move fills a new store. */
+  #store = 0;
+  #hasStore = false;
 
-  /** Creates the links, without starting any process. */
-  static async create(options: ArenaOptions): Promise<Arena> {
-    const ports = await freePorts(SERVERS.length * 4);
-    const gatewayPorts = { http: ports.splice(-SERVERS.length), members: ports.splice(-SERVERS.length) };
-    const webPorts = ports.splice(SERVERS.length);
-    const etcdLinks = new Map<string, readonly TcpProxy[]>();
-    const clientLinks = new Map<string, readonly TcpProxy[]>();
-    for (const [at, name] of SERVERS.entries()) {
-      const toEtcd = options.etcd.clientPorts.map((port) => TcpProxy.start(port));
-      etcdLinks.set(name, await Promise.all(toEtcd));
-      const clients = [...options.clients, ...Array.from({ length: CHORE_CLIENTS }, () => ({ isPage: false }))];
-      const toServer = clients.map(({ isPage }) => TcpProxy.start((isPage ? webPorts : ports)[at] ?? 0));
-      clientLinks.set(name, await Promise.all(toServer));
-    }
-    const addresses = Object.fromEntries(SERVERS.map((name, at) => [name, `tcp://127.0.0.1:${ports[at]}`]));
-    const webAddresses = new Map(SERVERS.map((name, at) => [name, `ws://127.0.0.1:${webPorts[at]}`]));
-    return new Arena(options, addresses, webAddresses, gatewayPorts, etcdLinks, clientLinks);
+  static async start(options: ArenaOptions): Promise<Arena> {
+    const arena = new Arena(options);
+    const users = Object.keys(ROLES) as User[];
+    writeFileSync(join(arena.directory, "users"), users.map((user) => `${user} ${tokenOf(user)}\n`).join(""));
+    const claims = Object.fromEntries(users.map((user) => [`user ${user}`, { role: ROLES[user] }]));
+    writeFileSync(join(arena.directory, "claims.json"), JSON.stringify(claims));
+    for (const name of options.etcd === undefined ? ["node-1"] : ["a", "b", "c"])
+      arena.servers.push(await Server.create(name, options.etcd?.clientPorts ?? [], arena));
+    return arena;
   }
 
-  private constructor(
-    options: ArenaOptions,
-    addresses: Readonly<Record<string, string>>,
-    webAddresses: ReadonlyMap<string, string>,
-    gatewayPorts: Readonly<Record<"http" | "members", readonly number[]>>,
-    etcdLinks: ReadonlyMap<string, readonly TcpProxy[]>,
-    clientLinks: ReadonlyMap<string, readonly TcpProxy[]>,
-  ) {
-    const { etcd, record, directory, prefix, skipsBarrier, keepsSnapshots, electionTimeoutMs = {} } = options;
+  private constructor(options: ArenaOptions) {
     this.#options = options;
-    this.etcd = etcd;
-    this.record = record;
-    this.addresses = addresses;
-    this.#etcdLinks = etcdLinks;
-    this.#clientLinks = clientLinks;
-    this.#httpAddresses = gatewayPorts.http.map((port) => `http://127.0.0.1:${port}`);
-    const members = Object.fromEntries(
-      SERVERS.map((name, at) => [name, `tcp://127.0.0.1:${gatewayPorts.members[at]}`]),
-    );
-    const { publicKey, secretKey } = generateKeyPair();
-    this.servers = SERVERS.map((name, at) => {
-      const settings = {
-        memberId: name,
-        address: addresses[name] ?? "",
-        httpAddress: this.#httpAddresses[at] ?? "",
-        members,
-        keys: { publicKey, secretKey },
-        beginsInFormat1: Math.floor(options.seed / 2) % 2 === 1,
-        webAddress: webAddresses.get(name) ?? "",
-        endpoints: (etcdLinks.get(name) ?? []).map(({ port }) => `http://127.0.0.1:${port}`),
-        prefix,
-        snapshotEntries: SNAPSHOT_ENTRIES,
-        electionTimeoutMs: electionTimeoutMs[name],
-        skipsBarrier,
-        snapshotDirectory: keepsSnapshots ? `${directory}/snapshots-${name}` : undefined,
-      };
-      return new ServerMember(settings, `${directory}/server-${name}.log`, record);
+    this.directory = options.directory;
+    this.etcd = options.etcd;
+    this.archive = join(options.directory, "archive");
+    this.trouble = options.trouble;
+  }
+
+  /** The admin endpoints, as the command `hawser` takes them. */
+  get urls(): string {
+    return this.servers.map(({ ports }) => local(ports.admin)).join();
+  }
+
+  /** The addresses for one group of clients. */
+  members(group: number): Readonly<Record<string, string>> {
+    return Object.fromEntries(this.servers.map(({ name, links }) => [name, links.clients[group % 2]!.address]));
+  }
+
+  /** Starts the servers that are down, and waits until all of them and etcd are ready. */
+  async recover(servers: readonly Server[] = this.servers): Promise<void> {
+    const isReady = async (server: Server) => (await this.ask<{ ready: boolean }>(server, "/readyz"))?.ready;
+    await this.until("all servers are ready", async () => {
+      for (const server of servers) server.start();
+      return (await Promise.all(servers.map(isReady))).every(Boolean) && (await this.etcd?.isWhole()) !== false;
     });
+    this.#hasStore = true;
   }
 
-  /** Starts the clients in two processes, half of them in each. Resolves when every client has a session. */
-  async startClients(): Promise<void> {
-    const { clients, record, seed, directory } = this.#options;
-    const settings = clients.map((client, at): ClientSettings => {
-      return { ...client, number: at + 1, members: this.#membersOf(at, client.isPage ? "ws" : "tcp") };
+  /** A server that says that it leads, with the active version. */
+  async findLeader(among: readonly Server[] = this.servers): Promise<{ server: Server; version: number } | undefined> {
+    const asked = among.map(async (server) => {
+      const answer = await this.ask<{ isLeader: boolean; version: number }>(server, "/api/leader");
+      return answer?.isLeader ? { server, version: answer.version } : Promise.reject(new Error("it does not lead"));
     });
-    const half = Math.ceil(settings.length / 2);
-    const halves = [settings.slice(0, half), settings.slice(half)].filter(({ length }) => length > 0);
-    const started = await Promise.all(
-      halves.map((clients, at) => {
-        return ClientGroup.start({ seed, epoch: record.epoch, clients }, `${directory}/clients-${at}.log`, record);
-      }),
-    );
-    this.#groups = started.map(({ group }) => group);
-    this.sessionIds = started.flatMap(({ sessionIds }) => sessionIds);
-    const { signal } = this.#readsStopped;
-    this.#reading = Promise.all(this.#httpAddresses.map((url, at) => readOverHttp(url, at + 1, seed, record, signal)));
+    return Promise.any(asked).catch(() => undefined);
   }
 
-  /** The addresses of the servers for each client of the chores, over its own links. */
-  get choreMembers(): readonly Readonly<Record<string, string>>[] {
-    return Array.from({ length: CHORE_CLIENTS }, (_, at) => this.#membersOf(this.#options.clients.length + at, "tcp"));
+  async leader(): Promise<Server> {
+    return (await this.until("a server leads", () => this.findLeader())).server;
   }
 
-  /** The server in the newest term that says that it leads. */
-  get leader(): ServerMember | undefined {
-    const leaders = this.servers.filter(({ state, term }) => state === "up" && term !== undefined);
-    return leaders.toSorted((one, other) => (other.term ?? 0) - (one.term ?? 0))[0];
+  async version(): Promise<number> {
+    return (await this.until("a server leads", () => this.findLeader())).version;
   }
 
-  /** The links of one server to all members of etcd, or to one member. */
-  toEtcd(server: string, member?: string): readonly TcpProxy[] {
-    const links = this.#etcdLinks.get(server) ?? [];
-    return links.filter((_, at) => member === undefined || this.etcd.members[at]?.name === member);
-  }
-
-  /** The links of the clients to one server, or to all. */
-  toServer(server?: string): readonly TcpProxy[] {
-    return server === undefined ? [...this.#clientLinks.values()].flat() : (this.#clientLinks.get(server) ?? []);
-  }
-
-  /** Sets whether clients stop cancelling calls early. */
-  setPatience(isPatient: boolean): void {
-    for (const group of this.#groups) group.setPatience(isPatient);
-  }
-
-  /** Stops new calls. Resolves when all existing ones have ended. */
-  async stopClients(): Promise<void> {
-    this.#readsStopped.abort();
-    await Promise.all([this.#reading, ...this.#groups.map((group) => group.stop())]);
-  }
-
-  /**
-   * The states of all servers as soon as they have applied the same number of entries. After a timeout, their current
-   * states.
-   */
-  async statesAtRest(): Promise<readonly MemberState[]> {
-    for (const end = performance.now() + REST_TIMEOUT_MS; ; ) {
-      const states = await Promise.all(this.servers.map((server) => server.tellState()));
-      const isAtRest = new Set(states.map(({ appliedIndex }) => appliedIndex)).size === 1;
-      if (isAtRest || performance.now() > end) return states;
-      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+  /** Reads a path of the admin endpoint. A path with `.jsonl` gives an array. */
+  async ask<Answer>(server: Server, path: string): Promise<Answer | undefined> {
+    try {
+      const headers = { authorization: `Bearer ${tokenOf("operator")}` };
+      const response = await fetch(local(server.ports.admin) + path, { headers, signal: AbortSignal.timeout(10_000) });
+      const text = await response.text();
+      if (!response.ok) return undefined;
+      return path.includes(".jsonl") ? (jsonLines(text) as Answer) : JSON.parse(text);
+    } catch {
+      return undefined;
     }
   }
 
-  /** Closes the sessions of the clients, stops the servers, and closes the links. */
-  async [Symbol.asyncDispose](): Promise<void> {
-    this.#readsStopped.abort();
-    await this.#reading;
-    await Promise.all(this.#groups.map((group) => group.close()));
-    await Promise.all(this.servers.map((server) => server.stop()));
-    const links = [...this.#etcdLinks.values(), ...this.#clientLinks.values()].flat();
-    await Promise.all(links.map((link) => link.close()));
+  /** The leader's rows, jobs or timers. */
+  list<Item>(path: string): Promise<readonly Item[]> {
+    return this.until(`the leader answers ${path}`, async () => this.ask<Item[]>(await this.leader(), path));
   }
 
-  #membersOf(client: number, scheme: "tcp" | "ws"): Readonly<Record<string, string>> {
-    const portOf = (name: string) => this.#clientLinks.get(name)?.[client]?.port;
-    return Object.fromEntries(SERVERS.map((name) => [name, `${scheme}://127.0.0.1:${portOf(name)}`]));
+  /** Runs the command `hawser`, and appends its output to `operator.log`. */
+  hawser(args: readonly string[], input: string = ""): Promise<CommandResult> {
+    const env = { ...process.env, HAWSER_OPERATOR_TOKEN: tokenOf("operator") };
+    const options = { env, timeout: this.#options.patienceMs, maxBuffer: 2 ** 28 };
+    return new Promise((resolve) => {
+      const all = [...sourceFlags, join(import.meta.dirname, "../../cli/main.ts"), ...args];
+      const child = execFile(process.execPath, all, options, (error, output, errors) => {
+        const head = `${new Date().toISOString()} hawser ${args.join(" ")}: ${error?.code ?? error?.signal ?? 0}`;
+        appendFileSync(join(this.directory, "operator.log"), `${head}\n${output.slice(-1_000)}${errors}\n`);
+        resolve({ isOk: error === null, output, errors });
+      });
+      child.stdin?.on("error", () => {}).end(input);
+    });
+  }
+
+  /** Repeats the command until it succeeds, as an operator does after a change of leader. */
+  insist(args: readonly string[], input?: string): Promise<CommandResult> {
+    return this.until(`hawser ${args[0]} succeeds, see operator.log`, async () => {
+      const result = await this.hawser(args, input);
+      return result.isOk && result;
+    });
+  }
+
+  /** Fills a new store from a backup or the archive, and deletes the old one's files. No server may run. */
+  async restore(source: string, ...flags: readonly string[]): Promise<CommandResult> {
+    for (const server of this.servers) this.wipe(server);
+    this.#store += 1;
+    const first = this.settingsOf(this.servers[0]!).variables;
+    const options = {
+      data: first["DATA"],
+      etcd: this.etcd?.members.map(({ clientUrl }) => clientUrl).join(),
+      prefix: first["ETCD_PREFIX"],
+      snapshots: first["SNAPSHOTS"],
+      member: first["SNAPSHOTS"] && first["MEMBER"],
+      "snapshots-address": first["SNAPSHOTS_ADDRESS"],
+    };
+    const place = Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value]));
+    return this.insist(["restore", source, ...place, ...flags]);
+  }
+
+  /** Deletes all that a server has on its disk. */
+  wipe(server: Server): void {
+    rmSync(this.diskOf(server), { recursive: true, force: true });
+  }
+
+  /** Polls until there is a value. Rejects when the patience of the run is used up. */
+  async until<Value>(what: string, poll: () => Promise<Value | false | undefined> | Value | false): Promise<Value> {
+    const { patienceMs } = this.#options;
+    for (const end = performance.now() + patienceMs; performance.now() < end; await delay(POLL_MS)) {
+      const value = await poll();
+      if (value !== undefined && value !== false) return value;
+    }
+    throw new Error(`waited ${patienceMs / 1_000} s in vain until ${what}`);
+  }
+
+  settingsOf(server: Server): ServerSettings {
+    const { name, ports, links, release } = server;
+    const snapshots = { SNAPSHOTS: this.diskOf(server), SNAPSHOTS_ADDRESS: local(ports.snapshots) };
+    const cluster = {
+      ETCD: links.etcd.map(({ port }) => local(port)).join(),
+      ETCD_PREFIX: `store-${this.#store}/`,
+      MEMBER: name,
+      MEMBERS: this.servers.map((member) => `${member.name}=${member.links.members.address}`).join(),
+      ...(this.#options.keepsSnapshots && { ...snapshots, SNAPSHOTS_IN_ETCD: "false" }),
+    };
+    const variables = {
+      ADDRESS: `tcp://127.0.0.1:${ports.tcp}`,
+      HTTP_ADDRESS: local(ports.http),
+      ADMIN_ADDRESS: local(ports.admin),
+      HTTP_USERS: join(this.directory, "users"),
+      CALLER_CLAIMS: join(this.directory, "claims.json"),
+      HAWSER_OPERATOR_TOKEN: tokenOf("operator"),
+      BACKUP_TO: this.archive,
+      MUST_EXIST: this.#hasStore ? "1" : "",
+      // Longer than the nemesis repeats a command. Keys of a day would look like a leak.
+      IDEMPOTENCY_KEPT_MS: String(2 * this.#options.patienceMs),
+      // `ETCD` is also the name of etcd's program for the nemesis itself.
+      ...(this.etcd === undefined ? { DATA: this.diskOf(server), ETCD: "" } : cluster),
+    };
+    return { release, variables, snapshotEntries: SNAPSHOT_ENTRIES };
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all(this.servers.map((server) => server.end("SIGKILL")));
+    await Promise.all(this.servers.flatMap(({ inbound, links }) => [...inbound, ...links.etcd]).map((l) => l.close()));
+  }
+
+  diskOf({ name }: Server): string {
+    return join(this.directory, `disk-${name}`);
   }
 }
 
-const SERVERS: readonly string[] = ["a", "b", "c"];
-/** A small number, so that returning members load a snapshot as often as the log. */
-const SNAPSHOT_ENTRIES = 500;
-/** Two, so that a key and a job can pass from one session to another. */
-const CHORE_CLIENTS = 2;
-const REST_TIMEOUT_MS = 15_000;
+export function local(port: number): string {
+  return `http://127.0.0.1:${port}`;
+}
+
+export function jsonLines<Item>(text: string): Item[] {
+  return text.split("\n").flatMap((line) => (line === "" ? [] : [JSON.parse(line)]));
+}
+
+/** Few enough that a returning member loads a snapshot about as often as it reads the log. */
+const SNAPSHOT_ENTRIES = 1_000;
 const POLL_MS = 100;

@@ -45,7 +45,7 @@ export class EtcdCluster implements AsyncDisposable {
     const initialCluster = names.map((name) => `${name}=${urlOf(name)}`).join(",");
     const members = names.map((name, at) => {
       const ports = portsOf[at] ?? { client: 0, peer: 0, metrics: 0 };
-      const flags = ["--initial-advertise-peer-urls", urlOf(name)];
+      const flags = ["--initial-advertise-peer-urls", urlOf(name), "--auto-compaction-retention", "1m"];
       return new EtcdProcess({ name, directory: join(directory, name), ports, initialCluster, flags });
     });
     const clientPorts = portsOf.map(({ client }) => client);
@@ -128,4 +128,4 @@ async function askStatus({ clientUrl }: EtcdProcess): Promise<EtcdStatus | undef
   }
 }
 
-const STATUS_TIMEOUT_MS = 500;
+const STATUS_TIMEOUT_MS = 2_000;

@@ -1,51 +1,41 @@
-import { clientOf, isAnswered, type Operation } from "./history.ts";
+import { type EventSpan, groupBy } from "./history.ts";
+import type { Operation } from "./porcupine.ts";
 
-/** The effect of a fault on clients, in milliseconds from its beginning. */
-export interface Gap {
-  /** Time until the first answer to any client. */
-  readonly serviceMs: number;
-  /** Time until the first answer to each client that had answers before, in any order. */
-  readonly clientMs: readonly number[];
+/** For each event that came alone: how long none of hawser's clients got an answer, and how long a single one. */
+export function gapTable(events: readonly EventSpan[], operations: readonly Operation[]): string {
+  const answered = operations.filter((operation) => operation.client >= 0 && operation.return !== null);
+  const times = (some: readonly Operation[]) => some.map((operation) => operation.return ?? 0);
+  const everybody = [times(answered)];
+  const clients = [...groupBy(answered, ({ client }) => client).values()].map(times);
+  const rows = [...groupBy(events, ({ name }) => name)].map(([name, spans]) => {
+    const alone = spans.filter(({ isAlone }) => isAlone);
+    const figures = [everybody, clients].flatMap((lists) => {
+      const gaps = alone.flatMap(({ from }) => lists.flatMap((answers) => silenceAfter(from, answers) ?? []));
+      gaps.sort((one, other) => one - other);
+      return [gaps[gaps.length >> 1], gaps.at(-1)].map((ms) =>
+        ms === undefined ? "–" : `${(ms / 1_000).toFixed(2)} s`,
+      );
+    });
+    return [name, String(spans.length), ...figures];
+  });
+  const head = ["event", "times", "nobody answered: median", "  worst", "a client: median", "  worst"];
+  const line = (row: readonly string[]) =>
+    row.map((cell, at) => (at === 0 ? `  ${cell.padEnd(32)}` : cell.padStart(head[at]!.length))).join("  ");
+  return [head, ...rows.sort()].map(line).join("\n");
 }
 
 /**
- * Measures, after each of some instants, how long no client and how long each client got no answer.
- *
- * Answers that are already in transit still arrive after the instant. So the gap is the longest silence that begins
- * within half a second, measured from the instant to its end: a killed leader cannot be replaced sooner. If answers
- * never stopped, the gap is almost zero.
+ * Answers that are in transit still arrive after the instant. So this is the longest silence that begins within half a
+ * second, from the instant to its end. It is `undefined` if the silence began long before, or never ended.
  */
-export function gapsAfter(instants: readonly number[], history: readonly Operation[]): readonly Gap[] {
-  const everybody: number[] = [];
-  const byClient = new Map<number, number[]>();
-  for (const operation of history) {
-    if (operation.return === null || !isAnswered(operation)) continue;
-    everybody.push(operation.return);
-    const own = byClient.get(clientOf(operation)) ?? [];
-    own.push(operation.return);
-    byClient.set(clientOf(operation), own);
-  }
-  for (const answers of [everybody, ...byClient.values()]) answers.sort((one, other) => one - other);
-  return instants.map((instant) => ({
-    serviceMs: silenceAfter(instant, everybody) ?? Number.NaN,
-    clientMs: [...byClient.values()].flatMap((answers) => silenceAfter(instant, answers) ?? []),
-  }));
-}
-
-/** The middle value, or the higher one of two. */
-export function median(values: readonly number[]): number {
-  return values.toSorted((one, other) => one - other)[values.length >> 1] ?? Number.NaN;
-}
-
-/** `undefined` if the silence began long before, or never ended. */
 function silenceAfter(instant: number, answers: readonly number[]): number | undefined {
-  const first = firstAfter(instant, answers);
+  const first = answers.findIndex((at) => at > instant);
   const [last = 0, next] = [answers[first - 1], answers[first]];
-  if (next === undefined || (last < instant - SILENT_BEFORE_US && next > instant + LATE_ANSWERS_US)) return undefined;
+  if (next === undefined || (last < instant - SILENT_BEFORE_MS && next > instant + LATE_ANSWERS_MS)) return undefined;
   let longest = 0;
   let end = instant;
   let before = instant;
-  for (let at = first; before <= instant + LATE_ANSWERS_US; at++) {
+  for (let at = first; before <= instant + LATE_ANSWERS_MS; at++) {
     const answer = answers[at];
     if (answer === undefined) break;
     if (answer - before > longest) {
@@ -54,19 +44,9 @@ function silenceAfter(instant: number, answers: readonly number[]): number | und
     }
     before = answer;
   }
-  return (end - instant) / 1_000;
+  return end - instant;
 }
 
-function firstAfter(instant: number, answers: readonly number[]): number {
-  let [low, high] = [0, answers.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((answers[middle] ?? 0) <= instant) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
-
-const LATE_ANSWERS_US = 500_000;
+const LATE_ANSWERS_MS = 500;
 /** A client that makes many calls a second was already without answers if it had none for a second. */
-const SILENT_BEFORE_US = 1_000_000;
+const SILENT_BEFORE_MS = 1_000;

@@ -1,88 +1,145 @@
-import type { Outcome } from "hawser/client";
-import type { Chance } from "../shared/chance.ts";
+import type { Event } from "./events.ts";
+import type { CommandMessage, Done, Entry, Refused } from "./generated/new/messages.ts";
+
+/** What all features share of a run. Times of the nemesis come from `now`; `atUnixMs` is the service's time. */
+export interface History {
+  /** Each command with an `op`, at that position. Position 0 is empty, because handlers without a command write 0. */
+  readonly calls: (Call | undefined)[];
+  /** What the handlers have done, in order, without the entries that a restore has taken back. */
+  readonly journal: JournalEntry[];
+  readonly events: EventSpan[];
+  readonly restores: Restore[];
+  /** Processes that have failed, and errors that no part of the nemesis expects. */
+  readonly troubles: Finding[];
+}
+
+export type JournalEntry = { -readonly [Field in keyof Entry]: Entry[Field] } & { readAt: number };
+
+/** A command that writes the journal. */
+export type Command = Extract<CommandMessage, { readonly op: number }>;
+export type NewCommand<Each = Command> = Each extends Command ? Omit<Each, "op"> : never;
+
+/** A command with all its tries. Only a command with an idempotency key has several. */
+export interface Call {
+  readonly command: Command;
+  /** The user and role that its handler must see. */
+  by: string;
+  sentAt: number;
+  readonly answers: Answer[];
+  readonly failures: Failure[];
+}
+
+export type Answer = (Done | Refused) & { readonly at: number };
+
+export interface Failure {
+  readonly at: number;
+  readonly outcome: string;
+  /** The status over HTTP, or the code of the client's error. */
+  readonly code: number | string;
+  readonly detail: string;
+}
+
+export interface EventSpan {
+  readonly name: string;
+  readonly kind: Event["kind"];
+  from: number;
+  to: number;
+  /** Whether no other event ran at the same time, so that its effect can be measured. */
+  isAlone: boolean;
+}
+
+export interface Restore {
+  /** A time at which no server ran, and all answers of the old store had arrived. */
+  readonly at: number;
+  /** The last entry of the log that the new store has. */
+  readonly index: number;
+  /** Whether the servers had stopped cleanly, so that nothing may be lost. */
+  readonly isComplete: boolean;
+  /** The new store has all that was acknowledged before this time. */
+  readonly keptUntil: number;
+}
+
+/** The evidence of a violation. */
+export interface Finding {
+  readonly at: number;
+  readonly text: string;
+}
+
+export function emptyHistory(): History {
+  return { calls: [undefined], journal: [], events: [], restores: [], troubles: [] };
+}
+
+/** A monotonic clock in milliseconds, which is near the wall clock. */
+export function now(): number {
+  return performance.timeOrigin + performance.now();
+}
+
+export function finding(at: number, what: string, ...evidence: readonly unknown[]): Finding {
+  return { at, text: [what, ...evidence.map((item) => JSON.stringify(item, withWholeNumbers))].join(" ") };
+}
+
+function withWholeNumbers(_: string, value: unknown): unknown {
+  return typeof value === "number" ? Math.round(value) : value;
+}
+
+/** The number of restores before a time. */
+export function epochAt({ restores }: History, at: number): number {
+  return restores.filter((restore) => restore.at < at).length;
+}
+
+/** The restore that has taken an answer back, if any. */
+export function lostIn({ restores }: History, answer: Answer): Restore | undefined {
+  return restores.find(({ at, index }) => answer.at < at && answer.index > index);
+}
+
+/** Whether everything that was acknowledged at this time must have survived the restores. */
+export function survives({ restores }: History, at: number): boolean {
+  return restores.every((restore) => restore.at < at || at < restore.keptUntil);
+}
+
+export function allCalls({ calls }: History): readonly Call[] {
+  return calls.filter((call) => call !== undefined);
+}
+
+/** The command that has written an entry of the journal, if a command has. */
+export function callOf({ calls }: History, { op, kind }: Entry): Call | undefined {
+  return calls[op]?.command.type === kind ? calls[op] : undefined;
+}
+
+/** The applied commands of one type, in order. */
+export function applied<Type extends Command["type"]>(
+  history: History,
+  type: Type,
+): readonly { readonly entry: JournalEntry; readonly command: Extract<Command, { readonly type: Type }> }[] {
+  return entriesOf(history, type).flatMap((entry) => {
+    const command = callOf(history, entry)?.command as Extract<Command, { readonly type: Type }> | undefined;
+    return command === undefined ? [] : [{ entry, command }];
+  });
+}
+
+export function entriesOf({ journal }: History, ...kinds: readonly string[]): readonly JournalEntry[] {
+  return journal.filter(({ kind }) => kinds.includes(kind));
+}
 
 /**
- * One operation on a register as its client saw it; one line of a history. Times are microseconds of one monotonic
- * clock. Each key is a register that begins with 0. Every write and swap of a run writes a different number.
+ * Whether a command must come after a timer or a job's result that is due. One that waits for the accounts while they
+ * migrate holds up only the commands that use them.
  */
-export interface Operation {
-  /** A process has one operation at a time. If it does not learn the result of an operation, it never appears again. */
-  readonly process: number;
-  readonly f: "write" | "read" | "cas";
-  readonly key: string;
-  /** The written value, the expected and new value of a `cas`, or null for a read. */
-  readonly in: number | readonly [expected: number, written: number] | null;
-  /** The value of a read, or whether a `cas` took effect. `null` for a write, and if the result is unknown. */
-  readonly out: number | boolean | null;
-  readonly invoke: number;
-  /** `null` if the operation may take effect at any time after `invoke`, or never. */
-  readonly return: number | null;
-  /** The outcome and error code that the client got instead of a result. */
-  readonly failure?: { readonly outcome: Outcome; readonly code: string };
+export function mustWait(history: History, entry: Entry, readsAccounts: boolean): boolean {
+  return readsAccounts ? ["Transfer", "Rename"].includes(entry.kind) : callOf(history, entry) !== undefined;
 }
 
-/** Processes are numbered by client: the callers of client 3 are 3,000,001, 3,000,002, … */
-export const PROCESSES_PER_CLIENT = 1_000_000;
-
-/** The client to which an operation belongs. */
-export function clientOf({ process }: Operation): number {
-  return Math.floor(process / PROCESSES_PER_CLIENT);
-}
-
-/** Whether the client learned the result. */
-export function isAnswered(operation: Operation): boolean {
-  return operation.return !== null && operation.failure === undefined;
-}
-
-/** The value that an operation writes, if any. */
-export function writtenBy({ f, in: input }: Operation): number | undefined {
-  if (f === "read") return undefined;
-  return typeof input === "number" ? input : input?.[1];
-}
-
-/** The value that an operation needs in the register: the result of a read, or the expected value of a `cas`. */
-export function lookedForBy({ f, in: input, out }: Operation): number | undefined {
-  if (f === "read") return typeof out === "number" ? out : undefined;
-  return typeof input === "object" && input !== null ? input[0] : undefined;
-}
-
-/**
- * The operations by key that a checker needs. Operations that were not applied, and reads without an answer, are
- * omitted.
- */
-export function registersOf(history: Iterable<Operation>): ReadonlyMap<string, readonly Operation[]> {
-  const byKey = new Map<string, Operation[]>();
-  for (const operation of history) {
-    if (operation.failure?.outcome === "not-applied" || (operation.f === "read" && operation.out === null)) continue;
-    const operations = byKey.get(operation.key) ?? [];
-    operations.push(operation);
-    byKey.set(operation.key, operations);
+export function groupBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): ReadonlyMap<Key, Item[]> {
+  const groups = new Map<Key, Item[]>();
+  for (const item of items) {
+    const group = groups.get(keyOf(item));
+    if (group === undefined) groups.set(keyOf(item), [item]);
+    else group.push(item);
   }
-  return byKey;
+  return groups;
 }
 
-/** One line of a history. */
-export function toLine(operation: Operation): string {
-  return `${JSON.stringify(operation)}\n`;
+/** Each item with the one before it. */
+export function pairs<Item>(items: readonly Item[]): readonly (readonly [before: Item, after: Item])[] {
+  return items.slice(1).map((item, at) => [items[at]!, item]);
 }
-
-/** A description for people: `process 3: cas k7 12 → 15 was true, 1.204 to 1.209 s`. */
-export function describeOperation({ process, f, key, in: input, out, ...times }: Operation): string {
-  const what = typeof input === "object" && input !== null ? input.join(" → ") : input;
-  const result = out === null ? "" : ` ${f === "read" ? "saw" : "was"} ${out}`;
-  const end = times.return === null ? "no answer" : seconds(times.return);
-  return `process ${process}: ${f} ${key}${what === null ? "" : ` ${what}`}${result}, ${seconds(times.invoke)} to ${end}`;
-}
-
-function seconds(microseconds: number): string {
-  return `${(microseconds / 1e6).toFixed(6)} s`;
-}
-
-/** One of the registers that are in use at this time of the history. */
-export function anyRegister(atUs: number, chance: Chance): string {
-  return `r${Math.floor(atUs / REGISTERS_FOR_US)}.${chance.below(REGISTERS)}`;
-}
-
-/** Number of registers in use. After some time others replace them, so that the history of each stays short. */
-const REGISTERS = 24;
-const REGISTERS_FOR_US = 10_000_000;

@@ -1,15 +1,16 @@
 /** The part of `page-client.ts` that runs in the page: one client, whose calls have numbers. */
-import { type Client, type ConnectOptions, connect } from "hawser/client";
-import { clientCodec } from "./generated/codec.ts";
+import { connect } from "hawser/client";
+import { webSocket } from "hawser/transport/websocket";
+import { clientCodec } from "./generated/new/codec.ts";
 import type { PageAnswer, PageCall } from "./page-client.ts";
+import type { WorldClient } from "./world.ts";
 
-let client: Client<typeof clientCodec>;
+let client: WorldClient;
 const aborts = new Map<number, AbortController>();
 
 const functions = {
-  async open(options: Pick<ConnectOptions, "members" | "capabilities">): Promise<string> {
-    client = await connect({ ...options, codec: clientCodec });
-    return client.sessionId;
+  async open({ members, token }: { members: Record<string, string>; token: string }): Promise<void> {
+    client = await connect({ members, transport: webSocket({ token }), codec: clientCodec(1), renewSession: true });
   },
 
   async call({ id, method, value, timeoutMs }: PageCall): Promise<PageAnswer> {
@@ -31,14 +32,6 @@ const functions = {
   abort(id: number): void {
     aborts.get(id)?.abort();
   },
-
-  /** Resolves when the session has ended, with the reason if there is one. */
-  async ended(): Promise<string | undefined> {
-    for await (const status of client.status()) if ("error" in status) return status.error.message;
-    return undefined;
-  },
-
-  close: (): Promise<void> => client.close(),
 };
 
 Object.assign(globalThis, functions);

@@ -1,135 +1,76 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { Chance } from "../shared/chance.ts";
-import type { Arena } from "./arena.ts";
-import { type Fault, type FaultContext, faults, isGentle, move, release } from "./faults.ts";
+import type { Event } from "./events.ts";
+import { now } from "./history.ts";
+import type { World } from "./world.ts";
 
-/** One fault of a run. Times are microseconds of the history's clock. */
-export interface Strike {
-  readonly kind: string;
-  readonly what: string;
-  readonly at: number;
-  /** The time at which the fault ended. */
-  readonly healedAt: number;
-  /** Whether there was no other fault at the same time. Only then can its effects be measured. */
-  readonly isAlone: boolean;
-}
-
-/**
- * Causes faults in an arena, one after the other, in an order that a seed determines, and lets the arena recover in
- * between.
- */
+/** Causes events in an order that a seed determines, and lets the service recover in between. */
 export class Nemesis {
-  readonly strikes: Strike[] = [];
-  readonly #arena: Arena;
+  readonly #world: World;
+  readonly #events: readonly Event[];
   readonly #chance: Chance;
-  readonly #interrupted: AbortSignal;
-  readonly #struck: (kind: string) => void;
-  /** The remaining faults of this round. */
-  #bag: Fault[] = [];
+  readonly #say: (line: string) => void;
+  /** The events that this round still lacks. */
+  #round: Event[] = [];
 
-  /** `struck` is called at the beginning of each fault. */
-  constructor(arena: Arena, seed: number, interrupted: AbortSignal, struck: (kind: string) => void) {
-    this.#struck = struck;
-    this.#arena = arena;
+  constructor(world: World, events: readonly Event[], seed: number, say: (line: string) => void) {
+    this.#world = world;
+    this.#events = events.flatMap((event) => Array.from({ length: event.times ?? 1 }, () => event));
     this.#chance = new Chance(seed);
-    this.#interrupted = interrupted;
+    this.#say = say;
   }
 
-  /** Runs until the time is over. Rejects if the service does not recover after a fault. */
-  async run(seconds: number): Promise<void> {
-    const end = performance.now() + seconds * 1_000;
-    for (let round = 0; performance.now() < end && !this.#interrupted.aborted; round++) {
-      const first = round === 0 ? move : round % ROUNDS_PER_RELEASE === 1 ? release : this.#next();
-      const hasSecond = first === release || (!isGentle(first) && this.#chance.oneIn(ONE_IN_TWO_AT_ONCE));
-      const second = hasSecond ? this.#next() : undefined;
-      if (second === undefined || isGentle(second)) {
-        await this.#strike(first, true);
-        if (second !== undefined) this.#bag.push(second);
-      } else {
-        await Promise.all([this.#strike(first, false), this.#strike(second, false)]);
-      }
-      await this.recovered();
-      // Longer than late answers may take, so that the gaps of two faults do not overlap.
-      await this.#last(600, 1_200);
-    }
+  /** Runs one round of all events, or rounds for a time. Rejects if the service does not recover. */
+  async run(seconds: number | undefined, interrupted: AbortSignal): Promise<void> {
+    const start = now();
+    const isOver = () => (seconds === undefined ? this.#round.length === 0 : now() > start + seconds * 1_000);
+    do {
+      // Memory can only be judged in processes that live long.
+      const sparesServers = this.#world.profile.isSoak && now() > start + (seconds ?? 0) * 250;
+      const fits = (event: Event) => !sparesServers || event.keepsServers === true;
+      if (!this.#round.some(fits)) this.#round = [...this.#events];
+      await delay(this.#chance.wholeBetween(600, sparesServers ? 10_000 : 2_000));
+      const first = this.#take(fits);
+      const isDouble = first?.kind === "fault" && this.#chance.oneIn(5);
+      const second = isDouble ? this.#take((event) => fits(event) && event.kind === "fault") : undefined;
+      const events = [first, second].filter((event) => event !== undefined);
+      await Promise.all(events.map((event) => this.#strike(event, second === undefined)));
+      await this.#world.arena.recover();
+      await this.#world.send({ type: "Note" });
+    } while (!isOver() && !interrupted.aborted);
   }
 
-  /** Resolves when every process runs and clients get answers to new calls. */
-  async recovered(): Promise<void> {
-    const arena = this.#arena;
-    const { record, etcd } = arena;
-    const from = record.now();
-    for (const end = performance.now() + RECOVERY_TIMEOUT_MS; ; await delay(POLL_MS)) {
-      const [isWhole, answered] = [await etcd.isWhole(), record.lastAnsweredCall > from];
-      if (isWhole && answered && arena.leader !== undefined) return;
-      if (performance.now() < end) continue;
-      const what = `etcd is ${isWhole ? "" : "not "}whole, ${arena.leader?.name ?? "nobody"} leads, clients are ${answered ? "" : "not "}answered`;
-      throw new Error(`${RECOVERY_TIMEOUT_MS / 1_000} s after the end of the last fault ${what}`);
-    }
+  #take(fits: (event: Event) => boolean): Event | undefined {
+    const event = this.#chance.pickIfAny(this.#round.filter(fits));
+    if (event !== undefined) this.#round.splice(this.#round.indexOf(event), 1);
+    return event;
   }
 
-  async #strike(fault: Fault, isAlone: boolean): Promise<void> {
-    const { record } = this.#arena;
-    const isPatient = isGentle(fault);
-    this.#struck(fault.kind);
-    if (isPatient) {
-      this.#arena.setPatience(true);
-      await delay(LONGEST_IMPATIENCE_MS);
-    }
-    let at = record.now();
-    let what = "";
-    await fault.run(
-      this.#context((struck) => {
-        what = struck;
-        at = record.now();
-        record.note(`${fault.kind}: ${what}`);
-      }),
-    );
-    // Calls from the time of the fault must be answered too, so clients only cancel calls again after that.
-    if (isPatient) await this.recovered();
-    this.strikes.push({ kind: fault.kind, what, at, healedAt: record.now(), isAlone });
-    record.note(`${fault.kind}: put right`);
-    if (isPatient) this.#arena.setPatience(false);
-  }
-
-  #context(strikes: FaultContext["strikes"]): FaultContext {
-    const arena = this.#arena;
-    return {
-      arena,
-      chance: this.#chance,
-      leader: () => found("server leads", async () => arena.leader),
-      etcdLeader: () => found("member of etcd leads", () => arena.etcd.leader()),
-      last: (minMs, maxMs) => this.#last(minMs, maxMs),
-      strikes,
-    };
-  }
-
-  #next(): Fault {
-    if (this.#bag.length === 0)
-      this.#bag = faults.flatMap((fault) => Array.from({ length: fault.times ?? 1 }, () => fault));
-    const [next] = this.#bag.splice(this.#chance.below(this.#bag.length), 1);
-    if (next === undefined) throw new Error("there is no fault");
-    return next;
-  }
-
-  async #last(minMs: number, maxMs: number): Promise<void> {
-    await delay(this.#chance.wholeBetween(minMs, maxMs), undefined, { signal: this.#interrupted }).catch(() => {});
+  async #strike(event: Event, isAlone: boolean): Promise<void> {
+    const world = this.#world;
+    const { name, kind } = event;
+    // An event draws as often as its timing demands, which must not change the order of later events.
+    const chance = new Chance(this.#chance.below(2 ** 30));
+    const span = { name, kind, from: now(), to: Number.POSITIVE_INFINITY, isAlone };
+    world.history.events.push(span);
+    this.#say(isAlone ? name : `+ ${name}`);
+    await event.run({
+      world,
+      arena: world.arena,
+      chance,
+      last: (minMs, maxMs) => delay(chance.wholeBetween(minMs, maxMs)),
+      strikes: (what) => {
+        span.from = now();
+        this.#say(`    ${what}`);
+      },
+      another: async (...kinds) => {
+        const other = this.#chance.pickIfAny(this.#events.filter((candidate) => kinds.includes(candidate.kind)));
+        if (other === undefined) return;
+        span.isAlone = false;
+        await this.#strike(other, false);
+        await world.arena.recover();
+      },
+    });
+    span.to = now();
   }
 }
-
-async function found<Item>(what: string, look: () => Promise<Item | undefined>): Promise<Item> {
-  for (const end = performance.now() + RECOVERY_TIMEOUT_MS; performance.now() < end; await delay(POLL_MS)) {
-    const item = await look();
-    if (item !== undefined) return item;
-  }
-  throw new Error(`no ${what} after ${RECOVERY_TIMEOUT_MS / 1_000} s`);
-}
-
-/** One in this many faults comes together with another one. */
-const ONE_IN_TWO_AT_ONCE = 5;
-/** The second round is a release, and after it one in this many. */
-const ROUNDS_PER_RELEASE = 8;
-const RECOVERY_TIMEOUT_MS = 30_000;
-const POLL_MS = 50;
-/** After this time there are no calls left that would be cancelled early. */
-const LONGEST_IMPATIENCE_MS = 1_600;

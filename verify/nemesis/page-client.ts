@@ -1,10 +1,12 @@
 import { fileURLToPath } from "node:url";
-import { type CallOptions, type Client, RequestError, SessionError } from "hawser/client";
+import { type CallOptions, RequestError, SessionError } from "hawser/client";
+import { chromiumPath } from "../../test/support/chromium.ts";
 import { type PageProgram, runInPage } from "../../test/support/page.ts";
-import type { clientCodec } from "./generated/codec.ts";
+import { tokenOf } from "./arena.ts";
+import type { World, WorldClient } from "./world.ts";
 
-/** What the fault test uses of a client. */
-export type RegistersClient = Pick<Client<typeof clientCodec>, "sessionId" | "submit" | "query" | "close">;
+/** What the registers use of a client. */
+export type RegistersClient = Pick<WorldClient, "submit" | "query">;
 
 /** One call, on its way into the page. */
 export interface PageCall {
@@ -25,44 +27,33 @@ export type PageAnswer =
       };
     };
 
-/** A client in a web page, which is used from here. Its times include the way into the page and back. */
-export class PageClient implements RegistersClient {
-  readonly sessionId: string;
+/** Opens a client in a web page, over WebSocket. Without Chromium there is none, which on CI is a failure. */
+export async function openPage(world: World): Promise<RegistersClient | undefined> {
+  if (chromiumPath === undefined && process.env["CI"] !== "true") return undefined;
+  const program = await runInPage(fileURLToPath(new URL("in-page.ts", import.meta.url)));
+  world.atEnd(async () => program[Symbol.asyncDispose]());
+  const addresses = world.arena.servers.map(({ name, links }) => [name, `ws://127.0.0.1:${links.http.port}/hawser`]);
+  await run(program, "open", { members: Object.fromEntries(addresses), token: tokenOf("page") });
+  return new PageClient(program);
+}
+
+/** The times of its calls include the way into the page and back. */
+class PageClient implements RegistersClient {
   readonly #program: PageProgram;
   #lastId = 0;
 
-  /** `ended` is called if the session ends by itself. */
-  static async connect(
-    options: { readonly members: Readonly<Record<string, string>>; readonly capabilities: object },
-    ended: (reason: string) => void,
-  ): Promise<PageClient> {
-    const program = await runInPage(fileURLToPath(new URL("in-page.ts", import.meta.url)));
-    const client = new PageClient(program, await run<string>(program, "open", options));
-    run<string | undefined>(program, "ended").then(
-      (reason) => reason !== undefined && ended(reason),
-      () => {},
-    );
-    return client;
-  }
-
-  private constructor(program: PageProgram, sessionId: string) {
+  constructor(program: PageProgram) {
     this.#program = program;
-    this.sessionId = sessionId;
   }
 
   submit: RegistersClient["submit"] = (command, options) => this.#call("submit", command, options);
 
   query: RegistersClient["query"] = (query, options) => this.#call("query", query, options);
 
-  async close(): Promise<void> {
-    await run(this.#program, "close");
-    await this.#program[Symbol.asyncDispose]();
-  }
-
   async #call<Result>(method: PageCall["method"], value: unknown, options: CallOptions = {}): Promise<Result> {
     this.#lastId += 1;
     const id = this.#lastId;
-    const abort = () => void run(this.#program, "abort", id);
+    const abort = () => void run(this.#program, "abort", id).catch(() => {});
     options.signal?.addEventListener("abort", abort, { once: true });
     const call: PageCall = { id, method, value, timeoutMs: options.timeoutMs };
     const answer = await run<PageAnswer>(this.#program, "call", call);

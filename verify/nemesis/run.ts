@@ -1,118 +1,90 @@
-import { chromiumPath } from "../../test/support/chromium.ts";
-import { Arena, type ArenaOptions } from "./arena.ts";
-import { ChoreClients } from "./chore-clients.ts";
-import { type ChoreHistory, checkChores } from "./chore-verdict.ts";
-import { Nemesis, type Strike } from "./nemesis.ts";
-import { readEverything } from "./observer.ts";
-import type { Porcupine } from "./porcupine.ts";
-import {
-  checkGentleFaults,
-  checkJournal,
-  checkStates,
-  type Judgement,
-  judge,
-  type Violation,
-  violation,
-} from "./verdict.ts";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { Chance } from "../shared/chance.ts";
+import { Arena } from "./arena.ts";
+import { EtcdCluster } from "./etcd-cluster.ts";
+import { commonEvents } from "./events.ts";
+import { features } from "./features/index.ts";
+import { emptyHistory, type Finding, type History, now } from "./history.ts";
+import { Nemesis } from "./nemesis.ts";
+import { type Profile, World } from "./world.ts";
 
-/** The settings of a run. */
-export interface RunOptions extends Pick<ArenaOptions, "etcd" | "record" | "seed" | "directory"> {
-  readonly seconds: number;
-  readonly clients: number;
-  readonly porcupine: Porcupine | undefined;
+export interface RunOptions extends Profile {
+  readonly seed: number;
+  /** `undefined` for one round of all events. */
+  readonly seconds: number | undefined;
+  /** The names of the events to draw from. Default: all. */
+  readonly only: readonly string[] | undefined;
   readonly interrupted: AbortSignal;
-  /** Called at the beginning of each fault. */
-  readonly struck: (kind: string) => void;
 }
 
-/** The result of a run. */
-export interface RunResult {
-  readonly strikes: readonly Strike[];
-  readonly violations: readonly Violation[];
-  /** `undefined` if the run did not finish. */
-  readonly judgement: Judgement | undefined;
-  readonly journalLength: number;
-  /** `undefined` if the run did not finish. */
-  readonly chores?: ChoreHistory;
-}
-
-/** Causes faults in a cluster for a while, lets it recover, and checks all guarantees. */
-export async function runFaults(options: RunOptions): Promise<RunResult> {
-  const { etcd, record, seed, directory, porcupine } = options;
-  // On CI a missing browser is a failure.
-  const hasBrowser = chromiumPath !== undefined || process.env["CI"] === "true";
-  const clients = Array.from({ length: options.clients }, (_, at) => {
-    return { does: "everything", isImpatient: at % 2 === 1, isPage: at === 0 && hasBrowser } as const;
-  });
-  await using arena = await Arena.create({
-    etcd,
-    record,
-    seed,
-    directory,
-    prefix: "run/",
-    skipsBarrier: undefined,
-    keepsSnapshots: seed % 2 === 0,
-    clients,
-  });
-  const nemesis = new Nemesis(arena, seed, options.interrupted, options.struck);
-  let journal: readonly number[] = [];
-  let chores: ChoreHistory;
-  const states: Violation[] = [];
-  try {
-    await Promise.all(arena.servers.map((server) => server.start()));
-    await arena.startClients();
-    await nemesis.recovered();
-    chores = await withChores(arena, seed, () => nemesis.run(options.seconds));
-    journal = await readEverything(arena);
-    const before = await arena.statesAtRest();
-    // Check the state again after loading it from the store.
-    await Promise.all(arena.servers.map((server) => server.kill()));
-    await Promise.all(arena.servers.map((server) => server.start()));
-    states.push(...checkStates([...before, ...(await arena.statesAtRest())], arena));
-  } catch (error) {
-    record.trouble(error instanceof Error ? error.message : String(error));
-    const violations = violation("the service comes back", record.troubles);
-    return { strikes: nemesis.strikes, violations, judgement: undefined, journalLength: 0 };
+/** Runs the service through events, prints what has happened, and returns the names of the checks that have failed. */
+export async function run(engine: "lmdb" | "etcd", directory: string, options: RunOptions): Promise<readonly string[]> {
+  const { seed, only, patienceMs } = options;
+  mkdirSync(directory);
+  const start = now();
+  const clock = (at: number) => `${((at - start) / 1_000).toFixed(1).padStart(7)} s`;
+  const say = (line: string) => console.log(`${clock(now())}  ${line}`);
+  const history = emptyHistory();
+  const trouble = (text: string) => {
+    if (history.troubles.push({ at: now(), text }) <= FINDINGS_SHOWN) say(`TROUBLE ${text}`);
+  };
+  const parts = features.map((feature) => ({ feature, seen: feature.nothingSeen() }));
+  const events = [...commonEvents, ...parts.flatMap(({ feature, seen }) => feature.events?.(seen) ?? [])].filter(
+    (event) => (event.engine ?? engine) === engine && (only?.includes(event.name) ?? true),
+  );
+  const violations = new Map<string, readonly Finding[]>();
+  const gaveUp = (error: unknown) => {
+    say(`TROUBLE ${error}`);
+    violations.set(RECOVERY, [...(violations.get(RECOVERY) ?? []), { at: now(), text: String(error) }]);
+  };
+  {
+    await using etcd =
+      engine === "etcd" ? await EtcdCluster.start(["a", "b", "c"], join(directory, "etcd")) : undefined;
+    await using arena = await Arena.start({ directory, etcd, keepsSnapshots: seed % 2 === 0, patienceMs, trouble });
+    const world = new World(arena, history, options, new Chance(seed + 1));
+    try {
+      await arena.recover();
+      for (const { feature, seen } of parts) await feature.start(world, seen);
+      await new Nemesis(world, events, seed, say).run(options.seconds, options.interrupted).catch(gaveUp);
+      say("the last event is over");
+      await world.stopCallers();
+      for (const { feature, seen } of parts) await feature.settle?.(world, seen);
+    } catch (error) {
+      gaveUp(error);
+      say("the service has not settled, so the checks also name what was still under way");
+    }
+    await world.end();
+    for (const { name, lastLines } of etcd?.members ?? [])
+      writeFileSync(join(directory, `etcd-${name}.log`), lastLines.join("\n"));
   }
-  const judgement = await judge(record.history, porcupine);
-  const violations = [
-    ...judgement.violations,
-    ...checkJournal(record.operations, journal),
-    ...checkChores(chores),
-    ...states,
-    ...violation("followers answer reads", record.followerReads.size > 0 ? [] : ["every read went to a leader"]),
-    ...checkGentleFaults(record.operations, nemesis.strikes),
-    ...violation("no process reports a fault", record.troubles),
-  ];
-  return { strikes: nemesis.strikes, violations, judgement, journalLength: journal.length, chores };
+  writeFileSync(
+    join(directory, "history.json"),
+    JSON.stringify({ start, history, seen: parts.map(({ seen }) => seen) }),
+  );
+  for (const { feature, seen } of parts) {
+    console.log(feature.summary(seen, history));
+    for (const [name, check] of Object.entries(feature.checks)) {
+      const findings = [...check.find(seen, history)];
+      if (findings.length > 0) violations.set(name, findings);
+    }
+  }
+  for (const [name, findings] of violations) {
+    console.log(`\nVIOLATED "${name}", ${findings.length} times`);
+    for (const { at, text } of findings.slice(0, FINDINGS_SHOWN))
+      console.log(`${clock(at)}  after ${eventsAt(history, at)}: ${text.trim().slice(0, 1_000)}`);
+  }
+  console.log(`\n${engine}, seed ${seed}: ${history.events.length} events, ${violations.size} checks violated`);
+  return [...violations.keys()];
 }
 
-/** Runs the chores during the faults, and ends all calls. The last timer must fire in an idle service, under a new leader. */
-async function withChores(arena: Arena, seed: number, faults: () => Promise<void>): Promise<ChoreHistory> {
-  await using clients = await ChoreClients.start(arena.choreMembers, seed, arena.record);
-  await faults();
-  await endOfCalls(Promise.all([arena.stopClients(), clients.stop()]));
-  await clients.settle();
-  await clients.planLast();
-  const { leader } = arena;
-  await leader?.kill();
-  await leader?.start();
-  return await clients.settle();
+/** The events that were under way at a time, or else the last one before it. */
+function eventsAt({ events }: History, at: number): string {
+  const begun = events.filter(({ from }) => from <= at);
+  const names = begun.filter(({ to }) => at <= to).map(({ name }) => name);
+  return names.join(" + ") || (begun.at(-1)?.name ?? "the start");
 }
 
-/**
- * Waits until every call has ended. Without faults this takes at most the time in which a client detects that it must
- * send again.
- */
-async function endOfCalls(calls: Promise<unknown>): Promise<void> {
-  let timer: NodeJS.Timeout | undefined;
-  const timeout = new Promise<never>((_, reject) => {
-    const text = `calls of clients have no answer ${END_TIMEOUT_MS / 1_000} s after the end of the last fault`;
-    timer = setTimeout(() => reject(new Error(text)), END_TIMEOUT_MS);
-  });
-  await Promise.race([calls, timeout]);
-  clearTimeout(timer);
-}
-
-/** A client sends a keep-alive after at most 30 s, and waits 5 s for the answer. */
-const END_TIMEOUT_MS = 45_000;
+/** Violated if the nemesis waits in vain for anything. */
+const RECOVERY = "the service recovers";
+const FINDINGS_SHOWN = 4;

@@ -18,8 +18,9 @@ process.exitCode = await runPlan({
     "npm run verify -- simulate-etcd --mutations --seeds 1500",
     "npm run verify -- simulate-mutations",
     // With an odd seed etcd keeps the snapshots, and with an even one the servers do.
-    "npm run verify -- nemesis --seed 1 --seconds 30",
-    "npm run verify -- nemesis --seed 2 --seconds 30",
+    "npm run verify -- nemesis --seed 1",
+    "npm run verify -- nemesis --seed 2 --engine etcd --seconds 120",
+    "npm run verify -- nemesis --seed 1 --planted",
     "npm run verify -- simulate-etcd --seed 301 --seeds 300",
     "npm run verify -- simulate --seed 81 --seeds 420",
     "npm run verify -- fuzz --seed 1 --inputs 5000",

@@ -18,10 +18,11 @@ export class Searches {
     { seconds: 120, step: (seed) => `HAWSER_SEED=${seed} npm run verify -- conformance --only codecs` },
     { seconds: 240, step: (seed) => `HAWSER_SEED=${seed} HAWSER_EFFORT=2 npx vitest run ${randomTests().join(" ")}` },
     { seconds: 400, step: (seed) => `HAWSER_SEED=${seed} npx vitest run verify/conformance/json-streams` },
-    { seconds: 80, step: (seed) => `npm run verify -- nemesis --seed ${seed} --seconds 45` },
+    { seconds: 80, step: (seed) => `npm run verify -- nemesis --seed ${seed} --engine lmdb --seconds 45` },
+    { seconds: 180, step: (seed) => `npm run verify -- nemesis --seed ${seed} --engine etcd --seconds 120` },
     { seconds: 800, step: (seed) => `HAWSER_SEED=${seed} npm run verify -- conformance --only combinations` },
-    // A shorter soak test says nothing about memory.
-    { seconds: 780, step: (seed) => `npm run verify -- soak --seed ${seed} --minutes 12` },
+    // A shorter soak says nothing about memory.
+    { seconds: 1_260, step: (seed) => `npm run verify -- nemesis --seed ${seed} --soak --seconds 1200` },
   ];
 
   /** The program that has waited longest among those that fit into the time, or `undefined` if none fits. */

@@ -1,0 +1,152 @@
+import type { PromiseName } from "./simulator/violation.ts";
+
+/** The checks of one sentence of docs/explanations/guarantees.md. */
+export interface Evidence {
+  /** Names of checks in `nemesis/features/`. Each has its negative control beside it. */
+  readonly nemesis?: readonly string[];
+  /** A planted bug must break each of these, by the table in README.md. */
+  readonly simulator?: readonly PromiseName[];
+  /** The sentence promises nothing: it names a limit of a guarantee, or points to another page. */
+  readonly isNoPromise?: true;
+}
+
+const noPromise: Evidence = { isNoPromise: true };
+const kept = "answered commands are kept";
+const once = "commands are applied once";
+const inOrder = "a client's commands keep their order";
+const refusedStart = "a damaged or busy directory is refused, and stays as it is";
+const endReason = "a session ends for the right reason";
+
+/** Each sentence above "What is not promised", by its beginning. A row of a table counts as one sentence. */
+export const guarantees: Readonly<Record<string, Evidence>> = {
+  "These hold when": noPromise,
+  "Old peers get less": noPromise,
+  "The threat model": noPromise,
+
+  "An answered command is committed": { nemesis: [kept], simulator: ["answered means committed"] },
+  "A command is applied at most once": {
+    nemesis: [once, "a session's commands count once"],
+    simulator: ["exactly once"],
+  },
+  "Those of one client": { nemesis: [inOrder, "the client waits for a closed table"], simulator: ["order"] },
+  "A failed call reports": { nemesis: ["outcomes are true"], simulator: ["honest outcome"] },
+  "It never guesses": { nemesis: ["outcomes are true"], simulator: ["honest outcome"] },
+  "A refused command stays refused": { nemesis: ["a key gives its first answer"], simulator: ["honest outcome"] },
+  "It sends nothing": {
+    nemesis: ["refused commands change nothing", "rows follow the journal"],
+    simulator: ["changes kept", "handlers obeyed"],
+  },
+  "While an idempotency key is kept": { nemesis: [once, "a key gives its first answer"], simulator: ["idempotency"] },
+  "Another command with the key": { nemesis: ["a key refuses another command"], simulator: ["idempotency"] },
+  "A query sees every command": { nemesis: ["linearizable", "queries are fresh"], simulator: ["linearizable"] },
+  "So does a watch's first answer": { nemesis: ["watches never go back"], simulator: ["watch answers"] },
+  "So does a refusal by the rules": {
+    nemesis: ["no server refuses a caller by an old state", "a ban holds at every server"],
+  },
+  "When changes stop": { nemesis: ["watches catch up"], simulator: ["quiescence"] },
+  "An answer that has read the session": { simulator: ["watch answers"] },
+  "No command or query sees a table halfway": {
+    nemesis: ["nobody sees half a migration", "rows follow the journal"],
+    simulator: ["migrations"],
+  },
+  "Timers and job results that have waited": {
+    nemesis: [
+      "no command overtakes a timer that is due",
+      "timers fire in their order",
+      "no command overtakes an accepted result",
+    ],
+  },
+  "A migration that is called off": {
+    nemesis: [
+      "a stalled migration shows, and can be called off",
+      "rows follow the journal",
+      "changed sees every change",
+    ],
+  },
+
+  "A session survives": { nemesis: ["a session lasts for its lease"], simulator: ["session kept", "lease kept"] },
+  "A handshake that is refused for now": { simulator: ["lease kept"] },
+  "Leases restart": { simulator: ["lease kept"] },
+  "Once the log has a session's end": { simulator: ["end respected"] },
+  "A client that continues its session": {
+    nemesis: ["each command gets its own answer"],
+    simulator: ["honest outcome"],
+  },
+  "Server requests arrive in order": {
+    nemesis: ["server requests arrive once and in order"],
+    simulator: ["server requests"],
+  },
+  "A session ends as `ClientShutdown`": { nemesis: [endReason] },
+  "It ends as `Expired`": { nemesis: [endReason, "a silent session ends"], simulator: ["sessions end"] },
+  "Protocol 1 has two more": noPromise,
+
+  "The service's time never stops": {
+    nemesis: ["time never goes back", "a repeating timer keeps its times, and never stops"],
+    simulator: ["steady time"],
+  },
+  "A timer fires once": {
+    nemesis: ["a timer fires once", "a timer never fires early"],
+    simulator: ["timers", "members agree"],
+  },
+  "A job that is not cancelled": {
+    nemesis: [
+      "a job ends once",
+      "a job has at most its attempts",
+      "an attempt has one worker",
+      "a failure counts, whatever its text",
+    ],
+    simulator: ["attempts"],
+  },
+  "A late report": { nemesis: ["a job ends with the result of its own run"], simulator: ["attempts"] },
+  "One attempt has one worker": { nemesis: ["an attempt has one worker"] },
+  "A result that was acknowledged": { nemesis: ["an accepted result is never lost"] },
+  "If a worker's session ends": { nemesis: ["a job ends once"], simulator: ["attempts"] },
+  "A job in a line": {
+    nemesis: ["jobs of a line run in order", "combined jobs have each part once, in order"],
+    simulator: ["lines"],
+  },
+  "A granted extension holds": { nemesis: ["an extension holds"] },
+  "With system tables, a timer": { simulator: ["events kept"] },
+  "A job whose last attempt fails": { simulator: ["events kept"] },
+
+  "Invalid bytes": {
+    nemesis: ["a call fails only for its own mistake", "no process fails"],
+    simulator: ["fair share"],
+  },
+  "A refusal names the limit": {
+    nemesis: ["a refusal names its limit"],
+    simulator: ["rates", "patience", "quiescence"],
+  },
+  "An error in your own functions": { nemesis: ["an error of a handler reaches its caller", "no process fails"] },
+  "Only an error in `restore`": { nemesis: ["no process fails"] },
+  "Buffers are never shared": { nemesis: ["a call fails only for its own mistake"], simulator: ["honest outcome"] },
+
+  "Each answer waits until": { nemesis: [kept, refusedStart] },
+  "a kill or crash": { nemesis: [kept, once, inOrder, "what was read stays"] },
+  "a power cut": { nemesis: [kept, once, inOrder, "what was read stays"] },
+  "a flipped bit": { nemesis: [refusedStart] },
+  "a second process": { nemesis: [kept, "a displaced server answers nothing"] },
+
+  "What was answered stays answered": { nemesis: [kept], simulator: ["divergence found"] },
+  "The log has a digest": { simulator: ["divergence found", "equal outcomes pass"] },
+  "Every follower and every restart": {
+    nemesis: ["all servers have the same rows"],
+    simulator: ["divergence found", "wrong state kept apart"],
+  },
+  "The check has limits": noPromise,
+  "A state machine by hand": { simulator: ["divergence found"] },
+  "A crashed leader leaves": noPromise,
+  "The next one reports": noPromise,
+  "A member that differs there": noPromise,
+  "A follower finds a difference only": noPromise,
+  "Until then it answers": noPromise,
+  "The answers of queries": noPromise,
+  "A difference in the state": noPromise,
+  "A refusal is compared": { simulator: ["divergence found", "equal outcomes pass"] },
+  "Only a service's change of version": {
+    nemesis: ["the dry run passes a healthy change"],
+    simulator: ["tried first"],
+  },
+  "Nothing checks that": noPromise,
+  "A restore loses": { nemesis: [kept, "the archive has all after a clean stop"] },
+};

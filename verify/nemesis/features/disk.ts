@@ -1,0 +1,123 @@
+/** The data directory of a single server: power cuts, damaged and lost files, and second processes. */
+import { execFileSync } from "node:child_process";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { MadeUpDisk } from "../../../test/support/made-up-disk.ts";
+import type { EventContext } from "../events.ts";
+import type { Feature } from "../feature.ts";
+import { finding, now } from "../history.ts";
+
+interface Seen {
+  /** Starts that must be refused with a code, and change no file. */
+  readonly starts: { readonly at: number; readonly code: string; outcome: string; hasChanged: boolean }[];
+  /** The status that a server has given for a command after another process had taken its directory. */
+  readonly displaced: { readonly at: number; status: number }[];
+}
+
+export const disk: Feature<Seen> = {
+  handlers: {},
+  nothingSeen: () => ({ starts: [], displaced: [] }),
+  async start() {},
+
+  events: (seen) => [
+    { name: "cut-power", kind: "operation", engine: "lmdb", times: 2, run: cutPower },
+    { name: "flip-bit", kind: "operation", engine: "lmdb", run: (context) => damage(context, seen, true) },
+    { name: "lose-file", kind: "operation", engine: "lmdb", run: (context) => damage(context, seen, false) },
+    {
+      name: "start-twice",
+      kind: "operation",
+      engine: "lmdb",
+      keepsServers: true,
+      async run({ arena }) {
+        const outcome = await (await arena.leader()).startRival();
+        seen.starts.push({ at: now(), code: "ERR_DATA_DIRECTORY_IN_USE", outcome, hasChanged: false });
+      },
+    },
+    { name: "take-directory", kind: "operation", engine: "lmdb", run: (context) => takeDirectory(context, seen) },
+  ],
+
+  summary: ({ starts, displaced }) => `disk: ${starts.length} starts to refuse, ${displaced.length} servers displaced`,
+
+  checks: {
+    "a damaged or busy directory is refused, and stays as it is": {
+      find: ({ starts }) =>
+        starts.flatMap((one) => (one.outcome.includes(one.code) && !one.hasChanged ? [] : [finding(one.at, "", one)])),
+      corrupt: ({ starts }) => Object.assign(starts[0]!, { outcome: "it serves" }),
+    },
+    "a displaced server answers nothing": {
+      find: ({ displaced }) => displaced.flatMap((one) => (one.status === 200 ? [finding(one.at, "", one)] : [])),
+      corrupt: ({ displaced }) => Object.assign(displaced[0]!, { status: 200 }),
+    },
+  },
+
+  example(_, { starts, displaced }) {
+    starts.push({ at: 0, code: "ERR_STORE_CORRUPT", outcome: "damaged (ERR_STORE_CORRUPT)", hasChanged: false });
+    displaced.push({ at: 0, status: 503 });
+  },
+};
+
+/** A library notes each write and flush of the server. After a kill, each sector that was not flushed may be lost. */
+async function cutPower({ arena, chance, last }: EventContext): Promise<void> {
+  if (process.platform !== "linux") return;
+  const server = await arena.leader();
+  const [data, library, notes] = [
+    arena.diskOf(server),
+    join(arena.directory, "notes.so"),
+    join(arena.directory, "notes"),
+  ];
+  const source = join(import.meta.dirname, "../../../test/engine/note-writes.c");
+  execFileSync("gcc", ["-shared", "-fPIC", "-o", library, source, "-ldl"]);
+  await server.end("SIGKILL");
+  const before = filesOf(data);
+  server.start({ LD_PRELOAD: library, NOTED: data, NOTES: notes, UV_USE_IO_URING: "0" });
+  await arena.recover();
+  await last(1_000, 4_000);
+  await server.end("SIGKILL");
+  arena.wipe(server);
+  mkdirSync(data);
+  const written = new MadeUpDisk(notes);
+  written.write(data, written.length, chance.next, before);
+}
+
+async function damage({ world, arena, chance }: EventContext, { starts }: Seen, flipsBit: boolean): Promise<void> {
+  const server = await arena.leader();
+  const data = arena.diskOf(server);
+  // Its idempotency key marks a command in the log, or in a snapshot. Other bytes of the files may be out of use.
+  const { command } = await world.send({ type: "Note" });
+  await server.end("SIGKILL");
+  const intact = filesOf(data);
+  const lost = chance.oneOf(".ahead", ".mdb");
+  for (const [name, content] of filesOf(data)) {
+    const mark = `op-${command.op}`;
+    for (let at = content.indexOf(mark); at >= 0; at = content.indexOf(mark)) content[at]! ^= 1;
+    if (flipsBit) writeFileSync(join(data, name), content);
+    else if (name.endsWith(lost)) rmSync(join(data, name));
+  }
+  const damaged = filesOf(data);
+  const outcome = await server.startRival();
+  const after = filesOf(data);
+  const hasChanged =
+    after.size !== damaged.size || [...after].some(([name, bytes]) => !damaged.get(name)?.equals(bytes));
+  starts.push({ at: now(), code: "ERR_STORE_CORRUPT", outcome, hasChanged });
+  for (const [name, content] of intact) writeFileSync(join(data, name), content);
+}
+
+async function takeDirectory({ world, arena }: EventContext, { displaced }: Seen): Promise<void> {
+  const server = await arena.leader();
+  const data = arena.diskOf(server);
+  for (const name of readdirSync(data)) if (name.endsWith(".sock")) rmSync(join(data, name));
+  server.mayFailWith = "ERR_STORE_FAILED";
+  // The second process gives up if the first one saves a snapshot during its start.
+  await server.startRival(async () => {
+    const call = world.newCall("ann", { type: "Note" });
+    await world.tryOverHttp(call, "ann", false);
+    displaced.push({ at: now(), status: call.answers.length > 0 ? 200 : Number(call.failures[0]?.code) });
+  });
+  await server.end("SIGKILL");
+}
+
+/** The files that have data. */
+function filesOf(directory: string): ReadonlyMap<string, Buffer> {
+  const names = readdirSync(directory).filter((name) => name === "data.mdb" || name.endsWith(".ahead"));
+  return new Map(names.map((name) => [name, readFileSync(join(directory, name))]));
+}

@@ -1,0 +1,31 @@
+import type { Feature } from "../feature.ts";
+import { access } from "./access.ts";
+import { accounts } from "./accounts.ts";
+import { commands } from "./commands.ts";
+import { disk } from "./disk.ts";
+import { jobs } from "./jobs.ts";
+import { journal } from "./journal.ts";
+import { memory } from "./memory.ts";
+import { reads } from "./reads.ts";
+import { registers } from "./registers.ts";
+import { sessions } from "./sessions.ts";
+import { stores } from "./stores.ts";
+import { tickets } from "./tickets.ts";
+import { timers } from "./timers.ts";
+
+/** Features start and settle in this order. Timers need an idle service at their end, and the journal is read last. */
+export const features: readonly Feature[] = [
+  accounts,
+  tickets,
+  access,
+  registers,
+  reads,
+  memory,
+  sessions,
+  jobs,
+  timers,
+  commands,
+  disk,
+  stores,
+  journal,
+];

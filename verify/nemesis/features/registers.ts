@@ -1,0 +1,128 @@
+/** Registers that clients write, compare and read all the time: for linearizability, and to measure outages. */
+import type { CallOptions } from "hawser/client";
+import type { Feature } from "../feature.ts";
+import { gapTable } from "../gaps.ts";
+import type { Holds } from "../generated/new/messages.ts";
+import { finding, now } from "../history.ts";
+import type { RegistersClient } from "../page-client.ts";
+import { notLinearizable, type Operation } from "../porcupine.ts";
+import { failureOf, type World } from "../world.ts";
+
+interface Seen {
+  /** Without those that were not applied, and without reads that got no answer. */
+  readonly operations: Operation[];
+}
+
+export const registers: Feature<Seen> = {
+  handlers: {
+    commands: {
+      Write({ key, value }, { tables }) {
+        tables.registers.put({ name: key, n: value });
+        return { type: "Written", isDone: true };
+      },
+      Swap({ key, expected, value }, { tables }) {
+        const isDone = (tables.registers.get(key)?.n ?? 0) === expected;
+        if (isDone) tables.registers.put({ name: key, n: value });
+        return { type: "Written", isDone };
+      },
+    },
+    queries: { Read: ({ key }, { tables }) => ({ type: "Holds", value: tables.registers.get(key)?.n ?? 0 }) },
+  },
+  nothingSeen: () => ({ operations: [] }),
+
+  async start(world, { operations }) {
+    // Servers load this file too, and would take long to load the browser's driver.
+    const { openPage } = await import("../page-client.ts");
+    const impatient = { keepAliveIntervalMs: 1_000, connectionTimeoutMs: 1_000, resendAfterMs: 2_000 };
+    const clients = [
+      await world.connect(),
+      await world.connect(impatient),
+      (await openPage(world)) ?? (await world.connect()),
+    ];
+    const caller = new RegisterCaller(world, operations);
+    for (const [number, client] of clients.entries())
+      for (const _ of [1, 2]) world.caller(120, () => caller.call(client, number));
+    for (const server of world.arena.servers) {
+      world.caller(100, async () => {
+        const [invoke, key, epoch] = [now(), anyKey(world), world.history.restores.length];
+        // The time limit is short, so that a paused server finds new reads when it goes on.
+        const { status, body } = await world.post<Holds>(server, "ann", "/queries/Read", { key }, { timeoutMs: 1_000 });
+        if (status === 200 && epoch === world.history.restores.length)
+          operations.push({ client: -1, f: "read", key, in: null, out: body.value, invoke, return: now() });
+      });
+    }
+  },
+
+  summary({ operations }, { events }) {
+    const unknown = operations.filter((operation) => operation.return === null).length;
+    return `registers: ${operations.length} operations, ${unknown} with an unknown outcome\n${gapTable(events, operations)}`;
+  },
+
+  checks: {
+    linearizable: {
+      find: ({ operations }) =>
+        notLinearizable(operations).map(({ key, verdict }) => {
+          const at = operations.find((operation) => operation.key === key)?.invoke ?? 0;
+          return finding(at, `Porcupine's verdict on the register "${key}" is ${verdict}`);
+        }),
+      corrupt: ({ operations }) => Object.assign(operations[3]!, { out: 1 }),
+    },
+  },
+
+  example(_, { operations }) {
+    const common = { client: 0, key: "r" };
+    operations.push(
+      { ...common, f: "write", in: 1, out: true, invoke: 1, return: 2 },
+      { ...common, f: "cas", in: [1, 2], out: null, invoke: 3, return: null },
+      { ...common, f: "cas", in: [1, 3], out: false, invoke: 4, return: 5 },
+      { ...common, f: "read", in: null, out: 2, invoke: 6, return: 7 },
+    );
+  },
+};
+
+class RegisterCaller {
+  readonly #world: World;
+  readonly #operations: Operation[];
+  /** The last known value of each register, which a swap expects. */
+  readonly #lastSeen = new Map<string, number>();
+  #lastValue = 0;
+
+  constructor(world: World, operations: Operation[]) {
+    this.#world = world;
+    this.#operations = operations;
+  }
+
+  async call(client: RegistersClient, number: number): Promise<void> {
+    const { chance, history } = this.#world;
+    const [invoke, key, epoch, value] = [now(), anyKey(this.#world), history.restores.length, ++this.#lastValue];
+    const [f, expected] = [chance.oneOf<Operation["f"]>("read", "write", "cas"), this.#lastSeen.get(key) ?? 0];
+    const inputs = { read: null, write: value, cas: [expected, value] } as const;
+    const asked = { client: number, f, key, in: inputs[f], invoke };
+    try {
+      const command =
+        f === "cas" ? ({ type: "Swap", key, expected, value } as const) : ({ type: "Write", key, value } as const);
+      const out =
+        f === "read"
+          ? (await client.query({ type: "Read", key }, this.#options())).value
+          : (await client.submit(command, this.#options())).isDone;
+      if (out !== false) this.#lastSeen.set(key, out === true ? value : out);
+      if (epoch === history.restores.length) return void this.#operations.push({ ...asked, out, return: now() });
+    } catch (error) {
+      if (failureOf(error).outcome === "not-applied") return;
+    }
+    if (f !== "read") this.#operations.push({ ...asked, out: null, return: null });
+  }
+
+  /** Some calls are given up early. */
+  #options(): CallOptions {
+    const { chance } = this.#world;
+    if (!chance.oneIn(10)) return {};
+    const afterMs = chance.wholeBetween(1, 1_500);
+    return chance.oneIn(2) ? { timeoutMs: afterMs } : { signal: AbortSignal.timeout(afterMs) };
+  }
+}
+
+/** Registers are replaced after some seconds, so that the history of each stays short, and after each restore. */
+function anyKey({ history, chance }: World): string {
+  return `${history.restores.length}.${Math.floor(performance.now() / 15_000)}.${chance.below(4)}`;
+}

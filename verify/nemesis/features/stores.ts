@@ -1,0 +1,138 @@
+/** The continuous backup, restores and moves, and whether all servers keep running and have the same rows. */
+import { createHash } from "node:crypto";
+import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import type { Arena, CommandResult } from "../arena.ts";
+import type { EventContext } from "../events.ts";
+import type { Feature } from "../feature.ts";
+import { allCalls, finding, lostIn, now } from "../history.ts";
+
+interface Seen {
+  /** A digest of each server's tables at the end, and again after all have loaded the store anew. */
+  readonly digests: string[];
+}
+
+export const stores: Feature<Seen> = {
+  handlers: {},
+  nothingSeen: () => ({ digests: [] }),
+
+  /** No restore may take back what the features have set up. */
+  async start(world) {
+    const { arena } = world;
+    const { index } = (await world.send({ type: "Note" })).answers[0]!;
+    const isShipped = async () => reachedIndex(await arena.insist(["restore", arena.archive, "--check"])) >= index;
+    await arena.until("the archive has the first commands", isShipped);
+  },
+
+  events: () => [
+    { name: "lose-store", kind: "operation", run: (context) => restore(context, "SIGKILL") },
+    { name: "stop-and-restore", kind: "operation", run: (context) => restore(context, "SIGTERM") },
+    { name: "move-store", kind: "operation", run: move },
+  ],
+
+  async settle({ arena }, { digests }) {
+    digests.push(...(await digestsAtRest(arena)));
+    await Promise.all(arena.servers.map((server) => server.end("SIGKILL")));
+    await arena.recover();
+    digests.push(...(await digestsAtRest(arena)));
+    await arena.insist(["restore", arena.archive, "--check"]);
+  },
+
+  summary(_, history) {
+    const lost = allCalls(history).filter(({ answers }) => answers.some((answer) => lostIn(history, answer)));
+    return `stores: ${history.restores.length} restores have taken back ${lost.length} answered commands`;
+  },
+
+  checks: {
+    "no process fails": {
+      find: (_, { troubles }) => troubles,
+      corrupt: (_, { troubles }) => troubles.push(finding(0, "server a has ended")),
+    },
+    "all servers have the same rows": {
+      find: ({ digests }) => (new Set(digests).size > 1 ? [finding(now(), "", digests)] : []),
+      corrupt: ({ digests }) => digests.push("another"),
+    },
+    "the archive has all after a clean stop": {
+      *find(_, history) {
+        for (const call of allCalls(history))
+          if (call.answers.some((answer) => lostIn(history, answer)?.isComplete)) yield finding(call.sentAt, "", call);
+      },
+      corrupt: (_, { restores }) => Object.assign(restores[0]!, { index: 0 }),
+    },
+  },
+
+  example(example, { digests }) {
+    example.command({ type: "Note" });
+    example.history.restores.push({ at: 2_000, index: 1, isComplete: true, keptUntil: 1_000 });
+    digests.push("same", "same");
+  },
+};
+
+/** Deletes the store, and restores the newest state of the archive. */
+async function restore(context: EventContext, signal: "SIGKILL" | "SIGTERM"): Promise<void> {
+  const { world, arena } = context;
+  const { history } = world;
+  const stopMs = await stopAll(arena, signal);
+  const index = reachedIndex(await arena.restore(arena.archive));
+  const kept = allCalls(history).filter(({ answers }) =>
+    answers.some((one) => one.index <= index && !lostIn(history, one)),
+  );
+  const keptUntil = kept.reduce((newest, { sentAt }) => Math.max(newest, sentAt), 0);
+  // A shutdown waits only so long for the archive.
+  history.restores.push({ at: now(), index, isComplete: signal === "SIGTERM" && stopMs < 5_000, keptUntil });
+  while ((history.journal.at(-1)?.index ?? 0) > index) history.journal.pop();
+  world.newestSeq = 0;
+  await startAll(arena);
+}
+
+/** A move loses nothing, and sessions go on. */
+async function move({ arena }: EventContext): Promise<void> {
+  const file = join(arena.directory, "final.backup");
+  await arena.insist(["backup", arena.urls, "--final", "--out", file]);
+  await stopAll(arena, "SIGTERM");
+  await arena.restore(file, "--move");
+  await startAll(arena);
+}
+
+/** Returns how long the leader took to stop. */
+async function stopAll(arena: Arena, signal: "SIGKILL" | "SIGTERM"): Promise<number> {
+  const leader = (await arena.findLeader())?.server;
+  if (signal === "SIGTERM") await Promise.all(arena.servers.map((server) => server !== leader && server.end(signal)));
+  const from = now();
+  await Promise.all(arena.servers.map((server) => server.end(signal)));
+  const stopMs = now() - from;
+  // No answer of the old store may arrive after the restore.
+  await delay(200);
+  for (const link of arena.servers.flatMap(({ inbound }) => inbound)) link.cut();
+  return stopMs;
+}
+
+async function startAll(arena: Arena): Promise<void> {
+  // The archive may end before the last rollback.
+  for (const server of arena.servers) server.release = "new";
+  // The first server may be the only one that has the snapshot.
+  await arena.recover(arena.servers.slice(0, 1));
+  await arena.recover();
+}
+
+function reachedIndex({ output }: CommandResult): number {
+  const index = /state after entry (\d+)/.exec(output.replaceAll(",", ""))?.[1];
+  if (index === undefined) throw new Error(`hawser restore names no entry: ${output}`);
+  return Number(index);
+}
+
+/** A follower may be some entries behind, so this asks again while the digests differ. */
+async function digestsAtRest(arena: Arena): Promise<readonly string[]> {
+  const tables = ["accounts", "totals", "registers", "tickets", (await arena.version()) === 1 ? "memos" : "notes"];
+  let digests: string[] = [];
+  const agree = async () => {
+    const asked = arena.servers.map(async (server) => {
+      const rows = await Promise.all(tables.map((table) => arena.ask(server, `/api/rows.jsonl?table=${table}`)));
+      return rows.includes(undefined) ? server.name : createHash("sha256").update(JSON.stringify(rows)).digest("hex");
+    });
+    digests = await Promise.all(asked);
+    return new Set(digests).size === 1;
+  };
+  await arena.until("the servers agree", agree).catch(() => {});
+  return digests;
+}

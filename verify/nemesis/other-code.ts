@@ -1,0 +1,101 @@
+/** Runs the nemesis in a copy of the repository: with the code of another commit, or with a planted bug. */
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { projectTasks } from "../../cli/project/tasks.ts";
+import { sourceFlags } from "../../test/support/node-flags.ts";
+import { type Edit, edited } from "../shared/mutated-copy.ts";
+
+export interface PlantedBug extends Edit {
+  /** The options of a run that shows the bug. */
+  readonly args: string;
+  /** The check that must fail. */
+  readonly check: string;
+}
+
+const barrier = (name: string) => ({
+  file: "runtime/engine/etcd/etcd-engine.ts",
+  original: `  ${name}(): Promise<{ readonly index: number }> {`,
+  mutated: `  ${name}(): Promise<{ readonly index: number }> {\n    return Promise.resolve({ index: 0 });`,
+});
+
+/** These show that the events and callers reach a bug, which the corrupted examples of the checks cannot. */
+export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
+  "leader-without-barrier": {
+    ...barrier("readBarrier"),
+    args: "--engine etcd --only two-leaders-by-partition,two-leaders-by-pause --seconds 30",
+    check: "linearizable",
+  },
+  "write-without-flush": {
+    file: "runtime/engine/lmdb/write-ahead-disk.ts",
+    original: 'process.platform === "linux" ? constants.O_DSYNC : 0',
+    mutated: "constants.O_NOCTTY",
+    args: "--engine lmdb --only cut-power --patience 30",
+    check: "answered commands are kept",
+  },
+  "follower-without-barrier": {
+    ...barrier("followerBarrier"),
+    args: "--engine etcd --only partition-follower-from-etcd --seconds 10",
+    check: "linearizable",
+  },
+};
+
+/** Servers, clients and the command `hawser` are those of the commit. Its generator also writes the service's code. */
+export function unpackCommit(commit: string, folder: string): void {
+  prepare(folder);
+  const archive = execFileSync("git", ["archive", commit], { cwd: root, maxBuffer: 2 ** 30 });
+  execFileSync("tar", ["-x", "-C", folder, "--exclude", "verify"], { input: archive });
+  copy(NEMESIS, folder);
+  const tasks = projectTasks.filter(({ out }) => out.startsWith("verify/nemesis/"));
+  const more = `(projectTasks as unknown[]).splice(0, Infinity, ...projectTasks.filter(({ out }) => out.startsWith("generated/")), ...${JSON.stringify(tasks)});`;
+  writeFileSync(join(folder, "cli/project/tasks.ts"), more, { flag: "a" });
+  execFileSync(process.execPath, [...sourceFlags, "cli/project/generate.ts"], { cwd: folder });
+}
+
+export function plant(bug: PlantedBug, folder: string): void {
+  prepare(folder);
+  copy([...NEMESIS, "package.json", "cli", "codegen", "generated", "runtime", "schema"], folder);
+  writeFileSync(join(folder, bug.file), edited(readFileSync(join(folder, bug.file), "utf8"), bug));
+}
+
+/** Shows the output of the copy's nemesis, and returns it with the exit code. That run keeps its files in `temporary`. */
+export async function runIn(
+  folder: string,
+  args: readonly string[],
+  temporary: string = tmpdir(),
+): Promise<{ code: number; output: string }> {
+  const all = [...sourceFlags, "verify/nemesis/main.ts", ...args];
+  const child = spawn(process.execPath, all, {
+    cwd: folder,
+    env: { ...process.env, TMPDIR: temporary },
+    stdio: ["ignore", "pipe", "inherit"],
+  });
+  let output = "";
+  child.stdout.setEncoding("utf8").on("data", (text) => {
+    output += text;
+    process.stdout.write(text);
+  });
+  const [code] = await once(child, "close");
+  return { code: code ?? 1, output };
+}
+
+function prepare(folder: string): void {
+  mkdirSync(folder);
+  symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
+}
+
+function copy(paths: readonly string[], folder: string): void {
+  for (const path of paths) cpSync(join(root, path), join(folder, path), { recursive: true });
+}
+
+const root = join(import.meta.dirname, "../..");
+/** The nemesis with all that it imports, but for hawser itself. */
+const NEMESIS = [
+  "verify/nemesis",
+  "verify/shared",
+  "test/support",
+  "test/engine/note-writes.c",
+  ...["cluster/etcd-process.ts", "free-ports.ts", "owned-process.ts"].map((file) => `examples/${file}`),
+];
