@@ -1,10 +1,23 @@
 import { exampleWarnings } from "./example-warnings.ts";
-import type { Diagnostic } from "./schema/diagnostics.ts";
+import { describesService } from "./model/service-model.ts";
+import { type Diagnostic, DiagnosticSink } from "./schema/diagnostics.ts";
 import { lintSchema } from "./schema/lint/lint-schema.ts";
+import { loadSchema } from "./schema/load.ts";
 
-/** What `check` says about a valid schema: the grave lints, and messages without vectors. */
+/** What `check` says about a valid schema: the grave lints, a service without system tables, and messages without vectors. */
 export function schemaWarnings(schema: Parameters<typeof exampleWarnings>[0]): readonly Diagnostic[] {
-  return [...graveLints(schema), ...exampleWarnings(schema)];
+  return [...graveLints(schema), ...systemTablesWarnings(schema), ...exampleWarnings(schema)];
+}
+
+/** D011. It is no lint, because `hawser lint` would then fail for schemas that it has passed. */
+function systemTablesWarnings({ document, text, file }: Parameters<typeof exampleWarnings>[0]): readonly Diagnostic[] {
+  const loaded = describesService(document) && document.systemTables === undefined ? loadSchema(text, file) : undefined;
+  if (loaded?.ok !== true) return [];
+  const sink = new DiagnosticSink(text, file);
+  const message = "this service has no systemTables, so it loses timers and jobs that fail, and has no migrations";
+  const hint = "in a new service write systemTables: { since: 1 }; one that has a store needs its next version there";
+  sink.report("D011", loaded.source.key("/protocol"), message, hint, "warning");
+  return sink.diagnostics;
 }
 
 /** The lints of which `check` and `generate` warn too: checksums that cover nothing, claims that can get a caller refused, and defaults that set a flag. */

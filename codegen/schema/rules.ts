@@ -83,6 +83,7 @@ export type RuleId =
   | "D008"
   | "D009"
   | "D010"
+  | "D011"
   | "N001"
   | "N002"
   | "N003"
@@ -302,6 +303,7 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   D008: { topic: "caller", summary: "Only a service has `caller`, which names a struct." },
   D009: { topic: "caller", summary: "A schema with `caller` has no family `callerClaims`, no header and no trailer." },
   D010: { topic: "status", summary: "`statuses` names refusals of commands and queries." },
+  D011: { topic: "system tables", summary: "A service has `systemTables`. Otherwise `check` warns." },
 
   N001: { topic: "name clash", summary: "All generated TypeScript types have different names." },
   N002: {

@@ -88,14 +88,14 @@ export class Gate {
 
   /**
    * Notes an HTTP API, and returns the users who may work by it. The workers that it names hold for connections too, unless the
-   * server says who may work there, by `workers` or `authorize`.
+   * server says who may work there, by `workers` or `authorize`, or `bindsConnections` is false.
    */
-  addApi(kindsOfWork: readonly string[], named: readonly string[]): readonly string[] {
+  addApi(kindsOfWork: readonly string[], named: readonly string[], bindsConnections = true): readonly string[] {
     const { workers, hasAuthorize } = this.#parts;
     for (const kind of kindsOfWork) this.#kindsOfWork.add(kind);
     if (named.length === 0) return workers ?? [];
     if (workers !== undefined) return named.filter((name) => workers.includes(name));
-    if (!hasAuthorize) this.#workers = [...(this.#workers ?? []), ...named];
+    if (!hasAuthorize && bindsConnections) this.#workers = [...(this.#workers ?? []), ...named];
     return named;
   }
 

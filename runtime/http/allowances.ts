@@ -19,8 +19,11 @@ export class Allowances {
   /** The room of the session that all callers share. */
   readonly #calls: Quota;
   readonly #frames: Quota;
+  readonly #sharesRates: boolean;
 
-  constructor(route: GatewayRoute, requestsPerSecond: number) {
+  /** `sharesRates`: whether requests count against the rates that a caller has at the server's other transports. */
+  constructor(route: GatewayRoute, requestsPerSecond: number, sharesRates: boolean) {
+    this.#sharesRates = sharesRates;
     const totals = { ...limits, ...sessionLimits };
     const quota = (what: string, limit: keyof typeof totals, callerMax?: number) =>
       new Quota(route, { what, limit, totalMax: totals[limit], callerMax });
@@ -63,6 +66,7 @@ export class Allowances {
   }
 
   #chargeAtAllDoors(caller: Caller, amounts: Charge): void {
+    if (!this.#sharesRates) return;
     const shortage = this.#route.charge(caller, caller.rates, amounts);
     if (shortage !== undefined) throw overloaded(shortageText(shortage), shortage.retryAfterMs);
   }

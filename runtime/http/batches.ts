@@ -21,6 +21,7 @@ export interface BatchParts {
   readonly observer: RequestObserver;
   readonly commands: Commands;
   readonly work: WorkRoutes;
+  problemOf(error: unknown): Problem;
 }
 
 /** A request with several items, whose caller has been admitted. */
@@ -108,7 +109,7 @@ export class Batches {
       }
       reply = await item.answer(observed.span === undefined ? caller : { ...caller, trace: observed.span.context });
     } catch (error) {
-      reply = problemOf(error).reply;
+      reply = this.#parts.problemOf(error).reply;
     }
     allowances.requests.giveBack(caller.account, taken);
     observer.end(observed, reply);

@@ -22,9 +22,11 @@ export class Commands {
   readonly #link: ClusterLink;
   readonly #messages: Messages;
   readonly #allowances: Allowances;
+  readonly #sortsMaps: boolean;
   readonly #late = new LateCommands();
 
-  constructor(link: ClusterLink, messages: Messages, allowances: Allowances) {
+  constructor(link: ClusterLink, messages: Messages, allowances: Allowances, sortsMaps: boolean) {
+    this.#sortsMaps = sortsMaps;
     this.#link = link;
     this.#messages = messages;
     this.#allowances = allowances;
@@ -55,7 +57,7 @@ export class Commands {
    */
   async #submit(sent: Sent, key: string | undefined, caller: Caller): Promise<Submitted> {
     const gateway = this.#link.connected ?? (await this.#link.gateway());
-    const first = key === undefined ? sent.frame : this.#messages.frameForKey(sent);
+    const first = key === undefined || !this.#sortsMaps ? sent.frame : this.#messages.frameForKey(sent);
     try {
       return await this.#once(gateway, first, key, caller);
     } catch (misuse) {

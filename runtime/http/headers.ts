@@ -72,11 +72,15 @@ export function idempotencyKeyOf(header: string | readonly string[] | undefined)
 
 /** Throws a `Problem` if a header looks like `Idempotency-Key`. Its sender believes that it may repeat the request. */
 export function refuseUselessKey(headers: IncomingHttpHeaders, advice: string): void {
-  // This finds X-Idempotency-Key, Idempotency_Key, Idempotence-Key, Idempotent-Key and the usual slips of spelling.
-  const field = Object.keys(headers).find((name) => /[mn]pot[aei]n|idemp/.test(name));
+  const field = Object.keys(headers).find(looksLikeKey);
   if (field === undefined) return;
   const detail = `the header ${field} would not keep a repetition from being applied: ${advice}`;
   throw new Problem(400, "ERR_BAD_REQUEST", detail, { field });
+}
+
+/** Finds X-Idempotency-Key, Idempotency_Key, Idempotence-Key, Idempotent-Key and the usual slips of spelling, in lower case. */
+export function looksLikeKey(name: string): boolean {
+  return /[mn]pot[aei]n|idemp/.test(name);
 }
 
 /** Reads the header `Work-Versions`, by which a worker names the versions of the schema that it reads. Throws a `Problem`. */

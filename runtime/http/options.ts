@@ -46,14 +46,40 @@ export interface HttpApiOptions {
   readonly requestLogger?: Logger | undefined;
   /** Lets other machines call without users, or without TLS. Default: false. */
   readonly insecure?: boolean | undefined;
+  /**
+   * Behaviours of hawser 0.1.0 that a program still needs. Default: none.
+   *
+   * - `throws`: a handler's `TypeError`, `RangeError` or the like gives 409 with its message, and not 500.
+   * - `requests`: headers like `X-Idempotency-Key`, and all URL parameters beside a body, are ignored and not refused.
+   * - `map-order`: a command with an idempotency key keeps the order of its maps.
+   * - `rates`: the server's `admission.perClient` and the `limits` of `authorize` do not count HTTP requests.
+   * - `workers`: the list `workers` does not hold for WebSocket.
+   * - `no-batches`: there is no route `/commands/batch`.
+   */
+  readonly legacy?: readonly string[] | undefined;
+}
+
+const LEGACY = ["throws", "requests", "map-order", "rates", "workers", "no-batches"] as const;
+
+/** A value of the option `legacy`. */
+export type LegacyBehaviour = (typeof LEGACY)[number];
+
+/** Throws `InvalidArgumentError` for an unknown name. */
+export function checkLegacy(names: readonly string[] = []): readonly LegacyBehaviour[] {
+  const known: readonly string[] = LEGACY;
+  if (Array.isArray(names) && names.every((name): name is LegacyBehaviour => known.includes(name))) return [...names];
+  throw wrongOption("legacy", `is ${JSON.stringify(names)}, it must be a list of some of ${LEGACY.join(", ")}`);
 }
 
 /** The options, with every default filled in. */
 export type CheckedHttpApiOptions = {
-  readonly [Key in Exclude<keyof HttpApiOptions, "requestLogger">]: Key extends "user"
+  readonly [Key in Exclude<keyof HttpApiOptions, "requestLogger" | "legacy">]: Key extends "user"
     ? FindUser | undefined
     : NonNullable<HttpApiOptions[Key]>;
-} & Pick<HttpApiOptions, "requestLogger">;
+} & Pick<HttpApiOptions, "requestLogger"> & {
+    /** @internal */
+    readonly legacy: readonly LegacyBehaviour[];
+  };
 
 /** Throws `InvalidArgumentError` for the first option that is wrong. */
 export function checkHttpApiOptions(options: HttpApiOptions): CheckedHttpApiOptions {
@@ -77,7 +103,17 @@ export function checkHttpApiOptions(options: HttpApiOptions): CheckedHttpApiOpti
   assertProtected({ isLocal: true, isEncrypted: false }, access);
   if (options.requestLogger !== undefined) withMethods("requestLogger", options.requestLogger, ["info"]);
   const requestLogger = options.requestLogger && harmlessLogger(options.requestLogger);
-  return { server, api, requestLogger, ...access, workers, basePath: basePath.replace(/\/$/, ""), requestsPerSecond };
+  const legacy = checkLegacy(options.legacy);
+  return {
+    server,
+    api,
+    requestLogger,
+    legacy,
+    ...access,
+    workers,
+    basePath: basePath.replace(/\/$/, ""),
+    requestsPerSecond,
+  };
 }
 
 const KEYS: readonly (keyof HttpApiOptions)[] = [
@@ -91,4 +127,5 @@ const KEYS: readonly (keyof HttpApiOptions)[] = [
   "requestsPerSecond",
   "requestLogger",
   "insecure",
+  "legacy",
 ];

@@ -22,7 +22,7 @@ export class Routes {
   readonly #flows: readonly FlowDefinition[];
   readonly #fixed = new Map<string, Route>([["/openapi.json", { type: "openApi" }]]);
 
-  constructor(flows: readonly FlowDefinition[], basePath: string) {
+  constructor(flows: readonly FlowDefinition[], basePath: string, hasBatches: boolean) {
     this.#basePath = basePath;
     this.#flows = flows;
     for (const flow of flows) {
@@ -30,7 +30,7 @@ export class Routes {
         if (flow.kind === kind) this.#fixed.set(`/${folder}/${flow.ask}`, { type, flow });
       }
       // The name of a message begins with a capital, so it never takes this path.
-      if (flow.kind === "command") this.#fixed.set("/commands/batch", { type: "batch" });
+      if (flow.kind === "command" && hasBatches) this.#fixed.set("/commands/batch", { type: "batch" });
       if (flow.kind === "work")
         for (const type of BATCH_VERBS) this.#fixed.set(`/work/${flow.ask}/${type}`, { type, flow });
     }
@@ -41,7 +41,7 @@ export class Routes {
     return /^\/(?:(?:commands|queries|watch|work)\/|openapi\.json$)/.test(this.#pathOf(target));
   }
 
-  /** Throws a `Problem` if there is no such route, or if it takes another method or no parameters. */
+  /** Throws a `Problem` if there is no such route, or if it takes another method. */
   find(method: string, target: string): Route {
     const path = this.#pathOf(target);
     const route = this.#fixed.get(path) ?? this.#aboutAttempt(path);
@@ -51,7 +51,6 @@ export class Routes {
       const allow = methods.join(", ");
       throw new Problem(405, "ERR_NO_ROUTE", `this route takes ${allow}`, { headers: { allow } });
     }
-    if (target.includes("?") && WITH_BODY.includes(route.type)) refuseParameters(target);
     return route;
   }
 
@@ -95,7 +94,6 @@ const METHODS: Readonly<Partial<Record<Route["type"], readonly string[]>>> = {
   watch: ["GET"],
 };
 const POST = ["POST"];
-const WITH_BODY: readonly Route["type"][] = ["command", "query", "done", "failed", "batch", "begin", "report"];
 const BATCH_VERBS = ["reserve", "begin", "report"] as const;
 
 const FOLDERS = {
@@ -127,13 +125,6 @@ export function pairsOf(target: string): readonly (readonly [name: string, value
 
 export function givenTwice(field: string): Problem {
   return new Problem(400, "ERR_BAD_REQUEST", "a parameter is given twice", { field });
-}
-
-/** A route that has a message in its body would otherwise answer as if the parameter were not there. */
-function refuseParameters(target: string): void {
-  const [field] = pairsOf(target)[0] ?? [];
-  if (field === undefined) return;
-  throw new Problem(400, "ERR_BAD_REQUEST", "this route takes no parameters: put the fields into the body", { field });
 }
 
 /** `URLSearchParams` would replace wrong escapes silently, and so ask for another thing. */

@@ -239,6 +239,7 @@ const OPTIONS: OptionNames = {
   acceptDivergence: "acceptDivergence",
   refuseEntries: "refuseEntries",
   origins: "httpOrigins",
+  legacy: "httpLegacy",
 };
 
 const WHOLE_NUMBER = /^\d{1,15}$/;

@@ -1,3 +1,4 @@
+import { ownError } from "../protocol/shared/own-errors.ts";
 import { describe } from "../shell/check-options.ts";
 import { isBytes } from "../wire/index.ts";
 import type { KeyField, KeyType } from "./definition.ts";
@@ -67,7 +68,9 @@ export class KeyForm {
 
   #countError(parts: readonly unknown[]): TypeError {
     const names = this.fields.map(({ name }) => name).join(", ");
-    return new TypeError(`the key of ${this.#owner} is [${names}], but the number of parts is ${parts.length}`);
+    return ownError(
+      new TypeError(`the key of ${this.#owner} is [${names}], but the number of parts is ${parts.length}`),
+    );
   }
 }
 
@@ -82,7 +85,10 @@ export function checkPart(type: KeyType, value: unknown, name: string, owner: st
   const expected = type.kind === "enum" ? `one of ${Object.keys(type.tags).join(", ")}` : EXPECTED[type.kind];
   const isOpenEnd = value === Number.POSITIVE_INFINITY || value === Number.NEGATIVE_INFINITY;
   const advice = isOpenEnd ? "; for an open end of a range, leave the part or the bound out" : "";
-  throw new TypeError(`${name} of ${owner} is ${shown ?? describe(value)}, it must be ${expected}${advice}`);
+  throw ownError(
+    new TypeError(`${name} of ${owner} is ${shown ?? describe(value)}, it must be ${expected}${advice}`),
+    `${name} of ${owner} must be ${expected}${advice}`,
+  );
 }
 
 function hasType(type: KeyType, value: unknown): boolean {

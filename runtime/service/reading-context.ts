@@ -1,4 +1,5 @@
 import type { QueryContext, SessionInfo } from "../protocol/replicated/state-machine.ts";
+import { ownError } from "../protocol/shared/own-errors.ts";
 import type { Context } from "./service-code.ts";
 import type { ServiceGuard } from "./service-guard.ts";
 
@@ -45,7 +46,7 @@ const SESSION: PropertyDescriptor = {
   configurable: true,
   get(this: Own) {
     const { query, context } = this[READING];
-    if (context === undefined) throw new TypeError(`${query} reads the session, so query() needs a context`);
+    if (context === undefined) throw ownError(new TypeError(`${query} reads the session, so query() needs a context`));
     return context.session;
   },
 };

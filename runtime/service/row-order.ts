@@ -3,6 +3,7 @@ import { bulkLoad } from "sorted-btree/extended/bulkLoad.js";
 import diffModule from "sorted-btree/extended/diffAgainst.js";
 import unionModule from "sorted-btree/extended/union.js";
 import type { RuleReader } from "../protocol/replicated/state-machine.ts";
+import { ownError } from "../protocol/shared/own-errors.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
 import type { KeyField } from "./definition.ts";
 import { KeyForm, keyText, type TreeKey } from "./keys.ts";
@@ -92,7 +93,11 @@ export class RowOrder {
   } {
     const start = (parts: unknown) => {
       if (parts === undefined) return undefined;
-      if (!Array.isArray(parts)) throw new TypeError(`a bound of a range is ${describe(parts)}, it must be an array`);
+      if (!Array.isArray(parts))
+        throw ownError(
+          new TypeError(`a bound of a range is ${describe(parts)}, it must be an array`),
+          "a bound of a range must be an array",
+        );
       return parts.length === 0 ? undefined : this.keys.ofFirstParts(parts);
     };
     const end = (parts: unknown) => {
@@ -112,7 +117,10 @@ function limitOf(range: Range<unknown[]>): number {
   checkKeys(range, RANGE_KEYS, "range");
   const { limit = Number.POSITIVE_INFINITY } = range;
   if (limit >= 0 && Math.floor(limit) === limit) return limit;
-  throw new RangeError(`the limit of a range is ${describe(limit)}, it must be a whole number from 0`);
+  throw ownError(
+    new RangeError(`the limit of a range is ${describe(limit)}, it must be a whole number from 0`),
+    "the limit of a range must be a whole number from 0",
+  );
 }
 
 function* rowsWhile(pairs: Iterable<[TreeKey, RowText]>, holds: (key: TreeKey) => boolean): Generator<RowText> {

@@ -1,5 +1,6 @@
 import { jobsOf } from "../protocol/replicated/jobs-of.ts";
 import type { WorkId, WorkOptions } from "../protocol/replicated/state-machine.ts";
+import { ownError } from "../protocol/shared/own-errors.ts";
 import { existsIn, type Message, type TimerDefinition } from "./definition.ts";
 import type { Context } from "./service-code.ts";
 import { jobTimer, tooMuchWork } from "./system/kept-jobs.ts";
@@ -26,7 +27,8 @@ export class ServiceActions implements Actions {
       add: (job, options) => this.#addWork(job, options),
       cancel: (workId) => this.#rules?.jobs.cancel(this.#openJob(workId)) ?? calls.context.work.cancel(workId),
       inOrder: (line, job, ...options: readonly unknown[]) => {
-        if (options.length > 0) throw new TypeError("work.inOrder takes no options: write them beside the handler");
+        if (options.length > 0)
+          throw ownError(new TypeError("work.inOrder takes no options: write them beside the handler"));
         return this.#system("work.inOrder").jobs.inOrder(line, job);
       },
       retry: (workId, options) => this.#system("work.retry").jobs.retry(this.#openJob(workId), options),
@@ -59,7 +61,9 @@ export class ServiceActions implements Actions {
   #settable(timer: TimerDefinition, key: unknown): string {
     const { schemaVersion } = this.#calls;
     if (!existsIn(schemaVersion, timer)) {
-      throw new TypeError(`the timer ${timer.name} cannot be set: version ${schemaVersion} of the schema lacks it`);
+      throw ownError(
+        new TypeError(`the timer ${timer.name} cannot be set: version ${schemaVersion} of the schema lacks it`),
+      );
     }
     return this.#openTimer(timer, key);
   }
@@ -94,9 +98,9 @@ export class ServiceActions implements Actions {
 
   #system(what: string): SystemRules {
     const [system, { context }] = [this.#rules, this.#calls];
-    if (system === undefined) throw new TypeError(`${what} needs systemTables in the schema`);
+    if (system === undefined) throw ownError(new TypeError(`${what} needs systemTables in the schema`));
     if (context.version >= system.since) return system;
-    throw new TypeError(`${what} needs version ${system.since}, and version ${context.version} is in force`);
+    throw ownError(new TypeError(`${what} needs version ${system.since}, and version ${context.version} is in force`));
   }
 }
 

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { ownError } from "../protocol/shared/own-errors.ts";
 import type { FamilyCodec, FlowDefinition, Message, ServiceDefinition, ServiceFamily } from "./definition.ts";
 
 /** Reads and writes the messages of a service, and checks them against its flows. */
@@ -14,7 +15,7 @@ export class ServiceMessages {
   codec(family: ServiceFamily): FamilyCodec {
     const codec = this.#definition.codecs[family];
     if (codec !== undefined) return codec;
-    throw new TypeError(`the schema ${this.#definition.name} has no family ${family}`);
+    throw ownError(new TypeError(`the schema ${this.#definition.name} has no family ${family}`));
   }
 
   /**
@@ -42,7 +43,10 @@ export class ServiceMessages {
       return this.codec(family).encode(answer, version);
     } catch (cause) {
       if (Reflect.get(Object(cause), "code") === "ERR_WIRE_NOT_IN_VERSION" || !(cause instanceof Error)) throw cause;
-      throw new TypeError(cause.message, { cause });
+      throw ownError(
+        new TypeError(cause.message, { cause }),
+        `the answer does not fit the schema at ${Reflect.get(cause, "path")}`,
+      );
     }
   }
 
@@ -124,7 +128,7 @@ export class ServiceMessages {
     const type = answer?.type ?? "nothing";
     if (this.answers(ask, type)) return false;
     if (this.#flows.get(ask.type)?.refusals.includes(type)) return true;
-    throw new TypeError(`${ask.type} was answered with ${type}, which is not in its flow`);
+    throw ownError(new TypeError(`${ask.type} was answered with ${type}, which is not in its flow`));
   }
 
   /** Whether messages of this type answer `ask`, and are no refusals. */

@@ -1,5 +1,6 @@
 import { refusePromise } from "../protocol/replicated/application-bytes.ts";
 import type { ApplyContext } from "../protocol/replicated/state-machine.ts";
+import { ownError } from "../protocol/shared/own-errors.ts";
 import type { Database } from "./database.ts";
 import type { RowChange } from "./handlers.ts";
 import { ServiceActions } from "./service-actions.ts";
@@ -29,7 +30,9 @@ export class Transactions implements Transactor {
 
   get context(): ApplyContext {
     if (this.#context !== undefined) return this.#context;
-    throw new TypeError("timers, work and send work only during the call of a handler; use them before you return");
+    throw ownError(
+      new TypeError("timers, work and send work only during the call of a handler; use them before you return"),
+    );
   }
 
   run(context: ApplyContext, handler: (own: Context) => unknown): void {
@@ -63,8 +66,8 @@ export class Transactions implements Transactor {
     for (let round = 1; this.database.hasFollowedChanges; round++) {
       for (const { table, before, after } of this.database.takeChanges()) {
         if (round > ROUNDS_MAX)
-          throw new RangeError(
-            `changed.${table} is called again and again, because handlers of changes change its rows`,
+          throw ownError(
+            new RangeError(`changed.${table} is called again and again, because handlers of changes change its rows`),
           );
         const change = { before, after, row: after ?? before } as RowChange<Row>;
         refusePromise(this.code.handlers.changed?.[table]?.(change, own), "a handler");

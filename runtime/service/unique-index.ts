@@ -1,3 +1,4 @@
+import { ownError } from "../protocol/shared/own-errors.ts";
 import { existsIn, type KeyField, type VersionSpan } from "./definition.ts";
 import type { TreeKey } from "./keys.ts";
 import type { RowOrder } from "./row-order.ts";
@@ -41,7 +42,9 @@ export class UniqueIndex {
   checked(values: unknown[]): unknown[] {
     if (values.length === this.fields.length) return values;
     const fields = this.fields.join(", ");
-    throw new TypeError(`${this.#order.name} has the fields [${fields}], but the number of values is ${values.length}`);
+    throw ownError(
+      new TypeError(`${this.#order.name} has the fields [${fields}], but the number of values is ${values.length}`),
+    );
   }
 
   /** Throws unless a row may take the place of `old`. A duplicate of an earlier version may stay, until a migration mends it. */

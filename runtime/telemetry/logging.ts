@@ -2,9 +2,11 @@ import type { ClientStatus } from "../protocol/client/client-events.ts";
 import { retryReasons } from "../protocol/client/client-state.ts";
 import type { ServerReport } from "../protocol/server/server-events.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { loggableMessageOf } from "../protocol/shared/own-errors.ts";
 import { keysLimit } from "../protocol/shared/shortage.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { harmlessly, warnOnceOf } from "../shell/harmless.ts";
+import { placeOf } from "./error-place.ts";
 import { limits } from "./limits.ts";
 import { keptAdvice, loggedText, loggedTimer } from "./logged-text.ts";
 
@@ -249,8 +251,10 @@ const serverLines: Lines<ServerReport> = {
   requestRefused: {
     level: ({ limit }) => (limit === undefined ? "info" : "warn"),
     message: ({ limit }) => (limit === undefined ? "the state machine refused a request" : "a limit refused a command"),
-    fields: ({ call, limit, error }) =>
-      limit === undefined ? { call, error: classOf(error) } : { call, limit, problem: loggedText(messageOf(error)) },
+    fields: ({ call, request, limit, error }) =>
+      limit === undefined
+        ? { call, error: classOf(error) }
+        : { call, ...(request && { request }), limit, problem: loggedText(messageOf(error)) },
     isFrequent: true,
   },
   stateMachineError: {
@@ -258,10 +262,12 @@ const serverLines: Lines<ServerReport> = {
     message: (report) =>
       report.isKept ? `a handler has thrown; ${keptAdvice(report)}` : "the state machine has a mistake",
     fields: (report) => {
-      const { call, event, index, timer, workId, capability, error } = report;
-      const told = hasCaller(report) ? {} : { message: loggedText(messageOf(error)) };
+      const { call, event, request, index, timer, workId, capability, error } = report;
+      const message = hasCaller(report) ? loggableMessageOf(error) : loggedText(messageOf(error));
+      const told = message === undefined ? {} : { message };
       return {
         call: call ?? event,
+        ...(request !== undefined && { request }),
         index,
         ...(timer !== undefined && loggedTimer(timer)),
         ...(workId !== undefined && { workId, capability }),
@@ -535,18 +541,6 @@ function classOf(error: unknown): Readonly<Record<string, unknown>> {
   if (!(error instanceof Error)) return { name: typeof error };
   const path = "path" in error && "offset" in error ? { path: error.path, offset: error.offset } : {};
   return { name: error.name, ...codeOf(error), ...path };
-}
-
-/**
- * Where in a program an error was created. This is the first line of the stack after the message, which may itself have
- * several lines.
- */
-function placeOf(error: unknown): Readonly<Record<string, unknown>> {
-  if (!(error instanceof Error) || error.stack === undefined) return {};
-  const { stack, message } = error;
-  const textAt = stack.indexOf(message);
-  const [, at] = /^\n\s+at (.+)/.exec(textAt < 0 ? "" : stack.slice(textAt + message.length)) ?? [];
-  return at === undefined ? {} : { at };
 }
 
 function codeOf(error: Error): Readonly<Record<string, unknown>> {

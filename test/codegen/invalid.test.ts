@@ -26,12 +26,13 @@ describe("bad schemas", () => {
         .flatMap((name) => diagnosticsOf(readFileSync(new URL(name, directory), "utf8"), name))
         .map(({ rule }) => rule),
     );
-    // E007 is a warning about valid schemas: see example-warnings.test.ts. I002 to I004 need several files: see imports.test.ts.
+    // D011 and E007 are warnings about valid schemas: see *-warnings.test.ts. I002 to I004 need several files: see imports.test.ts.
     expect(Object.keys(rules).filter((rule) => !broken.has(rule as keyof typeof rules))).toEqual([
       "I002",
       "I003",
       "I004",
       "E007",
+      "D011",
     ]);
   });
 

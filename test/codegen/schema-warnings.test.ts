@@ -19,3 +19,17 @@ test.each([
 ])("a checksum must cover something: %s", (frame, rules) => {
   expect(findingsOf(frame)).toEqual(rules);
 });
+
+test.each([
+  ["", ["D011 warning"]],
+  ["systemTables: { since: 1 }", []],
+])("a service should have system tables: %j", (more, expected) => {
+  const types = "types: { Id: { type: u8, example: 1, doc: Any. }, Row: { doc: Any., struct: { id: Id } } }";
+  const tables = "tables: { rows: { tag: 1, row: Row, key: [id] } }";
+  const messages = "messages: { command: { Do: { tag: 1, doc: Any. } }, result: { Did: { tag: 1, doc: Any. } } }";
+  const flows = "flows: { do: { ask: Do, answer: [Did] } }";
+  const text = ["protocol: p", "doc: Any.", "frame: { tag: u8 }", types, tables, messages, flows, more].join("\n");
+  const loaded = loadSchema(text, "p.yaml");
+  const found = loaded.ok ? schemaWarnings({ document: loaded.document, text, file: "p.yaml" }) : loaded.diagnostics;
+  expect(found.map(({ rule, severity }) => `${rule} ${severity}`)).toEqual(expected);
+});

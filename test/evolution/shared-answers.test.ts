@@ -45,7 +45,8 @@ const silent = { exitCode: 0, printed: "" };
 const inQueryResult = (text: string, message: string) => text.replace("  work:", `    ${message}\n  work:`);
 
 function run(text: string, ...command: readonly string[]): Promise<Outcome> {
-  writeFileSync(file, text);
+  // Without this key `check` warns of every service.
+  writeFileSync(file, `${text}systemTables: { since: 1 }\n`);
   return runHawser([...command, file]);
 }
 

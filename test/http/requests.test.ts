@@ -123,14 +123,18 @@ test("null does not stand in for a required field", async () => {
     expect((await post(`${url}/queries/Find`, body)).body).toMatchObject({ status: 400, field: "names" });
 });
 
-describe("nothing of a request is ignored", () => {
-  test.each(["commands/Sign?id=5", "queries/GetMine?id", "work/Letter/1/1/done?id=5", "work/Letter/1/1/failed?&id=5"])(
-    "%s is refused",
-    async (path) => {
-      const { url } = await startBank();
-      expect((await post(`${url}/${path}`)).body).toMatchObject({ status: 400, code: "ERR_BAD_REQUEST", field: "id" });
-    },
-  );
+describe("no argument of a request is ignored", () => {
+  test.each([
+    ["commands/Deposit?_=1&amount=5", "amount"],
+    ["commands/Deposit?idempotency_key=k", "idempotency_key"],
+    ["queries/GetBalance?Account", "Account"],
+    ["work/Letter/1/1/done?type=Sent", "type"],
+    ["work/Letter/1/1/failed?&problem=5", "problem"],
+    ["commands/batch?commands[]=5", "commands[]"],
+  ])("%s is refused", async (path, field) => {
+    const { url } = await startBank();
+    expect((await post(`${url}/${path}`)).body).toMatchObject({ status: 400, code: "ERR_BAD_REQUEST", field });
+  });
 
   test("a header that looks like Idempotency-Key is refused, unless the real one is there too", async () => {
     const { url } = await start();

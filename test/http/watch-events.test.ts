@@ -2,7 +2,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { Stream } from "../../runtime/client/stream.ts";
 import { Lasting } from "../../runtime/http/lasting.ts";
 import { limits } from "../../runtime/http/limits.ts";
-import { noLeader } from "../../runtime/http/problem.ts";
+import { noLeader, problemOf } from "../../runtime/http/problem.ts";
 import { replyWithEvents } from "../../runtime/http/watch-events.ts";
 
 test("a stream's time without answers counts from the first notice, and begins anew after each answer", async () => {
@@ -20,6 +20,7 @@ test("a stream's time without answers counts from the first notice, and begins a
     lasting,
     firstTimeoutMs: 1,
     unanswered: () => noLeader(),
+    problemOf,
     jsonOf: () => "{}",
     ended: () => noLeader(),
   });

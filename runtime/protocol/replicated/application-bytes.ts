@@ -1,5 +1,6 @@
 import { isBytes } from "../../wire/index.ts";
 import { limits as sharedLimits } from "../shared/limits.ts";
+import { ownError } from "../shared/own-errors.ts";
 
 /**
  * Checks the answer of a state machine to a command or query, and returns it if it can be sent. Throws the problem
@@ -8,10 +9,10 @@ import { limits as sharedLimits } from "../shared/limits.ts";
 export function checkedResult(result: unknown): Uint8Array {
   if (!isBytes(result)) {
     refusePromise(result, "apply and query");
-    throw new TypeError(`a state machine must return a Uint8Array, not ${kindOf(result)}`);
+    throw ownError(new TypeError(`a state machine must return a Uint8Array, not ${kindOf(result)}`));
   }
   if (result.length <= sharedLimits.payloadBytesMax) return result;
-  throw new RangeError(`the result is ${result.length} bytes, the limit is ${sharedLimits.payloadBytesMax}`);
+  throw ownError(new RangeError(`the result is ${result.length} bytes, the limit is ${sharedLimits.payloadBytesMax}`));
 }
 
 /**
@@ -21,10 +22,10 @@ export function checkedResult(result: unknown): Uint8Array {
 export function copyOfPayload(payload: unknown, what: string): Uint8Array {
   if (!isBytes(payload)) {
     refusePromise(payload, "the function that creates a payload");
-    throw new TypeError(`${what} must be a Uint8Array, not ${kindOf(payload)}`);
+    throw ownError(new TypeError(`${what} must be a Uint8Array, not ${kindOf(payload)}`));
   }
   if (payload.length <= sharedLimits.payloadBytesMax) return new Uint8Array(payload);
-  throw new RangeError(`${what} is ${payload.length} bytes, the limit is ${sharedLimits.payloadBytesMax}`);
+  throw ownError(new RangeError(`${what} is ${payload.length} bytes, the limit is ${sharedLimits.payloadBytesMax}`));
 }
 
 /**
@@ -35,7 +36,7 @@ export function refusePromise(given: unknown, what: string): void {
   if (typeof given !== "object" || given === null || !("then" in given)) return;
   // No code awaits this promise, so its rejection would end the process.
   Promise.resolve(given).catch(() => {});
-  throw new TypeError(`${what} must not be async: the state machine returned a promise`);
+  throw ownError(new TypeError(`${what} must not be async: the state machine returned a promise`));
 }
 
 function kindOf(value: unknown): string {

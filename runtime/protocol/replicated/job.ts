@@ -1,6 +1,7 @@
 import type { WorkPolicy, WorkStage } from "../../../generated/log/messages.ts";
 import type { SessionId } from "../../../generated/protocol/messages.ts";
 import { limits as sharedLimits } from "../shared/limits.ts";
+import { ownError } from "../shared/own-errors.ts";
 import type { WorkId, WorkOptions } from "./state-machine.ts";
 
 /** A job that has not ended. */
@@ -27,10 +28,11 @@ export interface WorkPlan {
 
 /** Checks the options of a job, and fills in the defaults. */
 export function planOf(options: WorkOptions): WorkPlan {
-  if (typeof options !== "object" || options === null) throw new TypeError("the options of work must be an object");
+  if (typeof options !== "object" || options === null)
+    throw ownError(new TypeError("the options of work must be an object"));
   for (const name in options) {
     if (!Object.hasOwn(RANGES, name))
-      throw new TypeError(`work has no option ${name}, only ${Object.keys(RANGES).join(", ")}`);
+      throw ownError(new TypeError(`work has no option ${name}, only ${Object.keys(RANGES).join(", ")}`));
   }
   const retryAfterMs = numberOf(options, "retryAfterMs") ?? 1_000;
   const policy = {
@@ -51,15 +53,17 @@ export function pauseAfter(attempt: number, { retryAfterMs, retryAfterMaxMs }: W
 export function checkCapability(capability: string): void {
   const byteLength = Buffer.byteLength(capability);
   if (byteLength <= sharedLimits.capabilityBytesMax) return;
-  throw new RangeError(
-    `the name of the capability is ${byteLength} bytes, the limit is ${sharedLimits.capabilityBytesMax}`,
+  throw ownError(
+    new RangeError(
+      `the name of the capability is ${byteLength} bytes, the limit is ${sharedLimits.capabilityBytesMax}`,
+    ),
   );
 }
 
 /** Like `checkCapability`, with the checks that format 2 adds. Entries of format 1 must keep their outcomes. */
 export function checkStorableCapability(capability: unknown): void {
   if (typeof capability !== "string" || !capability.isWellFormed()) {
-    throw new TypeError("the name of a capability must be a string, without half of a surrogate pair");
+    throw ownError(new TypeError("the name of a capability must be a string, without half of a surrogate pair"));
   }
   checkCapability(capability);
 }
@@ -75,7 +79,10 @@ function numberOf(options: WorkOptions, name: keyof WorkOptions): number | undef
     return Math.ceil(given);
   }
   const wanted = `${isTime ? "a number" : "a whole number"} from ${least} to ${most}`;
-  throw new RangeError(`${name} of work must be ${wanted}, not ${typeof given === "number" ? given : typeof given}`);
+  throw ownError(
+    new RangeError(`${name} of work must be ${wanted}, not ${typeof given === "number" ? given : typeof given}`),
+    `${name} of work must be ${wanted}`,
+  );
 }
 
 const MINUTE_MS = 60_000;

@@ -1,5 +1,6 @@
 import type { RequestId, SessionId } from "../../../generated/protocol/messages.ts";
 import { isBytes } from "../shared/own-bytes.ts";
+import { ownError } from "../shared/own-errors.ts";
 import { legible } from "../shared/refusal.ts";
 import { copyOfPayload } from "./application-bytes.ts";
 import type { ChangeCollector } from "./entry-changes.ts";
@@ -156,7 +157,7 @@ export class MachineCalls {
     return (name, atUnixMs) => {
       this.#needFormat2(id, "a timer");
       if (this.#parts.machine.timerFired === undefined) {
-        throw new TypeError("a state machine that sets timers must have the method timerFired");
+        throw ownError(new TypeError("a state machine that sets timers must have the method timerFired"));
       }
       this.#staged.setTimer(name, atUnixMs);
     };
@@ -184,7 +185,7 @@ export class MachineCalls {
   #addToDigest(id: number): ApplyContext["addToDigest"] {
     return (bytes) => {
       this.#checkRunning(id);
-      if (!isBytes(bytes)) throw new TypeError(`addToDigest takes a Uint8Array, not ${typeof bytes}`);
+      if (!isBytes(bytes)) throw ownError(new TypeError(`addToDigest takes a Uint8Array, not ${typeof bytes}`));
       this.#parts.digest.added(bytes);
     };
   }
@@ -213,7 +214,9 @@ export class MachineCalls {
 }
 
 function deadContext(): TypeError {
-  return new TypeError("a context works only during the call that received it; send and add work before you return");
+  return ownError(
+    new TypeError("a context works only during the call that received it; send and add work before you return"),
+  );
 }
 
 function formatError(what: string): Error {

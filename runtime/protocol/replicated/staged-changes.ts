@@ -1,4 +1,5 @@
 import type { SessionId } from "../../../generated/protocol/messages.ts";
+import { ownError } from "../shared/own-errors.ts";
 import { copyOfPayload } from "./application-bytes.ts";
 import { checkStorableCapability, type WorkPlan } from "./job.ts";
 import { limitError, moreRoom, type ReplicatedLimits } from "./limits.ts";
@@ -77,7 +78,8 @@ export class StagedChanges {
     if (this.#jobCount >= limits.workPendingMax) return undefined;
     const workId = work.lastWorkId + taken + 1;
     const payload = copyOfPayload(payloadOf(workId), "the payload of the work");
-    if (this.#idsTaken !== taken) throw new TypeError("the function that creates a payload must not add work");
+    if (this.#idsTaken !== taken)
+      throw ownError(new TypeError("the function that creates a payload must not add work"));
     if (work.bytes + this.#bytesChange + payload.length > limits.workPendingBytesMax) return undefined;
     this.#idsTaken += 1;
     this.#addedBytes.set(workId, payload.length);

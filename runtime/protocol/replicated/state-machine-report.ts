@@ -10,6 +10,8 @@ export type StateMachineReport =
       readonly type: "requestRefused";
       readonly call: "apply" | "query";
       readonly sessionId: SessionId;
+      /** In a service: the name of the command or query, if it has reached a limit. */
+      readonly request?: string;
       /** The name of the limit of the tables, timers or work, if the command has reached one. */
       readonly limit?: string;
       readonly error: unknown;
@@ -24,6 +26,8 @@ export type StateMachineReport =
       readonly call?: "apply" | "query" | "sessionCreated" | "sessionEnded";
       /** In place of `call`, whose values released programs may list. */
       readonly event?: "versionChanged" | "timerFired" | "workDone" | "workFailed";
+      /** In a service: the name of the command or query. */
+      readonly request?: string;
       /** The name of the timer that has fired. In a service it is the kind and the parts of the key, as an array in JSON. */
       readonly timer?: string;
       /** The job that has ended. */
@@ -42,6 +46,12 @@ export function entryRefusedError(index: number): Error {
   return new Error(`the operator has refused entry ${index} of the log`);
 }
 
+/** Notes for its report in which command or query an error was thrown, and returns it. */
+export function thrownIn(request: string, error: unknown): unknown {
+  if (error instanceof Error) requests.set(error, request);
+  return error;
+}
+
 /** Creates the report for an error that `apply` or `query` threw. */
 export function reportOfThrown(
   call: "apply" | "query",
@@ -50,8 +60,10 @@ export function reportOfThrown(
   error: unknown,
 ): StateMachineReport {
   const limit = limitReachedBy(error);
-  if (limit !== undefined) return { type: "requestRefused", call, sessionId, limit, error };
-  if (isMistake(error)) return { type: "stateMachineError", call, index, sessionId, error };
+  const request = error instanceof Error ? requests.get(error) : undefined;
+  const named = request === undefined ? {} : { request };
+  if (limit !== undefined) return { type: "requestRefused", call, sessionId, limit, ...named, error };
+  if (isMistake(error)) return { type: "stateMachineError", call, index, sessionId, ...named, error };
   return { type: "requestRefused", call, sessionId, error };
 }
 
@@ -79,6 +91,8 @@ export function isMistake(error: unknown): boolean {
   const thrown: unknown = Reflect.get(error, "constructor");
   return typeof thrown === "function" && MISTAKES.has(thrown.name);
 }
+
+const requests = new WeakMap<Error, string>();
 
 const MISTAKES: ReadonlySet<string> = new Set([
   "EvalError",

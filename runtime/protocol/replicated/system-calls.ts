@@ -1,4 +1,5 @@
 import type { MigrationMode, WorkPolicy } from "../../../generated/log/messages.ts";
+import { ownError } from "../shared/own-errors.ts";
 import type { ApplyContext, WorkId } from "./state-machine.ts";
 import type { StateMachineReport } from "./state-machine-report.ts";
 
@@ -55,5 +56,5 @@ export interface WithSystemCalls {
 
 export function systemCallsOf(context: ApplyContext & Partial<WithSystemCalls>): SystemCalls {
   if (context.system !== undefined) return context.system;
-  throw new TypeError("a service with systemTables needs the context of a server, or that of hawser/testing");
+  throw ownError(new TypeError("a service with systemTables needs the context of a server, or that of hawser/testing"));
 }

@@ -1,4 +1,5 @@
 import type { SnapshotRecord } from "../../../generated/log/messages.ts";
+import { ownError } from "../shared/own-errors.ts";
 import { textHeapBytes } from "../shared/text-bytes.ts";
 import { Schedule, type Scheduled } from "./schedule.ts";
 
@@ -73,12 +74,14 @@ export function timerBytes(name: string): number {
 
 /** Throws unless a snapshot would give the name back as it is. */
 export function checkTimerName(name: unknown, bytesMax: number): void {
-  if (typeof name !== "string") throw new TypeError(`the name of a timer must be a string, not ${typeof name}`);
-  if (!name.isWellFormed()) throw new TypeError("the name of a timer must not contain half of a surrogate pair");
+  if (typeof name !== "string")
+    throw ownError(new TypeError(`the name of a timer must be a string, not ${typeof name}`));
+  if (!name.isWellFormed())
+    throw ownError(new TypeError("the name of a timer must not contain half of a surrogate pair"));
   if (name.length * 3 <= bytesMax) return;
   const byteLength = Buffer.byteLength(name);
   if (byteLength > bytesMax)
-    throw new RangeError(`the name of the timer is ${byteLength} bytes, the limit is ${bytesMax}`);
+    throw ownError(new RangeError(`the name of the timer is ${byteLength} bytes, the limit is ${bytesMax}`));
 }
 
 /**
@@ -90,7 +93,10 @@ export function firingTime(atUnixMs: unknown, nowUnixMs: number): number {
     return Math.max(Math.ceil(atUnixMs), nowUnixMs + 1);
   }
   const given = typeof atUnixMs === "number" ? atUnixMs : typeof atUnixMs;
-  throw new TypeError(`the time of a timer must be milliseconds since the Unix epoch, not ${given}`);
+  throw ownError(
+    new TypeError(`the time of a timer must be milliseconds since the Unix epoch, not ${given}`),
+    "the time of a timer must be milliseconds since the Unix epoch",
+  );
 }
 
 function* recordsOf(timers: readonly Scheduled<string>[]): Generator<SnapshotRecord> {

@@ -349,6 +349,11 @@ describe("the list of workers", () => {
     expect(await verdicts(stage, "ann")).toEqual([403, "admitted"]);
   });
 
+  test("of the API leaves connections alone for a program of the third release", async () => {
+    const stage = await start(plain, {}, { workers: ["max"], legacy: ["workers"] });
+    expect(await verdicts(stage, "ann")).toEqual([403, "admitted"]);
+  });
+
   test("is refused beside rules, and so are claims without them", async () => {
     await expect(start(guarded, { workers: ["max"] })).rejects.toThrow("the rules in `allow` say who may work");
     await expect(start(plain, { claims: () => ({}) })).rejects.toThrow("has no `caller`");

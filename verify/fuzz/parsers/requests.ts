@@ -38,7 +38,7 @@ const target: Parser<typeof routes> = {
   dictionary: ["/", "?", "&", "=", "%", "0", "9007199254740993", "failed", "openapi.json"],
   run({ Routes, parametersOf }, input) {
     const flows = [{ name: "job", kind: "work", ask: "Job", answers: [], refusals: [] }] as const;
-    const route = new Routes(flows, "/api").find("POST", textOf(input));
+    const route = new Routes(flows, "/api", true).find("POST", textOf(input));
     parametersOf(textOf(input));
     if (!("attempt" in route)) return;
     const { workId, attempt } = route.attempt;

@@ -1,0 +1,24 @@
+/** The first line of the stack that belongs to the program itself; the very first one if the stack has none. */
+export function placeOf(error: unknown): { readonly at?: string } {
+  const frames = error instanceof Error ? framesOf(error) : [];
+  const ownFolder = findOwnFolder();
+  const at = frames.find((frame) => isOfProgram(frame, ownFolder)) ?? frames[0];
+  return at === undefined ? {} : { at };
+}
+
+/** The frames follow the message, which may itself have lines that look like frames. */
+function framesOf({ stack, message }: Error): readonly string[] {
+  const textAt = typeof stack === "string" ? stack.indexOf(message) : -1;
+  const [lines = ""] = /^(?:\n\s+at .+)+/.exec(textAt < 0 ? "" : `${stack}`.slice(textAt + message.length)) ?? [];
+  return lines.split(/\n\s+at /).slice(1);
+}
+
+function isOfProgram(frame: string, ownFolder: string | undefined): boolean {
+  if (ownFolder !== undefined && frame.includes(ownFolder)) return false;
+  return /:\d+:\d+\)?$/.test(frame) && !/(?:^|\()node:|[/\\](?:node_modules|generated)[/\\]/.test(frame);
+}
+
+/** The folder of hawser's runtime as stacks show it; `undefined` in a bundle, whose frames all have one file. */
+function findOwnFolder(): string | undefined {
+  return /([^ (]+[/\\]runtime[/\\])telemetry[/\\]/.exec(framesOf(new Error("here"))[0] ?? "")?.[1];
+}
