@@ -131,8 +131,11 @@ function bringUpToDate(exported: readonly ReleasedExport[]): void {
     const path = declaration.getSourceFile().getFilePath();
     const text = readFileSync(path, "utf8");
     if (Node.isClassDeclaration(declaration)) {
-      const renamed = text.replace(`export declare class ${name}`, `export declare class Released${name}`);
-      writeFileSync(path, `${renamed}\nimport type { ${name} } from "${todayModule}";\nexport type { ${name} };`);
+      // A class may be exported under another name than its own.
+      const own = declaration.getNameOrThrow();
+      const renamed = text.replace(new RegExp(`export declare class ${own}\\b`), `export declare class Released${own}`);
+      const replacement = `import type { ${name} as ${own} } from "${todayModule}";\nexport type { ${own} };`;
+      writeFileSync(path, `${renamed}\n${replacement}`);
     } else if (Node.isTypeAliasDeclaration(declaration) && Node.isUnionTypeNode(declaration.getTypeNode())) {
       if (declaration.getTypeParameters().length === 0) allowNewMembers(path, name, todayModule);
     }
@@ -189,7 +192,7 @@ function checkOf(
       .getSourceFile()
       .getFilePath()
       .replace(/\.d\.ts$/, ".js");
-    const declared = `import("${module}").Released${name}`;
+    const declared = `import("${module}").Released${declaration.getName()}`;
     return isValue
       ? `export const check${index}: typeof ${declared} = ${today};`
       : `export const check${index}: ${declared}${type} = {} as ${today}${type};`;

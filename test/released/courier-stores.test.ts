@@ -64,7 +64,7 @@ test.each(["stopped", "killed", "backup", ...archives])("the snapshot of courier
   const wanted = [...messagesOf("tables"), ...messagesOf("system")].filter((name) => !absent.includes(name));
   expect(kinds).toEqual(expect.arrayContaining([...wanted, "Done", "Failed", "Every", "Cron", "claims", "events"]));
   // The catalog alone lets an operator read the rows.
-  expect(content.events).toEqual(expect.arrayContaining(await printed("rows", directory, "events")));
+  expect(content.events).toEqual(expect.arrayContaining(await printed("rows", directory, "events", "--mid-migration")));
 });
 
 test.each(["killed", ...archives])("the log of courier-%s has each kind", async (kind) => {

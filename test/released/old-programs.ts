@@ -12,8 +12,11 @@ import { type Packages, type Release, runReleased } from "./released-code.ts";
  *
  * They are compiled twice: with the code that the release has generated, and in `anew` with that of today's generator.
  */
-export async function compileOldPrograms({ command }: Release, { sources, today }: Packages): Promise<string> {
-  const tests = testsOfEntryPoints(sources);
+export async function compileOldPrograms(
+  { command, internals }: Release,
+  { sources, today }: Packages,
+): Promise<string> {
+  const tests = testsOfEntryPoints(sources, internals);
   const include: string[] = [];
   for (const place of [".", "anew"]) {
     const folder = join(today, place);
@@ -76,13 +79,18 @@ function writeDocumentPrograms(sources: string, folder: string): string | undefi
   return join(folder, "readme.yaml");
 }
 
-/** The files below `test` that import none of hawser's sources by a path, neither themselves nor through others. */
-function testsOfEntryPoints(sources: string): readonly string[] {
+/** The files below `test` that import none of hawser's sources by a path, and use no internals, neither themselves nor through others. */
+function testsOfEntryPoints(sources: string, internals: RegExp | undefined): readonly string[] {
   const importsOf = (file: string) =>
     Array.from(readFileSync(join(sources, file), "utf8").matchAll(/(?:from |import\(?) ?"(\.[^"]*)"/g), ([, path]) =>
       join(dirname(file), path ?? ""),
     );
-  const kept = new Map(filesIn(sources, "test", /\.ts$/).map((file) => [file, importsOf(file)]));
+  const isPublic = (file: string) => !internals?.test(readFileSync(join(sources, file), "utf8"));
+  const kept = new Map(
+    filesIn(sources, "test", /\.ts$/)
+      .filter(isPublic)
+      .map((file) => [file, importsOf(file)]),
+  );
   for (let before = 0; before !== kept.size; ) {
     before = kept.size;
     for (const [file, imports] of kept) {

@@ -10,7 +10,7 @@ import { fixtures } from "./open-store.ts";
 import type { Packages, Release } from "./released-code.ts";
 
 /** Defines the tests that the project of a release's `hawser init` works unchanged with today's package. */
-export function projectTests({ commit }: Release, packages: () => Packages): void {
+export function projectTests({ commit, fixtures: own = commit.slice(0, 7) }: Release, packages: () => Packages): void {
   describe("its project of hawser init", () => {
     const project = () => join(packages().today, "project");
     const run = async (program: string, args: readonly string[], env = {}) =>
@@ -18,7 +18,7 @@ export function projectTests({ commit }: Release, packages: () => Packages): voi
 
     beforeAll(() => {
       mkdirSync(join(project(), "node_modules/.bin"), { recursive: true });
-      execFileSync("tar", ["-xzf", join(fixtures, commit.slice(0, 7), "project/project.tar.gz"), "-C", project()]);
+      execFileSync("tar", ["-xzf", join(fixtures, own, "project/project.tar.gz"), "-C", project()]);
       const command = join(packages().today, "node_modules/hawser/dist/cli/main.js");
       chmodSync(command, 0o755);
       symlinkSync(command, join(project(), "node_modules/.bin/hawser"));

@@ -8,12 +8,16 @@ import { sourceFlags } from "../support/node-flags.ts";
 /** A commit that docs/reference/compatibility.md names as released. */
 export interface Release {
   readonly commit: string;
+  /** Its folder in `fixtures`. Default: the first seven digits of the commit. */
+  readonly fixtures?: string;
   /** The source file of the command `hawser`. */
   readonly command: string;
   /** The program that writes the generated files, if they are not under version control. */
   readonly generator?: string;
   /** The examples with a `demo.ts`. */
   readonly demos: readonly string[];
+  /** The options that its own tests use, although its package has no types for them. */
+  readonly internals?: RegExp;
   /** The types that have got required properties since. Each breaks programs, so no list may grow. */
   readonly grown: readonly string[];
 }
@@ -51,6 +55,13 @@ export const commit8c7fee1: Release = {
   generator: "cli/project/generate.ts",
   demos: ["key-value", "counter"],
   grown: tables,
+};
+export const commit4cc4c648: Release = {
+  ...commit8c7fee1,
+  commit: "4cc4c648fc6bbb93998b3e63a84a7ba32b7159ec",
+  fixtures: "0.2.0",
+  internals: /httpRefusalsPerSecond|jwtKeysPauseMs|continuousBackup:/,
+  grown: [],
 };
 
 const root = join(import.meta.dirname, "../..");

@@ -2,11 +2,12 @@
 # Writes the fixtures of a released commit anew, by the code of that commit: README.md says what they are.
 set -euo pipefail
 
-commit=${1:?usage: write-fixtures.sh fcb8afe|e0564ad|8c7fee1|0.2.0}
+commit=${1:?usage: write-fixtures.sh fcb8afe|e0564ad|8c7fee1|4cc4c648}
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)
 keys=$here/fixtures/keys
 fixtures=$here/fixtures/$commit
+if [ "$commit" = 4cc4c648 ]; then fixtures=$here/fixtures/0.2.0; fi
 
 run() {
   node --conditions=hawser-source --import tsx "$@"
@@ -18,28 +19,6 @@ compress() {
 pack() {
   tar --sort=name --mtime=@0 --owner=0 --group=0 --numeric-owner -cf "$@"
 }
-
-# A commit cannot name itself, so the code of this checkout writes these.
-if [ "$commit" = 0.2.0 ]; then
-  cd "$root"
-  if [ "$(node -p 'require("./package.json").version')" != "$commit" ]; then
-    echo "only a checkout of $commit may write its fixtures" >&2
-    exit 1
-  fi
-  rm -rf "$fixtures"
-  courier=test/released/programs/courier
-  run cli/main.ts generate $courier/courier.yaml --out $courier/generated --import-extension .ts >/dev/null
-  for kind in stopped killed backup archive encrypted-archive; do
-    run $courier/write-courier.child.ts $kind "$fixtures/courier-$kind" || [ $? -eq 137 ]
-  done
-  # The paths in an archive are too long for a checkout on Windows.
-  for archive in "$fixtures"/*/archive; do
-    pack "$archive.tar" -C "$(dirname "$archive")" archive
-    rm -r "$archive"
-  done
-  compress
-  exit
-fi
 
 old=$(mktemp -d)
 trap 'rm -rf "$old"' EXIT
@@ -67,6 +46,19 @@ elif [ "$commit" = e0564ad ]; then
   run cli/project/generate.ts >/dev/null
   write_store write-ahead "$fixtures/lmdb-write-ahead" || [ $? -eq 137 ]
   write_store member-snapshots "$fixtures/etcd-member-snapshots"
+elif [ "$commit" = 4cc4c648 ]; then
+  run cli/project/generate.ts >/dev/null
+  courier=test/released/programs/courier
+  run cli/main.ts generate $courier/courier.yaml --out $courier/generated --import-extension .ts >/dev/null
+  cp -r $courier/generated "$root/$courier"
+  for kind in stopped killed backup archive encrypted-archive; do
+    run $courier/write-courier.child.ts $kind "$fixtures/courier-$kind" || [ $? -eq 137 ]
+  done
+  # The paths in an archive are too long for a checkout on Windows.
+  for archive in "$fixtures"/*/archive; do
+    pack "$archive.tar" -C "$(dirname "$archive")" archive
+    rm -r "$archive"
+  done
 else
   run cli/project/generate.ts >/dev/null
   stock=test/released/programs/stock
@@ -83,7 +75,9 @@ if [ "$commit" != fcb8afe ]; then
   mkdir "$fixtures/project"
   pack "$fixtures/project/project.tar" -C warehouse --exclude ./vendor .
 fi
-chmod 600 "$keys"/*.key
-write_store stopped "$fixtures/lmdb-stopped" "$keys"
-write_store killed "$fixtures/lmdb-killed" || [ $? -eq 137 ]
+if [ "$commit" != 4cc4c648 ]; then
+  chmod 600 "$keys"/*.key
+  write_store stopped "$fixtures/lmdb-stopped" "$keys"
+  write_store killed "$fixtures/lmdb-killed" || [ $? -eq 137 ]
+fi
 compress
