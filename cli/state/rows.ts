@@ -37,6 +37,7 @@ Options:
   --csv               prints or reads CSV, with a column "$version". A FILE that ends in .csv or .tsv needs no --csv
   --delimiter CHAR    a comma, a semicolon, | or tab. Default: a comma, or what the file uses
   --decimal CHAR      the decimal mark: a point or a comma. Default: a point, or what the file's numbers show
+  --skip-column NAME  leaves this column of a CSV file out. Give it once for each
   --raw               CSV for programs: no byte order mark, no "$version", no apostrophes against spreadsheets
 ${stateUsage}
 
@@ -99,14 +100,15 @@ async function deleteRow(orders: Orders, path: string, key: readonly string[], o
 }
 
 function csvOptionsOf(values: Values, isCsv: boolean): CsvOptions | undefined {
-  if (!isCsv) return void refuseOptions("rows", values, ["raw", "delimiter", "decimal"], "without --csv");
+  if (!isCsv)
+    return void refuseOptions("rows", values, ["raw", "delimiter", "decimal", "skip-column"], "without --csv");
   const { decimal, raw } = values;
   const delimiter = values.delimiter === "tab" || values.delimiter === "\\t" ? "\t" : values.delimiter;
   if (delimiter !== undefined && !/^[,;|\t]$/.test(delimiter))
     throw usageError("rows", "--delimiter must be a comma, a semicolon, | or tab");
   if (decimal !== undefined && decimal !== "." && decimal !== ",")
     throw usageError("rows", "--decimal must be a point or a comma");
-  return { delimiter, decimal, isRaw: raw };
+  return { delimiter, decimal, isRaw: raw, skipped: values["skip-column"] };
 }
 
 function importOptionsOf(values: Values, table: string, path: string): ImportOptions {
@@ -137,7 +139,7 @@ function importOptionsOf(values: Values, table: string, path: string): ImportOpt
 type Values = ReturnType<typeof parseOptions<typeof OPTIONS>>["values"];
 
 const EXPORT_OPTIONS = ["from", "to", "after", "reverse", "limit", "with-version", "mid-migration"];
-const IMPORT_OPTIONS = ["new", "was", "rows-version", "last-id", "encoding"];
+const IMPORT_OPTIONS = ["new", "was", "rows-version", "last-id", "encoding", "skip-column"];
 const CSV_OPTIONS = ["csv", "raw", "delimiter", "decimal"];
 
 const OPTIONS = {
@@ -158,4 +160,5 @@ const OPTIONS = {
   raw: { type: "boolean" },
   delimiter: { type: "string" },
   decimal: { type: "string" },
+  "skip-column": { type: "string", multiple: true },
 } as const;

@@ -154,6 +154,7 @@ describe("an export", () => {
     ["text", "x;=1", '"x;=1"'],
     ...["17", "'s-Hertogenbosch", "12 Main St", "a=b"].map((one): [string, unknown, string] => ["text", one, one]),
     ["note", "", "'"],
+    ["list", [1], "[1]"],
     ["whole", -5, "-5"],
     ["big", "1234567890123456789", "'1234567890123456789"],
     ["wide", 0.1 + 0.2, "'0.30000000000000004"],
@@ -274,6 +275,10 @@ describe("a file", () => {
     ["text,note\na,b\ntext,note", "3:undefined: the line repeats the names"],
   ])("%j is refused", (text, error) => {
     expect(read("text note", text)).toContain(error);
+  });
+
+  test("may have columns that the user has named to be skipped", () => {
+    expect(read("text", "Total,text,total\n1,a,2\n3,,", { skipped: ["total"] })).toEqual([{ text: "a" }, { text: "" }]);
   });
 
   test("may be UTF-8 or UTF-16, and needs the name of another encoding", async () => {

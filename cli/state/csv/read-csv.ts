@@ -10,6 +10,8 @@ export interface CsvOptions {
   readonly decimal?: DecimalMark | undefined;
   /** The file is from or for a program: no apostrophes protect its cells, and `""` is an empty text. */
   readonly isRaw?: boolean | undefined;
+  /** The names of the columns that an import leaves out. */
+  readonly skipped?: readonly string[] | undefined;
 }
 
 export interface CsvRows {
@@ -37,7 +39,7 @@ export function readCsv(text: string, columns: readonly Column[], options: CsvOp
   const isRaw = options.isRaw === true;
   const [header, ...records] = recordsOf(body, delimiter, isPadded, isRaw);
   if (header === undefined) throw new LineError(1, "the file is empty: it needs a line with the names of the columns");
-  const placed = placedColumns(header, columns);
+  const placed = placedColumns(header, columns, options.skipped ?? []);
   const rules = { isRaw, hasCommas: delimiter === ",", ...evidenceIn(records, placed, options.decimal) };
   const absent = columns.filter((column) => !placed.includes(column));
   const nulls = absent.flatMap(({ name, empty }) => (empty === "null" ? [`"${name}":null`] : []));
@@ -84,7 +86,11 @@ function recordsOf(text: string, delimiter: string, trim: boolean, isRaw: boolea
 }
 
 /** The column at each position of the file; `undefined` for one without a name. */
-function placedColumns({ line, cells }: CsvRecord, columns: readonly Column[]): readonly (Column | undefined)[] {
+function placedColumns(
+  { line, cells }: CsvRecord,
+  columns: readonly Column[],
+  skipped: readonly string[],
+): readonly (Column | undefined)[] {
   const known = [...columns, VERSION_COLUMN];
   const placed: (Column | undefined)[] = [];
   for (const [at, cell] of cells.entries()) {
@@ -92,8 +98,16 @@ function placedColumns({ line, cells }: CsvRecord, columns: readonly Column[]): 
     const exact = known.filter((column) => column.name === name);
     const [column, other] = exact.length > 0 ? exact : known.filter((one) => folded(one.name) === folded(name));
     const refusal = (problem: string) => new LineError(line, `${shown(name)} ${problem}`, String(at + 1));
-    if (name !== "" && column === undefined)
-      throw refusal(`is no field. The first line must name the columns: ${columns.map((one) => one.name).join(", ")}`);
+    if (skipped.some((one) => folded(one) === folded(name))) {
+      placed.push(SKIPPED_COLUMN);
+      continue;
+    }
+    if (name !== "" && column === undefined) {
+      const names = columns.map((one) => one.name).join(", ");
+      throw refusal(
+        `is no field. The first line must name the columns, which are ${names}. --skip-column leaves out another`,
+      );
+    }
     if (other !== undefined) throw refusal(`can be ${column?.name} or ${other.name}: write it as the schema does`);
     if (column !== undefined && placed.includes(column)) throw refusal(`repeats column ${placed.indexOf(column) + 1}`);
     placed.push(column);
@@ -132,6 +146,7 @@ function propertiesOf({ line, cells }: CsvRecord, placed: readonly (Column | und
     throw new LineError(line, `the row ends after ${cells.length} of ${placed.length} cells`, String(cells.length + 1));
   return cells.flatMap((cell, at) => {
     const column = placed[at];
+    if (column === SKIPPED_COLUMN) return [];
     if (column === undefined) {
       if (!cell?.trim()) return [];
       const problem = `${shown(cell)} stands in a column without a name. A cell that contains the delimiter needs quotes`;
@@ -155,3 +170,4 @@ const VERSION_COLUMN: Column = {
   names: [],
   instantDigits: undefined,
 };
+const SKIPPED_COLUMN: Column = { ...VERSION_COLUMN, name: "", kind: "text" };

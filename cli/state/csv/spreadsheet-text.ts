@@ -24,6 +24,7 @@ function isAtRisk(whole: string): boolean {
   const text = whole.replace(/^'+/, "");
   if (text === "" || /^[\s=+\-@＝＋－＠]/.test(text) || TRUE.test(text.trim()) || FALSE.test(text.trim())) return true;
   if (/^(?:0|[1-9]\d*)$/.test(text)) return text.length > SAVED_DIGITS_MAX;
+  if (text.startsWith("[") || text.startsWith("{")) return false;
   return /\p{Nd}/u.test(text) && (text.match(/\p{L}+/gu) ?? []).every((word) => WORD_OF_NUMBERS.test(word));
 }
 
