@@ -18,6 +18,7 @@ export {
 export {
   DuplicateError,
   type Handlers,
+  insert,
   type Service,
   type ServiceCommandContext,
   type ServiceContext,

@@ -1,5 +1,5 @@
 /** A service that exports each change of its orders, and then keeps only the recent ones. docs/services/exporting.md explains it. */
-import { type Service, type ServiceContext, service } from "hawser";
+import { insert, type Service, type ServiceContext, service } from "hawser";
 import type { Order } from "./generated/messages.ts";
 import { definition, type Types } from "./generated/service.ts";
 
@@ -7,7 +7,7 @@ export function orders(): Service<Types> {
   return service(definition, {
     commands: {
       Place({ item }, { tables, id, atUnixMs }) {
-        tables.orders.put({ id, item, isShipped: false, changedAt: atUnixMs });
+        insert(tables.orders, { id, item, isShipped: false, changedAt: atUnixMs });
         return { type: "Done", id };
       },
       Ship({ id }, { tables, atUnixMs }) {

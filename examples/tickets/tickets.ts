@@ -1,5 +1,5 @@
 /** The ticket shop: who may do what, and one handler for each command, timer, kind of work and query of tickets.yaml. */
-import { type Service, service } from "hawser";
+import { insert, type Service, service } from "hawser";
 import type { Caller } from "./generated/messages.ts";
 import { definition, type Types } from "./generated/service.ts";
 import { HELD_MAX, HOLD_MS, priceOf } from "./hall.ts";
@@ -36,7 +36,7 @@ export function tickets(): Service<Types> {
         if (claim?.user !== caller.name || claim.state !== "Held") return { type: "NotHeld" };
         const price = priceOf(seat);
         claims.put({ ...claim, state: "Paying" });
-        orders.put({ id, user: claim.user, seat, price, state: "Charging" });
+        insert(orders, { id, user: claim.user, seat, price, state: "Charging" });
         timers.holdEnds.cancel(seat);
         work.add({ type: "Charge", orderId: id, price });
         return { type: "Ordered", orderId: id, price };

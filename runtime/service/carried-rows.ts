@@ -1,6 +1,7 @@
 import type { Database } from "./database.ts";
 import { existsIn } from "./definition.ts";
 import type { Findings } from "./findings.ts";
+import { INSERT } from "./insert.ts";
 import type { TreeKey } from "./keys.ts";
 import { ACCEPT_LOSS, lostInPut, rowName } from "./row-fit.ts";
 import type { RowText } from "./row-text.ts";
@@ -136,16 +137,17 @@ export class CarriedRows {
       has: (...key) => get(...key) !== undefined,
       delete: (...key) => get(...key) !== undefined && plain.delete(...key),
       put: (row) => this.#put(use, row),
+      ...{ [INSERT]: (row: Row) => this.#put(use, row, true) },
       get size() {
         return plain.size;
       },
     };
   }
 
-  #put(use: Use, row: Row): void {
+  #put(use: Use, row: Row, mustBeNew = false): void {
     const { table, unseen } = use;
     this.#writing = { table, row };
-    this.#database.put(table, row);
+    this.#database.put(table, row, undefined, mustBeNew);
     this.#writing = undefined;
     this.#writes += 1;
     const key = table.keyOf(row);

@@ -3,14 +3,16 @@ import { existsIn, type KeyField, type VersionSpan } from "./definition.ts";
 import type { TreeKey } from "./keys.ts";
 import type { RowOrder } from "./row-order.ts";
 
-/** `put` was given a row whose fields in a unique index are those of another row. The table is unchanged. */
+/** A row has the same fields in a unique index as another row, or `insert` got a key that exists. The table is unchanged. */
 export class DuplicateError extends Error {
   override readonly name = "DuplicateError";
   readonly table: string;
+  /** Empty if the key exists. */
   readonly index: string;
 
   constructor(table: string, index: string, fields: readonly string[]) {
-    super(`${table}.${index} is unique, and another row has the same ${fields.join(" and ")}`);
+    const subject = index === "" ? `the key of ${table}` : `${table}.${index}`;
+    super(`${subject} is unique, and another row has the same ${fields.join(" and ")}`);
     this.table = table;
     this.index = index;
   }
