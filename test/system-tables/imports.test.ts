@@ -1,4 +1,5 @@
-import { writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import fc from "fast-check";
@@ -108,6 +109,17 @@ describe("unique values", () => {
     expect((await put(club, counts(1200, mailOf))).printed).toBe("1200 rows read, 1200 changed\n");
     expect(rowsOf(club)).toEqual(counts(1200, mailOf));
     expect(seen.sort()).toEqual(Array.from({ length: 1200 }, (_, id) => `m${id} m${mailOf(id)}`).sort());
+  });
+
+  test.skipIf(process.platform === "win32")("can be swapped through a pipe, whose rows wait for the end", async () => {
+    const [club, pipe] = [await serve(first), join(newDirectory(), "pipe")];
+    await put(club, counts(600));
+    execFileSync("mkfifo", [pipe]);
+    const rows = counts(600, (id) => 599 - id);
+    const written = writeFile(pipe, readFileSync(fileWith(rows)));
+    expect((await hawser(club.url, "counts", "--put", pipe)).printed).toBe("600 rows read, 600 changed\n");
+    await written;
+    expect(rowsOf(club)).toEqual(rows);
   });
 
   test("in a cycle that no entry can hold are refused before any change", async () => {
