@@ -23,7 +23,7 @@ const read = async (project: DevProject, item: string) =>
 
 async function listed(project: DevProject, command: string, ...args: string[]): Promise<string> {
   const token = ["--token-file", project.path(".hawser/operator-token")];
-  return (await runHawser([command, project.settings.ADMIN_ADDRESS, ...args, ...token])).printed;
+  return (await runHawser([command, project.settings.ADMIN_ADDRESS, ...args, ...token])).stdout;
 }
 
 test("a client and its watch go on while handlers and rows change, and errors leave the server running", async () => {
