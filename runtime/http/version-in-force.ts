@@ -38,13 +38,21 @@ export class VersionInForce {
     return isKnown ? this.#machine.schemaVersionOf(version) : undefined;
   }
 
-  /** Answers a request that is encoded for the active version. If it is refused because that was another one, it runs again. */
-  async run<Result>(caller: Caller, answer: (caller: Caller, inForce: number) => Promise<Result>): Promise<Result> {
+  /**
+   * Answers a request that is encoded for the active version. If it is refused because that was another one, it runs again.
+   * `isResult`: this member itself refuses a result that the version cannot hold, whereas it passes other messages on.
+   */
+  async run<Result>(
+    caller: Caller,
+    answer: (caller: Caller, inForce: number) => Promise<Result>,
+    isResult = false,
+  ): Promise<Result> {
     const inForce = this.known ?? (await this.learn());
     try {
       return await answer(caller, inForce);
     } catch (error) {
-      if (!(await this.explains(error, caller, inForce))) throw error;
+      const isRefused = isRefusal(error) || (isResult && error instanceof Problem && error.status === 400);
+      if (!isRefused || !(await this.#hasChanged(caller, inForce))) throw error;
     }
     const { denial, caller: stamp, version } = this.#gate.enter(caller.client, caller.proven);
     // The next request meets the refusal when it is admitted.
@@ -56,9 +64,13 @@ export class VersionInForce {
    * Whether a request may have been refused only because it was encoded for a version that is no longer active. Rejects with a
    * `Problem` that tells the caller to try again, if this member cannot find out.
    */
-  async explains(error: unknown, { version }: Caller, inForce: number): Promise<boolean> {
+  async explains(error: unknown, caller: Caller, inForce: number): Promise<boolean> {
+    return isRefusal(error) && (await this.#hasChanged(caller, inForce));
+  }
+
+  async #hasChanged({ version }: Caller, inForce: number): Promise<boolean> {
     const { oldestVersion, version: newest } = this.#machine;
-    if (oldestVersion === newest || this.#machine.schemaVersionOf === undefined || !isRefusal(error)) return false;
+    if (oldestVersion === newest || this.#machine.schemaVersionOf === undefined) return false;
     await this.#catchUp.hasAdvanced();
     return this.known !== inForce || (version !== undefined && this.#machine.schemaVersionOf(version) !== inForce);
   }
@@ -77,9 +89,8 @@ export class VersionInForce {
   }
 }
 
-/** Whether a request had no effect, and its caller would not repeat it. */
+/** Whether the cluster has refused a request, whose caller would then not repeat it. */
 function isRefusal(error: unknown): boolean {
-  if (error instanceof Problem) return error.status === 400;
   if (!isRequestError(error) || error.outcome !== "not-applied" || error.cause === "Migrating") return false;
   return error.code === "ERR_INVALID_REQUEST" || error.code === "ERR_FORBIDDEN";
 }
