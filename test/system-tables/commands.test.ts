@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { startAdminEndpoint } from "hawser/admin";
 import { connect } from "hawser/client";
 import { startServer } from "hawser/server";
-import type { Passes } from "hawser/service";
+import type { Passes, ServiceCatalog } from "hawser/service";
 import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { workCommand } from "../../cli/state/work-and-timers.ts";
 import { type AnyMessage, writeService } from "../support/build-service.ts";
@@ -20,6 +20,14 @@ import { newDirectory, type ServedClub, serve, TOKEN } from "./served-club.ts";
 // Tests hawser rows, work and timers, and what hawser log, upgrade and compact say about system tables.
 
 const built = await build(schemaOf(1));
+/** As 0.2.0 has generated it. A new store of this code gets no snapshot at its first entry. */
+const withoutCommandLayouts = {
+  ...built,
+  definition: {
+    ...built.definition,
+    catalog: { ...(built.definition.catalog as ServiceCatalog), commands: undefined },
+  },
+};
 const hawser = (...args: string[]) => runHawser(args);
 const users = (length: number) => Array.from({ length }, (_, id) => ({ id, mail: `user${id}@example.com` }));
 const linesOf = (rows: readonly object[]) => rows.map((row) => `${JSON.stringify(row)}\n`).join("");
@@ -83,7 +91,7 @@ describe("hawser rows", () => {
   });
 
   test("says what a directory or a backup cannot show", async () => {
-    const club = await serve(built);
+    const club = await serve(withoutCommandLayouts);
     expect((await hawser("rows", club.directory)).stderr).toContain("has no snapshot yet");
     await club.server.snapshot();
     for (const row of users(2)) await club.run(({ tables }) => tables.users.put(row));
@@ -337,7 +345,7 @@ test("hawser work --retry --failed says that it leaves handled jobs alone", asyn
 });
 
 test("hawser log names --schema once, until a snapshot has the schema", async () => {
-  const club = await serve(built);
+  const club = await serve(withoutCommandLayouts);
   for (const row of users(2)) await club.run(({ tables }) => tables.users.put(row));
   expect((await hawser("log", club.directory)).stderr).toMatch(/^payloads are not decoded.*give --schema FILE\n$/);
   await club.server.snapshot();
@@ -375,7 +383,7 @@ test("the commands say that a migration has stopped in the middle, and cannot be
   // A repeated upgrade logs this line too, so it must not say that the version begins.
   expect(logged).toContain("a version of the state machine is in force");
   for (const action of ["--cancel", "--drop"]) {
-    const stderr = expect.stringMatching(/^1 timer not \w+: a migration that has stopped cannot be given up/);
+    const stderr = expect.stringMatching(/^1 timer not \w+: a stalled migration cannot be given up/);
     expect(await hawser("timers", club.url, action, "--failed")).toMatchObject({ exitCode: 1, stderr });
   }
   const backup = await backupOf(club);

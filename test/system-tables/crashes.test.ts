@@ -1,4 +1,5 @@
 import { cpSync } from "node:fs";
+import { connect } from "hawser/client";
 import type { ServerOptions } from "hawser/server";
 import type { Passes } from "hawser/service";
 import { describe, expect, test, vi } from "vitest";
@@ -90,6 +91,9 @@ describe("a stalled migration", async () => {
     for (const flags of [["--try"], []])
       expect(await runHawser(["upgrade", club.url, "--to", "1", ...flags])).toMatchObject({ exitCode: 0 });
     expect(readinessOf(club.server.status()).problem).toBeUndefined();
+    // The log then has a command that only the newer code can read, and that both refuse.
+    await using newer = await connect({ members: { a: club.server.address }, codec: built.clientCodec(2) });
+    await expect(newer.submit({ type: "Run", n: 0 })).rejects.toThrow("up to version 1");
     const former = await serve(await build(schemaOf(1)), {}, {}, crashed(club));
     expect(await former.run(({ tables }) => tables.users.size)).toBe(3);
     vi.unstubAllEnvs();

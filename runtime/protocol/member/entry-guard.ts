@@ -96,7 +96,9 @@ export class EntryGuard {
     if (system === undefined || member.phase !== "starting" || this.hasAccepted) return undefined;
     for (const record of records) {
       if (record.type !== "Commands" || record.sessionId === OPERATOR_SESSION) continue;
-      const problem = record.payloads.map((payload) => system.misreading(payload)).find(Boolean);
+      const problem = record.payloads
+        .map((payload) => system.misreading(payload, member.replicated.service.version))
+        .find(Boolean);
       if (problem === undefined) continue;
       if (acceptDivergence !== index) return misreadError(index, problem);
       member.report({ type: "divergenceAccepted", index });

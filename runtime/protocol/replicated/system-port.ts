@@ -15,7 +15,7 @@ export interface SystemPort {
   modeOf(from: number, to: number): MigrationMode | undefined;
   readonly commandLayouts: CommandLayouts;
   /** Says why this code misreads a command that other code has written after the loaded snapshot; `undefined` if it does not. */
-  misreading(command: Uint8Array): string | undefined;
+  misreading(command: Uint8Array, version: number): string | undefined;
   /** A time zone whose rules the leader is to write into the log. */
   readonly wantedZone: string | undefined;
   /** The zones whose rules are from a release of the time zone database before this one. */

@@ -142,7 +142,9 @@ function changeRow(calls: Transactions, system: SystemRules, change: RowChange, 
   const { database, code, context, schemaVersion } = calls;
   const open = (table: StoredTable | undefined): StoredTable => {
     if (table === undefined) throw new Error("this code lacks the table");
-    if (table.isClosed && !system.isStalled) throw closedTableError(table.definition.name);
+    // The rest of an undo would overwrite the repair.
+    const isUndoing = system.migrations.present?.step.type === "Undo";
+    if (table.isClosed && (!system.isStalled || isUndoing)) throw closedTableError(table.definition.name);
     // The handlers `changed` may read what the operator mends.
     database.opensAll = system.isStalled;
     database.rowVersions = system.migrations.rowVersions();

@@ -51,13 +51,16 @@ export class ServiceSystem implements SystemPort {
     return code.definition.catalog?.commands === undefined ? "stored" : database.commandLayouts;
   }
 
-  misreading(command: Uint8Array): string | undefined {
+  misreading(command: Uint8Array, version: number): string | undefined {
     const { code, database } = this.#calls();
     const { storedCatalog, commandLayouts } = database;
     if (storedCatalog === undefined || commandLayouts === "stored") return undefined;
     const decoded = code.messages.tryDecode("command", command);
+    // Any code refuses a command that is newer than the active version, as a rollback leaves them.
+    const versionMax = code.schemaVersionOf(version);
     // A frame that cannot be read does not say which command it is.
-    if (decoded === undefined) return storedCatalog.anyCommandProblem;
+    if (decoded === undefined) return storedCatalog.anyCommandProblem(versionMax);
+    if (decoded.version > versionMax) return undefined;
     const problem = storedCatalog.problemOf("command", decoded.message.type, decoded.version);
     return problem && `${decoded.message.type}: ${problem}`;
   }

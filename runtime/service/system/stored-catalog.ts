@@ -46,10 +46,11 @@ export class StoredCatalog {
     return own.length === 0 || isDeepStrictEqual(own, stored) ? "stored" : "missing";
   }
 
-  /** Says which stored command this code cannot read as it was written; `undefined` if there is none. */
-  get anyCommandProblem(): string | undefined {
+  /** Says which stored command up to a version of the schema this code cannot read as it was written; `undefined` if there is none. */
+  anyCommandProblem(versionMax: number): string | undefined {
     const own = this.#own.filter(isCommand);
     for (const { id, name, version } of own.length === 0 ? [] : this.#stored.filter(isCommand)) {
+      if (version > versionMax) continue;
       const present = own.find((layout) => layout.id === id && layout.version === version);
       const problem = present ? this.problemOf("command", present.name, version) : "this code lacks it";
       if (problem !== undefined) return `${name} in version ${version}: ${problem}`;
