@@ -33,7 +33,8 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     original: 'process.platform === "linux" ? constants.O_DSYNC : 0',
     mutated: "constants.O_NOCTTY",
     args: "--engine lmdb --only cut-power --patience 30",
-    check: "answered commands are kept",
+    // A torn record between intact ones is damage, so the server refuses to start.
+    check: "no process fails",
   },
   "follower-without-barrier": {
     ...barrier("followerBarrier"),

@@ -49,9 +49,10 @@ export async function run(engine: "lmdb" | "etcd", directory: string, options: R
       await new Nemesis(world, events, seed, say).run(options.seconds, options.interrupted).catch(gaveUp);
       say("the last event is over");
       await world.stopCallers().catch(gaveUp);
-      for (const { feature, seen } of parts) await feature.settle?.(world, seen).catch(gaveUp);
+      for (const { feature, seen } of parts) await feature.settle?.(world, seen);
     } catch (error) {
       gaveUp(error);
+      say("the service has not settled, so the checks also name what was still under way");
     }
     await world.end();
     for (const { name, lastLines } of etcd?.members ?? [])
