@@ -1,4 +1,4 @@
-import type { MigrationStep } from "../runtime/protocol/replicated/migrator.ts";
+import type { MigrationStep } from "../runtime/protocol/replicated/system-port.ts";
 import { type Command, CommandError, type CommandOutput, parseOptions } from "./command.ts";
 import { discreet } from "./discreet-command.ts";
 import { findLeader, operatorOptions, operatorUsage } from "./operator.ts";

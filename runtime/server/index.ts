@@ -22,7 +22,6 @@ export {
 } from "../engine/consensus.ts";
 export { type Limits, limits } from "../limits.ts";
 export { type Jobs, jobsOf } from "../protocol/replicated/jobs-of.ts";
-export type { MigrationStep } from "../protocol/replicated/migrator.ts";
 export type {
   ApplyContext,
   CommandContext,
@@ -40,6 +39,7 @@ export type {
   WorkOptions,
 } from "../protocol/replicated/state-machine.ts";
 export type { StateMachineReport } from "../protocol/replicated/state-machine-report.ts";
+export type { MigrationStep } from "../protocol/replicated/system-port.ts";
 export type { WorkCounts } from "../protocol/replicated/work-queue.ts";
 export type { AuthorizationRequest, Decision } from "../protocol/server/authorization.ts";
 export type { EngineReport } from "../protocol/server/engine-report.ts";

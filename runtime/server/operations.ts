@@ -1,4 +1,4 @@
-import type { MigrationStep } from "../protocol/replicated/migrator.ts";
+import type { MigrationStep } from "../protocol/replicated/system-port.ts";
 
 /** Options of `Server.upgrade`. */
 export interface UpgradeOptions {

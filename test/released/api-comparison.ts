@@ -180,11 +180,7 @@ function shareConditions(project: Project, released: string, today: string): voi
 }
 
 /** A statement that only compiles if programs can still use an export. */
-function checkOf(
-  { name, declaration, isValue, released, today }: ReleasedExport,
-  index: number,
-  hasGrown: boolean,
-): string {
+function checkOf({ declaration, isValue, released, today }: ReleasedExport, index: number, hasGrown: boolean): string {
   const parameters = Node.isTypeParametered(declaration) ? declaration.getTypeParameters().map(() => "any") : [];
   const type = parameters.length === 0 ? "" : `<${parameters.join()}>`;
   if (Node.isClassDeclaration(declaration)) {

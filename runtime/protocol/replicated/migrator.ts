@@ -1,7 +1,7 @@
 import type { MigrationMode } from "../../../generated/log/messages.ts";
 import type { KeyRecord } from "./key-records.ts";
 import type { ApplyContext, Guard, StateMachine, WorkId } from "./state-machine.ts";
-import type { Inspection, ScheduledState, SystemPort } from "./system-port.ts";
+import type { Inspection, MigrationStep, ScheduledState, SystemPort } from "./system-port.ts";
 
 /**
  * Carries what is stored from one version of a schema to another. The replicated state keeps work, timers and the results of
@@ -50,16 +50,6 @@ export interface VersionChange {
   /** Whether rows, values and answers may be lost that the version has no place for. */
   readonly acceptsLoss: boolean;
   readonly mode?: MigrationMode | undefined;
-}
-
-/** What one function of `migrations` has done in a dry run. */
-export interface MigrationStep {
-  /** Such as `migrations.2.up.users`. */
-  readonly name: string;
-  /** The rows that the function was called for. */
-  readonly rowsRead: number;
-  /** How often it has added, changed or deleted a row of any table. */
-  readonly rowsChanged: number;
 }
 
 export interface TriedChange extends VersionChange {

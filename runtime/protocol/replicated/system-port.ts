@@ -119,6 +119,16 @@ export class OrderError extends Error {
   }
 }
 
+/** What one function of `migrations` has done in a dry run. */
+export interface MigrationStep {
+  /** Such as `migrations.2.up.users`. */
+  readonly name: string;
+  /** The rows that the function was called for. */
+  readonly rowsRead: number;
+  /** How often it has added, changed or deleted a row of any table. */
+  readonly rowsChanged: number;
+}
+
 /** The sizes of the system tables. */
 export interface SystemFigures {
   /** Timers and events of sessions whose handlers have thrown. */

@@ -1,5 +1,6 @@
 import { Cron, CronPattern } from "croner";
 import type { Period } from "../../../generated/tables/messages.ts";
+import { ownError } from "../../protocol/shared/own-errors.ts";
 import { shown } from "../findings.ts";
 
 /**
@@ -48,7 +49,10 @@ function parsed(expression: string): Parsed {
     const { isFixedTime } = new CronPattern(expression, undefined, { fixedTimeRule: "no-wildcard" });
     made = { cron: new Cron(expression, { utcOffset: 0 }), isFixedTime };
   } catch (cause) {
-    throw new TypeError(`${shown(expression)} is no cron expression: ${(cause as Error).message}`, { cause });
+    throw ownError(
+      new TypeError(`${shown(expression)} is no cron expression: ${(cause as Error).message}`, { cause }),
+      "the value of cron is no cron expression",
+    );
   }
   if (cache.size >= CACHED_MAX) cache.clear();
   cache.set(expression, made);

@@ -3,6 +3,7 @@ import { planOf } from "../../protocol/replicated/job.ts";
 import type { WorkId } from "../../protocol/replicated/state-machine.ts";
 import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
 import { limits as sharedLimits } from "../../protocol/shared/limits.ts";
+import { ownError } from "../../protocol/shared/own-errors.ts";
 import type { Message } from "../definition.ts";
 import type { Transactor } from "../transactor.ts";
 import type { SystemRow, SystemTables } from "./system-tables.ts";
@@ -29,7 +30,7 @@ export class JobLines {
 
   add(line: string, capability: string, payload: Uint8Array): WorkId {
     if (typeof line !== "string" || line.length > LINE_LENGTH_MAX || !line.isWellFormed())
-      throw new TypeError(`the name of a line must be a text of at most ${LINE_LENGTH_MAX} characters`);
+      throw ownError(new TypeError(`the name of a line must be a text of at most ${LINE_LENGTH_MAX} characters`));
     const isBusy = this.#tables.heads.get(line) !== undefined;
     if (!isBusy) this.#checkRoom(payload.length);
     const workId = systemCallsOf(this.#calls.context).reserveWorkId();

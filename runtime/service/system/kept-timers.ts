@@ -4,6 +4,7 @@ import { refusePromise } from "../../protocol/replicated/application-bytes.ts";
 import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
 import type { ApplyContext, SessionEndReason, SessionInfo } from "../../protocol/replicated/state-machine.ts";
 import { systemCallsOf, type WithSystemCalls } from "../../protocol/replicated/system-calls.ts";
+import { ownError } from "../../protocol/shared/own-errors.ts";
 import { shown } from "../findings.ts";
 import type { Context } from "../service-code.ts";
 import type { Repetition, TimerState } from "../system-types.ts";
@@ -51,7 +52,10 @@ export class KeptTimers {
       if (present.at >= first && (present.at - first) % rule.everyMs === 0) return;
     }
     if (rule.type === "Cron" && nextOfCron(rule.cron, undefined, now) === undefined)
-      throw new RangeError(`the cron expression ${shown(rule.cron)} never fires`);
+      throw ownError(
+        new RangeError(`the cron expression ${shown(rule.cron)} never fires`),
+        "the cron expression never fires",
+      );
     const begun = { name, rule, at: first ?? now, awaitsZone: false };
     const schedule = first === undefined ? this.#after(begun, now) : begun;
     if (schedule === undefined) return;
@@ -166,7 +170,11 @@ export class KeptTimers {
 
   #inZone(schedule: Schedule): Schedule | undefined {
     const next = this.#after(schedule, schedule.at);
-    if (next?.awaitsZone) throw new Error(`the leader does not know the time zone ${zoneOf(schedule.rule)}`);
+    if (next?.awaitsZone)
+      throw ownError(
+        new Error(`the leader does not know the time zone ${zoneOf(schedule.rule)}`),
+        "the leader does not know the time zone of the timer",
+      );
     return next;
   }
 

@@ -1,4 +1,5 @@
-import type { MigrationStep, TriedChange } from "../../protocol/replicated/migrator.ts";
+import type { TriedChange } from "../../protocol/replicated/migrator.ts";
+import type { MigrationStep } from "../../protocol/replicated/system-port.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { nextTurn } from "../../shell/next-turn.ts";
 import type { Database } from "../database.ts";

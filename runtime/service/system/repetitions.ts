@@ -1,4 +1,5 @@
 import type { Rule } from "../../../generated/tables/messages.ts";
+import { ownError } from "../../protocol/shared/own-errors.ts";
 import { checkKeys, describe } from "../../shell/check-options.ts";
 import type { Repetition } from "../system-types.ts";
 
@@ -8,17 +9,28 @@ export function ruleOf(repetition: Repetition): Rule {
     checkKeys(repetition, ["cron", "zone"], "a repetition by cron");
     const { cron, zone } = repetition;
     if (typeof cron !== "string" || cron.length > CRON_LENGTH_MAX)
-      throw new TypeError(`cron must be a text of at most ${CRON_LENGTH_MAX} characters, such as "30 2 * * *"`);
+      throw ownError(
+        new TypeError(`cron must be a text of at most ${CRON_LENGTH_MAX} characters, such as "30 2 * * *"`),
+      );
     if (zone !== undefined && (typeof zone !== "string" || !ZONE.test(zone)))
-      throw new TypeError(`zone is ${describe(zone)}, it must be the name of a time zone, such as "Europe/Berlin"`);
+      throw ownError(
+        new TypeError(`zone is ${describe(zone)}, it must be the name of a time zone, such as "Europe/Berlin"`),
+        "zone must be the name of a time zone",
+      );
     return { type: "Cron", cron, zone };
   }
   checkKeys(repetition, ["everyMs", "firstAtUnixMs"], "a repetition without cron");
   const { everyMs, firstAtUnixMs = 0 } = repetition;
   if (!Number.isInteger(everyMs) || everyMs < 1 || everyMs > TIME_MAX)
-    throw new RangeError(`everyMs is ${describe(everyMs)}, it must be a whole number from 1 to ${TIME_MAX}`);
+    throw ownError(
+      new RangeError(`everyMs is ${describe(everyMs)}, it must be a whole number from 1 to ${TIME_MAX}`),
+      `everyMs must be a whole number from 1 to ${TIME_MAX}`,
+    );
   if (!Number.isInteger(firstAtUnixMs) || firstAtUnixMs < 0 || firstAtUnixMs > TIME_MAX)
-    throw new RangeError(`firstAtUnixMs is ${describe(firstAtUnixMs)}, it must be milliseconds since the Unix epoch`);
+    throw ownError(
+      new RangeError(`firstAtUnixMs is ${describe(firstAtUnixMs)}, it must be milliseconds since the Unix epoch`),
+      "firstAtUnixMs must be milliseconds since the Unix epoch",
+    );
   return { type: "Every", everyMs };
 }
 

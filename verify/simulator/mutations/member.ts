@@ -6,14 +6,14 @@ export const memberMutations: readonly Mutation[] = [
     name: "later-command-overtakes",
     doc: "a command enters the log although an earlier one of its session has failed",
     file: "member/group-commit.ts",
-    original: "this.#queue.takeCommandsOf(sessionIds)",
-    mutated: "[] as LogRecord[]",
+    original: "const behind = this.#queue.takeCommandsOf(sessionIds);",
+    mutated: "const behind: LogRecord[] = [];",
   },
   {
     name: "record-outlives-leadership",
     doc: "a record of one leadership enters the log in a later one",
     file: "member/group-commit.ts",
-    original: "this.#queue.clear();\n    this.#emptied();",
+    original: "this.#queue.clear();\n    this.#unsent = [];\n    this.#emptied();",
     mutated: "",
   },
   {
@@ -55,7 +55,7 @@ export const memberMutations: readonly Mutation[] = [
     name: "start-without-trial",
     doc: "a start puts a version in force although its migration throws",
     file: "member/version-changes.ts",
-    original: "yield* this.#putInForce({ to: version, acceptsLoss: false });",
+    original: "yield* this.#putInForce({ to: version, acceptsLoss: false }, roll);",
     mutated: 'yield* this.#parts.commits.commit({ type: "Version", version });',
   },
   {

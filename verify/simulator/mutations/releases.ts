@@ -140,8 +140,8 @@ export const releaseMutations: readonly Mutation[] = [
     seed: 18,
     doc: "an upgrade does not wait for all members",
     file: roll,
-    original: "  return { unable, silent };\n}",
-    mutated: "  return { unable, silent: 2 * silent.length < memberIds.length ? [] : silent };\n}",
+    original: "return { unable, silent, withoutFormat3 };",
+    mutated: "return { unable, silent: 2 * silent.length < memberIds.length ? [] : silent, withoutFormat3 };",
   },
   {
     name: "restore-forgotten",
