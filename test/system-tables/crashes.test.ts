@@ -1,6 +1,6 @@
 import { cpSync } from "node:fs";
 import { connect } from "hawser/client";
-import type { ServerOptions } from "hawser/server";
+import type { ServerOptions, ServerReport } from "hawser/server";
 import type { Passes } from "hawser/service";
 import { describe, expect, test, vi } from "vitest";
 import { readinessOf } from "../../runtime/admin/readiness.ts";
@@ -83,7 +83,8 @@ describe("a stalled migration", async () => {
 
   test("shows in the readiness, and hawser upgrade --to calls it off for the former code", async () => {
     vi.stubEnv("HAWSER_OPERATOR_TOKEN", TOKEN);
-    const club = await stalled();
+    const reports: ServerReport[] = [];
+    const club = await stalled({ onReport: (report) => reports.push(report) });
     expect(readinessOf(club.server.status())).toMatchObject({
       ready: true,
       problem: expect.stringContaining("has stalled"),
@@ -91,6 +92,10 @@ describe("a stalled migration", async () => {
     for (const flags of [["--try"], []])
       expect(await runHawser(["upgrade", club.url, "--to", "1", ...flags])).toMatchObject({ exitCode: 0 });
     expect(readinessOf(club.server.status()).problem).toBeUndefined();
+    await club.run(({ tables }) => tables.counts.put(count(1)));
+    expect(reports.filter((report) => "version" in report && report.version === 2).map(({ type }) => type)).toEqual([
+      "versionChanged",
+    ]);
     // The log then has a command that only the newer code can read, and that both refuse.
     await using newer = await connect({ members: { a: club.server.address }, codec: built.clientCodec(2) });
     await expect(newer.submit({ type: "Run", n: 0 })).rejects.toThrow("up to version 1");

@@ -273,6 +273,8 @@ export class VersionChanges {
   *#complete(version: number): Procedure<readonly string[]> {
     if (this.#migrator === undefined) return [];
     yield* this.#rewritten();
+    // A change that was called off has left nothing behind.
+    if (this.#member.replicated.service.version !== version) return [];
     // After a way back in batches older code needs this snapshot, and tools need its catalog.
     if (this.#migrator.system !== undefined) yield* this.#parts.snapshots.saveAnswered();
     const problems = yield* this.#leftBehind(version);

@@ -94,7 +94,8 @@ export class KeptJobs {
   /** Calls `done` or `failed` for a job whose end has waited for a migration. */
   resumed(event: Event & { readonly type: "Job" }, context: ApplyContext): void {
     const { workId, piece, policy, attempts, end, endedAt } = event;
-    this.#tellLate({ workId, piece, policy, attempts, end, failedAt: endedAt, throws: 0 }, context);
+    // If the migration was called off, the job still has the messages and claims of the version that is gone.
+    this.#tellLate(this.reword({ workId, piece, policy, attempts, end, failedAt: endedAt, throws: 0 }), context);
   }
 
   /** Returns false if the timer is not one of those that jobs need. */
