@@ -1,8 +1,9 @@
-/** The first line of the stack that belongs to the program itself; the very first one if the stack has none. */
+/** The first line of the stack that belongs to the program itself; otherwise the first one, unless that is hawser's own. */
 export function placeOf(error: unknown): { readonly at?: string } {
   const frames = error instanceof Error ? framesOf(error) : [];
   const ownFolder = findOwnFolder();
-  const at = frames.find((frame) => isOfProgram(frame, ownFolder)) ?? frames[0];
+  const isOwn = (frame: string) => ownFolder !== undefined && frame.includes(ownFolder);
+  const at = frames.find((frame) => !isOwn(frame) && isOfProgram(frame)) ?? frames.slice(0, 1).find((one) => !isOwn(one));
   return at === undefined ? {} : { at };
 }
 
@@ -13,8 +14,7 @@ function framesOf({ stack, message }: Error): readonly string[] {
   return lines.split(/\n\s+at /).slice(1);
 }
 
-function isOfProgram(frame: string, ownFolder: string | undefined): boolean {
-  if (ownFolder !== undefined && frame.includes(ownFolder)) return false;
+function isOfProgram(frame: string): boolean {
   return /:\d+:\d+\)?$/.test(frame) && !/(?:^|\()node:|[/\\](?:node_modules|generated)[/\\]/.test(frame);
 }
 

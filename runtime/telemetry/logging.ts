@@ -253,7 +253,7 @@ const serverLines: Lines<ServerReport> = {
     message: ({ limit }) => (limit === undefined ? "the state machine refused a request" : "a limit refused a command"),
     fields: ({ call, request, limit, error }) =>
       limit === undefined
-        ? { call, error: classOf(error) }
+        ? { call, ...(request && { request }), error: { ...classOf(error), ...(request && placeOf(error)) } }
         : { call, ...(request && { request }), limit, problem: loggedText(messageOf(error)) },
     isFrequent: true,
   },

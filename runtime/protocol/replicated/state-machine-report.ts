@@ -10,7 +10,7 @@ export type StateMachineReport =
       readonly type: "requestRefused";
       readonly call: "apply" | "query";
       readonly sessionId: SessionId;
-      /** In a service: the name of the command or query, if it has reached a limit. */
+      /** In a service: the name of the command or query, if it has reached a limit or has written a value that does not fit the schema. */
       readonly request?: string;
       /** The name of the limit of the tables, timers or work, if the command has reached one. */
       readonly limit?: string;
@@ -64,7 +64,9 @@ export function reportOfThrown(
   const named = request === undefined ? {} : { request };
   if (limit !== undefined) return { type: "requestRefused", call, sessionId, limit, ...named, error };
   if (isMistake(error)) return { type: "stateMachineError", call, index, sessionId, ...named, error };
-  return { type: "requestRefused", call, sessionId, error };
+  // A row or a job that does not fit the schema may have a caller's value, or show a bug of the handler.
+  const isUnfit = error instanceof Error && error.name === "WireError";
+  return { type: "requestRefused", call, sessionId, ...(isUnfit && named), error };
 }
 
 /**
