@@ -44,7 +44,10 @@ export async function importRows(orders: Orders, options: ImportOptions, output:
     if (options.was === undefined && (isRefused || orders.doneCount > 0)) {
       const done = orders.doneCount === 0 ? "No row is" : `${orders.doneCount} of the rows are`;
       const next = isRefused ? ". Fix the cause, and" : " for sure. You can";
-      output.printError(`${done} imported${next} repeat the whole import.`);
+      // An upgrade may be what has cut the import, and the same rows would then replace converted ones.
+      const version = orders.doneCount > 0 && (orders.leader.newestVersion ?? 1) > 1 && rowImport.assumedVersion;
+      const checked = version ? `, with --rows-version ${version} in case the service was upgraded meanwhile` : "";
+      output.printError(`${done} imported${next} repeat the whole import${checked}.`);
     }
     if (isRefused) return 1;
     throw error;
@@ -71,7 +74,7 @@ class Import {
   readonly #canCheck: boolean;
   readonly #key: readonly string[];
   /** The version that rows without one count as, even if an upgrade comes during the import. A migration has no such version. */
-  readonly #assumedVersion: number | undefined;
+  readonly #activeVersion: number | undefined;
   readonly #output: CommandOutput;
   readonly #plan: ImportPlan;
   readonly #notes = new Set<string>();
@@ -89,9 +92,14 @@ class Import {
     this.#options = options;
     this.#canCheck = canCheck;
     this.#key = summary?.key ?? [];
-    this.#assumedVersion = summary?.isClosed ? undefined : leader.version;
+    this.#activeVersion = summary?.isClosed ? undefined : leader.version;
     this.#output = output;
     this.#plan = new ImportPlan(options.table, options.onlyNew);
+  }
+
+  /** The version that the rows count as, if neither they nor the user name one. */
+  get assumedVersion(): number | undefined {
+    return this.#options.version === undefined && !this.#hasVersions ? this.#activeVersion : undefined;
   }
 
   async repair(sections: AsyncIterable<Section>, was: string, fileName: string): Promise<void> {
@@ -131,8 +139,7 @@ class Import {
         ids.push(...facts.ids);
       }
     });
-    const isAssumed = this.#options.version === undefined && !this.#hasVersions && this.#assumedVersion !== undefined;
-    if (steps.length > 0 && isAssumed) this.#doubt(steps);
+    if (steps.length > 0 && this.assumedVersion !== undefined) this.#doubt(steps);
     if (this.#options.lastId !== undefined) return this.#options.lastId;
     const lastId = lastIdAbove(presentId, ids);
     for (const id of ids) if (id > lastId) this.#farId = Math.max(this.#farId, id);
@@ -141,7 +148,7 @@ class Import {
 
   /** Programs for earlier releases import JSON lines without a version, so only CSV can be refused for that. */
   #doubt(steps: readonly string[]): void {
-    const version = this.#assumedVersion;
+    const version = this.assumedVersion;
     const problem = `the file does not say which version its rows have, and rows from before ${steps.join(" and ")} would be wrong`;
     if (this.#options.csv === undefined)
       this.#note(`warning: ${problem}. They count as version ${version}; --rows-version has this checked`);
@@ -176,8 +183,7 @@ class Import {
 
   #path(action: "put" | "check", lastId: number | undefined): string {
     const { table, onlyNew, was } = this.#options;
-    const version =
-      this.#options.version ?? (this.#hasVersions || was !== undefined ? undefined : this.#assumedVersion);
+    const version = this.#options.version ?? (was === undefined ? this.assumedVersion : undefined);
     const newer = this.#canCheck && { version: version?.toString(), "last-id": lastId?.toString() };
     return `api/rows/${action}?${parametersOf({ table, new: onlyNew, was: was !== undefined, ...newer })}`;
   }

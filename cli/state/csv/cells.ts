@@ -1,3 +1,5 @@
+import type { Scaling } from "../../../codegen/model/model.ts";
+import { physicalOf, rawOf } from "../../../codegen/model/scaling.ts";
 import { parseJson, shortened } from "../../../runtime/wire/json/parse-json.ts";
 import { type DecimalMark, instantOf, type Reading, readingsOf } from "./numbers.ts";
 import { booleanOf, unprotect } from "./spreadsheet-text.ts";
@@ -15,6 +17,7 @@ export interface Column {
   readonly names: readonly string[];
   /** For an instant: the digits that its unit has after the second. */
   readonly instantDigits: number | undefined;
+  readonly scaling: Scaling | undefined;
 }
 
 /** What the whole file says about its cells. */
@@ -67,6 +70,13 @@ export function shown(cell: string): string {
   return JSON.stringify(shortened(cell));
 }
 
+/** Nobody can type the steps of a scale such as 1/3, and a spreadsheet's sums are a little off. */
+function isBetweenSteps(value: number, scaling: Scaling): boolean {
+  if (scaling.scale.includes("/") || scaling.offset.includes("/")) return false;
+  const distance = Math.abs(value - physicalOf(rawOf(value, scaling), scaling));
+  return distance > Math.max(1e-6 * Math.abs(Number(scaling.scale)), 1e-14 * Math.abs(value));
+}
+
 function numberJson(column: Column, cell: string, rules: CellRules): string {
   // A protected number is as the export wrote it, whatever the locale of the spreadsheet.
   const isProtected = cell.startsWith("'");
@@ -83,6 +93,8 @@ function numberJson(column: Column, cell: string, rules: CellRules): string {
   }
   const { number } = (isProtected ? readings[0] : chosen(readings, column, cell, rules)) ?? {};
   if (number === undefined) throw new CellError(`${shown(cell)} is no number`);
+  if (column.scaling !== undefined && isBetweenSteps(Number(number), column.scaling))
+    throw new CellError(`${shown(cell)} would be rounded, because the field has steps of ${column.scaling.scale}`);
   if (column.kind === "float") return number;
   if (/e/i.test(number)) throw roundedError(cell);
   if (column.instantDigits !== undefined && !isUntouched && /^\d{5}(?:\.|$)/.test(number))

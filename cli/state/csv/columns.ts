@@ -1,5 +1,6 @@
 import { measureOf } from "../../../codegen/interpret/number-meaning.ts";
 import { jsonShapes } from "../../../codegen/json/json-shapes.ts";
+import { baseOf } from "../../../codegen/model/measure.ts";
 import type { JsonField, JsonRecordShape, JsonShape, JsonShapes } from "../../../runtime/wire/json/shapes.ts";
 import { CommandError } from "../../command.ts";
 import { storedModel } from "../stored-schema.ts";
@@ -16,9 +17,11 @@ export async function columnsOf(schema: string | undefined, table: string): Prom
     throw new CommandError(`the service has no table '${table}', only ${Object.keys(tables).join(", ")}`);
   const shapes: JsonShapes = jsonShapes(model, (shape, step) => {
     const { as, unit = "" } = measureOf(step, model.all);
-    return as === "instant" ? { ...shape, instantDigits: FRACTION_DIGITS[unit] } : shape;
+    const base = baseOf(step, model.all);
+    const scaled = base.kind === "number" && base.scaling ? { ...shape, scaling: base.scaling } : shape;
+    return as === "instant" ? { ...scaled, instantDigits: FRACTION_DIGITS[unit] } : scaled;
   });
-  const resolved = (shape: JsonShape): JsonShape & { readonly instantDigits?: number } =>
+  const resolved = (shape: JsonShape): JsonShape & Partial<Pick<Column, "instantDigits" | "scaling">> =>
     shape.kind === "named" ? resolved(shapes[shape.name] as JsonShape) : shape;
   const columnOf = (field: JsonField): Column => {
     const outer = resolved(field.shape);
@@ -37,6 +40,7 @@ export async function columnsOf(schema: string | undefined, table: string): Prom
       mayBeLeftOut: mayBeLeftOut || isNullable,
       names: shape.kind === "enum" ? shape.names : [],
       instantDigits: kind === "integer" || kind === "bigint" ? outer.instantDigits : undefined,
+      scaling: outer.scaling,
     };
   };
   return (resolved({ kind: "named", name: row }) as JsonRecordShape).fields.map(columnOf);
