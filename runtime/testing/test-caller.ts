@@ -1,4 +1,5 @@
 import { type Entrant, Gate } from "../access/gate.ts";
+import { activeVersionOf } from "../protocol/replicated/machine-versions.ts";
 import { userOf } from "../protocol/replicated/session.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { kindsOfWork } from "../server/access.ts";
@@ -21,7 +22,7 @@ export class TestCaller {
       claims: undefined,
       workers: undefined,
       hasAuthorize: false,
-      version: () => (replicated.appliedIndex > 0 ? replicated.service.version : versions.version),
+      version: () => activeVersionOf(replicated, versions),
     });
     this.#hasClaims = claims !== undefined;
     if (this.#hasClaims && !this.#gate.hasRules)

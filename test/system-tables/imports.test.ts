@@ -3,11 +3,14 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import fc from "fast-check";
+import { startAdminEndpoint } from "hawser/admin";
+import { startServer } from "hawser/server";
+import { memoryEngine } from "hawser/server/memory";
 import type { Passes } from "hawser/service";
-import { beforeEach, describe, expect, test, vi } from "vitest";
+import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { ImportPlan } from "../../cli/state/import-plan.ts";
 import { lastIdAbove } from "../../runtime/protocol/shared/imported-ids.ts";
-import { begin, build, count, type Own, schemaOf, type Types } from "../support/club.ts";
+import { begin, build, clubOf, count, type Own, schemaOf, type Types } from "../support/club.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { newDirectory, type ServedClub, serve, TOKEN } from "./served-club.ts";
 
@@ -267,6 +270,22 @@ describe("the version of rows", () => {
     expect((await put(club, present)).printed).toBe("1 row read, 0 changed\n");
     expect((await put(club, versioned, "--rows-version", "2")).printed).toBe("1 row read, 1 changed\n");
     expect(await put(club, plain.stdout)).toMatchObject({ exitCode: 0, stderr: expect.stringMatching(/^warning: /) });
+  });
+
+  test("of an empty store is the one that its first entry will have", async () => {
+    const stateMachine = clubOf(second, {}, { oldestVersion: 1 });
+    const server = await startServer({
+      memberId: "a",
+      address: "tcp://127.0.0.1:0",
+      engine: memoryEngine(),
+      stateMachine,
+    });
+    const admin = await startAdminEndpoint({ server, operatorToken: TOKEN });
+    onTestFinished(() => server.stop().then(() => admin.stop()));
+    const putAs = (version: number) => put({ url: admin.address }, [{ ...count(1), $version: version }]);
+    expect([server.appliedIndex, server.status().version]).toEqual([0, 2]);
+    expect(await putAs(1)).toMatchObject(refused("has version 1, but the table needs values of version 2"));
+    expect((await putAs(2)).printed).toContain("1 row read, 1 changed");
   });
 
   test("keeps a table in the middle of its migration from being exported, except for a repair", async () => {

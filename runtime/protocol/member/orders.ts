@@ -1,3 +1,4 @@
+import { activeVersionOf } from "../replicated/machine-versions.ts";
 import { migratorOf } from "../replicated/migrator.ts";
 import type { ServiceState } from "../replicated/service-state.ts";
 import {
@@ -78,8 +79,9 @@ export class Orders {
     const member = this.#member;
     const { service } = member.replicated;
     member.assertLeader();
-    const system = obeying(this.#system, service);
-    const lastId = order.lastId ?? lastIdAbove(service.lastId, system.encode(order, service.version).ids);
+    const version = activeVersionOf(member.replicated, member.options.versions);
+    const system = obeying(this.#system, service, version);
+    const lastId = order.lastId ?? lastIdAbove(service.lastId, system.encode(order, version).ids);
     if (lastId <= service.lastId) return undefined;
     const problem = yield* format3Problem({ member, notes: this.#notes, commits: this.#commits });
     if (problem === undefined) return lastId;
@@ -94,8 +96,8 @@ export class Orders {
     // Rows are checked against the stored ones, so the state must have every entry.
     if (order.type === "ChangeRows") yield* member.ask({ type: "readBarrier" });
     member.assertLeader();
-    const system = obeying(this.#system, replicated.service);
-    const { payload, addedCount } = system.encode(order, replicated.service.version);
+    const version = activeVersionOf(replicated, member.options.versions);
+    const { payload, addedCount } = obeying(this.#system, replicated.service, version).encode(order, version);
     const payloads = [payload];
     const ids = { sessionId: OPERATOR_SESSION, firstRequestId: 1, lowestPendingRequestId: 1 };
     const skip = lastId === undefined ? undefined : ([{ type: "SkipIds", lastId }] as const);
@@ -112,7 +114,7 @@ export class Orders {
 }
 
 /** Throws `OrderError` unless the service obeys orders at present. */
-export function obeying(system: SystemPort | undefined, { version, isRetired }: ServiceState): SystemPort {
+export function obeying(system: SystemPort | undefined, { isRetired }: ServiceState, version: number): SystemPort {
   if (isRetired) throw new OrderError("the service has moved to another store");
   if (system === undefined) throw new OrderError("orders need a service whose schema has systemTables");
   if (version >= system.since) return system;

@@ -33,3 +33,11 @@ export function needsFormat2(machine: StateMachine, versions: MachineVersions = 
 export function isHook<Hook>(member: Hook | undefined): member is Hook {
   return typeof member === "function";
 }
+
+/** The active version. An empty store gets the code's newest with its first entry. */
+export function activeVersionOf(
+  { appliedIndex, service }: { readonly appliedIndex: number; readonly service: { readonly version: number } },
+  versions: MachineVersions,
+): number {
+  return appliedIndex > 0 ? service.version : versions.version;
+}
