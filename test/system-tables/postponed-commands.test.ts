@@ -39,7 +39,13 @@ test.each([false, true])("commands keep their order through a migration; a chang
   };
   const [a, b] = [await start("a"), await start("b")];
   await a.upgrade({ version: 1 }).catch(() => "the log takes no snapshot");
-  await using client = await connect({ members: { a: a.address, b: b.address }, codec: built.clientCodec(1) });
+  // A cluster without keys that serves HTTP admits every client as a gateway.
+  const members = { a: a.address, b: b.address };
+  for (const server of [a, b]) {
+    server.setMembers(members);
+    server.openGateway();
+  }
+  await using client = await connect({ members, codec: built.clientCodec(1) });
   const run = runner((command) => client.submit(command));
   await run(({ tables }) => Array.from({ length: 40 }, (_, id) => tables.users.put({ id, mail: `m${id}` })));
   const upgrade = a.upgrade().catch(() => "the log takes no snapshot");

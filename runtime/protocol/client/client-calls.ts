@@ -363,7 +363,7 @@ export class ClientCalls {
   #whyUnanswered({ type, requestId, refusals }: Call): string {
     if (refusals > 0) {
       const times = refusals === 1 ? "once" : `${refusals} times`;
-      return `: the server answered ${times} that it is overloaded, and its log says why`;
+      return `: the server answered ${times} that it is overloaded or migrating, and its log says why`;
     }
     if (!this.#isConnected) return this.#trouble === undefined ? "" : `: there is no connection, ${this.#trouble}`;
     if (type === "query" || requestId < this.#order.next) return "";

@@ -135,3 +135,6 @@ const NOTICES_NAME = `${reservedPrefix}work-notices`;
 const WORK_FORM = /^[1-9]\d{0,3}$/;
 const VERSIONS_FORM = /^([1-9]\d{0,2})\.\.([1-9]\d{0,2})$/;
 const TIMEOUT_FORM = /^[1-9]\d{0,9}$/;
+
+/** The capability `client` of a member's gateway. */
+export const gatewayClient = "hawser-http";
