@@ -105,7 +105,7 @@ export class Gate {
   }
 
   /** `proven`: the claims of the client's token. Without them the server's option `claims` is asked. Never throws. */
-  enter(client: ClientIdentity, proven: unknown): Entrant {
+  enter(client: ClientIdentity, proven: unknown, version: number = this.#parts.version()): Entrant {
     const { guard } = this.#parts;
     const owner = ownerOf(client);
     const plain = { client, proven, caller: owner ?? "", account: accountKey(client) };
@@ -120,13 +120,13 @@ export class Gate {
       }
       isOfRule = true;
       if (claims === undefined || claims === null) return plain;
-      const caller = this.#stamp(guard, owner, claims);
+      const caller = this.#stamp(guard, owner, claims, version);
       if (typeof caller !== "string") return { ...plain, denial: caller };
       return {
         client,
         proven,
         caller,
-        version: this.#parts.version(),
+        version,
         account: guard.shareOf(askingOf(caller)) ?? plain.account,
       };
     } catch (error) {
@@ -150,7 +150,7 @@ export class Gate {
 
   /**
    * Why a client that has come in must leave; `undefined` if it may stay. An outage of the source of tokens or claims ends
-   * nothing, and neither does a table that is being migrated or loaded.
+   * nothing, and neither does a table that is being loaded. `"migrating"`: it may stay until a closed table opens, and is judged then.
    *
    * `work`: the kinds that it does; `undefined` before its handshake. `found`: absent if its token was not checked again.
    * `reader` learns which rows the rules have read.
@@ -160,7 +160,7 @@ export class Gate {
     work: readonly string[] | undefined,
     found?: Finding,
     reader?: RuleReader,
-  ): Ending | undefined {
+  ): Ending | "migrating" | undefined {
     const user = found !== undefined && "name" in found ? found : undefined;
     if (found !== undefined && "cause" in found && found.cause !== "undecided")
       return { type: found.cause === "ended" ? "outdated" : "unproven" };
@@ -174,16 +174,20 @@ export class Gate {
     const hasFailed = denial !== undefined && !isClosedTable(denial.error);
     const hasChanged = present.caller !== entrant.caller || present.denial?.type !== entrant.denial?.type;
     if (hasFailed) return { type: "outdated", failure: denial };
-    if (!hasChanged) return undefined;
     const isOfVersion = entrant.version !== undefined && entrant.version !== this.#parts.version();
+    // The client could not return before the table opens, so claims that only the version has changed must do until then.
+    const isSame = () =>
+      isOfVersion && this.enter(entrant.client, fresh.proven, entrant.version).caller === entrant.caller;
+    if (denial !== undefined && (!hasChanged || isSame())) return "migrating";
+    if (!hasChanged) return undefined;
     return isOfVersion ? { type: "outdated", isOfVersion } : { type: "outdated" };
   }
 
-  #stamp(guard: Guard, owner: string | undefined, claims: unknown): string | Denial {
+  #stamp(guard: Guard, owner: string | undefined, claims: unknown, version: number): string | Denial {
     const unfit = (why: string): Denial => ({ type: "forbidden", reason: `the claims of this caller ${why}` });
     let stamp: string;
     try {
-      stamp = callerText(owner, guard.encode(claims, this.#parts.version()));
+      stamp = callerText(owner, guard.encode(claims, version));
     } catch (error) {
       return unfit(`do not fit the schema: ${textOfThrown(error)}`);
     }

@@ -50,6 +50,8 @@ export class Stays {
   readonly #due = new Map<Stay, number>();
   /** Since when a stay waits for the check of its token. */
   readonly #asking = new Map<Stay, number>();
+  /** The stays whose rules have met a table that a migration has closed. */
+  readonly #migrating = new Set<Stay>();
   readonly #reads = new RuleReads<Stay>();
   readonly #repeatable = new Set<FindUser | undefined>();
   #stopTimer: (() => void) | undefined;
@@ -80,6 +82,7 @@ export class Stays {
     this.#all.delete(stay);
     this.#due.delete(stay);
     this.#asking.delete(stay);
+    this.#migrating.delete(stay);
     this.#reads.delete(stay);
   }
 
@@ -87,7 +90,9 @@ export class Stays {
   judge(stay: Stay, found?: Finding): void {
     if (!this.#all.has(stay)) return;
     const ending = this.#reads.note(stay, (reader) => this.#gate.ending(stay.entrant, stay.work, found, reader));
-    if (ending === undefined) return;
+    if (ending === "migrating") this.#migrating.add(stay);
+    else this.#migrating.delete(stay);
+    if (ending === undefined || ending === "migrating") return;
     this.leave(stay);
     stay.end(ending);
   }
@@ -96,6 +101,11 @@ export class Stays {
   applied(changes: EntryChanges | undefined): void {
     if (!this.#gate.hasRules) return;
     for (const stay of changes === undefined ? [...this.#all] : this.#reads.take(changes)) this.judge(stay);
+    // Tables open together, so the first stay that still waits speaks for the others.
+    for (const stay of this.#migrating) {
+      this.judge(stay);
+      if (this.#migrating.has(stay)) break;
+    }
   }
 
   /** Checks every stay now. Resolves when all have their verdict, except those whose tokens take longer than a period. */

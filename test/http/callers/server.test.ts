@@ -139,7 +139,7 @@ describe("a member that loads its state", () => {
     const [leading, following] = [log.member("a"), log.member("b")];
     const saved = { index: 0, chunks: [] as Uint8Array[] };
     leading.saveSnapshot = async (index, chunks) => {
-      saved.index = index;
+      Object.assign(saved, { index, chunks: [] });
       for await (const chunk of chunks) saved.chunks.push(chunk.slice());
     };
     let application: Application | undefined;
@@ -392,6 +392,47 @@ describe("a change of version", () => {
     const ended = answers.next().catch(codeOf);
     await order({ type: "Dismiss", user: "ann" });
     expect(await ended).toBe("ERR_UNAUTHORIZED");
+  });
+
+  test("loses no report of a worker while a table that the rules read is closed", async () => {
+    let isStalled = () => false;
+    const bans = () => isStalled() && JSON.parse("stalled on purpose");
+    const job = { timeoutMs: 20_000, done() {} };
+    const work = { Mail: job, Charge: job };
+    const stateMachine = office(guarded, { work, migrations: { 2: { up: { bans }, down: {} } } });
+    const { server, open, order, call, take } = await start(guarded, { stateMachine });
+    await server.upgrade({ version: 1 });
+    await order({ type: "Dismiss", user: "nobody" });
+    const attempts = [await take("max.mailer", "Mail"), await take("max.mailer", "Mail")];
+    const [begun, closed] = [deferred(), deferred()];
+    async function Charge() {
+      begun.resolve();
+      await closed.promise;
+      return SENT;
+    }
+    await open("pat.payer", { work: { Charge } });
+    await order({ type: "Add", kind: "Charge" });
+    await begun.promise;
+    isStalled = () => server.status().version === 2;
+    server.upgrade({ version: 2 }).catch(() => {});
+    await until(() => server.serviceStatus().isMigrationStalled === true);
+    const jobs = () => [...server.inspect().jobs()];
+    closed.resolve();
+    await until(() => jobs().some(({ waitsForMigration }) => waitsForMigration));
+
+    const limitsOf = () => jobs().flatMap(({ untilUnixMs }) => untilUnixMs ?? []);
+    const before = limitsOf();
+    const [workId, attempt] = attempts[1].split("/").map(Number);
+    const report = () => [
+      call("max.mailer", `work/Mail/${attempts[0]}/done`, {}),
+      call("max.mailer", "work/Mail/report", { reports: [{ workId, attempt, result: {} }] }),
+    ];
+    expect((await Promise.all(report())).map(({ body }) => body.code)).toEqual(["ERR_MIGRATING", "ERR_MIGRATING"]);
+    expect(limitsOf().map((limit, at) => limit > before[at])).toEqual([true, true]);
+    isStalled = () => false;
+    await until(() => server.status().isRewriting !== true);
+    expect((await Promise.all(report())).map(({ status }) => status)).toEqual([204, 200]);
+    expect(jobs()).toEqual([]);
   });
 });
 
