@@ -1,4 +1,5 @@
 import { connect } from "hawser/client";
+import { memoryEngine } from "hawser/server/memory";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { startMigratingClub } from "../support/migrating-club.ts";
 import { post, watch, withLimits } from "./stage.ts";
@@ -62,6 +63,17 @@ describe("a command that meets a closed table", () => {
     expect([await read, await join()]).toMatchObject([{ n: 3 }, { type: "Done" }]);
     await expect(client.query({ type: "Read", table: "none" })).rejects.toHaveProperty("cause", "Mistake");
   });
+});
+
+test("a migration is called off while a member is away", async () => {
+  const posted = new Map();
+  const notes = { post: async (note: Uint8Array) => void posted.set("a", note), read: async () => posted };
+  const engine = Object.assign(memoryEngine(), { notes });
+  const { server, stall } = await startMigratingClub({}, engine);
+  await stall();
+  server.setMembers({ a: server.address, away: "tcp://127.0.0.1:1" });
+  await expect(server.upgrade({ version: 1, timeoutMs: 200 })).resolves.toMatchObject({ version: 1 });
+  await expect(server.upgrade({ version: 2, timeoutMs: 200 })).rejects.toThrow("no answer came from away");
 });
 
 test("queries and watches over HTTP wait for a closed table, and a worker's result is kept", async () => {

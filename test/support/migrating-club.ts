@@ -84,22 +84,27 @@ export interface MigratingClub {
 }
 
 /** A server with three users and a job. */
-export async function startMigratingClub(limits: GivenLimits = {}): Promise<MigratingClub> {
+export async function startMigratingClub(limits: GivenLimits = {}, engine = memoryEngine()): Promise<MigratingClub> {
   let [isMended, firstIndex] = [false, 0];
   const runs: unknown[] = [];
-  const stateMachine = club(runs, (id, index) => {
-    if (id === 0) firstIndex = index;
-    // The trial has all rows in one entry, so it passes.
-    if (index > firstIndex && !isMended) throw new Error("a flaw");
-  });
+  const stateMachine = club(
+    runs,
+    (id, index) => {
+      if (id === 0) firstIndex = index;
+      // The trial has all rows in one entry, so it passes.
+      if (index > firstIndex && !isMended) throw new Error("a flaw");
+    },
+    true,
+  );
   const server = await startServer({
     memberId: "a",
     address: "tcp://127.0.0.1:0",
-    engine: memoryEngine(),
+    engine,
     stateMachine,
     limits: { rowsRewrittenPerEntryMax: 1, ...limits },
     onReport() {},
   });
+  server.setMembers({ a: server.address });
   const http = httpApi({ server, api: built.api });
   onTestFinished(() => http.stop().then(() => server.stop()));
   await server.upgrade({ version: 1 });

@@ -86,8 +86,10 @@ export class VersionChanges {
     }
     // A way back in the middle of the rewriting would find rows in a removed table that were deleted from its copy since.
     yield* this.#earlierChange(version);
-    const roll = yield* callRoll(this.#parts, version, timeoutMs);
-    refuseUnless(roll, version);
+    // Tables are closed until a migration is called off, so that does not wait for a member that is away.
+    const isCallOff = this.#modeOf(version) === "Undo";
+    const roll = yield* callRoll(this.#parts, version, isCallOff ? Math.min(timeoutMs, ABSENT_AFTER_MS) : timeoutMs);
+    refuseUnless(isCallOff && this.#modeOf(version) === "Undo" ? { ...roll, silent: [] } : roll, version);
     if (call.version === undefined) refuseNewer(yield* notes.read(), member.memberIds, version);
     const upgraded = yield* this.#putInForce({ to: version, acceptsLoss }, roll);
     const thrown = this.#thrown?.index === upgraded.index ? this.#thrown : undefined;
