@@ -117,6 +117,7 @@ function placeOf({ record, count, expiresAt }: Finding & { readonly type: "inSna
     case "Waiting":
       return `${countText(count, "timer or job")} waiting for a migration: let the migration end`;
     case "UndoPart":
+    case "UndoTimer":
       return "the undo log of a migration: let the migration end";
     case "Catalog":
       return "the stored schema";

@@ -139,8 +139,8 @@ types:
         since: 3
         doc: The events that have waited run, before the closed tables open.
         fields:
-          newest: { type: Count, doc: "The position of the newest waiting event when the last batch ended." }
-      Forget: { tag: 7, since: 3, doc: "The undo log is deleted." }
+          waitingCount: { type: Count, doc: "How many events were waiting when the last batch ended." }
+      Forget: { tag: 7, since: 3, doc: "A table of the undo log is emptied.", fields: { table: TableTag } }
 
   Event:
     since: 3
@@ -297,6 +297,7 @@ messages:
         after: { type: Row?, doc: "The last row that the step has looked at." }
         closed: { type: "list<u16, TableTag>", doc: "The tables that only the migration may use." }
         isOrdered: { type: bool?, since: 3, doc: "If true, events wait for closed tables, and there is an undo log." }
+        cancelledJobs: { type: Count?, since: 3, doc: "How many jobs it has cancelled. No undo brings them back." }
 
     Problem:
       tag: 10
@@ -310,7 +311,8 @@ messages:
       since: 3
       doc: An event whose handler has met a closed table. It has the name that its failure would have.
       fields:
-        position: { type: Count, doc: "Events run in this order." }
+        at: { type: Timestamp, doc: "Events run in the order of this time." }
+        position: { type: Count, doc: "Orders the events of one time." }
         name: TimerName
         event: Event
 
@@ -322,6 +324,15 @@ messages:
         batch: Count
         part: Count
         changes: { type: "list<u16, RowChange>", doc: "No two changes of a batch have the same key." }
+
+    UndoTimer:
+      tag: 13
+      since: 3
+      doc: A timer as it was before a migration changed it. It is closed like a table.
+      fields:
+        name: TimerName
+        at: { type: Timestamp?, doc: "Absent if it was not set." }
+        rows: { type: "list<u8, Row>", doc: "Its schedule and its failure, as far as it had them." }
 
   # The payloads of a record `Commands` whose session is the nil UUID. Its caller names the operator.
   order:

@@ -55,6 +55,7 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
       "timers fire in their order",
       "no command overtakes an accepted result",
     ],
+    simulator: ["events in order"],
   },
   "A migration that is called off": {
     nemesis: [
@@ -62,6 +63,7 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
       "rows follow the journal",
       "changed sees every change",
     ],
+    simulator: ["called off"],
   },
 
   "A session survives": { nemesis: ["a session lasts for its lease"], simulator: ["session kept", "lease kept"] },

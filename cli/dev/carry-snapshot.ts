@@ -163,6 +163,7 @@ class Carry {
       case "Migration":
       case "Waiting":
       case "UndoPart":
+      case "UndoTimer":
         return undefined;
       default:
         return row;

@@ -20,6 +20,8 @@ export interface KeptByService {
 export interface WayBack {
   readonly version: number;
   readonly acceptsLoss: boolean;
+  /** Whether it calls off a migration. That restores the timers which the migration has changed, and calls no `versionChanged`. */
+  readonly isUndo?: boolean;
 }
 
 /** The change that is tried. A start without a change has none. */
@@ -61,7 +63,7 @@ export function keptProblems(
   const waitingNames = new Set(waiting.map(({ name }) => name));
   for (const name of concat(kept.timerNames(), waitingNames)) {
     // The names of the schema's timers begin with `["kind",`. The others are hawser's own, or those of a wrapper.
-    if (!name.startsWith('["')) continue;
+    if (!name.startsWith('["') || (trial?.wayBack?.isUndo && system?.undoTimers.get(name))) continue;
     const kind = name.slice(2, name.indexOf('"', 2));
     const problem =
       timerProblem(sinces.get(kind), trial?.wayBack) ?? misread(storedCatalog?.problemOf("timer", kind, 0));
@@ -97,7 +99,7 @@ function pieceProblem(
   }
   const loss = wayBack && lossOf(messages, family, frame, wayBack.version);
   if (wayBack === undefined || loss === undefined || (loss === "some" && wayBack.acceptsLoss)) return undefined;
-  const advice = `wait ${untilEnded}, or cancel them in versionChanged`;
+  const advice = `wait ${untilEnded}, or cancel them ${wayBack.isUndo ? "with hawser work" : "in versionChanged"}`;
   return loss === "some"
     ? `would lose a value in version ${wayBack.version} of the schema: ${advice}; ${ACCEPT_LOSS}`
     : `does not fit version ${wayBack.version} of the schema: ${advice}`;
@@ -113,7 +115,8 @@ function timerProblem(since: number | undefined, wayBack: WayBack | undefined): 
   if (since === undefined)
     return "is of a kind that this code lacks: keep the kind and its handler until its timers have fired";
   if (wayBack === undefined || since <= wayBack.version) return undefined;
-  return `is of a kind that version ${wayBack.version} of the schema lacks: cancel such timers in versionChanged`;
+  const how = wayBack.isUndo ? "with hawser timers" : "in versionChanged";
+  return `is of a kind that version ${wayBack.version} of the schema lacks: cancel such timers ${how}`;
 }
 
 function keyProblems(

@@ -25,7 +25,7 @@ export class ServiceActions implements Actions {
     this.timers = Object.fromEntries(definition.timers.map((timer) => [timer.name, this.#timer(timer)]));
     this.work = {
       add: (job, options) => this.#addWork(job, options),
-      cancel: (workId) => this.#rules?.jobs.cancel(this.#openJob(workId)) ?? calls.context.work.cancel(workId),
+      cancel: (workId) => this.#cancelJob(workId),
       inOrder: (line, job, ...options: readonly unknown[]) => {
         if (options.length > 0)
           throw ownError(new TypeError("work.inOrder takes no options: write them beside the handler"));
@@ -48,7 +48,7 @@ export class ServiceActions implements Actions {
       },
       cancel: (key) => {
         const { timers } = calls.context;
-        const name = this.#openTimer(timer, key);
+        const name = this.#changedTimer(timer, key);
         const hasWaited = this.#rules?.timers.forget(name) === true;
         return timers.cancel(name) || hasWaited;
       },
@@ -65,13 +65,27 @@ export class ServiceActions implements Actions {
         new TypeError(`the timer ${timer.name} cannot be set: version ${schemaVersion} of the schema lacks it`),
       );
     }
-    return this.#openTimer(timer, key);
+    return this.#changedTimer(timer, key);
+  }
+
+  #changedTimer(timer: TimerDefinition, key: unknown): string {
+    const name = this.#openTimer(timer, key);
+    this.#rules?.migrations.undoLog.recordTimer(name);
+    return name;
   }
 
   #openTimer(timer: TimerDefinition, key: unknown): string {
     const name = timerName(timer, key);
     this.#rules?.waiting.checkOpen(name, "timer");
     return name;
+  }
+
+  #cancelJob(workId: WorkId): boolean {
+    if (this.#rules === undefined) return this.#calls.context.work.cancel(workId);
+    const { jobs, migrations } = this.#rules;
+    const isCancelled = jobs.cancel(this.#openJob(workId));
+    if (isCancelled && migrations.undoLog.isRecording) migrations.undoLog.cancelledJobs += 1;
+    return isCancelled;
   }
 
   #openJob(workId: WorkId): WorkId {

@@ -146,6 +146,12 @@ export function indexKey(own: readonly KeyField[], key: readonly KeyField[]): re
   return [...own, ...key.filter(({ name }) => !own.some((field) => field.name === name))];
 }
 
+/** The values of a stored row's key, as `Database.delete` takes them. */
+export function keyPartsOf(table: StoredTable, text: RowText): readonly unknown[] {
+  const row = table.decode(text);
+  return table.definition.key.map(({ name }) => row[name]);
+}
+
 /** The row in a message of the family `row`. */
 export function rowIn(message: object): Row {
   return (message as { readonly row: Row }).row;

@@ -44,9 +44,9 @@ export class Transactions implements Transactor {
     try {
       const own = { id, index, version, atUnixMs, tables, timers, work, send };
       refusePromise(handler(own), "a handler");
-      this.followChanges(own);
+      if (this.database.opensAll && this.system) this.system.migrations.endTransaction(() => this.followChanges(own));
+      else this.followChanges(own);
       this.database.rethrowClosed();
-      if (this.database.opensAll) this.system?.migrations.recordChanges();
       isKept = true;
     } catch (error) {
       this.database.rethrowClosed();

@@ -3,7 +3,11 @@ export function placeOf(error: unknown): { readonly at?: string } {
   const frames = error instanceof Error ? framesOf(error) : [];
   const ownFolder = findOwnFolder();
   const isOwn = (frame: string) => ownFolder !== undefined && frame.includes(ownFolder);
-  const at = frames.find((frame) => !isOwn(frame) && isOfProgram(frame)) ?? frames.slice(0, 1).find((one) => !isOwn(one));
+  // hawser wraps what a migration step has thrown.
+  const causeFrames = error instanceof Error && error.cause instanceof Error ? framesOf(error.cause) : [];
+  const at =
+    [...frames, ...causeFrames].find((frame) => !isOwn(frame) && isOfProgram(frame)) ??
+    frames.slice(0, 1).find((one) => !isOwn(one));
   return at === undefined ? {} : { at };
 }
 

@@ -44,7 +44,7 @@ test("changed hears of the restored rows, and the sum that it keeps is restored 
       counts({ before, after, row }, { tables, work }) {
         if (row["id"] === SUM) return;
         const paid = Number(tables.counts.get(SUM)?.["paid"] ?? 0) + Number(after?.["paid"] ?? 0);
-        tables.counts.put(count(SUM, { paid: Math.max(0, paid - Number(before?.["paid"] ?? 0)) }));
+        tables.counts.put(count(SUM, { paid: paid - Number(before?.["paid"] ?? 0) }));
         work.inOrder("mirror", mail(`${row["id"]}=${row["paid"]}`));
       },
     },
@@ -87,18 +87,88 @@ test("it is refused if commands have since written what the former version canno
   expect([rows("users").length, rows("people"), rows("counts")[0]?.["note"]]).toEqual([5, [], undefined]);
 });
 
+test("a sum that both changed and a step write is restored", async () => {
+  const own: Own = {
+    changed: {
+      counts({ before, after, row }, { tables }) {
+        if (row["id"] === SUM) return;
+        const sum = tables.counts.get(SUM) ?? count(SUM);
+        const paid = Number(sum["paid"]) + Number(after?.["paid"] ?? 0) - Number(before?.["paid"] ?? 0);
+        tables.counts.put({ ...sum, paid });
+      },
+    },
+  };
+  const marking: Step = (row, context) =>
+    row["id"] === SUM ? context.tables.counts.put({ ...row, owed: 1 }) : counts(row, context);
+  const { machine, state, before } = await stalled(own, { users, counts: marking });
+  await machine.upgrade(1);
+  expect(state()).toEqual(before);
+});
+
+test("timers that the migration has changed are closed, and get their former state back", async () => {
+  const moving: Step = (row, context) => {
+    const { timers, tables, atUnixMs } = context;
+    if (row["id"] === 1) {
+      timers.tick.set(1, atUnixMs + 5);
+      timers.tick.cancel(2);
+      timers.tick.cancel(3);
+      timers.tick.repeat(4, { everyMs: 10 });
+    }
+    if (row["id"] === 5 && atUnixMs > START) throw new Error("not five");
+    tables.people.put(row);
+  };
+  const tick: NonNullable<Own["timers"]>["tick"] = (key, { tables, dueAtUnixMs }) =>
+    tables.counts.put(count(tables.counts.size + 1, { paid: key, owed: dueAtUnixMs - START }));
+  const club = await begin(
+    built,
+    { migrations: { 2: { up: { users: moving } } }, timers: { tick } },
+    { limits: { rowsRewrittenPerEntryMax: 2 } },
+  );
+  const { machine, run, rows, timers } = club;
+  await run(({ tables, timers }) => {
+    for (const id of IDS) tables.users.put({ id, mail: `m${id}` });
+    timers.tick.set(1, START + 60);
+    timers.tick.set(2, START + 50);
+    timers.tick.repeat(3, { everyMs: 9_000 });
+  });
+  await expect(machine.upgrade(2)).rejects.toThrow("not five");
+  await machine.advance(100);
+  await expect(run(({ timers }) => timers.tick.set(2, START + 500))).rejects.toThrow("is being migrated");
+  expect(rows("counts")).toEqual([]);
+  await machine.upgrade(1);
+  expect(rows("counts").map(({ paid, owed }) => [paid, owed])).toEqual([
+    [2, 50],
+    [1, 60],
+  ]);
+  expect(timers()).toMatchObject([{ key: 3, dueAtUnixMs: START + 9_000, repeats: { everyMs: 9_000 } }]);
+});
+
+test("it is refused if the migration has cancelled a job, unless that loss is accepted", async () => {
+  const cancelling: Step = (row, context) => {
+    if (row["id"] === 1) context.work.cancel(context.work.add(mail("ann")));
+    counts(row, context);
+  };
+  const { machine, state, before } = await stalled({}, { users, counts: cancelling });
+  await expect(machine.upgrade(1)).rejects.toThrow("the migration has cancelled jobs (1)");
+  await machine.upgrade(1, { acceptLoss: true });
+  expect(state()).toEqual(before);
+});
+
 test("a table that changed writes during a migration is closed, so nobody sees half of a sum", async () => {
   const own: Own = {
-    changed: { people: (_, { tables }) => tables.counts.put(count(9, { paid: tables.people.size })) },
+    changed: {
+      people: (_, { tables }) => tables.counts.put(count(9, { paid: Number(tables.counts.get(9)?.["paid"] ?? 0) + 1 })),
+    },
   };
   const stalling: Step = (row, context) => {
     if (row["id"] === 5 && context.atUnixMs > START) throw new Error("not five");
     users(row, context);
   };
-  const { machine, run, state, before } = await stalled(own, { users: stalling });
+  const { machine, run, rows } = await stalled(own, { users: stalling });
   await expect(run(({ tables }) => tables.counts.get(9))).rejects.toThrow("the table counts is being migrated");
   await machine.upgrade(1);
-  expect(state()).toEqual(before);
+  // Four rows were copied and deleted again, and the handler has counted all of that.
+  expect(rows("counts").at(-1)).toMatchObject({ id: 9, paid: 8 });
 });
 
 test("a result that has waited with the claims of the new version reaches its handler in the former one", async () => {
@@ -110,7 +180,7 @@ test("a result that has waited with the claims of the new version reaches its ha
   await session.submit({ type: "Send", name: "parcel" });
   await expect(machine.upgrade(3)).rejects.toThrow("broken pass");
   const worker = await machine.session({ claims: { depot: "north" } });
-  await (await worker.takeWork("Carry"))?.done({ type: "Signed", signature: "ann" });
+  await (await worker.takeWork("Carry"))?.done({ type: "Receipt", signature: "ann" });
   expect(machine.jobs()).toMatchObject([{ waitsForMigration: true }]);
   await machine.upgrade(1);
   expect(machine.tables.events.range()).toEqual([{ text: "done parcel: ann of north", times: 1 }]);

@@ -36,4 +36,6 @@ export const foundSeeds: readonly Step[] = [
   "npm run verify -- simulate --service --seed 830004485 --seeds 1",
   // The JSON Schema accepted an empty text whose `when` is its own length. The check took a later name of a number for a loss.
   "HAWSER_SEED=1006459032 npx vitest run verify/conformance/json-streams/properties.test.ts -t strict.yaml|nothing-in-one",
+  // A migration that began before the one before it had deleted its undo log put back that one's rows.
+  "npm run verify -- simulate --system --seed 55 --seeds 1",
 ];

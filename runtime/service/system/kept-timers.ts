@@ -79,6 +79,7 @@ export class KeptTimers {
     let schedule = this.#tables.schedules.get(name);
     let dueAtUnixMs = failed?.dueAt ?? context.dueAtUnixMs ?? context.atUnixMs;
     const handle = (own: Context) => {
+      this.#failures.waiting.checkOpen(name, "timer");
       this.#failures.forgetTimer(name);
       if (failed?.events !== undefined) return this.#tell(failed.events, own);
       if (schedule !== undefined) {

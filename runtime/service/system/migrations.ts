@@ -11,7 +11,7 @@ import type { TreeKey } from "../keys.ts";
 import { rewriteRow } from "../row-rewriting.ts";
 import { bytesOf, type RowText } from "../row-text.ts";
 import type { Context } from "../service-code.ts";
-import type { StoredTable } from "../stored-table.ts";
+import { keyPartsOf, type StoredTable } from "../stored-table.ts";
 import type { Transactor } from "../transactor.ts";
 import type { Failures } from "./failures.ts";
 import type { KeptJobs } from "./kept-jobs.ts";
@@ -49,11 +49,9 @@ export class Migrations {
   readonly #jobs: KeptJobs;
   readonly #failures: Failures;
   readonly #resume: Resume;
-  /** Whether the running transaction is a batch. */
-  #isAdvancing = false;
 
   constructor(calls: Transactor, tables: SystemTables, jobs: KeptJobs, failures: Failures, resume: Resume) {
-    this.undoLog = new UndoLog(calls, tables);
+    this.undoLog = new UndoLog(calls, tables, failures.waiting);
     this.#resume = resume;
     this.#calls = calls;
     this.#tables = tables;
@@ -68,8 +66,7 @@ export class Migrations {
 
   /** Whether the present migration has yet to end its handlers. */
   get isPassing(): boolean {
-    const type = this.present?.step.type;
-    return type === "Begin" || type === "Pass";
+    return PASS_STEPS.has(this.present?.step.type);
   }
 
   /** The version to which the present migration can be called off; `undefined` if it cannot. */
@@ -109,6 +106,8 @@ export class Migrations {
       this.#attempt({ ...(this.present as Migration), from, to, step: { type: "Undo" }, after: undefined }, context);
       return;
     }
+    // The migration before this one may have been cut short while it deleted its log.
+    this.undoLog.clear(context);
     const passes = passesOf(code, from, to);
     const [before, after] = [code.schemaVersionOf(from), code.schemaVersionOf(to)];
     const isClosed = (table: TableDefinition) =>
@@ -124,41 +123,48 @@ export class Migrations {
   goOn(context: ApplyContext): boolean {
     const migration = this.present;
     if (migration === undefined) return false;
-    if (migration.step.type === "Resume") this.#resumeEvents(migration.step.newest, context);
+    if (migration.step.type === "Resume") this.#resumeEvents(migration.step.waitingCount, context);
     this.#attempt(migration, context);
     return true;
   }
 
   /**
-   * Adds what the running transaction has changed to the undo log, and closes its tables, if it is a batch or an operator's repair of a
-   * closed table. So no command sees a sum that `changed` has kept for half of the rows.
+   * Ends a transaction that may use closed tables: `follow` calls the handlers `changed`. A batch, or an operator's repair of a closed
+   * table, goes into the undo log and closes all that it has written. So no command sees a sum that `changed` has kept for half of the rows.
    */
-  recordChanges(): void {
-    if (this.undoesTo === undefined) return;
+  endTransaction(follow: () => void): void {
+    const { database } = this.#calls;
+    const { undoLog } = this;
+    const written = () => [...database.replacedRows().keys()];
+    const isRecorded =
+      this.undoesTo !== undefined && (undoLog.isRecording || written().some(({ isClosed }) => isClosed));
+    undoLog.isRecording = false;
+    if (!isRecorded) {
+      follow();
+      return;
+    }
+    undoLog.recordRows(follow);
     const migration = this.present as Migration;
-    const replaced = this.#calls.database.replacedRows();
-    const tables = [...replaced.keys()];
-    if (!this.#isAdvancing && !tables.some(({ isClosed }) => isClosed)) return;
-    this.undoLog.record(replaced);
-    const closed = new Set([...migration.closed, ...tables.map(({ definition }) => definition.tag)]);
-    this.#tables.migration.put({ ...migration, closed: [...closed] });
+    const closed = new Set([...migration.closed, ...written().map(({ definition }) => definition.tag)]);
+    const cancelledJobs = (migration.cancelledJobs ?? 0) + undoLog.cancelledJobs;
+    this.#tables.migration.put({ ...migration, closed: [...closed], cancelledJobs });
     this.#closeTables();
   }
 
-  /** Runs a batch of the waiting events, each as a call of its own. `newest`: the last position after the batch before. */
-  #resumeEvents(newest: number, context: ApplyContext): void {
+  /** Runs a batch of the waiting events, each as a call of its own. `waitingCount`: how many the batch before has left. */
+  #resumeEvents(waitingCount: number, context: ApplyContext): void {
     const { database, code } = this.#calls;
     const { waiting } = this.#failures;
     const system = systemCallsOf(context);
     const schemaVersion = code.schemaVersionOf(context.version);
     for (const table of database.stored) table.isClosed &&= !existsIn(schemaVersion, table.definition);
     // A batch also makes up for the events that have come meanwhile, so the queue gets shorter under any load.
-    let count = limitsOf(context).rowsRewrittenPerEntryMax + Math.max(0, waiting.newest - newest);
+    let count = limitsOf(context).rowsRewrittenPerEntryMax + Math.max(0, this.#tables.waiting.size - waitingCount);
     waiting.isResuming = true;
     try {
       for (let next = this.#tables.waiting.first(); next && count > 0; next = this.#tables.waiting.first(), count--) {
-        const { position } = next;
-        this.#calls.run(context, () => this.#tables.waiting.delete(position));
+        const { at, position } = next;
+        this.#calls.run(context, () => this.#tables.waiting.delete(at, position));
         this.#resume(next, { ...context, id: system.nextId() });
         // A later handler that throws would otherwise discard the timers and jobs of this one.
         system.commitChanges();
@@ -175,12 +181,14 @@ export class Migrations {
       this.#failures.forgetTimer(REWRITE_TIMER);
       this.#store(this.#advance(migration, own));
     };
-    this.#isAdvancing = true;
+    const { undoLog } = this;
+    undoLog.isRecording = migration.isOrdered === true && PASS_STEPS.has(migration.step.type);
     this.#failures.attempt(context, where, handle, (error) => {
       this.#store(migration);
       this.#failures.keepTimer(REWRITE_TIMER, context.atUnixMs, error);
     });
-    this.#isAdvancing = false;
+    undoLog.isRecording = false;
+    undoLog.cancelledJobs = 0;
     this.#closeTables();
   }
 
@@ -196,27 +204,35 @@ export class Migrations {
     database.rowVersions = this.rowVersions(migration);
     if (migration.step.type === "Begin")
       refusePromise(code.handlers.versionChanged?.(migration.from, own), "a handler");
-    if (migration.step.type === "Undo" && this.undoLog.undoBatch(own)) return migration;
+    if (migration.step.type === "Undo" && this.undoLog.undoBatch()) {
+      this.#followAndClose(own, close);
+      return { ...migration, closed: [...closed] };
+    }
     for (const [at, { step, table, pass }] of steps.entries()) {
       if (pass === undefined && this.#tables.waiting.size > 0) {
         database.rowVersions = undefined;
-        const resume = { type: "Resume", newest: this.#failures.waiting.newest } as const;
-        this.#calls.followChanges(own);
-        for (const written of database.replacedRows().keys()) close(written);
+        this.#followAndClose(own, close);
+        const resume = { type: "Resume", waitingCount: this.#tables.waiting.size } as const;
         return { ...migration, step: resume, after: undefined, closed: [...closed] };
       }
       if (pass === undefined) this.#endPasses(own, closed);
       const { tree } = table.rows;
       const last = at === 0 ? lastKey(migration, table) : undefined;
       for (let pair = tree.nextHigherPair(last); pair !== undefined; pair = tree.nextHigherPair(pair[0])) {
-        if (pass === undefined) this.#rewrite(table, pair[1]);
+        if (step.type === "Forget") database.delete(table, keyPartsOf(table, pair[1]));
+        else if (pass === undefined) this.#rewrite(table, pair[1]);
         else runPass(this.#calls, pass, pair[0], own, close);
-        count -= step.type === "Forget" ? ROWS_PER_UNDO_PART : 1;
+        count -= table === this.#tables.undoLog.stored ? ROWS_PER_UNDO_PART : 1;
         if (count <= 0) return { ...migration, step, after: bytesOf(pair[1]), closed: [...closed] };
       }
       if (step.type === "Rewrite") closed.delete(step.table);
     }
     return undefined;
+  }
+
+  #followAndClose(own: Context, close: (table: StoredTable) => void): void {
+    this.#calls.followChanges(own);
+    for (const written of this.#calls.database.replacedRows().keys()) close(written);
   }
 
   /** Rows that are only written anew have not changed for the handlers `changed`. A removed table stays closed until it is empty. */
@@ -231,11 +247,6 @@ export class Migrations {
 
   #rewrite(table: StoredTable, text: RowText): void {
     const { database, schemaVersion, context } = this.#calls;
-    if (table === this.#tables.undoLog.stored) {
-      const { batch, part } = table.decode(text);
-      database.delete(table, [batch, part]);
-      return;
-    }
     if (table.isSystem) {
       database.put(table, this.#jobs.reword(table.decode(text) as { readonly piece: Uint8Array }));
       return;
@@ -268,7 +279,7 @@ export class Migrations {
   /** The steps from the migration's own on; `undefined` if this code lacks that one. */
   #stepsLeft({ from, to, step }: Migration): readonly TableStep[] | undefined {
     const { code, database } = this.#calls;
-    const { queued, failedJobs, handledJobs, undoLog } = this.#tables;
+    const { queued, failedJobs, handledJobs, undoLog, undoTimers } = this.#tables;
     const isAfterPasses = step.type === "Undo" || step.type === "Resume";
     const steps: readonly TableStep[] = [
       ...(isAfterPasses ? [] : passesOf(code, from, to)).map((pass): TableStep => {
@@ -283,7 +294,9 @@ export class Migrations {
       ...[queued, failedJobs, handledJobs].map(
         ({ stored: table }): TableStep => ({ step: { type: "Reword", table: table.definition.tag }, table }),
       ),
-      { step: { type: "Forget" }, table: undoLog.stored },
+      ...[undoLog, undoTimers].map(
+        ({ stored: table }): TableStep => ({ step: { type: "Forget", table: table.definition.tag }, table }),
+      ),
     ];
     const at =
       step.type === "Begin" || isAfterPasses ? 0 : steps.findIndex((one) => isDeepStrictEqual(one.step, { ...step }));
@@ -302,6 +315,7 @@ function lastKey({ after }: Migration, table: StoredTable): TreeKey | undefined 
   return after && table.keyOf(table.decodeBytes(after));
 }
 
+const PASS_STEPS: ReadonlySet<Step["type"] | undefined> = new Set(["Begin", "Pass"] as const);
 /** In these steps only the tables are closed that the version lacks. */
 const OPEN_STEPS: ReadonlySet<Step["type"] | undefined> = new Set(["Rewrite", "Reword", "Forget"] as const);
 /** Deleting a part of the undo log takes about as long as writing so many rows. */

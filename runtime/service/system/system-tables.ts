@@ -33,6 +33,7 @@ export class SystemTables {
   readonly problems: SystemTable<"Problem">;
   readonly waiting: SystemTable<"Waiting">;
   readonly undoLog: SystemTable<"UndoPart">;
+  readonly undoTimers: SystemTable<"UndoTimer">;
   readonly stored: StoredTable[] = [];
   /** These sums cover the rows that no limit refuses. If such rows counted, failures at full tables would keep the tables full. */
   readonly unlimitedSums: RowSums = new RowSums();
@@ -63,8 +64,9 @@ export class SystemTables {
     this.wantedZones = table("WantedZone", 8, unlimited, [text("zone")]);
     this.migration = table("Migration", 9, unlimited, [number("to")]);
     this.problems = table("Problem", 10, this.problemSums, [text("name")]);
-    this.waiting = table("Waiting", 11, unlimited, [number("position")], text("name"));
+    this.waiting = table("Waiting", 11, unlimited, [number("at"), number("position")], text("name"));
     this.undoLog = table("UndoPart", 12, unlimited, [number("batch"), number("part")]);
+    this.undoTimers = table("UndoTimer", 13, unlimited, [text("name")]);
   }
 
   /** The version of `schema/tables.yaml` that holds all rows. */
@@ -150,7 +152,7 @@ export class SystemTable<Type extends SystemMessage["type"]> {
 export const systemCodec: FamilyCodec = {
   encode(message) {
     const row = { ...rowIn(message), type: message.type } as SystemMessage;
-    const needsFormat3 = row.type === "Migration" ? row.isOrdered : row.type === "Waiting" || row.type === "UndoPart";
+    const needsFormat3 = row.type === "Migration" ? row.isOrdered : FORMAT_3.has(row.type);
     return encodeSystemMessage(row, needsFormat3 ? 3 : 2);
   },
   decode(frame) {
@@ -169,3 +171,4 @@ function number(name: string): KeyField {
 }
 
 const INDEX = "index";
+const FORMAT_3: ReadonlySet<SystemMessage["type"]> = new Set(["Waiting", "UndoPart", "UndoTimer"] as const);

@@ -1,24 +1,35 @@
 import type { RowChange } from "../../../generated/tables/messages.ts";
-import type { ReplacedRows } from "../database.ts";
+import { limitsOf } from "../../protocol/replicated/limits-in-force.ts";
+import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
+import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
 import type { FamilyCodec } from "../definition.ts";
 import { bytesOf, type RowText, textOf } from "../row-text.ts";
-import type { Context } from "../service-code.ts";
-import { rowIn, type StoredTable } from "../stored-table.ts";
+import { keyPartsOf, rowIn, type StoredTable } from "../stored-table.ts";
 import { keyInJson, keyOfJson } from "../timer-names.ts";
 import type { Transactor } from "../transactor.ts";
-import type { SystemTables } from "./system-tables.ts";
+import { type SystemRow, type SystemTables, systemCodec } from "./system-tables.ts";
+import type { WaitingEvents } from "./waiting-events.ts";
 
 /**
- * The rows that a migration has replaced, so that it can be called off. Its `down` could not do that: it expects tables that are
- * wholly converted, and may lose values. Every table in the log is closed, so no command has built on a row that is put back.
+ * The rows and timers that a migration has replaced, so that it can be called off. Its `down` could not do that: it expects tables
+ * that are wholly converted, and may lose values. All that is in the log is closed, so no command has built on what is put back.
+ *
+ * The log lacks what the handlers `changed` have written. They hear of each row that is put back, as of any change, so they take
+ * back their sums themselves, and go on with their counters and jobs.
  */
 export class UndoLog {
+  /** Whether a pass or `versionChanged` is running, in a migration that can be called off. */
+  isRecording = false;
+  /** The jobs that these have cancelled in the running transaction. */
+  cancelledJobs = 0;
   readonly #calls: Transactor;
   readonly #tables: SystemTables;
+  readonly #waiting: WaitingEvents;
 
-  constructor(calls: Transactor, tables: SystemTables) {
+  constructor(calls: Transactor, tables: SystemTables, waiting: WaitingEvents) {
     this.#calls = calls;
     this.#tables = tables;
+    this.#waiting = waiting;
   }
 
   /** The number of the newest batch; 0 if the log is empty. */
@@ -26,42 +37,75 @@ export class UndoLog {
     return this.#tables.undoLog.first({ reverse: true })?.batch ?? 0;
   }
 
-  /** Adds the changes of the running transaction as one batch. */
-  record(replaced: ReplacedRows): void {
+  /** Adds the rows that the running transaction has changed so far. `follow` calls the handlers `changed`. */
+  recordRows(follow: () => void): void {
+    const changes = [...this.#calls.database.replacedRows()].flatMap(([table, rows]) =>
+      [...rows].flatMap(([key, old]) => {
+        const text = table.rows.tree.get(key);
+        return old === text ? [] : { table, key, old, text };
+      }),
+    );
+    follow();
+    const isFollowed = ({ table, key, text }: (typeof changes)[number]) => table.rows.tree.get(key) !== text;
+    // A row that `changed` has also written is put back last, when that handler has taken back its own part.
+    this.#addBatch(changes.filter(isFollowed));
+    this.#addBatch(changes.filter((change) => !isFollowed(change)));
+  }
+
+  /** Notes that a handler is about to set or cancel a timer. */
+  recordTimer(name: string): void {
+    const { undoTimers, schedules, failedTimers } = this.#tables;
+    if (!this.isRecording || undoTimers.get(name) !== undefined) return;
+    const event = this.#waiting.get(name)?.event;
+    const at = event?.type === "Timer" ? event.dueAt : systemCallsOf(this.#calls.context).timerAt(name);
+    const rows = [schedules, failedTimers].flatMap(({ stored: { rows } }) => {
+      const text = rows.tree.get(rows.keys.ofParts([name]));
+      return text === undefined ? [] : [bytesOf(text)];
+    });
+    undoTimers.put({ name, at, rows });
+  }
+
+  /** Takes back the newest batch of rows, or after the last one some timers. Returns whether anything is left. */
+  undoBatch(): boolean {
+    const { undoLog, undoTimers } = this.#tables;
+    const prefix = [this.newestBatch];
+    let timerCount = undoLog.size > 0 ? 0 : limitsOf(this.#calls.context).rowsRewrittenPerEntryMax;
+    for (let row = undoLog.first({ prefix }); row !== undefined; row = undoLog.first({ prefix })) {
+      for (const change of row.changes) this.#putBack(change);
+      undoLog.delete(row.batch, row.part);
+    }
+    for (let timer = undoTimers.first(); timer && timerCount > 0; timer = undoTimers.first(), timerCount--) {
+      this.#restore(timer);
+      undoTimers.delete(timer.name);
+    }
+    return undoLog.size + undoTimers.size > 0;
+  }
+
+  /** Deletes the log in a transaction of its own, if there is one. */
+  clear(context: ApplyContext): void {
+    const { undoLog, undoTimers } = this.#tables;
+    if (undoLog.size + undoTimers.size === 0) return;
+    this.#calls.run(context, () => {
+      for (const { batch, part } of undoLog.all()) undoLog.delete(batch, part);
+      for (const { name } of undoTimers.all()) undoTimers.delete(name);
+    });
+  }
+
+  #addBatch(replaced: readonly Replaced[]): void {
     const batch = this.newestBatch + 1;
     let [part, byteCount] = [0, 0];
     let changes: RowChange[] = [];
-    const flush = () => {
-      if (changes.length > 0) this.#tables.undoLog.put({ batch, part: part++, changes });
-      [changes, byteCount] = [[], 0];
-    };
-    for (const change of reversals(replaced)) {
+    for (const [position, one] of replaced.entries()) {
+      const change = reversalOf(one);
       changes.push(change);
       byteCount += CHANGE_BYTES + (change.type === "Put" ? change.row.length : change.key.length);
-      if (byteCount >= PART_BYTES) flush();
+      if (byteCount < PART_BYTES && position < replaced.length - 1) continue;
+      this.#tables.undoLog.put({ batch, part: part++, changes });
+      [changes, byteCount] = [[], 0];
     }
-    flush();
   }
 
-  /**
-   * Takes back the newest batch, and returns whether more are left. The handlers `changed` hear of it, because their jobs may have
-   * carried the changes elsewhere. What they write is ignored: the log also has the rows that they wrote for this batch.
-   */
-  undoBatch(own: Context): boolean {
-    const { database } = this.#calls;
-    const { undoLog } = this.#tables;
-    const prefix = [this.newestBatch];
-    for (let row = undoLog.first({ prefix }); row !== undefined; row = undoLog.first({ prefix })) {
-      for (const change of row.changes) this.#apply(change);
-      undoLog.delete(row.batch, row.part);
-    }
-    database.ignoresWrites = true;
-    this.#calls.followChanges(own);
-    database.ignoresWrites = false;
-    return undoLog.size > 0;
-  }
-
-  #apply(change: RowChange): void {
+  #putBack(change: RowChange): void {
     const { database } = this.#calls;
     if (change.type === "Delete") {
       const table = database.tableTagged(change.table) as StoredTable;
@@ -69,25 +113,41 @@ export class UndoLog {
       return;
     }
     const { message } = (database.definition.codecs.row as FamilyCodec).decode(change.row);
-    const table = database.stored.find(({ definition }) => definition.message === message.type) as StoredTable;
-    database.putBack(table, rowIn(message), textOf(change.row));
+    database.putBack(tableOf(database.stored, message.type), rowIn(message), textOf(change.row));
+  }
+
+  #restore({ name, at, rows }: SystemRow<"UndoTimer">): void {
+    const { context, database } = this.#calls;
+    const { schedules, failedTimers, problems, stored } = this.#tables;
+    for (const table of [schedules, failedTimers, problems]) table.delete(name);
+    for (const bytes of rows) {
+      const { message } = systemCodec.decode(bytes);
+      database.putBack(tableOf(stored, message.type), rowIn(message), textOf(bytes));
+    }
+    context.timers.cancel(name);
+    this.#waiting.remove(name);
+    if (at === undefined) return;
+    // A timer that has come due meanwhile must run before the tables open.
+    if (at <= context.atUnixMs) this.#waiting.insert(name, { type: "Timer", dueAt: at }, at);
+    else systemCallsOf(context).keepTimer(name, at);
   }
 }
 
-function* reversals(replaced: ReplacedRows): Generator<RowChange> {
-  for (const [table, rows] of replaced) {
-    for (const [key, old] of rows) {
-      const text = table.rows.tree.get(key);
-      if (old === text) continue;
-      if (old !== undefined) {
-        yield { type: "Put", row: bytesOf(old), was: undefined };
-        continue;
-      }
-      const row = table.decode(text as RowText);
-      const parts = table.definition.key.map(({ name }) => row[name]);
-      yield { type: "Delete", table: table.definition.tag, key: keyInJson(table.rows.keys, parts) };
-    }
-  }
+/** A row before and after a transaction. `undefined` stands for no row. */
+interface Replaced {
+  readonly table: StoredTable;
+  readonly old: RowText | undefined;
+  readonly text: RowText | undefined;
+}
+
+function reversalOf({ table, old, text }: Replaced): RowChange {
+  if (old !== undefined) return { type: "Put", row: bytesOf(old), was: undefined };
+  const parts = keyPartsOf(table, text as RowText);
+  return { type: "Delete", table: table.definition.tag, key: keyInJson(table.rows.keys, parts) };
+}
+
+function tableOf(tables: readonly StoredTable[], message: string): StoredTable {
+  return tables.find(({ definition }) => definition.message === message) as StoredTable;
 }
 
 /** With these a part fits a chunk of a snapshot, unless one row is longer, and has fewer changes than its list can count. */

@@ -1,8 +1,9 @@
 import type { TriedChange, VersionTrial } from "../../protocol/replicated/migrator.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { nextTurn } from "../../shell/next-turn.ts";
+import { existsIn } from "../definition.ts";
 import { keptProblems } from "../kept-message-checks.ts";
-import type { RowTarget } from "../row-fit.ts";
+import { ACCEPT_LOSS, type RowTarget } from "../row-fit.ts";
 import { RowTrial } from "../row-trial.ts";
 import type { StoredTable } from "../stored-table.ts";
 import { Transactions } from "../transactions.ts";
@@ -26,14 +27,17 @@ export async function tryUndo(
     for (let isLeft = true; isLeft; await nextTurn()) {
       undone.run(context, (own) => {
         undone.database.opensAll = true;
-        isLeft = undoLog.undoBatch(own);
+        isLeft = undoLog.undoBatch();
+        undone.followChanges(own);
         undone.database.opensAll = false;
       });
     }
   } catch (error) {
     return { steps: [], finish: () => [`a handler changed throws when the rows are put back: ${textOfThrown(error)}`] };
   }
-  const rows = new RowTrial(undone.database, target, new Set());
+  // These tables have been closed all the time, so only `changed` can have left rows in them.
+  const added = code.definition.tables.filter((table) => !existsIn(target.version, table));
+  const rows = new RowTrial(undone.database, target, new Set(added.map(({ name }) => name)));
   await rows.lookAhead();
   return {
     steps: [],
@@ -46,8 +50,12 @@ export async function tryUndo(
       for (const [position, table] of copy.stored.entries())
         if (database.stored[position]?.isClosed) table.copyFrom(undone.database.stored[position] as StoredTable);
       const change = { from: target.from, to: target.version, isRewriting: false };
-      const wayBack = change.to < change.from ? { version: change.to, acceptsLoss } : undefined;
+      const wayBack = change.to < change.from ? { version: change.to, acceptsLoss, isUndo: true } : undefined;
+      const cancelledJobs = acceptsLoss ? 0 : (system.migrations.present?.cancelledJobs ?? 0);
       return [
+        ...(cancelledJobs > 0
+          ? [`the migration has cancelled jobs (${cancelledJobs}), which would stay lost; ${ACCEPT_LOSS}`]
+          : []),
         ...rows.finish(copy, change, Number.POSITIVE_INFINITY, 0, () => {}),
         ...(to < system.since ? rowsLeftIn(system) : []),
         ...keptProblems(code, kept, database, { context, wayBack }),

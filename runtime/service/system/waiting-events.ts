@@ -26,30 +26,33 @@ export class WaitingEvents {
     return this.#calls.database.keepsOrder && !this.isResuming;
   }
 
-  /** The position of the newest event; 0 if none waits. */
-  get newest(): number {
-    return this.#tables.waiting.first({ reverse: true })?.position ?? 0;
-  }
-
   /** The oldest event with this name. */
   get(name: string): Waiting | undefined {
     return this.#tables.waiting.size === 0 ? undefined : this.#tables.waiting.firstInIndex(name);
   }
 
+  /** Adds an event behind all others. */
   add(name: string, event: Event): void {
-    this.#tables.waiting.put({ position: this.newest + 1, name, event });
+    const at = event.type === "Timer" ? event.dueAt : this.#calls.context.atUnixMs;
+    this.insert(name, event, Math.max(at, this.#tables.waiting.first({ reverse: true })?.at ?? at));
+  }
+
+  /** Adds an event behind those up to a time. */
+  insert(name: string, event: Event, at: number): void {
+    const { waiting } = this.#tables;
+    waiting.put({ at, position: (waiting.first({ prefix: [at], reverse: true })?.position ?? 0) + 1, name, event });
   }
 
   /** Returns false if no event has this name. */
   remove(name: string): boolean {
     const waiting = this.get(name);
-    return waiting !== undefined && this.#tables.waiting.delete(waiting.position);
+    return waiting !== undefined && this.#tables.waiting.delete(waiting.at, waiting.position);
   }
 
-  /** Throws the error of a closed table if a handler uses a timer or a job whose event waits. */
+  /** Throws the error of a closed table for a timer or a job whose event waits, and for a timer that the migration has changed. */
   checkOpen(name: string, what: "timer" | "job"): void {
     const { database } = this.#calls;
-    if (this.get(name) !== undefined && !database.opensAll && !this.isResuming)
-      throw database.closedError(`that a ${what} waits for`);
+    if (!this.isAccepting || database.opensAll) return;
+    if (this.get(name) ?? this.#tables.undoTimers.get(name)) throw database.closedError(`of this ${what}`);
   }
 }

@@ -197,14 +197,14 @@ const bugs: readonly Mutation[] = [
     name: "newest-event-first",
     doc: "the events that have waited for a migration run in the reverse order",
     file: "../service/system/waiting-events.ts",
-    original: "position: this.newest + 1,",
-    mutated: "position: (this.#tables.waiting.first()?.position ?? 1_000_000) - 1,",
+    original: "Math.max(at, this.#tables.waiting.first({ reverse: true })?.at ?? at)",
+    mutated: "(this.#tables.waiting.first()?.at ?? at) - 1",
   },
   {
     name: "undo-stops-early",
     doc: "calling off a migration takes back only its last batch",
     file: "../service/system/undo-log.ts",
-    original: "return undoLog.size > 0;",
+    original: "return undoLog.size + undoTimers.size > 0;",
     mutated: "return false;",
   },
   {

@@ -25,8 +25,8 @@ export type Note =
 /** A distance in milliseconds, or the time of day in `zones.ts`. */
 export type Rule = number | "nightly";
 
-/** A note, whether its transaction has taken effect, and whether that has undone a batch of a migration. */
-export type Noted = Note & { readonly isKept: boolean; readonly isUndo: boolean };
+/** A note, whether its transaction has taken effect, and whether that is an operator's. */
+export type Noted = Note & { readonly isKept: boolean; readonly isOfOrder: boolean };
 
 /** What the checks know about an entry. */
 export interface Moment {

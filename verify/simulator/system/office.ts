@@ -35,8 +35,6 @@ export class Office {
   readonly machine: Service<Types>;
   /** The handlers write their notes on the present entry here. The shell empties the list before each entry. */
   readonly notes: Note[] = [];
-  /** The notes that no row can have, because they were taken during the undo of a migration. */
-  readonly undoNotes: WeakSet<Note> = new WeakSet();
   readonly #plan: Plan;
 
   constructor(plan: Plan) {
@@ -206,8 +204,6 @@ export class Office {
     const notes = [...(receipt?.index === index ? receipt.notes : []), this.notes.push(note) - 1];
     const lastWorkId = note.type === "add" ? note.workId : (receipt?.lastWorkId ?? 0);
     tables.receipts.put({ id: 0, index, notes, lastWorkId });
-    // While a migration is called off, the rows that `changed` writes are ignored.
-    if (tables.receipts.get(0)?.index !== index) this.undoNotes.add(note);
   }
 
   #chance(context: Context, name: string): Chance | undefined {

@@ -77,7 +77,7 @@ export class RowChecks {
     check(stored(former).length === 0, "migrations", () => `${former} still has rows`);
   }
 
-  #changed({ callId, before, after, isUndo }: Noted & { type: "changed" }): void {
+  #changed({ callId, before, after, isOfOrder }: Noted & { type: "changed" }): void {
     const { id } = (after ?? before) as Item;
     const call = `${callId} ${id}`;
     const isNet = textOf(before) === textOf(this.#followed.get(id)) && textOf(before) !== textOf(after);
@@ -86,6 +86,7 @@ export class RowChecks {
     });
     this.#reported.add(call);
     setOrDelete(this.#followed, id, after);
+    const isUndo = this.#isUndoing && !isOfOrder;
     if (isUndo) setOrDelete(this.#items, id, after);
     // Only the pass writes a count above 0.
     if (isUndo || after === undefined || after.passes === 0) return;

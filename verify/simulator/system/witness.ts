@@ -1,7 +1,7 @@
 import { decodeOrderMessage } from "../../../generated/tables/codec.ts";
 import type { OrderMessage } from "../../../generated/tables/messages.ts";
 import type { ReplicatedLimits } from "../../../runtime/protocol/replicated/limits.ts";
-import { migratorOf, REWRITE_TIMER } from "../../../runtime/protocol/replicated/migrator.ts";
+import { migratorOf } from "../../../runtime/protocol/replicated/migrator.ts";
 import type { AppliedEntry } from "../../../runtime/protocol/replicated/replicated-state.ts";
 import {
   type Inspection,
@@ -58,10 +58,9 @@ export class Witness {
       this.#observer.count("system: a migration is called off");
       this.#rows.undoBegan();
     } else if ((from === 3) !== (service.version === 3)) this.#rows.migrationBegan();
-    const hasStalled = effects.some((one) => one.type === "stateMachineError" && one.timer === REWRITE_TIMER);
     for (const effect of effects) if (effect.type === "attemptEnded") this.#jobs.attemptEnded(effect.workId);
     const orders = this.#read(entry);
-    for (const note of this.#noted(inspection, entry.index, hasStalled)) {
+    for (const note of this.#noted(inspection, entry.index, orders.length > 0 ? service.lastId : 0)) {
       this.#observer.note(() => `  ${JSON.stringify(note)}`);
       if (note.type in EVENTS) this.#observer.count(`system: ${note.type} ${note.isKept ? "returns" : "is undone"}`);
       this.#order.follow(note);
@@ -98,12 +97,12 @@ export class Witness {
     });
   }
 
-  #noted(inspection: Inspection, index: number, hasStalled: boolean): readonly Noted[] {
+  /** `orderId`: the id of the call that has applied the entry's order, or 0. */
+  #noted(inspection: Inspection, index: number, orderId: number): readonly Noted[] {
     const [receipt] = inspection.rows("receipts") as Iterable<unknown> as Iterable<Receipt>;
     const kept = new Set(receipt?.index === index ? receipt.notes : []);
     return this.#office.notes.map((note, place) => {
-      const isUndo = this.#office.undoNotes.has(note);
-      return { ...note, isKept: isUndo ? !hasStalled : kept.has(place), isUndo };
+      return { ...note, isKept: kept.has(place), isOfOrder: note.type === "changed" && note.callId === orderId };
     });
   }
 
