@@ -188,6 +188,7 @@ const bugs: readonly Mutation[] = [
   },
   {
     name: "tables-open-before-events",
+    seed: 7,
     doc: "the tables open although timers and results still wait for them",
     file: migrations,
     original: "if (pass === undefined && this.#tables.waiting.size > 0) {",
@@ -202,6 +203,7 @@ const bugs: readonly Mutation[] = [
   },
   {
     name: "undo-stops-early",
+    seed: 55,
     doc: "calling off a migration takes back only its last batch",
     file: "../service/system/undo-log.ts",
     original: "return undoLog.size + undoTimers.size > 0;",
