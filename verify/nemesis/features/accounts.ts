@@ -200,7 +200,8 @@ export const accounts: Feature<Seen> = {
     },
     "the dry run passes a healthy change": {
       find: ({ failedUpgrades }) => failedUpgrades.filter(({ text }) => isRefusedDryRun(text)),
-      corrupt: ({ failedUpgrades }) => failedUpgrades.push(finding(0, "version 1 cannot begin, so version 2 stays in force")),
+      corrupt: ({ failedUpgrades }) =>
+        failedUpgrades.push(finding(0, "version 1 cannot begin, so version 2 stays in force")),
     },
     "a stalled migration shows, and can be called off": {
       find: ({ stalls }) =>
