@@ -3,6 +3,15 @@ import { DuplicateError } from "./unique-index.ts";
 /**
  * Adds a row like `put`, but throws `DuplicateError` if the table has a row with its key. The error's `index` is then empty. It is
  * no method, so that a table which a test builds by hand needs no further one.
+ *
+ * @example
+ * ```ts
+ * import { insert, type Table } from "hawser/service";
+ *
+ * export function addUser(users: Table<{ id: number; mail: string }, [id: number]>, id: number, mail: string): void {
+ *   insert(users, { id, mail });
+ * }
+ * ```
  */
 export function insert<Row>(table: { put(row: Row): void; readonly size: number }, row: NoInfer<Row>): void {
   const own = (table as { readonly [INSERT]?: (row: Row) => void })[INSERT];
