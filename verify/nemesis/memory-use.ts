@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { getHeapCodeStatistics } from "node:v8";
 import { collectGarbage } from "../../test/support/collect-garbage.ts";
 import type { MemorySample } from "./growth.ts";
 
@@ -8,7 +9,10 @@ export type MemoryUse = Omit<MemorySample, "atMs">;
 export function memoryUse(): MemoryUse {
   collectGarbage();
   const { heapUsed, external, rss } = process.memoryUsage();
-  return { heapBytes: heapUsed + external, residentBytes: anonymousBytes() ?? rss };
+  // V8 goes on compiling for many minutes, as rare events come, which would look like a leak.
+  const code = getHeapCodeStatistics();
+  const codeBytes = code.code_and_metadata_size + code.bytecode_and_metadata_size;
+  return { heapBytes: heapUsed + external - codeBytes, residentBytes: anonymousBytes() ?? rss };
 }
 
 /**
