@@ -161,3 +161,32 @@ test("a change of version tells open polls and watches to try again, and not tha
   await a.server.upgrade({ version: 1 });
   expect([(await poll).body, await watching.next()]).toMatchObject([{ status: 503 }, { status: 503 }]);
 });
+
+test("a rollback that overtakes the result of a worker that closes does not give out its attempt again", async () => {
+  const allow = Object.fromEntries(built.definition.flows.map(({ ask }) => [ask, () => true]));
+  const job = { timeoutMs: 2_000, retryAfterMs: 1, done() {} };
+  const stateMachine = () => office(built, { allow, work: { Mail: job, Charge: job } });
+  const { a } = await startOffices(() => ({ claims: () => ({ role: "boss" }), stateMachine: stateMachine() }));
+  const finish = deferred();
+  const attempts: number[] = [];
+  const Mail = async (_: unknown, { attempt }: { attempt: number }) => {
+    attempts.push(attempt);
+    await finish.promise;
+    return SENT;
+  };
+  const work = () => connect({ members: { a: a.server.address }, codec: built.clientCodec(1), work: { Mail } });
+  const first = await work();
+  await first.submit({ type: "Add", kind: "Mail" });
+  await until(() => attempts.length > 0);
+  a.proposals.close();
+  const rollback = a.server.upgrade({ version: 1 });
+  await until(() => a.proposals.waitingCount > 0);
+  finish.resolve();
+  await until(() => pendingAt(a) > 0);
+  await first.close();
+  a.proposals.open();
+  await rollback;
+  await using _second = await work();
+  await until(() => attempts.length > 1);
+  expect(attempts).toEqual([1, 2]);
+});

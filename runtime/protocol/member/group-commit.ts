@@ -259,7 +259,11 @@ export class GroupCommit {
   }
 
   #failOvertaken(): void {
-    const overtaken = this.#queue.takeCommandsOf(this.#queue.sessionsWith(dependsOnVersion));
+    const reporting = this.#queue.sessionsWith(({ type }) => type === "FinishWork");
+    // The end of a worker's session would hand back the attempts of its failed reports as if it had not begun them.
+    const isFailed = (record: LogRecord) =>
+      holdsCommands(record) || (record.type === "CloseSession" && reporting.has(record.sessionId));
+    const overtaken = this.#queue.takeCommandsOf(this.#queue.sessionsWith(dependsOnVersion), isFailed);
     this.#queuedVersion = this.#member.replicated.service.version;
     if (this.#queue.isEmpty) this.#emptied();
     for (const record of overtaken)
