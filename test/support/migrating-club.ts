@@ -1,6 +1,6 @@
 import { connect } from "hawser/client";
 import { httpApi } from "hawser/http";
-import { type GivenLimits, type Server, startServer } from "hawser/server";
+import { type ConsensusEngine, type GivenLimits, type Server, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { type Handlers, type Service, service } from "hawser/service";
 import { expect, onTestFinished } from "vitest";
@@ -84,7 +84,10 @@ export interface MigratingClub {
 }
 
 /** A server with three users and a job. */
-export async function startMigratingClub(limits: GivenLimits = {}, engine = memoryEngine()): Promise<MigratingClub> {
+export async function startMigratingClub(
+  limits: GivenLimits = {},
+  engine: ConsensusEngine = memoryEngine(),
+): Promise<MigratingClub> {
   let [isMended, firstIndex] = [false, 0];
   const runs: unknown[] = [];
   const stateMachine = club(

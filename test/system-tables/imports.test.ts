@@ -39,7 +39,7 @@ async function backupOf({ server }: ServedClub): Promise<string> {
   return path;
 }
 
-const put = ({ url }: ServedClub, content: string | readonly object[], ...more: string[]) =>
+const put = ({ url }: Pick<ServedClub, "url">, content: string | readonly object[], ...more: string[]) =>
   hawser(url, "counts", "--put", fileWith(content), ...more);
 const refused = (text: string | RegExp) => ({
   exitCode: 1,

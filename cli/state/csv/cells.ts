@@ -17,7 +17,7 @@ export interface Column {
   readonly names: readonly string[];
   /** For an instant: the digits that its unit has after the second. */
   readonly instantDigits: number | undefined;
-  readonly scaling: Scaling | undefined;
+  readonly scaling?: Scaling | undefined;
 }
 
 /** What the whole file says about its cells. */

@@ -416,19 +416,19 @@ describe("a change of version", () => {
     isStalled = () => server.status().version === 2;
     server.upgrade({ version: 2 }).catch(() => {});
     await until(() => server.serviceStatus().isMigrationStalled === true);
-    const jobs = () => [...server.inspect().jobs()];
+    const jobs = () => [...(server.inspect()?.jobs() ?? [])];
     closed.resolve();
     await until(() => jobs().some(({ waitsForMigration }) => waitsForMigration));
 
     const limitsOf = () => jobs().flatMap(({ untilUnixMs }) => untilUnixMs ?? []);
     const before = limitsOf();
-    const [workId, attempt] = attempts[1].split("/").map(Number);
+    const [workId, attempt] = String(attempts[1]).split("/").map(Number);
     const report = () => [
       call("max.mailer", `work/Mail/${attempts[0]}/done`, {}),
       call("max.mailer", "work/Mail/report", { reports: [{ workId, attempt, result: {} }] }),
     ];
-    expect((await Promise.all(report())).map(({ body }) => body.code)).toEqual(["ERR_MIGRATING", "ERR_MIGRATING"]);
-    expect(limitsOf().map((limit, at) => limit > before[at])).toEqual([true, true]);
+    expect((await Promise.all(report())).map(({ body }) => body?.["code"])).toEqual(["ERR_MIGRATING", "ERR_MIGRATING"]);
+    expect(limitsOf().map((limit, at) => limit > Number(before[at]))).toEqual([true, true]);
     isStalled = () => false;
     await until(() => server.status().isRewriting !== true);
     expect((await Promise.all(report())).map(({ status }) => status)).toEqual([204, 200]);
