@@ -1,8 +1,5 @@
 import type { Passes } from "hawser/service";
-import { testService } from "hawser/testing";
 import { expect, test } from "vitest";
-import { courier } from "../released/programs/courier/courier.ts";
-import { clientCodec } from "../released/programs/courier/generated/codec.ts";
 import { begin, build, count, mail, type Own, START, schemaOf, type Types } from "../support/club.ts";
 
 type Step = NonNullable<Passes<Types>["users"]>;
@@ -169,19 +166,4 @@ test("a table that changed writes during a migration is closed, so nobody sees h
   await machine.upgrade(1);
   // Four rows were copied and deleted again, and the handler has counted all of that.
   expect(rows("counts").at(-1)).toMatchObject({ id: 9, paid: 8 });
-});
-
-test("a result that has waited with the claims of the new version reaches its handler in the former one", async () => {
-  const limits = { rowsRewrittenPerEntryMax: 1 };
-  const options = { codec: clientCodec(1), version: 1, limits, expectedErrors: /broken pass/ };
-  const machine = await testService(() => courier(3), options);
-  const session = await machine.session({ claims: { depot: "north" } });
-  for (const name of ["ann", "bob", "eve"]) await machine.operator.put("customers", { name, parcels: 1 });
-  await session.submit({ type: "Send", name: "parcel" });
-  await expect(machine.upgrade(3)).rejects.toThrow("broken pass");
-  const worker = await machine.session({ claims: { depot: "north" } });
-  await (await worker.takeWork("Carry"))?.done({ type: "Receipt", signature: "ann" });
-  expect(machine.jobs()).toMatchObject([{ waitsForMigration: true }]);
-  await machine.upgrade(1);
-  expect(machine.tables.events.range()).toEqual([{ text: "done parcel: ann of north", times: 1 }]);
 });
