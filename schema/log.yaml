@@ -211,7 +211,7 @@ types:
     cases:
       Version:
         tag: 1
-        doc: This version is in force from here on.
+        doc: This version is active from here on.
         fields:
           version: MachineVersion
           mode: { type: MigrationMode?, since: 3, doc: "If absent, events that meet a closed table count as failed." }

@@ -120,7 +120,7 @@ export class Gate {
       }
       isOfRule = true;
       if (claims === undefined || claims === null) return plain;
-      const caller = this.#stamp(guard, owner, claims, version);
+      const caller = this.#callerTextOf(guard, owner, claims, version);
       if (typeof caller !== "string") return { ...plain, denial: caller };
       return {
         client,
@@ -183,16 +183,16 @@ export class Gate {
     return isOfVersion ? { type: "outdated", isOfVersion } : { type: "outdated" };
   }
 
-  #stamp(guard: Guard, owner: string | undefined, claims: unknown, version: number): string | Denial {
+  #callerTextOf(guard: Guard, owner: string | undefined, claims: unknown, version: number): string | Denial {
     const unfit = (why: string): Denial => ({ type: "forbidden", reason: `the claims of this caller ${why}` });
-    let stamp: string;
+    let text: string;
     try {
-      stamp = callerText(owner, guard.encode(claims, version));
+      text = callerText(owner, guard.encode(claims, version));
     } catch (error) {
       return unfit(`do not fit the schema: ${textOfThrown(error)}`);
     }
-    const length = Buffer.byteLength(stamp);
-    if (length <= callerBytesMax) return stamp;
+    const length = Buffer.byteLength(text);
+    if (length <= callerBytesMax) return text;
     return unfit(`take ${length} bytes with its name, the limit is ${callerBytesMax}`);
   }
 

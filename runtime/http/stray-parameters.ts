@@ -44,7 +44,7 @@ function fieldsOfBodies({ paths, components }: Document): ReadonlyMap<string, Re
   return fields;
 }
 
-/** What is read of an OpenAPI document. */
+/** `fieldsOfBodies` reads only these parts of an OpenAPI document, because it needs only the names of fields. */
 interface Document {
   readonly paths: Record<string, { post?: { requestBody?: { content: Record<string, { schema?: Schema }> } } }>;
   readonly components: { readonly schemas: Record<string, Schema> };

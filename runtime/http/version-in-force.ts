@@ -54,10 +54,10 @@ export class VersionInForce {
       const isRefused = isRefusal(error) || (isResult && error instanceof Problem && error.status === 400);
       if (!isRefused || !(await this.#hasChanged(caller, inForce))) throw error;
     }
-    const { denial, caller: stamp, version } = this.#gate.enter(caller.client, caller.proven);
+    const { denial, caller: text, version } = this.#gate.enter(caller.client, caller.proven);
     // The next request meets the refusal when it is admitted.
     if (denial !== undefined) throw versionChanged();
-    return await answer({ ...caller, caller: stamp, version }, this.known ?? (await this.learn()));
+    return await answer({ ...caller, caller: text, version }, this.known ?? (await this.learn()));
   }
 
   /**

@@ -3,6 +3,7 @@ import { itemsOf, reportItemOf } from "./batch-bodies.ts";
 import type { ClusterLink } from "./cluster-link.ts";
 import type { Incoming } from "./exchange.ts";
 import { checkBodyLength } from "./messages.ts";
+import type { Quota } from "./quotas.ts";
 import type { Attempt, Route } from "./routes.ts";
 
 /**
@@ -12,11 +13,13 @@ import type { Attempt, Route } from "./routes.ts";
 export class WaitingReports {
   readonly #route: GatewayRoute;
   readonly #link: ClusterLink;
+  readonly #bodies: Quota;
   /** The jobs that have got more time since `#periodBeganAt`, so that repeated reports cost few entries. */
   readonly #extended = new Set<number>();
   #periodBeganAt = 0;
 
-  constructor(route: GatewayRoute, link: ClusterLink) {
+  constructor(route: GatewayRoute, link: ClusterLink, bodies: Quota) {
+    this.#bodies = bodies;
     this.#route = route;
     this.#link = link;
   }
@@ -24,7 +27,7 @@ export class WaitingReports {
   /** Never rejects: the worker is told to try again in any case. */
   async refused(route: Route, incoming: Incoming): Promise<void> {
     if (!("attempt" in route) && route.type !== "report") return;
-    const attempts = "attempt" in route ? [route.attempt] : await attemptsIn(incoming).catch(() => []);
+    const attempts = "attempt" in route ? [route.attempt] : await this.#attemptsIn(incoming).catch(() => []);
     const now = performance.now();
     if (now - this.#periodBeganAt > PERIOD_MS) {
       this.#extended.clear();
@@ -36,21 +39,30 @@ export class WaitingReports {
   async #extend(attempt: Attempt, kind: string): Promise<void> {
     const { workId } = attempt;
     if (this.#extended.has(workId) || this.#route.kindOf(workId) !== kind) return;
+    // A late report on an earlier attempt would otherwise use up the extension of the running one.
+    if (this.#route.isAttemptOver({ ...attempt, logIndex: 0 })) return;
     this.#extended.add(workId);
     const gateway = await this.#link.gateway();
     await gateway.extendWork(attempt, EXTENSION_MS, { timeoutMs: this.#link.timeoutMs });
   }
+
+  async #attemptsIn(incoming: Incoming): Promise<Attempt[]> {
+    let byteLength = 0;
+    try {
+      const bytes = await incoming.body((length) => {
+        checkBodyLength(byteLength + length);
+        this.#bodies.take(ACCOUNT, length);
+        byteLength += length;
+      });
+      return itemsOf({ format: "json", bytes }, "reports").map((json) => reportItemOf(json).attempt);
+    } finally {
+      this.#bodies.giveBack(ACCOUNT, byteLength);
+    }
+  }
 }
 
-async function attemptsIn(incoming: Incoming): Promise<Attempt[]> {
-  let byteLength = 0;
-  const bytes = await incoming.body((length) => {
-    byteLength += length;
-    checkBodyLength(byteLength);
-  });
-  return itemsOf({ format: "json", bytes }, "reports").map((json) => reportItemOf(json).attempt);
-}
-
+/** These callers share one account for their bodies, because the rules that would name their own cannot run. */
+const ACCOUNT = "waiting reports";
 /** Longer than the pause of a worker that doubles it a few times. */
 const EXTENSION_MS = 30_000;
 const PERIOD_MS = 5_000;

@@ -2,7 +2,7 @@ import type { MigrationStep } from "../protocol/replicated/system-port.ts";
 
 /** Options of `Server.upgrade`. */
 export interface UpgradeOptions {
-  /** The version to put in force, which may be a lower one. The former version calls off a stalled migration. Default: the state machine's `version`. */
+  /** The version to activate, which may be a lower one. The former version calls off a stalled migration. Default: the state machine's `version`. */
   readonly version?: number | undefined;
   /** How long to wait for the members' answers. Default: 30 s. */
   readonly timeoutMs?: number | undefined;

@@ -114,7 +114,7 @@ export class ServiceActions implements Actions {
     const [system, { context }] = [this.#rules, this.#calls];
     if (system === undefined) throw ownError(new TypeError(`${what} needs systemTables in the schema`));
     if (context.version >= system.since) return system;
-    throw ownError(new TypeError(`${what} needs version ${system.since}, and version ${context.version} is in force`));
+    throw ownError(new TypeError(`${what} needs version ${system.since}, and version ${context.version} is active`));
   }
 }
 

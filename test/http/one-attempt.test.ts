@@ -21,8 +21,9 @@ test("a job whose hand-back is lost with the leader goes to one worker", async (
   expect((await b.call("mailer", "work/Mail/reserve?count=1")).status).toBe(200);
   a.proposals.close();
   await until(() => pendingAt(a) >= 2);
+  const pendingCount = pendingAt(a);
   const polls = taken(b, b, c);
-  await delay(50);
+  await until(() => pendingAt(a) >= pendingCount + 2);
   await log.lead("c");
   a.proposals.open();
   expect([...(await polls), ...(await taken(b, c))]).toEqual(["1/1"]);

@@ -97,9 +97,7 @@ export class GroupCommit {
     const isBehind = (record: LogRecord) => holdsCommands(record) && sessionIds.has(record.sessionId);
     const behind = [...this.#unsent.flat().filter(isBehind), ...this.#queue.takeCommandsOf(sessionIds)];
     this.#unsent = this.#unsent.map((records) => records.filter((record) => !isBehind(record)));
-    if (this.#queue.isEmpty) this.#emptied();
-    for (const record of behind)
-      this.#member.tell({ type: "proposalFailed", record, failure: { type: "unavailable" } });
+    this.#sendBack(behind);
   }
 
   /** Ensures that another entry follows in which deadlines pass. It is an entry of its own only if no record waits. */
@@ -265,8 +263,13 @@ export class GroupCommit {
       holdsCommands(record) || (record.type === "CloseSession" && reporting.has(record.sessionId));
     const overtaken = this.#queue.takeCommandsOf(this.#queue.sessionsWith(dependsOnVersion), isFailed);
     this.#queuedVersion = this.#member.replicated.service.version;
+    this.#sendBack(overtaken);
+  }
+
+  /** Tells the senders of records that were taken from the queue to try again. */
+  #sendBack(records: readonly LogRecord[]): void {
     if (this.#queue.isEmpty) this.#emptied();
-    for (const record of overtaken)
+    for (const record of records)
       this.#member.tell({ type: "proposalFailed", record, failure: { type: "unavailable" } });
   }
 

@@ -118,7 +118,7 @@ export function obeying(system: SystemPort | undefined, { isRetired }: ServiceSt
   if (isRetired) throw new OrderError("the service has moved to another store");
   if (system === undefined) throw new OrderError("orders need a service whose schema has systemTables");
   if (version >= system.since) return system;
-  throw new OrderError(`orders need version ${system.since}, and ${version} is in force: run hawser upgrade`);
+  throw new OrderError(`orders need version ${system.since}, and ${version} is active: run hawser upgrade`);
 }
 
 const RETRY_MS = 1_000;

@@ -427,6 +427,8 @@ describe("a change of version", () => {
       call("max.mailer", `work/Mail/${attempts[0]}/done`, {}),
       call("max.mailer", "work/Mail/report", { reports: [{ workId, attempt, result: {} }] }),
     ];
+    expect((await call("max.mailer", `work/Mail/${workId}/7/done`, {})).status).toBe(503);
+    expect(limitsOf()).toEqual(before);
     expect((await Promise.all(report())).map(({ body }) => body?.["code"])).toEqual(["ERR_MIGRATING", "ERR_MIGRATING"]);
     expect(limitsOf().map((limit, at) => limit > Number(before[at]))).toEqual([true, true]);
     isStalled = () => false;

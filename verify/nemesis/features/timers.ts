@@ -99,7 +99,7 @@ export const timers: Feature = {
         const fired = armed(history).flatMap(({ ends: [end], ...timer }) =>
           end?.kind === "Fired" ? [{ ...timer, end }] : [],
         );
-        // Those that read no closed table pass those that wait for one.
+        // The check compares timers within each group, because a timer that reads no closed table may overtake one that waits.
         for (const group of groupBy(fired, ({ readsAccounts }) => readsAccounts).values()) {
           for (const [first, second] of pairs(group.toSorted((one, other) => one.end.seq - other.end.seq)))
             if (first.arm.n > second.arm.n && second.arm.seq < first.end.seq)
