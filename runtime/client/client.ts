@@ -230,11 +230,6 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     return this.#watches.make(query, options) as AsyncIterable<never>;
   }
 
-  /** @internal Whether a job of this type is about to reach a gateway. */
-  awaitsWork(capability: string): boolean {
-    return this.#session.awaitsWork(capability);
-  }
-
   /** For hawser's own use. Submits a command of a gateway, or its request about work. */
   request(payload: Uint8Array, options: SubmitOptions, extras: CallExtras): Promise<Uint8Array> {
     return this.#calls.make("submit", payload, options, extras) as Promise<Uint8Array>;

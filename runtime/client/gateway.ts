@@ -1,7 +1,7 @@
 import type { WorkOutcome, WorkRequest } from "../../generated/protocol/messages.ts";
 import { decodeExtensionMessage } from "../../generated/web-work-extension/codec.ts";
 import { extensionOf } from "../protocol/client/extension-calls.ts";
-import type { IsAttemptOver } from "../protocol/client/gateway-work.ts";
+import { GatewayWork, type IsAttemptOver } from "../protocol/client/gateway-work.ts";
 import { isRequestError, RequestError } from "../protocol/shared/errors.ts";
 import { mistakeDetail } from "../protocol/shared/mistake-detail.ts";
 import { givenBytes } from "../protocol/shared/own-bytes.ts";
@@ -42,11 +42,15 @@ export async function connectGateway(
   };
   // A command that had to wait for room would hold up those of all other callers, so the leader refuses it instead.
   const capabilities = { ...options.capabilities, [refusalsCapability]: "1" };
+  let work: GatewayWork | undefined;
   const opening = Client.open<BytesCodec>({
     ...checkConnectOptions({ ...options, capabilities }),
     takeWork,
-    isAttemptOver,
-  }).then((client) => new Gateway(client));
+    gatewayWork(start) {
+      work = new GatewayWork(start, isAttemptOver);
+      return work;
+    },
+  }).then((client) => new Gateway(client, (capability) => work?.awaits(capability) === true));
   return await opening;
 }
 
@@ -70,9 +74,12 @@ export interface Submitted {
 /** The requests that only a gateway makes. For queries and watches, pass `caller` to the methods of `client`. */
 export class Gateway {
   readonly client: Client;
+  /** Whether a job of this type has arrived, and is passed on as soon as the leader has its confirmation. */
+  readonly awaitsWork: (capability: string) => boolean;
 
-  constructor(client: Client) {
+  constructor(client: Client, awaitsWork: (capability: string) => boolean) {
     this.client = client;
+    this.awaitsWork = awaitsWork;
   }
 
   async submit(command: Uint8Array, options: SubmitOptions, trace?: TraceContext): Promise<Submitted> {

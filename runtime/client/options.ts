@@ -160,7 +160,7 @@ export interface CheckedConnectOptions extends CheckedObservation {
   /** @internal */
   readonly workVersions?: readonly number[] | undefined;
   /** @internal */
-  readonly isAttemptOver?: ClientSessionOptions["isAttemptOver"];
+  readonly gatewayWork?: ClientSessionOptions["gatewayWork"];
   /** Gets the jobs of a gateway. */
   readonly takeWork?: (arrival: ClientEffect & { readonly type: "startWork" }) => void;
   readonly renewSession: boolean;

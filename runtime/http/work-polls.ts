@@ -84,7 +84,7 @@ export class WorkPolls {
         resolve(jobs);
       };
       const endUnlessJobComes = (): void => {
-        if (this.#link.connected?.client.awaitsWork(this.#capability) && extraCount++ < EXTRA_WAITS_MAX)
+        if (this.#link.connected?.awaitsWork(this.#capability) && extraCount++ < EXTRA_WAITS_MAX)
           timer = setTimeout(endUnlessJobComes, ARRIVAL_MS);
         else end();
       };

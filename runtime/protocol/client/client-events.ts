@@ -18,7 +18,7 @@ import type { AnswerHead, FrameLengths } from "../shared/message-head.ts";
 import type { Call } from "./call.ts";
 import type { CircuitState } from "./circuit-breaker.ts";
 import type { Extension } from "./extension-calls.ts";
-import type { IsAttemptOver } from "./gateway-work.ts";
+import type { Arrival, GatewayWork } from "./gateway-work.ts";
 import type { ClientSessionLimits } from "./limits.ts";
 import type { SavedSession } from "./request-id-reserve.ts";
 
@@ -74,8 +74,8 @@ export interface ClientSessionOptions {
   readonly workVersions?: readonly number[] | undefined;
   /** @internal Whether the client is a gateway that follows the notices about work. It confirms each job by a keep-alive. */
   readonly takesNotices?: boolean | undefined;
-  /** @internal For a gateway. By default an attempt counts as over at its first time limit. */
-  readonly isAttemptOver?: IsAttemptOver | undefined;
+  /** @internal A gateway brings this part itself, so that web pages do not load it. */
+  readonly gatewayWork?: ((start: (job: Arrival) => void) => GatewayWork) | undefined;
   /** Whether the shell performs the effects `ask` and `stopAsking`. Without them a silent leader costs half a minute. */
   readonly asksForLeader?: boolean;
   /** The limits of this session; by default those of the exported `limits`. */

@@ -40,7 +40,7 @@ import {
 import type { ClientFigures } from "./client-tally.ts";
 import { ClientWatches } from "./client-watches.ts";
 import { ClientWork } from "./client-work.ts";
-import { type Arrival, GatewayWork } from "./gateway-work.ts";
+import type { Arrival, GatewayWork } from "./gateway-work.ts";
 import { LeaderSearch } from "./leader-search.ts";
 import { type ClientSessionLimits, limits } from "./limits.ts";
 import type { SavedSession } from "./request-id-reserve.ts";
@@ -111,7 +111,7 @@ export class ClientSession {
     this.#watches = new ClientWatches(this.#output, this.#limits);
     this.#work = workMax === undefined ? undefined : new ClientWork(workMax, this.#calls, this.#output, this.#limits);
     const start = (job: Arrival) => this.#output.add({ type: "startWork", ...job, storeId: this.#storeId });
-    this.#gatewayWork = options.takesNotices === true ? new GatewayWork(start, options.isAttemptOver) : undefined;
+    this.#gatewayWork = options.gatewayWork?.(start);
     this.#inbox = new ServerRequestInbox(resumed !== undefined, this.#output, this.#limits);
   }
 
@@ -123,11 +123,6 @@ export class ClientSession {
   /** Index of the newest log entry that is known to hold a command of this session; 0 if no server has reported one. */
   get commitIndex(): number {
     return this.#calls.commitIndex;
-  }
-
-  /** @internal Whether a gateway has got a job of this type, which it passes on when the leader has its confirmation. */
-  awaitsWork(capability: string): boolean {
-    return this.#gatewayWork?.awaits(capability) === true;
   }
 
   /** The state's name, for tests and diagnostics. */

@@ -3,6 +3,7 @@ import type { ClientMessage, ServerMessage, WorkOutcome, WorkRequest } from "../
 import { Call, type CallExtras } from "../../../runtime/protocol/client/call.ts";
 import type { ClientEffect, ClientEvent } from "../../../runtime/protocol/client/client-events.ts";
 import { ClientSession } from "../../../runtime/protocol/client/client-session.ts";
+import { GatewayWork } from "../../../runtime/protocol/client/gateway-work.ts";
 import { recallNotice } from "../../../runtime/protocol/shared/work-notices.ts";
 import type { SkewedClock } from "../clock.ts";
 import { SessionProcess } from "../session-process.ts";
@@ -101,6 +102,7 @@ export class ServiceClient extends SessionProcess {
       asksForLeader: true,
       workMax: this.#workMax,
       takesNotices: this.role === "gateway",
+      gatewayWork: this.role === "gateway" ? (start) => new GatewayWork(start) : undefined,
     });
     this.after(chance.around(20), () => {
       this.step({ type: "connect" });
