@@ -190,8 +190,10 @@ class ArbitrariesFile {
     const { name, doc, outer = [] } = type;
     this.#levels = new Levels(all, name);
     this.#drawn = new Map(outer.map((part) => [part.name, { step: part.step, expression: variableOf(part.name) }]));
+    // Calls that were written when the type was the same in all versions go on giving the same values.
+    const version = `version: ProtocolVersion${outer.length === 0 ? ` = ${this.#conditions.firstOf(type)}` : ""}`;
     const parameters = [
-      ...(this.#conditions.differ(type.step, type) ? ["version: ProtocolVersion"] : []),
+      ...(this.#conditions.differ(type.step, type) ? [version] : []),
       ...outer.map((part) => `${variableOf(part.name)}: ${this.#typeText(part.step)}`),
       ...this.#levels.parameter(name),
     ];

@@ -25,6 +25,12 @@ export class VersionConditions {
     return this.#isVersioned;
   }
 
+  /** The oldest version in use that has something, or the newest one if none has it. */
+  firstOf({ since }: Lifetime): number {
+    const numbers = this.#model.versions.map(({ number }) => number);
+    return Math.min(Math.max(...numbers), ...numbers.filter((number) => number >= since));
+  }
+
   /**
    * The condition under which a version of `owner` has something. Retired versions do not count. `always` and `never`
    * stand for conditions that need no code.
