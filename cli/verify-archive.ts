@@ -60,6 +60,11 @@ async function readAll(archive: Archive, output: CommandOutput) {
         damages.push(damage);
         output.print(`damaged: ${damage.problem}`);
       }
+      // A kill just before the mark leaves the same files as a lost mark, so this is no proof of damage.
+      if (files.snapshot === undefined)
+        output.print(
+          `no snapshot: ${files.chain.name}. Its leader has not stored it yet, has ended first, or a file is lost`,
+        );
       if (check.unreadable === undefined) continue;
       unread.push(files);
       output.print(`not verified: ${check.unreadable}`);

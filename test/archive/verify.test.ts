@@ -80,10 +80,12 @@ describe("hawser restore --verify", () => {
     expect([code, await expectTrue(printed)]).toEqual([1, [true, false, true]]);
   });
 
-  test("finds a snapshot that has lost only its mark", async () => {
+  test("names a chain without the mark of its snapshot, which a kill can leave, and restores past it", async () => {
     await threeChains();
     rmSync(files().filter((path) => path.includes("/snapshot-"))[1] ?? "");
-    expect(await verify()).toEqual(saying(1, "but no file snapshot-"));
+    const { code, printed } = await verify();
+    expect(printed).toContain("no snapshot: 000002-");
+    expect([code, await expectTrue(printed)]).toEqual([0, [true]]);
     rmSync(parts()[1] ?? "");
     expect(await verify()).toEqual(saying(0, "The archive is whole"));
   });

@@ -1,12 +1,9 @@
 /** Reads every file of a chain, and says which are damaged. */
-import { setTimeout as delay } from "node:timers/promises";
 import { EngineError } from "../../engine/consensus.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
-import { verifyBackup } from "../backup/backup-file.ts";
-import { limits } from "../limits.ts";
 import { ahead } from "./ahead.ts";
 import type { Archive } from "./archive.ts";
-import { type Chain, type ChainFiles, type LogFile, logPath, partPathsOf, snapshotPath } from "./names.ts";
+import { type ChainFiles, type LogFile, logPath, partPathsOf, snapshotPath } from "./names.ts";
 import { DamagedFileError } from "./sealing.ts";
 
 export interface Damage {
@@ -50,34 +47,11 @@ export async function checkChain(
       return { damages: [], unreadable: foreign[0]?.problem ?? "" };
     await afterFile();
   }
-  if (snapshot === undefined && (await lacksOnlyMark(archive, chain, afterFile)))
-    damages.push({ path: chain.name, problem: `${chain.name} has all parts of its snapshot, but no file snapshot-…` });
   if (damages.length === 0) return { damages: foreign };
   // A removal takes the mark first, and then the other files.
   const present = await archive.pathsOf(chain);
   const isRemoved = snapshot === undefined ? present.size === 0 : !present.has(snapshotPath(snapshot));
   return isRemoved ? undefined : { damages: [...damages, ...foreign] };
-}
-
-/** A chain may lack its snapshot because its leader was killed. But then some parts are missing too. */
-async function lacksOnlyMark(archive: Archive, chain: Chain, afterFile: () => unknown): Promise<boolean> {
-  const paths = [...(await archive.pathsOf(chain))].filter((path) => /\/part-\d+-\d+$/.test(path)).sort();
-  async function* parts(): AsyncGenerator<Uint8Array> {
-    for (const path of paths) {
-      yield (await archive.read(path, "BackupPart")).bytes;
-      await afterFile();
-    }
-  }
-  try {
-    await verifyBackup(parts());
-  } catch (error) {
-    if (error instanceof EngineError && error.code === "ERR_STORE_UNAVAILABLE") throw error;
-    return false;
-  }
-  // The mark may be on its way, or the chain is being removed.
-  await delay(MARK_WAIT_TURNS * limits.archiveEveryMs);
-  const after = await archive.pathsOf(chain);
-  return paths.every((path) => after.has(path)) && !(await archive.hasSnapshot(chain));
 }
 
 function reading(path: string, type: Parameters<Archive["read"]>[1]) {
@@ -101,5 +75,3 @@ function holesIn(logs: readonly LogFile[]): Damage[] {
     return [{ path: chain.name, problem: `${chain.name} lacks the entries ${from} to ${firstIndex - 1}` }];
   });
 }
-
-const MARK_WAIT_TURNS = 5;
