@@ -22,7 +22,7 @@ import { RoomForSnapshot } from "./room-for-snapshot.ts";
 
 /** The home of a store that one process has to itself. `look` is called once, when the store is claimed. */
 export interface OwnHome extends StoreHome {
-  look(report: (problem: string) => void): Promise<void>;
+  look(term: number, report: (problem: string) => void): Promise<void>;
 }
 
 /**
@@ -157,7 +157,7 @@ export class SingleMemberEngine implements ConsensusEngine {
       this.#lastIndex = await this.#store.claim(stored.term + 1, payload && { index: 1, term: 1, payload });
       await this.#replay(this.#lastIndex);
       if (application.watchesHome)
-        await this.home?.look((problem) => application.onReport?.({ type: "engineProblem", problem }));
+        await this.home?.look(stored.term + 1, (problem) => application.onReport?.({ type: "engineProblem", problem }));
       this.#assertStarting();
       this.#term = stored.term + 1;
       this.#state = "leading";

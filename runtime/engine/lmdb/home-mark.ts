@@ -5,22 +5,28 @@ import type { OwnHome } from "../single-member-engine.ts";
 
 /**
  * Tells a copied directory by an empty file that is named after its own inode and time of birth. A copy of that file has others. Each
- * start makes a new one, so that an old copy is also noticed if it was written over the original.
+ * start makes a new one, so that an old copy is also noticed if it was written over the original. The name ends with the term of that
+ * start, which shows an older file of the store that was put back alone.
  *
  * A snapshot of a whole disk keeps both numbers, and is not noticed.
  */
 export class HomeMark implements OwnHome {
   readonly directory: string;
   wasCopy = false;
+  #term = 0;
   #report: (problem: string) => void = () => {};
 
   constructor(directory: string) {
     this.directory = directory;
   }
 
-  async look(report: (problem: string) => void): Promise<void> {
+  async look(term: number, report: (problem: string) => void): Promise<void> {
+    this.#term = term;
     this.#report = report;
-    for (const name of await this.#marks()) this.wasCopy ||= !(await this.#namesFor(name)).includes(name);
+    for (const name of await this.#marks()) {
+      const markedTerm = Number(name.split("-").at(-1));
+      this.wasCopy ||= markedTerm >= term || !(await this.#namesFor(name, markedTerm)).includes(name);
+    }
     if (!this.wasCopy) await this.settleIn();
   }
 
@@ -51,14 +57,14 @@ export class HomeMark implements OwnHome {
     return (await readdir(this.directory)).filter(isHomeMark);
   }
 
-  async #namesFor(name: string): Promise<readonly [full: string, short: string]> {
+  async #namesFor(name: string, term: number = this.#term): Promise<readonly [full: string, short: string]> {
     const { ino, birthtimeNs } = await stat(join(this.directory, name), { bigint: true });
-    return [`home-${ino}-${birthtimeNs}`, `home-${ino}`];
+    return [`home-${ino}-${birthtimeNs}-${term}`, `home-${ino}-${term}`];
   }
 }
 
 export function isHomeMark(name: string): boolean {
-  return /^home(-\d+){1,2}$/.test(name);
+  return /^home(-\d+){2,3}$/.test(name);
 }
 
 const DRAFT = "home-new";
