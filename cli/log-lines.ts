@@ -35,12 +35,15 @@ export type Decoders = Pick<
   "extensionIn" | "extensionMessageIn" | "orderIn" | "StateChunks" | "systemRowIn"
 >;
 
-/** A line for each command and each other record of an entry, and at least one for the entry. */
+/** A line for each command and each other record of an entry, in the order in which they are applied, and at least one for the entry. */
 export function linesOfItem(item: LogItem, read: PayloadReader, decoders: Decoders): readonly LogLine[] {
   if (item.type === "gone") return [{ place: {}, type: "Gone", fields: { from: item.from, to: item.to } }];
-  const { index, proposedAt, service = [], records, check } = item.entry;
+  const { index, proposedAt, service = [], records, check, decisions } = item.entry;
   const place = { entry: index, at: new Date(proposedAt).toISOString(), term: item.term };
-  const lines = [...service, ...records].flatMap((record): readonly LogLine[] => {
+  const ends = (decisions?.ends ?? []).map((end) => ({ type: "EndAttempt", ...end, until: timeText(end.until) }) as const);
+  const begins = (decisions?.begins ?? []).map((begin) => ({ type: "BeginAttempts", ...begin }) as const);
+  const limits = (decisions?.limits ?? []).map((limit) => ({ type: "JobLimits", ...limit }) as const);
+  const lines = [...service, ...ends, ...records, ...limits, ...begins].flatMap((record): readonly LogLine[] => {
     if (record.type === "FinishWork") {
       const extension = decoders.extensionIn(record);
       if (extension === undefined) return [lineOfReport(place, record, read)];

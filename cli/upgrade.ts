@@ -8,16 +8,19 @@ export const upgradeCommand: Command = discreet({
   name: "upgrade",
   summary: "put a new version of the state machine in force on all members",
   usage: `Ends a rolling upgrade. The leader asks all members, and then switches them at one entry to a version of the state
-machine, and to the newest format of the log. If a member cannot run the version or does not answer, nothing changes.
+machine, and to the newest format of the log that all can use. If a member cannot run the version or does not answer,
+nothing changes.
 The change of a service is tried on a copy first, and nothing changes if it fails or would lose data. The command then
 waits until all rows are written anew. Give the admin endpoints of all members.
 
 Usage:
-  hawser upgrade URL... [--to VERSION] [--accept-loss] [--try]
+  hawser upgrade URL... [--to VERSION] [--log-format 2|3] [--accept-loss] [--try]
 
 Options:
   --to VERSION        the version, which may be a lower one. Default: the one that the code of all members declares.
                       If a migration has stalled, the version before it calls the migration off
+  --log-format 2|3    the format of the log. With 2, hawser 0.2.0 can use the store again. Without --to the version
+                      stays. Default: 3 if all members can use it, unless --to names a lower version
   --accept-loss       go on although data is lost that the version has no place for. Try without it first, to see which
   --try               a dry run on the leader's copy, which prints the rows that each migration step reads and changes
 ${operatorUsage}
@@ -29,9 +32,12 @@ Example:
   hawser upgrade http://10.0.0.1:7001 http://10.0.0.2:7001 http://10.0.0.3:7001`,
 
   async run(args, output) {
-    const own = { to: { type: "string" }, "accept-loss": { type: "boolean" }, try: { type: "boolean" } } as const;
+    const [text, flag] = [{ type: "string" }, { type: "boolean" }] as const;
+    const own = { to: text, "log-format": text, "accept-loss": flag, try: flag } as const;
     const { values, positionals } = parseOptions("upgrade", args, { ...operatorOptions, ...own });
-    const { to } = values;
+    const { to, "log-format": logFormat } = values;
+    if (logFormat !== undefined && logFormat !== "2" && logFormat !== "3")
+      throw new CommandError(`--log-format is "${logFormat}", it must be 2 or 3`);
     if (to !== undefined && !/^[1-9]\d{0,9}$/.test(to)) {
       throw new CommandError(`--to is "${to}", it must be a whole number from 1`);
     }
@@ -40,14 +46,19 @@ Example:
     output.printError(
       `${leader.memberId} leads, and ${values.try ? "tries the change on a copy" : "asks all members"}`,
     );
-    const parameters = [to && `version=${to}`, values["accept-loss"] && "accept-loss"].filter(Boolean);
+    const parameters = [
+      to && `version=${to}`,
+      logFormat && `log-format=${logFormat}`,
+      values["accept-loss"] && "accept-loss",
+    ].filter(Boolean);
     const {
       index,
       version,
       steps = [],
+      newLogFormat,
     } = await leader.post(`api/${values.try ? "try-upgrade" : "upgrade"}?${parameters.join("&")}`);
     // A leader with an earlier release of hawser does not notice that its own code is the old one.
-    if (to === undefined && leader.newestVersion > Number(version)) {
+    if ((to ?? logFormat) === undefined && leader.newestVersion > Number(version)) {
       const problem = `a member has version ${leader.newestVersion}, and the leader's code only ${version}, which is in force`;
       throw new CommandError(`${problem}: run the new release on all members first`);
     }
@@ -58,6 +69,9 @@ Example:
     else if (leader.version === undefined) output.print(`version ${version} is in force at entry ${index}`);
     else if (leader.version === version) output.print(`version ${version} is in force already`);
     else output.print(`version ${version} is in force from entry ${index} on`);
+    if (newLogFormat === 3)
+      output.printError("the log has format 3 now. Before a rollback to hawser 0.2.0, use --log-format 2");
+    else if (logFormat !== undefined) output.printError(`the log has format ${logFormat}`);
     return 0;
   },
 });

@@ -246,7 +246,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          description: Jobs keep waiting, because there are too few workers. The admin page names the capability.
+          description: Jobs keep waiting, because there are too few workers, or their kind has met its limit. The admin page names the capability.
       - alert: CertificateEndsSoon
         expr: min by (job, member, use) (hawser_server_certificate_time_left_seconds) < 14 * 86400
         for: 5m

@@ -18,8 +18,9 @@ versions:
     status: draft
     packing: byte
     doc: >-
-      Adds migrations that keep the order of events, skipped ids, and tenants. Only entries and chunks of snapshots that
-      have one of these are written in this format, so older members can use a store that has none of them.
+      After a record Format the leader begins and ends the attempts at jobs. Also adds migrations that keep the order of
+      events, skipped ids, and tenants. A log in format 2 can have these three: only the entries and chunks of snapshots
+      that have one of them are written in this format, so older members can use a store that has none.
 
 frame:
   version: u8
@@ -164,7 +165,11 @@ types:
         doc: The attempt has failed.
         fields:
           problem: { type: string<u16>, example: "the provider is down", doc: "What the worker says about it." }
-      Returned: { tag: 3, doc: "The worker has not begun the job, so the attempt does not count." }
+      Returned:
+        tag: 3
+        doc: The attempt does not count, usually because the worker has not begun the job.
+        fields:
+          mayHaveRun: { type: bool?, since: 3, doc: "True if the leader cannot rule out that a worker has begun it." }
 
   WorkPolicy:
     since: 2
@@ -186,6 +191,7 @@ types:
         type: WorkStage
         doc: What the job is doing.
       until: { type: Timestamp?, doc: "The end of the delay or of the attempt. Absent while the job waits." }
+      mayHaveRun: { type: bool?, since: 3, doc: "True if a worker may have begun an attempt that was not counted." }
 
   WorkStage:
     since: 2
@@ -215,6 +221,49 @@ types:
     values:
       Ordered: { tag: 1, doc: "Events that meet a closed table wait in their order, and the migration can be undone." }
       Undo: { tag: 2, doc: "Calls off the migration that is under way, and returns to the version before it." }
+
+  LogFormat: { type: u8, since: 3, range: 2..3, example: 3, doc: "A version of this schema, and its rules." }
+
+  EndAttempt:
+    since: 3
+    doc: Ends an attempt without a report, if it still runs with this time limit.
+    struct:
+      workId: WorkId
+      attempt: Attempt
+      until: Timestamp
+      counts: { type: bool, doc: "False if no worker has got the job." }
+
+  BeginAttempts:
+    since: 3
+    doc: >-
+      Gives jobs to a session that had a connection and free capacity when the leader wrote the entry. A job begins only
+      if it waits, the session exists and has room, and the limits of the job's type allow it.
+    struct:
+      sessionId: SessionId
+      isGateway: { type: bool, doc: "Whether the attempts outlive the session." }
+      room: { type: u16, example: 2, doc: "The most attempts that this record begins." }
+      workIds: { type: "list<u16, WorkId>", doc: "The jobs that the leader has chosen." }
+      offers:
+        type: "list<u16, Capability>"
+        doc: >-
+          Job types whose jobs begin in the entry that makes them wait, which saves a commit. An offer applies after the
+          chosen jobs of all records, and only if it can begin all waiting jobs of its type, and none has waited before.
+
+  JobLimits:
+    since: 3
+    doc: The limits of one job type, as the leader's code has them.
+    struct:
+      capability: Capability
+      concurrency: { type: u53?, example: 5, doc: "The most attempts that run at once." }
+      perSecond: { type: f64?, example: 2.5, doc: "The most attempts that begin in a second." }
+
+  JobDecisions:
+    since: 3
+    doc: What the leader has decided about jobs. A decision whose condition does not hold changes nothing.
+    struct:
+      ends: { type: "list<u16, EndAttempt>", doc: "Applied after the deadlines, before the records of sessions." }
+      begins: { type: "list<u16, BeginAttempts>", doc: "Applied last, so a report frees its slot for the next job." }
+      limits: { type: "list<u16, JobLimits>", doc: "They hold for the attempts that this entry begins." }
 
   ServiceRecord:
     since: 2
@@ -256,6 +305,11 @@ types:
         doc: The store is a copy, and its original may have used further ids. Sessions go on.
         fields:
           idGap: { type: u53, example: 1000, doc: "How many ids of calls and of work are skipped." }
+      Format:
+        tag: 10
+        since: 3
+        doc: The rules of this format hold from here on. It is the earlier one in a rollback.
+        fields: { format: LogFormat }
 
   EndReason:
     doc: Why a session ended.
@@ -362,6 +416,7 @@ types:
           epochs: { type: "list<u16, EpochStart>?", doc: "The newest epochs, oldest first." }
           restoreIndex: { type: LogIndex?, doc: "The last entry with EndSessions." }
           limits: { type: LimitValues?, doc: "The values of the last record Limits." }
+          format: { type: LogFormat?, since: 3, doc: "Absent in format 2." }
       Session:
         tag: 2
         doc: One session; its answers and server requests follow.
@@ -443,6 +498,18 @@ types:
         fields:
           lastWorkId: { type: WorkId, doc: "The last id given to a job; 0 before the first." }
           failedCount: { type: u53?, since: 2, example: 3, doc: "How many jobs have failed. Absent if none has." }
+          uncertainUpTo:
+            type: WorkId?
+            since: 3
+            doc: Jobs up to this id may have run without a trace in this log, such as after the backup that was restored.
+      JobRate:
+        tag: 15
+        since: 3
+        doc: How much of its rate a job type has used.
+        fields:
+          capability: Capability
+          level: { type: f64, example: 1.5, doc: "Each attempt adds one, and the level falls at the type's rate." }
+          at: { type: Timestamp, doc: "When it had this level." }
       Timer:
         tag: 12
         since: 2
@@ -487,6 +554,7 @@ messages:
         check: { type: OutcomeCheck?, since: 2, doc: "Compared before anything of this entry is applied." }
         service: { type: "list<u16, ServiceRecord>?", since: 2, doc: "Applied before the records." }
         epoch: { type: Epoch?, since: 2, doc: "If absent, the entry belongs to the epoch of the one before it." }
+        decisions: { type: JobDecisions?, since: 3, doc: "They have no effect while the rules of format 2 hold." }
 
   snapshot:
     SnapshotChunk:

@@ -39,7 +39,7 @@ versions:
     status: frozen
     packing: byte
     doc: Adds watches, idempotency keys, attempts at work, gateways, and the history that reveals a restored store.
-  4: { status: draft, packing: byte, doc: "Tells a client whose session it has." }
+  4: { status: draft, packing: byte, doc: "Adds the identity of a session, and the own keys and the parts of jobs." }
 
 frame:
   magic: zraft # 7a 72 61 66 74
@@ -197,8 +197,38 @@ types:
     union: u8
     cases:
       Done: { tag: 1, doc: "The work is done.", fields: { result: Payload } }
-      Failed: { tag: 2, doc: "The attempt has failed.", fields: { problem: Detail } }
+      Failed:
+        tag: 2
+        doc: The attempt has failed.
+        fields:
+          problem: Detail
+          cause:
+            type: FailureCause?
+            since: 4
+            ignorable: true
+            doc: A gateway leaves it out if it cannot tell. The leader then judges by the text.
       Returned: { tag: 3, doc: "The worker has not begun the job, so the attempt does not count." }
+
+  FailureCause:
+    since: 4
+    doc: Why a worker has failed an attempt.
+    enum: u8
+    unknown: reject
+    values:
+      Handler: { tag: 1, doc: "It has read the job, or no other version of the schema would help." }
+      Version: { tag: 2, doc: "It cannot read the version of the schema in which it got the job." }
+
+  JobKey:
+    type: string<u8>
+    since: 4
+    length: 1..
+    example: bill-17-2026-01
+    doc: The idempotency key that a service has given a job, in place of the one made from the store and the job's id.
+
+  JobPart:
+    since: 4
+    doc: One of the jobs that a combined job stands for.
+    struct: { workId: WorkId, key: JobKey? }
 
   RejectionReason:
     doc: Why a session was not created or continued.
@@ -648,6 +678,8 @@ messages:
             The time that is left, if the attempt has a time limit. A gateway gets 0 and no payload for an attempt that
             was over before it was sent, so that it can count the jobs that it has asked for.
         logIndex: { type: LogIndex, doc: "The last entry that the server had applied." }
+        key: { type: JobKey?, since: 4 }
+        parts: { type: "list<u16, JobPart>?", since: 4, ignorable: true, doc: "The parts of a combined job, in order." }
 
 # ----------------------------------------------------------------- conversation
 

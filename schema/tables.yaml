@@ -13,7 +13,9 @@ versions:
   3:
     status: draft
     packing: byte
-    doc: Adds events that wait for a migration, and its undo log. They are gone when the migration has ended.
+    doc: >-
+      Adds events that wait for a migration, and its undo log, which are gone when the migration has ended. Also adds
+      the own keys and the parts of jobs, which exist only while the log has format 3.
 
 frame:
   magic: rows
@@ -184,6 +186,7 @@ types:
       Retry: { tag: 1, doc: "Tries now what has failed or waits for its next try." }
       Cancel: { tag: 2, doc: "Ends it, whatever its state." }
       Drop: { tag: 3, doc: "Gives up what has failed. A timer that repeats goes on." }
+      Split: { tag: 4, since: 3, doc: "Replaces a combined job that has failed by its parts." }
 
 messages:
   tables:
@@ -333,6 +336,21 @@ messages:
         name: TimerName
         at: { type: Timestamp?, doc: "Absent if it was not set." }
         rows: { type: "list<u8, Row>", doc: "Its schedule and its failure, as far as it had them." }
+
+    JobDetail:
+      tag: 14
+      since: 3
+      doc: What few jobs have. The row ends with its job.
+      fields:
+        workId: WorkId
+        key: { type: Text?, doc: "The idempotency key that the service has given it." }
+        isSplit: { type: bool, doc: "Whether it was a part of a combined job that has failed. It runs alone then." }
+
+    JobPart:
+      tag: 15
+      since: 3
+      doc: A job that is a part of the head of its line. It has the fields of the row `Queued` that it was.
+      fields: { line: Text, workId: WorkId, piece: Frame }
 
   # The payloads of a record `Commands` whose session is the nil UUID. Its caller names the operator.
   order:

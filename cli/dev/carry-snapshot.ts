@@ -150,6 +150,10 @@ class Carry {
         this.#misfits.add("jobs wait in the line of a job that is dropped");
         return undefined;
       }
+      case "JobPart":
+        return this.#new.system?.heads.get(row.line) === undefined ? undefined : this.#withJob(row);
+      case "JobDetail":
+        return this.#isDropped(row.workId) ? undefined : row;
       case "HandledJob":
         return this.#withJob(row);
       case "FailedJob":

@@ -12,13 +12,13 @@ const EXIT_CODES =
 
 export const workCommand: Command = discreet({
   name: "work",
-  summary: "print, retry, cancel or drop the jobs of a service",
+  summary: "print, retry, cancel, drop or split the jobs of a service",
   usage: `Prints the jobs of a service as JSON lines, with their state and their last error. Failed jobs come first.
 
 Usage:
   hawser work SOURCE [--failed] [--limit COUNT]
-  hawser work URL... --retry|--cancel|--drop ID...
-  hawser work URL... --retry|--cancel|--drop --failed
+  hawser work URL... --retry|--cancel|--split|--drop ID...
+  hawser work URL... --retry|--cancel|--split|--drop --failed
 
 Options:
   --failed            only the jobs that have failed, or all of these for a change
@@ -26,6 +26,7 @@ Options:
                       delayed job
   --cancel            ends a job in any state. No handler is called
   --drop              gives up a failed job, or forgets a handled one, and leaves all others alone
+  --split             replaces a combined job that has failed by its parts, which then run one by one
 ${stateUsage}
 
 ${EXIT_CODES}
@@ -77,8 +78,9 @@ interface Subject {
 async function run(subject: Subject, args: readonly string[], output: CommandOutput): Promise<ExitCode> {
   const { command, list, noun } = subject;
   const { values, positionals } = parseOptions(command, args, { ...stateOptions, ...OPTIONS });
+  if (subject !== JOBS) refuseOptions(command, values, ["split"], "for timers");
   const [source, operands] = sourceIn(command, positionals);
-  const [action, ...others] = (["retry", "cancel", "drop"] as const).filter((name) => values[name]);
+  const [action, ...others] = (["retry", "cancel", "drop", "split"] as const).filter((name) => values[name]);
   const parameters = parametersOf({ failed: values.failed });
   if (action === undefined) {
     if (operands.length > 0) throw usageError(command, `a ${noun} is named only for --retry, --cancel or --drop`);
@@ -157,11 +159,12 @@ const TIMERS: Subject = {
   },
 };
 
-const DONE = { retry: "retried", cancel: "cancelled", drop: "dropped" } as const;
+const DONE = { retry: "retried", cancel: "cancelled", drop: "dropped", split: "split" } as const;
 
 const OPTIONS = {
   failed: { type: "boolean" },
   retry: { type: "boolean" },
   cancel: { type: "boolean" },
   drop: { type: "boolean" },
+  split: { type: "boolean" },
 } as const;

@@ -62,7 +62,8 @@ export class BatchOperations {
 
   #reserve({ ask }: Call): PathItem {
     const job = this.#schemas.answer(ask.typeName, [ask]);
-    const fields = { workId: workIdSchema, attempt: attemptSchema, workKey: WORK_KEY, job, frame: FRAME };
+    const keys = { workKey: WORK_KEY, partKeys: PART_KEYS };
+    const fields = { workId: workIdSchema, attempt: attemptSchema, ...keys, job, frame: FRAME };
     const jobs = listOf(this.#schemas.add(`Reserved${ask.typeName}`, open(fields, ["workId", "attempt"])));
     const reservation = open({ reservation: RESERVATION, jobs }, ["reservation", "jobs"]);
     const schema = this.#schemas.add(`${ask.typeName}Reservation`, reservation);
@@ -178,6 +179,11 @@ const KEY = {
   pattern: "^[ -~]{1,255}$",
   description: "As the header Idempotency-Key, without quotes.",
 };
+const PART_KEYS = {
+  type: "array",
+  items: { type: "string" },
+  description: "For a combined job: the key of each part, in order.",
+} as const;
 const WORK_KEY = { type: "string", description: "The idempotency key for other services, as the header Work-Key." };
 const RESERVATION = { type: "string", description: "Names the jobs of one answer." };
 const FAILURE = { type: "string", description: "Why the attempt has failed." };

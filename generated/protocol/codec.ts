@@ -14,10 +14,13 @@ import type {
   CreateSession,
   Detail,
   EpochBegan,
+  FailureCause,
   FinishWork,
   History,
   IdempotencyKey,
   Identity,
+  JobKey,
+  JobPart,
   KeepAlive,
   KeepAliveResponse,
   LogIndex,
@@ -285,7 +288,7 @@ function sizeMaxClientMessageV3(message: ClientMessage): number {
     case "FinishWork":
       return (
         31 +
-        sizeMaxWorkOutcome(message.outcome) +
+        sizeMaxWorkOutcomeV3(message.outcome) +
         (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
       );
     case "TakeWork":
@@ -356,7 +359,7 @@ function sizeMaxInnerClientMessageV3(message: ClientMessage): number {
     case "FinishWork":
       return (
         31 +
-        sizeMaxWorkOutcome(message.outcome) +
+        sizeMaxWorkOutcomeV3(message.outcome) +
         (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
       );
     case "TakeWork":
@@ -366,7 +369,7 @@ function sizeMaxInnerClientMessageV3(message: ClientMessage): number {
   }
 }
 
-function sizeMaxWorkOutcome(value: WorkOutcome): number {
+function sizeMaxWorkOutcomeV3(value: WorkOutcome): number {
   if (!wire.isObject(value)) return 0;
   switch (value.type) {
     case "Done":
@@ -431,7 +434,7 @@ function sizeMaxClientMessageV4(message: ClientMessage): number {
     case "FinishWork":
       return (
         31 +
-        sizeMaxWorkOutcome(message.outcome) +
+        sizeMaxWorkOutcomeV4(message.outcome) +
         (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
       );
     case "TakeWork":
@@ -497,11 +500,25 @@ function sizeMaxInnerClientMessageV4(message: ClientMessage): number {
     case "FinishWork":
       return (
         31 +
-        sizeMaxWorkOutcome(message.outcome) +
+        sizeMaxWorkOutcomeV4(message.outcome) +
         (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
       );
     case "TakeWork":
       return 21 + wire.stringSizeMax(message.capability);
+    default:
+      return 0;
+  }
+}
+
+function sizeMaxWorkOutcomeV4(value: WorkOutcome): number {
+  if (!wire.isObject(value)) return 0;
+  switch (value.type) {
+    case "Done":
+      return 5 + wire.bytesSize(value.result);
+    case "Failed":
+      return 5 + wire.stringSizeMax(value.problem);
+    case "Returned":
+      return 1;
     default:
       return 0;
   }
@@ -922,7 +939,7 @@ function writeClientMessageV3(target: wire.Target, start: number, message: Clien
       return writeUnwatch(target, start + 1, message);
     case "FinishWork":
       wire.setU8(target, start, 14);
-      return writeFinishWork(target, start + 1, message);
+      return writeFinishWorkV3(target, start + 1, message);
     case "TakeWork":
       wire.setU8(target, start, 15);
       return writeTakeWork(target, start + 1, message);
@@ -1124,7 +1141,7 @@ function writeInnerClientMessageV3(target: wire.Target, start: number, message: 
         return writeUnwatch(target, start + 1, message);
       case "FinishWork":
         wire.setU8(target, start, 14);
-        return writeFinishWork(target, start + 1, message);
+        return writeFinishWorkV3(target, start + 1, message);
       case "TakeWork":
         wire.setU8(target, start, 15);
         return writeTakeWork(target, start + 1, message);
@@ -1175,7 +1192,7 @@ function writeUnwatch(target: wire.Target, start: number, message: Unwatch): num
   return start + 4;
 }
 
-function writeFinishWork(target: wire.Target, start: number, message: FinishWork): number {
+function writeFinishWorkV3(target: wire.Target, start: number, message: FinishWork): number {
   const requestId = message.requestId;
   wire.writeI53(target, start, requestId, "FinishWork.requestId");
   if (requestId < 0) throw wire.outOfRange("FinishWork.requestId", start, requestId, "the smallest is 0");
@@ -1190,7 +1207,7 @@ function writeFinishWork(target: wire.Target, start: number, message: FinishWork
   wire.writeU32(target, start + 24, attempt, "FinishWork.attempt");
   if (attempt < 1) throw wire.outOfRange("FinishWork.attempt", start + 24, attempt, "the smallest is 1");
   const outcome = message.outcome;
-  const outcomeEnd = writeWorkOutcome(target, start + 28, outcome, "FinishWork.outcome");
+  const outcomeEnd = writeWorkOutcomeV3(target, start + 28, outcome, "FinishWork.outcome");
   const caller = message.caller;
   wire.setU8(target, outcomeEnd, caller === undefined ? 0 : 1);
   let callerEnd = outcomeEnd + 1;
@@ -1204,16 +1221,16 @@ function writeFinishWork(target: wire.Target, start: number, message: FinishWork
   return callerEnd;
 }
 
-function writeWorkOutcome(target: wire.Target, start: number, value: WorkOutcome, path: string): number {
+function writeWorkOutcomeV3(target: wire.Target, start: number, value: WorkOutcome, path: string): number {
   if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a WorkOutcome");
   try {
     switch (value.type) {
       case "Done":
         wire.setU8(target, start, 1);
-        return writeWorkOutcomeDone(target, start + 1, value);
+        return writeWorkOutcomeV3Done(target, start + 1, value);
       case "Failed":
         wire.setU8(target, start, 2);
-        return writeWorkOutcomeFailed(target, start + 1, value);
+        return writeWorkOutcomeV3Failed(target, start + 1, value);
       case "Returned":
         wire.setU8(target, start, 3);
         return start + 1;
@@ -1225,7 +1242,7 @@ function writeWorkOutcome(target: wire.Target, start: number, value: WorkOutcome
   }
 }
 
-function writeWorkOutcomeDone(target: wire.Target, start: number, value: WorkOutcomeDone): number {
+function writeWorkOutcomeV3Done(target: wire.Target, start: number, value: WorkOutcomeDone): number {
   const result = value.result;
   const resultEnd = wire.writeBytes(target, start + 4, result, ".result", start);
   const resultLength = resultEnd - (start + 4);
@@ -1234,7 +1251,7 @@ function writeWorkOutcomeDone(target: wire.Target, start: number, value: WorkOut
   return resultEnd;
 }
 
-function writeWorkOutcomeFailed(target: wire.Target, start: number, value: WorkOutcomeFailed): number {
+function writeWorkOutcomeV3Failed(target: wire.Target, start: number, value: WorkOutcomeFailed): number {
   const problem = value.problem;
   const problemEnd = wire.writeString(target, start + 2, problem, ".problem", start);
   const problemLength = problemEnd - (start + 2);
@@ -1310,7 +1327,7 @@ function writeClientMessageV4(target: wire.Target, start: number, message: Clien
       return writeUnwatch(target, start + 1, message);
     case "FinishWork":
       wire.setU8(target, start, 14);
-      return writeFinishWork(target, start + 1, message);
+      return writeFinishWorkV4(target, start + 1, message);
     case "TakeWork":
       wire.setU8(target, start, 15);
       return writeTakeWork(target, start + 1, message);
@@ -1396,7 +1413,7 @@ function writeInnerClientMessageV4(target: wire.Target, start: number, message: 
         return writeUnwatch(target, start + 1, message);
       case "FinishWork":
         wire.setU8(target, start, 14);
-        return writeFinishWork(target, start + 1, message);
+        return writeFinishWorkV4(target, start + 1, message);
       case "TakeWork":
         wire.setU8(target, start, 15);
         return writeTakeWork(target, start + 1, message);
@@ -1405,6 +1422,93 @@ function writeInnerClientMessageV4(target: wire.Target, start: number, message: 
     }
   } catch (error) {
     throw wire.within(error, path);
+  }
+}
+
+function writeFinishWorkV4(target: wire.Target, start: number, message: FinishWork): number {
+  const requestId = message.requestId;
+  wire.writeI53(target, start, requestId, "FinishWork.requestId");
+  if (requestId < 0) throw wire.outOfRange("FinishWork.requestId", start, requestId, "the smallest is 0");
+  const lowestPendingRequestId = message.lowestPendingRequestId;
+  wire.writeI53(target, start + 8, lowestPendingRequestId, "FinishWork.lowestPendingRequestId");
+  if (lowestPendingRequestId < 0) {
+    throw wire.outOfRange("FinishWork.lowestPendingRequestId", start + 8, lowestPendingRequestId, "the smallest is 0");
+  }
+  const workId = message.workId;
+  wire.writeU53(target, start + 16, workId, "FinishWork.workId");
+  const attempt = message.attempt;
+  wire.writeU32(target, start + 24, attempt, "FinishWork.attempt");
+  if (attempt < 1) throw wire.outOfRange("FinishWork.attempt", start + 24, attempt, "the smallest is 1");
+  const outcome = message.outcome;
+  const outcomeEnd = writeWorkOutcomeV4(target, start + 28, outcome, "FinishWork.outcome");
+  const caller = message.caller;
+  wire.setU8(target, outcomeEnd, caller === undefined ? 0 : 1);
+  let callerEnd = outcomeEnd + 1;
+  if (caller !== undefined) {
+    const callerEndField = wire.writeString(target, outcomeEnd + 2, caller, "FinishWork.caller", outcomeEnd + 1);
+    const callerLength = callerEndField - (outcomeEnd + 2);
+    if (callerLength > 255) throw wire.tooLarge("FinishWork.caller", outcomeEnd + 1, callerLength, "bytes", 255);
+    wire.setU8(target, outcomeEnd + 1, callerLength);
+    callerEnd = callerEndField;
+  }
+  return callerEnd;
+}
+
+function writeWorkOutcomeV4(target: wire.Target, start: number, value: WorkOutcome, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a WorkOutcome");
+  try {
+    switch (value.type) {
+      case "Done":
+        wire.setU8(target, start, 1);
+        return writeWorkOutcomeV4Done(target, start + 1, value);
+      case "Failed":
+        wire.setU8(target, start, 2);
+        return writeWorkOutcomeV4Failed(target, start + 1, value);
+      case "Returned":
+        wire.setU8(target, start, 3);
+        return start + 1;
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of WorkOutcome");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeWorkOutcomeV4Done(target: wire.Target, start: number, value: WorkOutcomeDone): number {
+  const result = value.result;
+  const resultEnd = wire.writeBytes(target, start + 4, result, ".result", start);
+  const resultLength = resultEnd - (start + 4);
+  if (resultLength > 2147483647) throw wire.tooLarge(".result", start, resultLength, "bytes", 2147483647);
+  wire.setU32(target, start, resultLength);
+  return resultEnd;
+}
+
+function writeWorkOutcomeV4Failed(target: wire.Target, start: number, value: WorkOutcomeFailed): number {
+  const problem = value.problem;
+  const problemEnd = wire.writeString(target, start + 2, problem, ".problem", start);
+  const problemLength = problemEnd - (start + 2);
+  if (problemLength > 65535) throw wire.tooLarge(".problem", start, problemLength, "bytes", 65535);
+  if (problemLength > 1024) throw wire.lengthOutOfRange(".problem", start, problemLength, "the largest is 1024");
+  wire.setU16(target, start, problemLength);
+  const cause = value.cause;
+  wire.setU8(target, problemEnd, cause === undefined ? 0 : 1);
+  let causeEnd = problemEnd + 1;
+  if (cause !== undefined) {
+    wire.setU8(target, problemEnd + 1, tagOfFailureCause(cause, ".cause", problemEnd + 1));
+    causeEnd = problemEnd + 2;
+  }
+  return causeEnd;
+}
+
+function tagOfFailureCause(value: FailureCause, path: string, offset: number): number {
+  switch (value) {
+    case "Handler":
+      return 1;
+    case "Version":
+      return 2;
+    default:
+      throw wire.invalidValue(path, offset, value, "a value of FailureCause");
   }
 }
 
@@ -1787,7 +1891,7 @@ function readClientMessageV3(bytes: Uint8Array, start: number, end: number): Cli
     case 13:
       return readUnwatch(bytes, start + 1, end);
     case 14:
-      return readFinishWork(bytes, start + 1, end);
+      return readFinishWorkV3(bytes, start + 1, end);
     case 15:
       return readTakeWork(bytes, start + 1, end);
     default:
@@ -1974,7 +2078,7 @@ function readInnerClientMessageV3(bytes: Uint8Array, start: number, end: number,
       case 13:
         return readUnwatch(bytes, start + 1, end);
       case 14:
-        return readFinishWork(bytes, start + 1, end);
+        return readFinishWorkV3(bytes, start + 1, end);
       case 15:
         return readTakeWork(bytes, start + 1, end);
       default:
@@ -2025,7 +2129,7 @@ function readUnwatch(bytes: Uint8Array, start: number, end: number): Unwatch {
   return { type: "Unwatch", watchId };
 }
 
-function readFinishWork(bytes: Uint8Array, start: number, end: number): FinishWork {
+function readFinishWorkV3(bytes: Uint8Array, start: number, end: number): FinishWork {
   if (end - start < 28) {
     throw wire.truncated("FinishWork", start, end, { requestId: 8, lowestPendingRequestId: 8, workId: 8, attempt: 4 });
   }
@@ -2034,7 +2138,7 @@ function readFinishWork(bytes: Uint8Array, start: number, end: number): FinishWo
   const workId = wire.readU53(bytes, start + 16, "FinishWork.workId");
   const attempt = wire.readU32(bytes, start + 24);
   if (attempt < 1) throw wire.outOfRange("FinishWork.attempt", start + 24, attempt, "the smallest is 1");
-  const outcome = readWorkOutcome(bytes, start + 28, end, "FinishWork.outcome");
+  const outcome = readWorkOutcomeV3(bytes, start + 28, end, "FinishWork.outcome");
   const outcomeEnd = readEnd;
   if (end - outcomeEnd < 1) throw wire.truncatedValue("FinishWork.caller", outcomeEnd, end, 1);
   const callerFlag = wire.readBool(bytes, outcomeEnd, "FinishWork.caller");
@@ -2051,7 +2155,7 @@ function readFinishWork(bytes: Uint8Array, start: number, end: number): FinishWo
   return { type: "FinishWork", requestId, lowestPendingRequestId, workId, attempt, outcome, caller };
 }
 
-function readWorkOutcome(bytes: Uint8Array, start: number, end: number, path: string): WorkOutcome {
+function readWorkOutcomeV3(bytes: Uint8Array, start: number, end: number, path: string): WorkOutcome {
   try {
     if (end - start < 1) throw wire.truncatedValue("", start, end, 1);
     const tag = wire.readU8(bytes, start);
@@ -2059,14 +2163,14 @@ function readWorkOutcome(bytes: Uint8Array, start: number, end: number, path: st
     let valueEnd: number;
     switch (tag) {
       case 1: {
-        const found = readWorkOutcomeDone(bytes, start + 1, end);
+        const found = readWorkOutcomeV3Done(bytes, start + 1, end);
         const foundEnd = readEnd;
         value = found;
         valueEnd = foundEnd;
         break;
       }
       case 2: {
-        const foundField = readWorkOutcomeFailed(bytes, start + 1, end);
+        const foundField = readWorkOutcomeV3Failed(bytes, start + 1, end);
         const foundEndField = readEnd;
         value = foundField;
         valueEnd = foundEndField;
@@ -2087,7 +2191,7 @@ function readWorkOutcome(bytes: Uint8Array, start: number, end: number, path: st
   }
 }
 
-function readWorkOutcomeDone(bytes: Uint8Array, start: number, end: number): WorkOutcomeDone {
+function readWorkOutcomeV3Done(bytes: Uint8Array, start: number, end: number): WorkOutcomeDone {
   if (end - start < 4) throw wire.truncatedValue(".result", start, end, 4);
   const resultLength = wire.readI32(bytes, start);
   if (resultLength < 0) throw wire.lengthOutOfRange(".result", start, resultLength, "the smallest is 0");
@@ -2098,7 +2202,7 @@ function readWorkOutcomeDone(bytes: Uint8Array, start: number, end: number): Wor
   return { type: "Done", result };
 }
 
-function readWorkOutcomeFailed(bytes: Uint8Array, start: number, end: number): WorkOutcomeFailed {
+function readWorkOutcomeV3Failed(bytes: Uint8Array, start: number, end: number): WorkOutcomeFailed {
   if (end - start < 2) throw wire.truncatedValue(".problem", start, end, 2);
   const problemLength = wire.readU16(bytes, start);
   const problemEnd = start + 2 + problemLength;
@@ -2106,7 +2210,7 @@ function readWorkOutcomeFailed(bytes: Uint8Array, start: number, end: number): W
   const problem = wire.readString(bytes, start + 2, problemEnd, ".problem", start);
   if (problemLength > 1024) throw wire.lengthOutOfRange(".problem", start, problemLength, "the largest is 1024");
   readEnd = problemEnd;
-  return { type: "Failed", problem };
+  return { type: "Failed", problem, cause: undefined };
 }
 
 function readTakeWork(bytes: Uint8Array, start: number, end: number): TakeWork {
@@ -2156,7 +2260,7 @@ function readClientMessageV4(bytes: Uint8Array, start: number, end: number): Cli
     case 13:
       return readUnwatch(bytes, start + 1, end);
     case 14:
-      return readFinishWork(bytes, start + 1, end);
+      return readFinishWorkV4(bytes, start + 1, end);
     case 15:
       return readTakeWork(bytes, start + 1, end);
     default:
@@ -2229,7 +2333,7 @@ function readInnerClientMessageV4(bytes: Uint8Array, start: number, end: number,
       case 13:
         return readUnwatch(bytes, start + 1, end);
       case 14:
-        return readFinishWork(bytes, start + 1, end);
+        return readFinishWorkV4(bytes, start + 1, end);
       case 15:
         return readTakeWork(bytes, start + 1, end);
       default:
@@ -2237,6 +2341,110 @@ function readInnerClientMessageV4(bytes: Uint8Array, start: number, end: number,
     }
   } catch (error) {
     throw wire.within(error, path);
+  }
+}
+
+function readFinishWorkV4(bytes: Uint8Array, start: number, end: number): FinishWork {
+  if (end - start < 28) {
+    throw wire.truncated("FinishWork", start, end, { requestId: 8, lowestPendingRequestId: 8, workId: 8, attempt: 4 });
+  }
+  const requestId = wire.readI53(bytes, start, "FinishWork.requestId");
+  const lowestPendingRequestId = wire.readI53(bytes, start + 8, "FinishWork.lowestPendingRequestId");
+  const workId = wire.readU53(bytes, start + 16, "FinishWork.workId");
+  const attempt = wire.readU32(bytes, start + 24);
+  if (attempt < 1) throw wire.outOfRange("FinishWork.attempt", start + 24, attempt, "the smallest is 1");
+  const outcome = readWorkOutcomeV4(bytes, start + 28, end, "FinishWork.outcome");
+  const outcomeEnd = readEnd;
+  if (end - outcomeEnd < 1) throw wire.truncatedValue("FinishWork.caller", outcomeEnd, end, 1);
+  const callerFlag = wire.readBool(bytes, outcomeEnd, "FinishWork.caller");
+  let caller: Caller | undefined;
+  if (callerFlag) {
+    if (end - outcomeEnd - 1 < 1) throw wire.truncatedValue("FinishWork.caller", outcomeEnd + 1, end, 1);
+    const callerValueLength = wire.readU8(bytes, outcomeEnd + 1);
+    const callerValueEnd = outcomeEnd + 2 + callerValueLength;
+    if (callerValueEnd > end) {
+      throw wire.truncatedValue("FinishWork.caller", outcomeEnd + 1, end, callerValueEnd - outcomeEnd - 1);
+    }
+    caller = wire.readString(bytes, outcomeEnd + 2, callerValueEnd, "FinishWork.caller", outcomeEnd + 1);
+  }
+  return { type: "FinishWork", requestId, lowestPendingRequestId, workId, attempt, outcome, caller };
+}
+
+function readWorkOutcomeV4(bytes: Uint8Array, start: number, end: number, path: string): WorkOutcome {
+  try {
+    if (end - start < 1) throw wire.truncatedValue("", start, end, 1);
+    const tag = wire.readU8(bytes, start);
+    let value: WorkOutcome;
+    let valueEnd: number;
+    switch (tag) {
+      case 1: {
+        const found = readWorkOutcomeV4Done(bytes, start + 1, end);
+        const foundEnd = readEnd;
+        value = found;
+        valueEnd = foundEnd;
+        break;
+      }
+      case 2: {
+        const foundField = readWorkOutcomeV4Failed(bytes, start + 1, end);
+        const foundEndField = readEnd;
+        value = foundField;
+        valueEnd = foundEndField;
+        break;
+      }
+      case 3: {
+        value = { type: "Returned" };
+        valueEnd = start + 1;
+        break;
+      }
+      default:
+        throw wire.unknownDiscriminator("", start, tag, "WorkOutcome");
+    }
+    readEnd = valueEnd;
+    return value;
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function readWorkOutcomeV4Done(bytes: Uint8Array, start: number, end: number): WorkOutcomeDone {
+  if (end - start < 4) throw wire.truncatedValue(".result", start, end, 4);
+  const resultLength = wire.readI32(bytes, start);
+  if (resultLength < 0) throw wire.lengthOutOfRange(".result", start, resultLength, "the smallest is 0");
+  const resultEnd = start + 4 + resultLength;
+  if (resultEnd > end) throw wire.truncatedValue(".result", start, end, resultEnd - start);
+  const result = wire.readBytes(bytes, start + 4, resultEnd);
+  readEnd = resultEnd;
+  return { type: "Done", result };
+}
+
+function readWorkOutcomeV4Failed(bytes: Uint8Array, start: number, end: number): WorkOutcomeFailed {
+  if (end - start < 2) throw wire.truncatedValue(".problem", start, end, 2);
+  const problemLength = wire.readU16(bytes, start);
+  const problemEnd = start + 2 + problemLength;
+  if (end - problemEnd < 1) throw wire.truncated("", start, end, { problem: problemEnd - start, cause: 1 });
+  const problem = wire.readString(bytes, start + 2, problemEnd, ".problem", start);
+  if (problemLength > 1024) throw wire.lengthOutOfRange(".problem", start, problemLength, "the largest is 1024");
+  const causeFlag = wire.readBool(bytes, problemEnd, ".cause");
+  let cause: FailureCause | undefined;
+  let causeEnd = problemEnd + 1;
+  if (causeFlag) {
+    if (end - problemEnd - 1 < 1) throw wire.truncatedValue(".cause", problemEnd + 1, end, 1);
+    const causeValueNumber = wire.readU8(bytes, problemEnd + 1);
+    cause = readFailureCause(causeValueNumber, ".cause", problemEnd + 1);
+    causeEnd = problemEnd + 2;
+  }
+  readEnd = causeEnd;
+  return { type: "Failed", problem, cause };
+}
+
+function readFailureCause(tag: number, path: string, offset: number): FailureCause {
+  switch (tag) {
+    case 1:
+      return "Handler";
+    case 2:
+      return "Version";
+    default:
+      throw wire.unknownDiscriminator(path, offset, tag, "FailureCause");
   }
 }
 
@@ -2685,7 +2893,13 @@ function sizeMaxServerMessageV4(message: ServerMessage): number {
     case "WatchError":
       return 5 + sizeMaxQueryFailure(message.reason);
     case "WorkRequest":
-      return 32 + wire.stringSizeMax(message.capability) + wire.bytesSize(message.payload);
+      return (
+        35 +
+        wire.stringSizeMax(message.capability) +
+        wire.bytesSize(message.payload) +
+        (message.key === undefined ? 0 : wire.stringSizeMax(message.key)) +
+        (message.parts === undefined ? 0 : sizeMaxWorkRequestV4Parts(message.parts))
+      );
     default:
       return 0;
   }
@@ -2759,10 +2973,28 @@ function sizeMaxInnerServerMessageV4(message: ServerMessage): number {
     case "WatchError":
       return 5 + sizeMaxQueryFailure(message.reason);
     case "WorkRequest":
-      return 32 + wire.stringSizeMax(message.capability) + wire.bytesSize(message.payload);
+      return (
+        35 +
+        wire.stringSizeMax(message.capability) +
+        wire.bytesSize(message.payload) +
+        (message.key === undefined ? 0 : wire.stringSizeMax(message.key)) +
+        (message.parts === undefined ? 0 : sizeMaxWorkRequestV4Parts(message.parts))
+      );
     default:
       return 0;
   }
+}
+
+function sizeMaxWorkRequestV4Parts(value: ReadonlyArray<JobPart>): number {
+  if (!wire.isList(value)) return 0;
+  let size = 2;
+  for (const item of value) size += sizeMaxJobPart(item);
+  return size;
+}
+
+function sizeMaxJobPart(value: JobPart): number {
+  if (!wire.isObject(value)) return 0;
+  return 10 + (value.key === undefined ? 0 : wire.stringSizeMax(value.key));
 }
 
 function writeServerFrame(
@@ -3625,7 +3857,7 @@ function writeServerMessageV3(target: wire.Target, start: number, message: Serve
       return writeWatchError(target, start + 1, message);
     case "WorkRequest":
       wire.setU8(target, start, 16);
-      return writeWorkRequest(target, start + 1, message);
+      return writeWorkRequestV3(target, start + 1, message);
     default:
       throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ServerMessage");
   }
@@ -4062,7 +4294,7 @@ function writeInnerServerMessageV3(target: wire.Target, start: number, message: 
         return writeWatchError(target, start + 1, message);
       case "WorkRequest":
         wire.setU8(target, start, 16);
-        return writeWorkRequest(target, start + 1, message);
+        return writeWorkRequestV3(target, start + 1, message);
       default:
         throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ServerMessage that another can hold");
     }
@@ -4100,7 +4332,8 @@ function writeWatchError(target: wire.Target, start: number, message: WatchError
   return reasonEnd;
 }
 
-function writeWorkRequest(target: wire.Target, start: number, message: WorkRequest): number {
+function writeWorkRequestV3(target: wire.Target, start: number, message: WorkRequest): number {
+  if (message.key !== undefined) throw wire.notInVersion("WorkRequest.key", start, message.key, 3);
   const workId = message.workId;
   wire.writeU53(target, start, workId, "WorkRequest.workId");
   const attempt = message.attempt;
@@ -4183,7 +4416,7 @@ function writeServerMessageV4(target: wire.Target, start: number, message: Serve
       return writeWatchError(target, start + 1, message);
     case "WorkRequest":
       wire.setU8(target, start, 16);
-      return writeWorkRequest(target, start + 1, message);
+      return writeWorkRequestV4(target, start + 1, message);
     default:
       throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ServerMessage");
   }
@@ -4392,10 +4625,106 @@ function writeInnerServerMessageV4(target: wire.Target, start: number, message: 
         return writeWatchError(target, start + 1, message);
       case "WorkRequest":
         wire.setU8(target, start, 16);
-        return writeWorkRequest(target, start + 1, message);
+        return writeWorkRequestV4(target, start + 1, message);
       default:
         throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ServerMessage that another can hold");
     }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeWorkRequestV4(target: wire.Target, start: number, message: WorkRequest): number {
+  const workId = message.workId;
+  wire.writeU53(target, start, workId, "WorkRequest.workId");
+  const attempt = message.attempt;
+  wire.writeU32(target, start + 8, attempt, "WorkRequest.attempt");
+  if (attempt < 1) throw wire.outOfRange("WorkRequest.attempt", start + 8, attempt, "the smallest is 1");
+  const capability = message.capability;
+  const capabilityEnd = wire.writeString(target, start + 14, capability, "WorkRequest.capability", start + 12);
+  const capabilityLength = capabilityEnd - (start + 14);
+  if (capabilityLength > 65535) {
+    throw wire.tooLarge("WorkRequest.capability", start + 12, capabilityLength, "bytes", 65535);
+  }
+  wire.setU16(target, start + 12, capabilityLength);
+  const payload = message.payload;
+  const payloadEnd = wire.writeBytes(target, capabilityEnd + 4, payload, "WorkRequest.payload", capabilityEnd);
+  const payloadLength = payloadEnd - (capabilityEnd + 4);
+  if (payloadLength > 2147483647) {
+    throw wire.tooLarge("WorkRequest.payload", capabilityEnd, payloadLength, "bytes", 2147483647);
+  }
+  wire.setU32(target, capabilityEnd, payloadLength);
+  const timeout = message.timeout;
+  wire.setU8(target, payloadEnd, timeout === undefined ? 0 : 1);
+  let timeoutEnd = payloadEnd + 1;
+  if (timeout !== undefined) {
+    wire.writeU32(target, payloadEnd + 1, timeout, "WorkRequest.timeout");
+    timeoutEnd = payloadEnd + 5;
+  }
+  const logIndex = message.logIndex;
+  wire.writeU53(target, timeoutEnd, logIndex, "WorkRequest.logIndex");
+  const keyField = message.key;
+  wire.setU8(target, timeoutEnd + 8, keyField === undefined ? 0 : 1);
+  let keyEnd = timeoutEnd + 9;
+  if (keyField !== undefined) {
+    const keyEndField = wire.writeString(target, timeoutEnd + 10, keyField, "WorkRequest.key", timeoutEnd + 9);
+    const keyLength = keyEndField - (timeoutEnd + 10);
+    if (keyLength > 255) throw wire.tooLarge("WorkRequest.key", timeoutEnd + 9, keyLength, "bytes", 255);
+    if (keyLength < 1) throw wire.lengthOutOfRange("WorkRequest.key", timeoutEnd + 9, keyLength, "the smallest is 1");
+    wire.setU8(target, timeoutEnd + 9, keyLength);
+    keyEnd = keyEndField;
+  }
+  const parts = message.parts;
+  wire.setU8(target, keyEnd, parts === undefined ? 0 : 1);
+  let partsEnd = keyEnd + 1;
+  if (parts !== undefined) {
+    const partsEndField = writeWorkRequestV4Parts(target, keyEnd + 1, parts, "WorkRequest.parts");
+    partsEnd = partsEndField;
+  }
+  return partsEnd;
+}
+
+function writeWorkRequestV4Parts(
+  target: wire.Target,
+  start: number,
+  value: ReadonlyArray<JobPart>,
+  path: string,
+): number {
+  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
+  const count = value.length;
+  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+  wire.setU16(target, start, count);
+  let offset = start + 2;
+  let index = 0;
+  try {
+    for (; index < count; index++) {
+      const item = value[index] as JobPart;
+      const elementEnd = writeJobPart(target, offset, item, "");
+      offset = elementEnd;
+    }
+  } catch (error) {
+    throw wire.within(error, `${path}[${index}]`);
+  }
+  return offset;
+}
+
+function writeJobPart(target: wire.Target, start: number, value: JobPart, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a JobPart");
+  try {
+    const workId = value.workId;
+    wire.writeU53(target, start, workId, ".workId");
+    const keyField = value.key;
+    wire.setU8(target, start + 8, keyField === undefined ? 0 : 1);
+    let keyEnd = start + 9;
+    if (keyField !== undefined) {
+      const keyEndField = wire.writeString(target, start + 10, keyField, ".key", start + 9);
+      const keyLength = keyEndField - (start + 10);
+      if (keyLength > 255) throw wire.tooLarge(".key", start + 9, keyLength, "bytes", 255);
+      if (keyLength < 1) throw wire.lengthOutOfRange(".key", start + 9, keyLength, "the smallest is 1");
+      wire.setU8(target, start + 9, keyLength);
+      keyEnd = keyEndField;
+    }
+    return keyEnd;
   } catch (error) {
     throw wire.within(error, path);
   }
@@ -5208,7 +5537,7 @@ function readServerMessageV3(bytes: Uint8Array, start: number, end: number): Ser
     case 15:
       return readWatchError(bytes, start + 1, end);
     case 16:
-      return readWorkRequest(bytes, start + 1, end);
+      return readWorkRequestV3(bytes, start + 1, end);
     default:
       throw wire.unknownDiscriminator("frame.tag", start, tag, "ServerMessage");
   }
@@ -5660,7 +5989,7 @@ function readInnerServerMessageV3(bytes: Uint8Array, start: number, end: number,
       case 15:
         return readWatchError(bytes, start + 1, end);
       case 16:
-        return readWorkRequest(bytes, start + 1, end);
+        return readWorkRequestV3(bytes, start + 1, end);
       default:
         throw wire.unknownDiscriminator(".tag", start, tag, "ServerMessage that another can hold");
     }
@@ -5697,7 +6026,7 @@ function readWatchError(bytes: Uint8Array, start: number, end: number): WatchErr
   return { type: "WatchError", watchId, reason };
 }
 
-function readWorkRequest(bytes: Uint8Array, start: number, end: number): WorkRequest {
+function readWorkRequestV3(bytes: Uint8Array, start: number, end: number): WorkRequest {
   if (end - start < 14) throw wire.truncated("WorkRequest", start, end, { workId: 8, attempt: 4, capability: 2 });
   const workId = wire.readU53(bytes, start, "WorkRequest.workId");
   const attempt = wire.readU32(bytes, start + 8);
@@ -5727,7 +6056,7 @@ function readWorkRequest(bytes: Uint8Array, start: number, end: number): WorkReq
   }
   if (end - timeoutEnd < 8) throw wire.truncatedValue("WorkRequest.logIndex", timeoutEnd, end, 8);
   const logIndex = wire.readU53(bytes, timeoutEnd, "WorkRequest.logIndex");
-  return { type: "WorkRequest", workId, attempt, capability, payload, timeout, logIndex };
+  return { type: "WorkRequest", workId, attempt, capability, payload, timeout, logIndex, key: undefined, parts: undefined };
 }
 
 function readServerMessageV4(bytes: Uint8Array, start: number, end: number): ServerMessage {
@@ -5765,7 +6094,7 @@ function readServerMessageV4(bytes: Uint8Array, start: number, end: number): Ser
     case 15:
       return readWatchError(bytes, start + 1, end);
     case 16:
-      return readWorkRequest(bytes, start + 1, end);
+      return readWorkRequestV4(bytes, start + 1, end);
     default:
       throw wire.unknownDiscriminator("frame.tag", start, tag, "ServerMessage");
   }
@@ -5969,10 +6298,109 @@ function readInnerServerMessageV4(bytes: Uint8Array, start: number, end: number,
       case 15:
         return readWatchError(bytes, start + 1, end);
       case 16:
-        return readWorkRequest(bytes, start + 1, end);
+        return readWorkRequestV4(bytes, start + 1, end);
       default:
         throw wire.unknownDiscriminator(".tag", start, tag, "ServerMessage that another can hold");
     }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function readWorkRequestV4(bytes: Uint8Array, start: number, end: number): WorkRequest {
+  if (end - start < 14) throw wire.truncated("WorkRequest", start, end, { workId: 8, attempt: 4, capability: 2 });
+  const workId = wire.readU53(bytes, start, "WorkRequest.workId");
+  const attempt = wire.readU32(bytes, start + 8);
+  if (attempt < 1) throw wire.outOfRange("WorkRequest.attempt", start + 8, attempt, "the smallest is 1");
+  const capabilityLength = wire.readU16(bytes, start + 12);
+  const capabilityEnd = start + 14 + capabilityLength;
+  if (end - capabilityEnd < 4) {
+    throw wire.truncated("WorkRequest", start + 12, end, { capability: capabilityEnd - start - 12, payload: 4 });
+  }
+  const capability = wire.readString(bytes, start + 14, capabilityEnd, "WorkRequest.capability", start + 12);
+  const payloadLength = wire.readI32(bytes, capabilityEnd);
+  if (payloadLength < 0) {
+    throw wire.lengthOutOfRange("WorkRequest.payload", capabilityEnd, payloadLength, "the smallest is 0");
+  }
+  const payloadEnd = capabilityEnd + 4 + payloadLength;
+  if (end - payloadEnd < 1) {
+    throw wire.truncated("WorkRequest", capabilityEnd, end, { payload: payloadEnd - capabilityEnd, timeout: 1 });
+  }
+  const payload = wire.readBytes(bytes, capabilityEnd + 4, payloadEnd);
+  const timeoutFlag = wire.readBool(bytes, payloadEnd, "WorkRequest.timeout");
+  let timeout: Millis | undefined;
+  let timeoutEnd = payloadEnd + 1;
+  if (timeoutFlag) {
+    if (end - payloadEnd - 1 < 4) throw wire.truncatedValue("WorkRequest.timeout", payloadEnd + 1, end, 4);
+    timeout = wire.readU32(bytes, payloadEnd + 1);
+    timeoutEnd = payloadEnd + 5;
+  }
+  if (end - timeoutEnd < 9) throw wire.truncated("WorkRequest", timeoutEnd, end, { logIndex: 8, key: 1 });
+  const logIndex = wire.readU53(bytes, timeoutEnd, "WorkRequest.logIndex");
+  const keyFlag = wire.readBool(bytes, timeoutEnd + 8, "WorkRequest.key");
+  let key: JobKey | undefined;
+  let keyEnd = timeoutEnd + 9;
+  if (keyFlag) {
+    if (end - timeoutEnd - 9 < 1) throw wire.truncatedValue("WorkRequest.key", timeoutEnd + 9, end, 1);
+    const keyValueLength = wire.readU8(bytes, timeoutEnd + 9);
+    const keyValueEnd = timeoutEnd + 10 + keyValueLength;
+    if (keyValueEnd > end) {
+      throw wire.truncatedValue("WorkRequest.key", timeoutEnd + 9, end, keyValueEnd - timeoutEnd - 9);
+    }
+    key = wire.readString(bytes, timeoutEnd + 10, keyValueEnd, "WorkRequest.key", timeoutEnd + 9);
+    if (keyValueLength < 1) {
+      throw wire.lengthOutOfRange("WorkRequest.key", timeoutEnd + 9, keyValueLength, "the smallest is 1");
+    }
+    keyEnd = keyValueEnd;
+  }
+  if (end - keyEnd < 1) throw wire.truncatedValue("WorkRequest.parts", keyEnd, end, 1);
+  const partsFlag = wire.readBool(bytes, keyEnd, "WorkRequest.parts");
+  let parts: ReadonlyArray<JobPart> | undefined;
+  if (partsFlag) {
+    parts = readWorkRequestV4Parts(bytes, keyEnd + 1, end, "WorkRequest.parts");
+  }
+  return { type: "WorkRequest", workId, attempt, capability, payload, timeout, logIndex, key, parts };
+}
+
+function readWorkRequestV4Parts(bytes: Uint8Array, start: number, end: number, path: string): ReadonlyArray<JobPart> {
+  if (end - start < 2) throw wire.truncatedValue(path, start, end, 2);
+  const count = wire.readU16(bytes, start);
+  const countMax = (end - start - 2) / 9;
+  if (count > countMax) throw wire.truncatedEntries(path, start, count, countMax);
+  const items = new Array<JobPart>(Math.min(count, 1024));
+  let offset = start + 2;
+  for (let index = 0; index < count; index++) {
+    try {
+      const item = readJobPart(bytes, offset, end, "");
+      const itemEnd = readEnd;
+      items[index] = item;
+      offset = itemEnd;
+    } catch (error) {
+      throw wire.within(error, `${path}[${index}]`);
+    }
+  }
+  readEnd = offset;
+  return items;
+}
+
+function readJobPart(bytes: Uint8Array, start: number, end: number, path: string): JobPart {
+  try {
+    if (end - start < 9) throw wire.truncated("", start, end, { workId: 8, key: 1 });
+    const workId = wire.readU53(bytes, start, ".workId");
+    const keyFlag = wire.readBool(bytes, start + 8, ".key");
+    let key: JobKey | undefined;
+    let keyEnd = start + 9;
+    if (keyFlag) {
+      if (end - start - 9 < 1) throw wire.truncatedValue(".key", start + 9, end, 1);
+      const keyValueLength = wire.readU8(bytes, start + 9);
+      const keyValueEnd = start + 10 + keyValueLength;
+      if (keyValueEnd > end) throw wire.truncatedValue(".key", start + 9, end, keyValueEnd - start - 9);
+      key = wire.readString(bytes, start + 10, keyValueEnd, ".key", start + 9);
+      if (keyValueLength < 1) throw wire.lengthOutOfRange(".key", start + 9, keyValueLength, "the smallest is 1");
+      keyEnd = keyValueEnd;
+    }
+    readEnd = keyEnd;
+    return { workId, key };
   } catch (error) {
     throw wire.within(error, path);
   }

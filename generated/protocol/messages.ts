@@ -191,6 +191,11 @@ export interface WorkOutcomeDone {
 export interface WorkOutcomeFailed {
   readonly type: "Failed";
   readonly problem: Detail;
+  /**
+   * A gateway leaves it out if it cannot tell. The leader then judges by the text.
+   * Wire: since version 4.
+   */
+  readonly cause?: FailureCause | undefined;
 }
 
 /**
@@ -199,6 +204,36 @@ export interface WorkOutcomeFailed {
  */
 export interface WorkOutcomeReturned {
   readonly type: "Returned";
+}
+
+/**
+ * Why a worker has failed an attempt.
+ *
+ * - `Handler`: It has read the job, or no other version of the schema would help. Wire: tag 1, since version 4.
+ * - `Version`: It cannot read the version of the schema in which it got the job. Wire: tag 2, since version 4.
+ *
+ * Wire: u8.
+ */
+export type FailureCause =
+  | "Handler"
+  | "Version";
+
+/** The number on the wire of each FailureCause. */
+export const failureCauseTags: Readonly<Record<FailureCause, number>> = {
+  Handler: 1,
+  Version: 2,
+};
+
+/**
+ * The idempotency key that a service has given a job, in place of the one made from the store and the job's id.
+ * Wire: string<u8>, length at least 1.
+ */
+export type JobKey = string;
+
+/** One of the jobs that a combined job stands for. */
+export interface JobPart {
+  readonly workId: WorkId;
+  readonly key?: JobKey | undefined;
 }
 
 /**
@@ -920,6 +955,13 @@ export interface WorkRequest {
   readonly timeout?: Millis | undefined;
   /** The last entry that the server had applied. */
   readonly logIndex: LogIndex;
+  /** Wire: since version 4. */
+  readonly key?: JobKey | undefined;
+  /**
+   * The parts of a combined job, in order.
+   * Wire: list<u16, JobPart>, since version 4.
+   */
+  readonly parts?: ReadonlyArray<JobPart> | undefined;
 }
 
 /** Every message of the family `server`. */

@@ -3,6 +3,7 @@ import { EngineError, NotLeaderError, UnavailableError } from "../engine/consens
 import { OrderError } from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { failureFrame } from "../server/backup/backup-file.ts";
+import type { UpgradeOptions } from "../server/operations.ts";
 import type { Server } from "../server/server.ts";
 import type { LeaderAnswer } from "./answers.ts";
 import { type Answer, HEADERS, json, messageOf, refusal } from "./http-answer.ts";
@@ -32,7 +33,12 @@ export function operatorRoutes(server: Server): Readonly<Record<string, Operator
     "/api/leader": route("GET", async () => json(200, leaderOf(server))),
     "/api/backup": route("GET", (_, response) => backup(response)),
     "/api/snapshot": route("POST", async () => json(200, await server.snapshot())),
-    "/api/upgrade": route("POST", async (parameters) => json(200, await server.upgrade(upgradeOf(parameters)))),
+    "/api/upgrade": route("POST", async (parameters) => {
+      const before = server.status().logFormat;
+      const upgraded = await server.upgrade(upgradeOf(parameters));
+      const { logFormat } = server.status();
+      return json(200, { ...upgraded, ...(logFormat !== before && { newLogFormat: logFormat }) });
+    }),
     // A path of its own, so that no earlier release can take a trial for an upgrade.
     "/api/try-upgrade": route("POST", async (parameters) =>
       json(200, await server.upgrade({ ...upgradeOf(parameters), onlyTry: true })),
@@ -88,11 +94,17 @@ function leaderOf(server: Server): LeaderAnswer {
   };
 }
 
-function upgradeOf(parameters: URLSearchParams): { readonly version?: number; readonly acceptLoss: boolean } {
-  checkParameters(parameters, ["version"], ["accept-loss"]);
-  const version = parameters.get("version");
+function upgradeOf(parameters: URLSearchParams): UpgradeOptions {
+  checkParameters(parameters, ["version", "log-format"], ["accept-loss"]);
+  const [version, logFormat] = [parameters.get("version"), parameters.get("log-format")];
   if (version !== null && !/^\d{1,10}$/.test(version)) throw new InvalidArgumentError("version must be a whole number");
-  return { ...(version !== null && { version: Number(version) }), acceptLoss: parameters.has("accept-loss") };
+  if (logFormat !== null && logFormat !== "2" && logFormat !== "3")
+    throw new InvalidArgumentError("log-format must be 2 or 3");
+  return {
+    ...(version !== null && { version: Number(version) }),
+    ...(logFormat !== null && { logFormat: logFormat === "2" ? 2 : 3 }),
+    acceptLoss: parameters.has("accept-loss"),
+  };
 }
 
 /** A backup that fails halfway ends without HTTP's last chunk, so that every client of HTTP notices. */

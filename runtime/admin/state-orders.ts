@@ -33,6 +33,7 @@ export const orderReaders: Readonly<Record<string, OrderReader>> = {
   ...actionReaders("Retry"),
   ...actionReaders("Cancel"),
   ...actionReaders("Drop"),
+  "/api/jobs/split": jobsReader("Split"),
 };
 
 /** Reads the rows of a put, or of its check. Throws like an `OrderReader`. */
@@ -66,12 +67,16 @@ export function operatorOf(parameters: URLSearchParams): string {
   throw new InvalidArgumentError("the operator's name must have 1 to 60 printable characters");
 }
 
+function jobsReader(action: Action): OrderReader {
+  return (body, parameters) => {
+    checkParameters(parameters, ["operator"], []);
+    return { type: "ChangeJobs", action, workIds: eachLine(body, workIdIn) };
+  };
+}
+
 function actionReaders(action: Action): Readonly<Record<string, OrderReader>> {
   return {
-    [`/api/jobs/${action.toLowerCase()}`]: (body: string, parameters: URLSearchParams): Order => {
-      checkParameters(parameters, ["operator"], []);
-      return { type: "ChangeJobs", action, workIds: eachLine(body, workIdIn) };
-    },
+    [`/api/jobs/${action.toLowerCase()}`]: jobsReader(action),
     [`/api/timers/${action.toLowerCase()}`]: (body: string, parameters: URLSearchParams): Order => {
       checkParameters(parameters, ["operator"], []);
       return { type: "ChangeTimers", action, names: eachLine(body, nameIn) };

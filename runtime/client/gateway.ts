@@ -7,7 +7,7 @@ import { mistakeDetail } from "../protocol/shared/mistake-detail.ts";
 import { givenBytes } from "../protocol/shared/own-bytes.ts";
 import { refusalsCapability } from "../protocol/shared/shortage.ts";
 import type { TraceContext } from "../protocol/shared/trace-context.ts";
-import { recallNotice, workKeyOf } from "../protocol/shared/work-notices.ts";
+import { keysOf, recallNotice } from "../protocol/shared/work-notices.ts";
 import { inMicrotask } from "../shell/next-turn.ts";
 import { Client } from "./client.ts";
 import type { BytesCodec } from "./codec.ts";
@@ -31,9 +31,10 @@ export async function connectGateway(
 ): Promise<Gateway> {
   const takeWork: CheckedConnectOptions["takeWork"] = ({ request, storeId, isNew }) => {
     const { workId, attempt, capability, timeout } = request;
-    const workKey = storeId === undefined ? undefined : workKeyOf(storeId, workId);
+    const keys = keysOf(request, storeId);
     const payload = givenBytes(request.payload);
-    const own = { workId, attempt, capability, payload, timeout, workKey, hasNotices: isNew !== undefined };
+    const parts = request.parts?.some(({ key }) => key !== undefined) && { hasOwnPartKeys: true };
+    const own = { workId, attempt, capability, payload, timeout, ...keys, ...parts, hasNotices: isNew !== undefined };
     // Without an answer the attempt ends at its time limit.
     const handBack = () =>
       void opening.then((gateway) => gateway.finishWork(own, { type: "Returned" })).catch(() => {});
@@ -60,6 +61,9 @@ export interface TakenJob extends Pick<WorkRequest, "workId" | "attempt" | "capa
   readonly timeout: number | undefined;
   /** The job's key for other services; `undefined` if the leader has not named its store. */
   readonly workKey: string | undefined;
+  /** The keys of the parts of a combined job. */
+  readonly partKeys?: readonly string[];
+  readonly hasOwnPartKeys?: boolean;
   /** Whether the leader follows the notices about work. */
   readonly hasNotices: boolean;
 }
@@ -123,7 +127,7 @@ export class Gateway {
     const result = given.type === "Done" ? givenBytes(given.result) : new Uint8Array(0);
     let outcome = given;
     if (given.type === "Done") outcome = { type: "Done", result };
-    else if (given.type === "Failed") outcome = { type: "Failed", problem: problemOf(given.problem) };
+    else if (given.type === "Failed") outcome = { ...given, problem: problemOf(given.problem) };
     let answer: Uint8Array;
     try {
       answer = await this.client.request(result, options, {

@@ -5,7 +5,7 @@ import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { givenBytes } from "../protocol/shared/own-bytes.ts";
-import { workKeyOf } from "../protocol/shared/work-notices.ts";
+import { keysOf } from "../protocol/shared/work-notices.ts";
 import { count, describe } from "../shell/check-options.ts";
 import { inMicrotask } from "../shell/next-turn.ts";
 import { type AnswerOf, type BytesCodec, type ClientCodec, type Decoded, type Encoded, encoded } from "./codec.ts";
@@ -58,10 +58,12 @@ export interface WorkAttempt {
   /** The job's number within its store. It is the same in all attempts. */
   readonly workId: number;
   /**
-   * The idempotency key for other services: the same in all attempts at the job, and different in every store. It is
-   * `undefined` only if the server is of a release whose stores have no identity.
+   * The idempotency key for other services: the same in all attempts at the job, and different in every store, unless the
+   * service has given the job its own key. It is `undefined` only if the server is of a release whose stores have no identity.
    */
   readonly workKey?: string | undefined;
+  /** For a combined job: the `workKey` of each part, in the order in which `combine` has got them. It needs format 3 of the log. */
+  readonly partKeys?: readonly string[] | undefined;
   /** The number of the attempt, from 1. The cluster counts the attempts of all workers. */
   readonly attempt: number;
   /** Fires at the time limit, when the job is cancelled, and when the client or its session ends. A later result is ignored. */
@@ -204,13 +206,14 @@ export class Worker {
   async #attempt(request: WorkRequest, storeId: string | undefined, abort: AbortController): Promise<WorkOutcome> {
     const { workId, attempt, capability, payload } = request;
     const { work, workResult } = this.#codec;
+    let isDecoded = false;
     try {
       const handler = this.#handlers.get(capability);
       if (handler === undefined) throw new Error(`the worker has no handler for ${capability}`);
       const bytes = givenBytes(payload);
       const given: WorkAttempt & Extensible = {
         workId,
-        workKey: storeId === undefined ? undefined : workKeyOf(storeId, workId),
+        ...keysOf(request, storeId),
         attempt,
         // Node creates the signal when it is first read, which takes longer than the rest of an attempt.
         get signal() {
@@ -219,11 +222,16 @@ export class Worker {
         [EXTEND]: (extension) =>
           new Promise((settle) => this.#step({ type: "extendWork", request, extension, settle })),
       };
-      const result = await handler(work === undefined ? bytes : work.decode(bytes), given);
+      const job = work === undefined ? bytes : work.decode(bytes);
+      // A handler that gets bytes decodes them itself.
+      isDecoded = work !== undefined;
+      const result = await handler(job, given);
       const isEmpty = workResult === undefined && result === undefined;
       return { type: "Done", result: isEmpty ? new Uint8Array(0) : encoded(workResult, result, "workResult") };
     } catch (error) {
-      return { type: "Failed", problem: problemOf(error) };
+      const lacksVersion =
+        !isDecoded && (error as { readonly code?: unknown } | undefined)?.code === "ERR_WIRE_UNSUPPORTED_VERSION";
+      return { type: "Failed", problem: problemOf(error), ...(lacksVersion && { cause: "Version" }) };
     }
   }
 }

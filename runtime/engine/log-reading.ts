@@ -13,8 +13,9 @@ import { lent } from "./lent-memory.ts";
 export function readLogEntry({ index, payload }: Entry, indexBase = 0): AppliedEntry {
   try {
     const { version, message } = decodeLogMessage(lent(payload));
-    const { proposedAt, records, check, service, epoch } = message;
-    return { index: indexBase + index, proposedAt, records, format: logFormatOf(version), check, service, epoch };
+    const { proposedAt, records, check, service, epoch, decisions } = message;
+    const format = logFormatOf(version);
+    return { index: indexBase + index, proposedAt, records, format, check, service, epoch, decisions };
   } catch (error) {
     throw explained(error, `entry ${index} of the log`);
   }

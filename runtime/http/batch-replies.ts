@@ -20,9 +20,10 @@ export function replyWithOutcomes(outcomes: readonly Item[]): Reply {
 }
 
 /** The JSON of a reserved job. `reply`: what a single poll would get. */
-export function reservedJobOf({ workId, attempt, workKey }: TakenJob, reply: Reply): Item {
+export function reservedJobOf({ workId, attempt, workKey, partKeys }: TakenJob, reply: Reply): Item {
   const key = workKey === undefined ? "" : `"workKey":${JSON.stringify(workKey)},`;
-  return offHeap(`{"workId":${workId},"attempt":${attempt},${key}${messageField("job", reply)}}`);
+  const parts = partKeys === undefined ? "" : `"partKeys":${JSON.stringify(partKeys)},`;
+  return offHeap(`{"workId":${workId},"attempt":${attempt},${key}${parts}${messageField("job", reply)}}`);
 }
 
 export function replyWithReservation(reservation: string, jobs: readonly Item[]): Reply {
@@ -34,12 +35,20 @@ function messageField(name: string, { headers, body }: Reply): string {
   return isFrame ? `"frame":"${hexText(body)}"` : `"${name}":${body}`;
 }
 
-/** The items are joined as bytes, because many long answers together can be longer than the longest string. */
+/** Long items are joined as bytes, because together they can be longer than the longest string. */
 function replyWithList(start: string, items: readonly Item[]): Reply {
-  const parts = [...items.flatMap((item, at) => [at === 0 ? start : ",", item]), "]}"];
-  const body = Buffer.allocUnsafe(parts.reduce((sum, part) => sum + Buffer.byteLength(part), 0));
-  let length = 0;
-  for (const part of parts) length += typeof part === "string" ? body.write(part, length) : part.copy(body, length);
+  const pieces: Buffer[] = [];
+  let text = start;
+  for (const [at, item] of items.entries()) {
+    if (at > 0) text += ",";
+    if (typeof item === "string") text += item;
+    else {
+      pieces.push(Buffer.from(text), item);
+      text = "";
+    }
+  }
+  const end = Buffer.from(`${text}]}`);
+  const body = pieces.length === 0 ? end : Buffer.concat([...pieces, end]);
   return { status: 200, headers: { "content-type": mediaTypes.json }, body };
 }
 

@@ -26,5 +26,6 @@ const COMMON = { "cache-control": "no-store, no-transform", "x-content-type-opti
 const FOR_PAGES = {
   vary: "origin",
   "access-control-allow-credentials": "true",
-  "access-control-expose-headers": "idempotent-replayed, retry-after, work-id, work-key, work-attempt, work-timeout-ms",
+  "access-control-expose-headers":
+    "idempotent-replayed, retry-after, work-id, work-key, work-part-keys, work-attempt, work-timeout-ms",
 } as const;

@@ -11,6 +11,11 @@ export interface UpgradeOptions {
    * way back, answers that idempotency keys keep, and rows of a removed table that `versionChanged` has not carried over.
    */
   readonly acceptLoss?: boolean | undefined;
+  /**
+   * The format of the log. With 2, hawser 0.2.0 can use the store again. Without `version` the active version stays. Default: 3 if all
+   * members can use it, unless the version is a lower one.
+   */
+  readonly logFormat?: 2 | 3 | undefined;
   /** Only tries a service's change on a copy, and rejects as the change would. No other member is asked. */
   readonly onlyTry?: boolean | undefined;
 }

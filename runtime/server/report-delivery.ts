@@ -75,6 +75,8 @@ function troubleOf(report: ServerReport): string | undefined {
       return `the change to version ${report.version} is not complete: ${report.problem}`;
     case "migrationStepIdle":
       return `${report.step} reads ${report.rowsRead} rows and changes none: it must call put, because its return value is ignored`;
+    case "jobPriorityFailed":
+      return `work.${report.capability}.priority has failed, so job ${report.workId} has the priority 0: ${loggedText(textOfThrown(report.error))}`;
     case "logUnchecked":
       return "the log is in format 1, whose outcomes are not checked; upgrade it, or set logFormatMax: 1";
     case "tokenInClearText":

@@ -248,6 +248,7 @@ function weight(record: SnapshotRecord): number {
     }
     case "Worker":
     case "Route":
+    case "JobRate":
       return RECORD_BYTES + record.capability.length;
     case "State":
       return RECORD_BYTES + record.chunk.length;

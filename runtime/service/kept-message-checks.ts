@@ -48,7 +48,8 @@ export function keptProblems(
     findings.add(`${family} ${name}`, () => `${subject} ${problem}`);
   };
   for (const { workId, capability, payload } of kept.work()) check("work", workId, payload, capability);
-  for (const { workId, piece } of system?.queued.all() ?? []) check("work", workId, piece);
+  for (const { workId, piece } of concat(system?.queued.all() ?? [], system?.jobParts.all() ?? []))
+    check("work", workId, piece);
   const waiting = [...(system?.waiting.all() ?? [])];
   const waitingJobs = waiting.flatMap(({ event }) => (event.type === "Job" ? [event] : []));
   for (const { workId, piece, end } of concat(system?.failedJobs.all() ?? [], waitingJobs)) {

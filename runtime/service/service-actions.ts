@@ -1,10 +1,14 @@
 import { jobsOf } from "../protocol/replicated/jobs-of.ts";
 import type { WorkId, WorkOptions } from "../protocol/replicated/state-machine.ts";
+import { type SystemCalls, systemCallsOf } from "../protocol/replicated/system-calls.ts";
 import { ownError } from "../protocol/shared/own-errors.ts";
+import { checkKeys, flag } from "../shell/check-options.ts";
 import { existsIn, type Message, type TimerDefinition } from "./definition.ts";
+import { JOB_STATE, JOB_STATES, type JobState } from "./job-state.ts";
 import type { Context } from "./service-code.ts";
 import { jobTimer, tooMuchWork } from "./system/kept-jobs.ts";
 import type { SystemRules } from "./system/system-rules.ts";
+import type { JobKeyOption } from "./system-types.ts";
 import { timerName } from "./timer-names.ts";
 import type { Transactor } from "./transactor.ts";
 
@@ -23,16 +27,18 @@ export class ServiceActions implements Actions {
     this.#calls = calls;
     this.#rules = rules;
     this.timers = Object.fromEntries(definition.timers.map((timer) => [timer.name, this.#timer(timer)]));
-    this.work = {
-      add: (job, options) => this.#addWork(job, options),
-      cancel: (workId) => this.#cancelJob(workId),
-      inOrder: (line, job, ...options: readonly unknown[]) => {
-        if (options.length > 0)
-          throw ownError(new TypeError("work.inOrder takes no options: write them beside the handler"));
-        return this.#system("work.inOrder").jobs.inOrder(line, job);
+    const work: Actions["work"] = {
+      add: (job: Message, options?: WorkOptions & JobKeyOption) => this.#addWork(job, options),
+      cancel: (workId, options) => this.#cancelJob(workId, options),
+      inOrder: (line, job, options) => {
+        if (Object.keys(Object(options ?? {})).some((name) => name !== "key") || typeof (options ?? {}) !== "object")
+          throw ownError(new TypeError("work.inOrder takes no options but key: write them beside the handler"));
+        const { jobs } = this.#system("work.inOrder");
+        return this.#withKey(options?.key, () => jobs.inOrder(line, job));
       },
       retry: (workId, options) => this.#system("work.retry").jobs.retry(this.#openJob(workId), options),
     };
+    this.work = Object.assign(work, { [JOB_STATE]: (workId: WorkId) => this.#stateOf(workId, "jobState") });
     this.send = (sessionId, request) =>
       calls.context.send(sessionId, messages.codec("serverRequest").encode(request as Message, calls.schemaVersion));
   }
@@ -80,7 +86,29 @@ export class ServiceActions implements Actions {
     return name;
   }
 
-  #cancelJob(workId: WorkId): boolean {
+  #stateOf(workId: WorkId, what: string): JobState | undefined {
+    const system = this.#format3(what);
+    const replicated = (id: WorkId): JobState | undefined => {
+      const job = system.job(id);
+      return (
+        job && { state: JOB_STATES[job.stage], attempts: job.begun, mayHaveRun: job.begun > 0 || system.mayHaveRun(id) }
+      );
+    };
+    if (typeof workId !== "number") throw ownError(new TypeError(`${what} needs a number as the id of the job`));
+    if (!Number.isSafeInteger(workId)) return undefined;
+    return this.#rules === undefined ? replicated(workId) : this.#rules.jobs.stateOf(this.#openJob(workId), replicated);
+  }
+
+  #cancelJob(workId: WorkId, options: unknown): boolean {
+    // A released program may pass this function to `map` or `forEach`, which give it a number here.
+    if (typeof options === "boolean")
+      throw ownError(new TypeError("the options of cancel must be an object, such as { unlessStarted: true }"));
+    if (typeof options === "object" && options !== null) {
+      checkKeys(options, ["unlessStarted"], "the options of cancel");
+      const { unlessStarted = false } = options as { readonly unlessStarted?: boolean };
+      if (flag("unlessStarted", unlessStarted) && this.#stateOf(workId, "unlessStarted")?.mayHaveRun !== false)
+        return false;
+    }
     if (this.#rules === undefined) return this.#calls.context.work.cancel(workId);
     const { jobs, migrations } = this.#rules;
     const isCancelled = jobs.cancel(this.#openJob(workId));
@@ -93,7 +121,43 @@ export class ServiceActions implements Actions {
     return workId;
   }
 
-  #addWork(job: Message, options: WorkOptions | undefined): WorkId {
+  #addWork(job: Message, options: (WorkOptions & JobKeyOption) | undefined): WorkId {
+    if (options?.key === undefined) return this.#addJob(job, options);
+    const { key, ...others } = options;
+    return this.#withKey(key, () => this.#addJob(job, others));
+  }
+
+  #withKey(key: string | undefined, add: () => WorkId): WorkId {
+    if (key === undefined) return add();
+    const { jobs } = this.#system("the key of a job");
+    this.#format3("the key of a job");
+    // Workers put the key into headers of HTTP, which lose spaces at their ends and have no agreed encoding.
+    if (typeof key !== "string" || !/^[!-~]([ -~]{0,253}[!-~])?$/.test(key)) {
+      const rule = "1 to 255 printable characters of ASCII, without a space at either end";
+      throw ownError(
+        new TypeError(`the key of a job must have ${rule}: encodeURIComponent or a hash makes any text fit`),
+      );
+    }
+    const workId = add();
+    try {
+      jobs.setKey(workId, key);
+    } catch (error) {
+      // A handler may catch the error of full tables, and the job must not run with another key then.
+      jobs.cancel(workId);
+      throw error;
+    }
+    return workId;
+  }
+
+  #format3(what: string): SystemCalls {
+    const system = systemCallsOf(this.#calls.context);
+    if (system.hasFormat3()) return system;
+    throw ownError(
+      new TypeError(`${what} needs format 3 of the log: run \`hawser upgrade\`, or call \`upgrade()\` on the leader`),
+    );
+  }
+
+  #addJob(job: Message, options: WorkOptions | undefined): WorkId {
     const { context, code, schemaVersion } = this.#calls;
     const payload = code.messages.codec("work").encode(job, schemaVersion);
     const usual = code.workOptions.get(job.type) ?? {};

@@ -18,6 +18,8 @@ export type AnyTypes = ServiceTypes & { readonly systemTables: true };
 
 export type Context = ServiceContext<AnyTypes>;
 
+export type AnyJobHandler = WorkHandlers<AnyTypes>[string];
+
 export interface AnyHandlers extends EventHandlers<AnyTypes> {
   readonly commands?: CommandHandlers<AnyTypes>;
   readonly queries?: QueryHandlers<AnyTypes>;
@@ -48,7 +50,22 @@ export function workOptionsOf({
   failed,
   combine,
   combineMax,
+  splitOnFailure,
+  priority,
+  concurrency,
+  attemptsPerSecond,
   ...options
-}: WorkHandlers<AnyTypes>[string]): WorkOptions {
+}: AnyJobHandler): WorkOptions {
   return options;
+}
+
+/** The options of a job type that need format 3 of the log. */
+export const OPTIONS_OF_FORMAT_3 = ["priority", "concurrency", "attemptsPerSecond", "splitOnFailure"] as const;
+
+/** Only own properties count, because the class of a released service may have a method with such a name. */
+export function ownOption<Name extends (typeof OPTIONS_OF_FORMAT_3)[number]>(
+  handler: AnyJobHandler | undefined,
+  name: Name,
+): AnyJobHandler[Name] | undefined {
+  return handler !== undefined && Object.hasOwn(handler, name) ? handler[name] : undefined;
 }

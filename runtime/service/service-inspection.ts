@@ -1,4 +1,4 @@
-import type { SnapshotRecord, WorkStage } from "../../generated/log/messages.ts";
+import type { SnapshotRecord } from "../../generated/log/messages.ts";
 import type { JobEnd, SessionEvents } from "../../generated/tables/messages.ts";
 import { REWRITE_TIMER } from "../protocol/replicated/migrator.ts";
 import type {
@@ -13,6 +13,7 @@ import type {
 import { saysClosedTable } from "../protocol/shared/closed-tables.ts";
 import type { Database } from "./database.ts";
 import { unknownName } from "./findings.ts";
+import { JOB_STATES } from "./job-state.ts";
 import type { RowText } from "./row-text.ts";
 import type { ServiceMessages } from "./service-messages.ts";
 import { stateJsonOf } from "./state-json.ts";
@@ -63,7 +64,9 @@ export class ServiceInspection implements Inspection {
   }
 
   jobs({ onlyFailed = false }: { readonly onlyFailed?: boolean } = {}): Iterable<JobSummary> {
-    return this.#jobs(this.#database.copy().system, onlyFailed ? undefined : this.#scheduled.work());
+    const tables = this.#database.copy().system;
+    const jobs = this.#jobs(tables, onlyFailed ? undefined : this.#scheduled.work());
+    return tables === undefined ? jobs : withKeys(jobs, tables);
   }
 
   timers({ onlyFailed = false }: { readonly onlyFailed?: boolean } = {}): Iterable<TimerSummary> {
@@ -107,7 +110,7 @@ export class ServiceInspection implements Inspection {
       const { workId, payload, attempts: { stage = "Waiting", begun = 0, until = undefined } = {} } = record;
       yield {
         workId,
-        state: STATES[stage],
+        state: JOB_STATES[stage],
         piece: pieceOf(payload),
         line: lineOf(workId),
         attempts: begun,
@@ -174,9 +177,15 @@ function* decoded(table: StoredTable, texts: Iterable<RowText>): Generator<Row> 
 }
 
 const WAITS = { state: "waiting", waitsForMigration: true } as const;
-const STATES: Readonly<Record<WorkStage, JobSummary["state"]>> = {
-  Delayed: "delayed",
-  Waiting: "waiting",
-  Held: "running",
-  Taken: "running",
-};
+
+function* withKeys(jobs: Iterable<JobSummary>, { jobDetails, jobParts }: SystemTables): Generator<JobSummary> {
+  const keyOf = (workId: number) => {
+    const key = jobDetails.get(workId)?.key;
+    return key !== undefined && { key };
+  };
+  for (const job of jobs) {
+    const rows = job.line === undefined || job.state === "queued" ? [] : jobParts.all({ prefix: [job.line] });
+    const parts = Array.from(rows, ({ workId }) => ({ workId, ...keyOf(workId) }));
+    yield { ...job, ...keyOf(job.workId), ...(parts.length > 0 && { parts }) };
+  }
+}

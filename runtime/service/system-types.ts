@@ -42,9 +42,17 @@ export interface WithDueTime {
   readonly dueAtUnixMs: number;
 }
 
+export interface JobKeyOption {
+  /**
+   * What workers get as `workKey`: up to 255 printable characters of ASCII. Make it from your own data, and it is the same when a
+   * restore lets a timer add the job again. It needs format 3 of the log.
+   */
+  readonly key?: string | undefined;
+}
+
 export interface OrderedWork<Job> {
   /** Like `add`, for a job that begins when all earlier ones of this line have ended. A failed one holds up only its line. */
-  inOrder(line: string, job: Job): WorkId;
+  inOrder(line: string, job: Job, options?: JobKeyOption): WorkId;
   /** Gives a failed job one more attempt, or ends the pause before the next one. Returns false for any other job. */
   retry(workId: WorkId, options?: { readonly delayMs?: number | undefined }): boolean;
 }

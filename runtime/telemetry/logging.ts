@@ -323,9 +323,29 @@ const serverLines: Lines<ServerReport> = {
   },
   workUnreadable: {
     level: "warn",
-    message: "a job waits for a worker that reads its version of the schema",
-    fields: ({ workId, capability, versions }) => ({ workId, capability, versions: versions.join(", ") }),
+    message: "a job waits for a worker that can read it",
+    fields: ({ workId, capability, versions, hasOwnKey }) => ({
+      workId,
+      capability,
+      versions: versions.join(", "),
+      ...(hasOwnKey && { needs: "a worker of protocol 4, because the job has its own key" }),
+    }),
     isFrequent: true,
+  },
+  jobPriorityFailed: {
+    level: "error",
+    message: "the function priority has failed, so a job has the priority 0",
+    fields: ({ workId, capability, error }) => ({
+      workId,
+      capability,
+      error: { ...classOf(error), ...placeOf(error) },
+    }),
+    isFrequent: true,
+  },
+  logFormatChanged: {
+    level: "info",
+    message: "the log has changed its format",
+    fields: ({ index, logFormat }) => ({ index, logFormat }),
   },
   snapshotSkipped: {
     level: "info",

@@ -9,6 +9,7 @@ import type { Outcome } from "../protocol/member/procedures.ts";
 import { encodeEntry } from "../protocol/replicated/entry-format.ts";
 import { migratorOf, REWRITE_TIMER, type VersionChange } from "../protocol/replicated/migrator.ts";
 import type { AppliedEntry, StateEffect } from "../protocol/replicated/replicated-state.ts";
+import type { RunningAttempt } from "../protocol/replicated/state-effect.ts";
 import type { SessionInfo } from "../protocol/replicated/state-machine.ts";
 import type { Order, OrderDone } from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
@@ -17,6 +18,7 @@ import { describe } from "../shell/check-options.ts";
 import { ownZones } from "../shell/zone-rules.ts";
 import { withoutChance } from "./chance-traps.ts";
 import { StateMachineFault } from "./fault.ts";
+import { TestJobs } from "./test-jobs.ts";
 import { type QueryRun, snapshotOf, type TestMember, textOf } from "./test-member.ts";
 import type { Twin } from "./twin.ts";
 
@@ -35,6 +37,8 @@ export class TestLog {
   readonly #listeners = new Map<SessionId, Listener>();
   readonly #requests: { readonly requestId: number; readonly request: MemberRequest }[] = [];
   #twin: Twin | undefined;
+  /** Begins with the first entry that the test writes in format 3. */
+  #jobs: TestJobs | undefined;
   /** The effects of the entries of the present step. */
   #effects: StateEffect[] = [];
   /** The answer to the last call, or the error with which the member has stopped. */
@@ -54,7 +58,6 @@ export class TestLog {
     this.#expectedErrors = expectedErrors;
     this.member = member;
     this.nowUnixMs = nowUnixMs;
-    const never = Number.POSITIVE_INFINITY;
     this.core = new MemberCore({
       ...member,
       // A server only reports a difference of code without a version, and a test would not notice that.
@@ -65,10 +68,11 @@ export class TestLog {
       zones: ownZones,
       newEpoch: () => 1,
       // A test expects all records of a step in one entry.
-      limits: { ...limits, batchBytesMax: never, batchRecordsMax: never, proposalQueueBytesMax: never },
+      limits: { ...limits, batchBytesMax: NEVER, batchRecordsMax: NEVER, proposalQueueBytesMax: NEVER },
       logFormatMax: 3,
-      snapshotEntries: never,
-      snapshotBytes: never,
+      decide: (records) => this.#jobs?.decide(records),
+      snapshotEntries: NEVER,
+      snapshotBytes: NEVER,
       snapshotStretchMax: 1,
       snapshotAtStop: false,
     });
@@ -155,14 +159,25 @@ export class TestLog {
     return outcome.value as OrderDone;
   }
 
+  /** In format 3: gives a session the next job of a type, if one may begin. */
+  takeJob(sessionId: SessionId, capability: string): Promise<RunningAttempt | undefined> {
+    return this.#step(async () => {
+      const withdraw = this.#jobs?.ask(sessionId, capability);
+      const effects = this.#jobs?.hasChoice ? await this.#commit([]) : [];
+      withdraw?.();
+      return effects.flatMap((one) => (one.type === "assigned" && one.sessionId === sessionId ? one.attempt : []))[0];
+    });
+  }
+
   /** Moves the clock, with one entry at each deadline on the way. */
   advance(ms: number): Promise<void> {
     return this.#step(async () => {
-      const { replicated } = this.member;
       const endUnixMs = this.nowUnixMs + ms;
-      while (replicated.nextDeadlineUnixMs !== undefined && replicated.nextDeadlineUnixMs <= endUnixMs) {
-        this.nowUnixMs = Math.max(this.nowUnixMs, replicated.nextDeadlineUnixMs);
+      const next = () => Math.min(this.member.replicated.nextDeadlineUnixMs ?? NEVER, this.#jobs?.nextUnixMs ?? NEVER);
+      while (next() <= endUnixMs) {
+        this.nowUnixMs = Math.max(this.nowUnixMs, next());
         await this.#commit([]);
+        await this.#beginJobs();
       }
       this.nowUnixMs = endUnixMs;
     });
@@ -178,7 +193,12 @@ export class TestLog {
 
   #step<Result>(run: () => Promise<Result>): Promise<Result> {
     this.#open = undefined;
-    const result = this.#lastStep.then(() => (this.#fault === undefined ? run() : Promise.reject(this.#fault)));
+    const result = this.#lastStep.then(async () => {
+      if (this.#fault !== undefined) throw this.#fault;
+      const value = await run();
+      await this.#beginJobs();
+      return value;
+    });
     this.#lastStep = result.catch((error: unknown) => {
       this.#fault = error;
     });
@@ -192,6 +212,11 @@ export class TestLog {
     });
     await this.#run({ type: "records", records: [...acknowledgements, ...own] });
     return this.#effects;
+  }
+
+  /** Sends waiting jobs to the sessions that have their capabilities. */
+  async #beginJobs(): Promise<void> {
+    while (this.#jobs?.hasChoice) await this.#commit([]);
   }
 
   /** Runs the batches of a migration until it ends or stalls. Without system tables the clock stays, and `advance` runs them. */
@@ -258,8 +283,22 @@ export class TestLog {
     const effects = this.#twin === undefined ? apply(read()) : await this.#twin.apply(read, apply);
     this.#throwMistake(effects);
     this.#effects = this.#effects.concat(effects);
+    if (this.#jobs !== undefined) this.#jobs.applied(effects);
+    else if (this.member.replicated.service.format > 2)
+      this.#jobs = new TestJobs(
+        this.member.replicated,
+        () => this.nowUnixMs,
+        (error) => this.#isExpected(error),
+      );
     for (const listener of this.#listeners.values()) this.#inform(listener);
     return { index };
+  }
+
+  #isExpected(error: unknown): boolean {
+    const expected = this.#expectedErrors;
+    return (
+      expected !== undefined && [error, Object(error).cause ?? error].some((one) => textOf(one).search(expected) >= 0)
+    );
   }
 
   /** A server only reports an error in an event, and a test would not notice it. Errors of commands reach their callers. */
@@ -270,7 +309,7 @@ export class TestLog {
       const problem = `${call ?? event} has thrown an error: ${textOf(error)}`;
       if (!isKept) throw new StateMachineFault(problem, { cause: error });
       if (this.#awaitsMigration && (timer === REWRITE_TIMER || event === "versionChanged")) continue;
-      if (this.#expectedErrors && textOf(error).search(this.#expectedErrors) >= 0) continue;
+      if (this.#isExpected(error)) continue;
       const subject = timer === undefined ? capability && `the job ${capability}` : `the timer ${timer}`;
       throw new StateMachineFault(
         `${problem}. A server would keep this failure${subject ? ` of ${subject}` : ""}. ` +
@@ -298,3 +337,5 @@ function throwError(outcome: Outcome): void {
 function throwFault(outcome: Outcome): void {
   if ("error" in outcome) throw new StateMachineFault(textOf(outcome.error), { cause: (outcome.error as Error).cause });
 }
+
+const NEVER = Number.POSITIVE_INFINITY;

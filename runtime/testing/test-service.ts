@@ -56,8 +56,11 @@ export interface TestOperator<Types extends ServiceTypes> {
     table: Name,
     ...key: Types["tables"][Name]["key"]
   ): Promise<boolean>;
-  /** Gives a failed job another attempt, or ends a pause. A handler that has thrown is called again in the next millisecond. */
-  retry(what: JobOrTimer): Promise<boolean>;
+  /**
+   * Gives a failed job another attempt, or ends a pause. A handler that has thrown is called again in the next millisecond.
+   * With `split`, a combined job that has failed is replaced by its parts instead.
+   */
+  retry(what: JobOrTimer | { readonly workId: number; readonly split: true }): Promise<boolean>;
   /** Ends a job or a timer in any state, with its repetition. */
   cancel(what: JobOrTimer): Promise<boolean>;
   /** Gives up a failure. The job's line or the timer's repetition goes on. */
@@ -133,7 +136,7 @@ function operatorOf<Types extends ServiceTypes>(log: TestLog): TestOperator<Type
   return {
     put: (table, row) => give({ type: "ChangeRows", table, changes: [{ put: row }], onlyNew: false }),
     delete: (table, ...key) => give({ type: "ChangeRows", table, changes: [{ delete: key }], onlyNew: false }),
-    retry: acting("Retry"),
+    retry: (what) => acting(Object(what).split === true ? "Split" : "Retry")(what),
     cancel: acting("Cancel"),
     drop: acting("Drop"),
   };

@@ -2,6 +2,7 @@ import type { WorkOutcome } from "../../generated/log/messages.ts";
 import { type ClientCodec, type Decoded, encoded } from "../client/codec.ts";
 import { EXTEND, type Extensible } from "../protocol/client/extension-calls.ts";
 import type { RunningAttempt } from "../protocol/replicated/state-effect.ts";
+import type { keysOf } from "../protocol/shared/work-notices.ts";
 
 /** The jobs of a capability. If the codec's part `work` decodes messages, the capabilities are their types. */
 export type PieceOf<Codec extends ClientCodec, Capability> =
@@ -18,6 +19,9 @@ export interface TestAttempt<Piece, Result> {
   readonly workId: number;
   /** The number of the attempt, from 1. */
   readonly attempt: number;
+  /** What a worker gets under these names. */
+  readonly workKey?: string | undefined;
+  readonly partKeys?: readonly string[] | undefined;
   /** Reports the result. Resolves with false if the attempt was already over, so that the report changed nothing. */
   done(result: Result): Promise<boolean>;
   /** Reports that the attempt has failed. Resolves like `done`. */
@@ -25,7 +29,7 @@ export interface TestAttempt<Piece, Result> {
 }
 
 export function testAttempt(
-  { workId, attempt, payload }: RunningAttempt,
+  { workId, attempt, payload, workKey, partKeys }: RunningAttempt & ReturnType<typeof keysOf>,
   codec: ClientCodec,
   report: (outcome: WorkOutcome) => Promise<boolean>,
   extend: Extensible[typeof EXTEND],
@@ -35,6 +39,8 @@ export function testAttempt(
     piece: codec.work === undefined ? bytes : codec.work.decode(bytes),
     workId,
     attempt,
+    workKey,
+    ...(partKeys && { partKeys }),
     done: async (result) => report({ type: "Done", result: encoded(codec.workResult, result, "workResult") }),
     fail: (problem) => report({ type: "Failed", problem }),
     [EXTEND]: extend,

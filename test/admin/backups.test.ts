@@ -56,7 +56,7 @@ describe("the operator's routes", () => {
     ["upgrade?version=one", "version must be a whole number"],
     ["upgrade?version=1&version=2", "version is given twice"],
     ["try-upgrade?accept-loss=no", "accept-loss takes no value"],
-    ["try-upgrade?loss", "takes version=…, accept-loss"],
+    ["try-upgrade?loss", "takes version=…, log-format=…, accept-loss"],
     ["set-time?forse", "takes force"],
     ["move-leader?member=b", "takes to=…"],
   ])("%s is refused", async (target, problem) => {

@@ -57,7 +57,7 @@ async function carry(edits: Edits, own: Own = {}) {
   const next = await edited(edits);
   const { records, changes, misfits } = await carrySnapshot(stored, built.definition, clubOf(next, own));
   async function* chunks() {
-    yield encodeSnapshotMessage({ type: "SnapshotChunk", records }, 2);
+    yield encodeSnapshotMessage({ type: "SnapshotChunk", records }, 3);
   }
   const backup = backupFrames(chunks(), START);
   const machine = await replay(() => clubOf(next, own), { backup, codec: next.clientCodec(1), expectedErrors: /./ });

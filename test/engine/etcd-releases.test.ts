@@ -59,7 +59,7 @@ describeWithEtcd("releases on a cluster", () => {
       expect(leader.status().logFormat).toBe(1);
       const wrong = await cluster.start("c", machines.c);
       // A new cluster gets the format with checks by itself, once all members have started.
-      await expect.poll(() => leader.status().logFormat).toBe(2);
+      await expect.poll(() => leader.status().logFormat).toBe(3);
       await cluster.pay();
       await expect.poll(() => cluster.reported("memberDiverged")).toMatchObject([{ memberId: "c" }]);
       await cluster.pay();
@@ -267,7 +267,7 @@ describeWithEtcd("releases on a cluster", () => {
     const leader = await cluster.leader();
     await cluster.start("b", till());
     await cluster.start("c", till({}, 7), optionsOfC);
-    await expect.poll(() => leader.status().logFormat).toBe(2);
+    await expect.poll(() => leader.status().logFormat).toBe(3);
     return cluster;
   }
 

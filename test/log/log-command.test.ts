@@ -76,6 +76,8 @@ describe("of a data directory", () => {
         expect.stringMatching(
           new RegExp(` Limits values={(\\w+: \\d+(, )?)+} storeId="${server.status().identity?.storeId}"$`),
         ),
+        expect.stringMatching(/ Format format=3$/),
+        expect.stringMatching(/ BeginAttempts .* room=1 workIds=\[\] offers=\["job"\]$/),
         expect.stringMatching(/ ExtendWork .* workId=1 attempt=1 timeoutMs=9000$/),
         expect.stringMatching(/ FinishWork .* workId=1 attempt=1 outcome="Done" text="paid"$/),
       ]),

@@ -55,8 +55,8 @@ test("holds what its users need, and nothing else", () => {
 });
 
 test("is small", () => {
-  expect(files.length).toBeLessThanOrEqual(1_980);
-  expect(unpackedSize).toBeLessThanOrEqual(10_150_000);
+  expect(files.length).toBeLessThanOrEqual(2_020);
+  expect(unpackedSize).toBeLessThanOrEqual(10_400_000);
 });
 
 test("holds nothing that an example has left in the clone", () => {

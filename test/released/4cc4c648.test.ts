@@ -1,4 +1,5 @@
 import { generatorTests } from "./generator-tests.ts";
+import { jobFormatTests } from "./job-format-tests.ts";
 import { migrationTests } from "./migration-tests.ts";
 import { packageTests } from "./package-tests.ts";
 import { projectTests } from "./project-tests.ts";
@@ -11,4 +12,5 @@ describeWithReleasedCode(commit4cc4c648, "the code of 0.2.0", (packages) => {
   surfaceTests(commit4cc4c648, () => packages().sources);
   generatorTests(commit4cc4c648, () => packages().sources);
   migrationTests(() => packages().sources);
+  jobFormatTests(() => packages().sources);
 });

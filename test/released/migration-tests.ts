@@ -41,12 +41,12 @@ export function migrationTests(sources: () => string): void {
       startServer({ ...common, memberId: "a", engine: lmdbEngine({ directory }), stateMachine: courier(version) });
     {
       await using server = await start(1);
-      await server.upgrade();
+      await server.upgrade({ logFormat: 2 });
       await server.order(customers, "ann");
     }
     {
       await using server = await start(3);
-      await expect(server.upgrade()).rejects.toThrow("broken pass is not mended yet");
+      await expect(server.upgrade({ version: 3, logFormat: 2 })).rejects.toThrow("broken pass is not mended yet");
     }
     await expect(startReleased({ version: 3, directory })).rejects.toThrow("ERR_STATE_MACHINE_VERSION");
     {
@@ -64,6 +64,7 @@ export function migrationTests(sources: () => string): void {
       const start = (version: 1 | 3) =>
         startServer({
           ...common,
+          ...(version === 1 && { logFormatMax: 2 }),
           members,
           memberId: "new",
           address: members.new,

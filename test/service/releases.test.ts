@@ -93,7 +93,7 @@ describe("after a clean stop", () => {
     const versionChanged = (from: number, { version }: { version: number }) => void changes.push([from, version]);
     const server = await start(shop(() => 1, { version: 3, versionChanged }));
     expect(changes).toEqual([[1, 3]]);
-    expect(server.status()).toMatchObject({ version: 3, logFormat: 2 });
+    expect(server.status()).toMatchObject({ version: 3, logFormat: 3 });
     expect(await buy(server)).toBe("0 A7,A8");
     await server.stop();
     await expect(start(shop(() => 0, { version: 1 }))).rejects.toMatchObject({
@@ -264,7 +264,7 @@ describe("a log in format 1", () => {
     expect(server.status().logFormat).toBe(1);
     expect(reported("logUnchecked")).toHaveLength(1);
     await server.upgrade();
-    expect(server.status().logFormat).toBe(2);
+    expect(server.status().logFormat).toBe(3);
   });
 
   test("changes when the state machine declares a version", async () => {

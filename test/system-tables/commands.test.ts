@@ -271,6 +271,23 @@ describe("a service with failures", () => {
     return { ...club, state };
   }
 
+  test("hawser work --split replaces a combined job by its parts, and hawser upgrade changes the format", async () => {
+    const combine = () => mail("both");
+    const { url, run, server } = await serve(built, { work: { Mail: { attemptsMax: 1, combine } } });
+    await run(({ work }) => work.cancel(["ann", "bob", "cleo"].map((to) => work.inOrder("x", mail(to)))[0] ?? 0));
+    const work = { Mail: (): Promise<AnyMessage> => Promise.reject(new Error("no post")) };
+    const worker = await connect({ members: { a: server.address }, codec: built.clientCodec(1), work });
+    await expect.poll(() => listed("work", url, "--failed"), patiently).toMatchObject([{ piece: mail("both") }]);
+    await worker.close();
+    expect((await hawser("work", url, "--split", "--failed")).printed).toBe("1 job split\n");
+    expect(await listed("work", url)).toMatchObject([{ piece: mail("bob") }, { piece: mail("cleo") }]);
+
+    expect((await hawser("upgrade", url, "--log-format", "2")).stderr).toContain("the log has format 2");
+    expect(server.status().logFormat).toBe(2);
+    expect((await hawser("upgrade", url)).stderr).toContain("Before a rollback to hawser 0.2.0, use --log-format 2");
+    expect(await hawser("upgrade", url, "--log-format", "1")).toMatchObject({ exitCode: 2 });
+  });
+
   test("hawser work lists, retries, cancels and drops", async () => {
     const club = await failing();
     const { url } = club;

@@ -321,7 +321,8 @@ export const alerts: readonly Alert[] = [
     metric: "hawser.server.work",
     expression: 'min by (job) (hawser_server_work{state="waiting"}) > 0',
     for: "15m",
-    meaning: "Jobs keep waiting, because there are too few workers. The admin page names the capability.",
+    meaning:
+      "Jobs keep waiting, because there are too few workers, or their kind has met its limit. The admin page names the capability.",
   },
   {
     name: "CertificateEndsSoon",

@@ -1,7 +1,8 @@
-import type { LogRecord, ServiceRecord } from "../../generated/log/messages.ts";
+import type { JobDecisions, LogRecord, ServiceRecord } from "../../generated/log/messages.ts";
 import { encodeClientMessage, type ProtocolVersion } from "../../generated/protocol/codec.ts";
 import type { Member } from "../../generated/protocol/messages.ts";
 import { limits } from "../../runtime/limits.ts";
+import { JOB_PORT } from "../../runtime/protocol/replicated/job-port.ts";
 import { MIGRATOR, migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
 import { ReplicatedState } from "../../runtime/protocol/replicated/replicated-state.ts";
 import type { Guard } from "../../runtime/protocol/replicated/state-machine.ts";
@@ -32,11 +33,12 @@ import { arrow, formatServerMessage, formatValue, parseClientMessage, versionOf,
  *
  *     with OPTION=NUMBER      comes first: an option or limit that is not the usual one, such as protocolVersionMax=1
  *     pinboard [FORMAT]       comes first: the application is the pinboard, in version 3 of the protocol and this format of
- *                             the log (2). A client with the capability `gateway` is one
+ *                             the log (2); with format 3 in version 4. A client with the capability `gateway` is one
  *     tenants                 comes next: the service declares its caller. Claims are the name of a tenant, who has one share
  *     keys BYTES              comes next: the room for idempotency keys
  *     user 1 NAME [TENANT]    connection 1 stands, and is that of a user
  *     extensions              comes next: the version in force lets workers extend their time limits
+ *     limits NAME=NUMBER…     comes next: the concurrency or attemptsPerSecond of its jobs
  *     store NAME              the next entry gives the store this identity
  *     stand 10s               time passes while the process stands still
  *     turn                    watches are served until none is due; each run of a query is shown
@@ -75,7 +77,7 @@ export function serverConversation(): (command: string) => readonly string[] {
   let lastReadId = 0;
   const proposals: LogRecord[] = [];
   const sending = new Set<number>();
-  let format: 1 | 2 = 1;
+  let format: 1 | 2 | 3 = 1;
   let wantsWake = false;
   let storeId: string | undefined;
   let clockErrorMs = 0;
@@ -127,8 +129,11 @@ export function serverConversation(): (command: string) => readonly string[] {
       const identity = storeId === undefined ? {} : identityValues({ storeId, service: undefined });
       service.unshift({ type: "Limits", values: { ...identity, ...(isHeld && { deadlinesPerEntryMax: 0 }) } });
     }
-    const effects = replicated.applyEntry({ index, proposedAt: entryUnixMs(), records, format, service });
-    return [...(isHeld ? [`${formatInstant(now)} no deadline passes`] : []), ...step({ type: "applied", effects })];
+    if (format === 3 && index === 1) service.unshift({ type: "Format", format });
+    const decisions = endpoint.decide(records, now);
+    const effects = replicated.applyEntry({ index, proposedAt: entryUnixMs(), records, format, service, decisions });
+    const notes = [...(isHeld ? ["no deadline passes"] : []), ...formatDecisions(decisions)];
+    return [...notes.map((note) => `${formatInstant(now)} ${note}`), ...step({ type: "applied", effects })];
   }
 
   function turn(): string[] {
@@ -144,8 +149,9 @@ export function serverConversation(): (command: string) => readonly string[] {
 
   function fail(why: string, leader: string | undefined): string[] {
     const failure = { type: why, leader } as ProposalFailure;
+    const decisions = endpoint.decide(proposals, now);
     const lines = proposals.splice(0).flatMap((record) => step({ type: "proposalFailed", record, failure }));
-    if (wantsWake) lines.push(...step({ type: "wakeFailed" }));
+    if (wantsWake || decisions !== undefined) lines.push(...step({ type: "wakeFailed" }));
     wantsWake = false;
     return lines;
   }
@@ -201,7 +207,7 @@ export function serverConversation(): (command: string) => readonly string[] {
         return [];
       }
       case "pinboard":
-        format = argument === "1" ? 1 : 2;
+        format = Number(argument ?? 2) as typeof format;
         machine = new Pinboard();
         replicated = new ReplicatedState(machine);
         clock = newClock();
@@ -209,7 +215,7 @@ export function serverConversation(): (command: string) => readonly string[] {
           ...options,
           table: replicated,
           members: [],
-          protocolVersionMax: 3,
+          protocolVersionMax: format === 3 ? 4 : 3,
           isGateway: (_, { gateway }) => !!gateway,
         };
         endpoint = new ServerEndpoint(options);
@@ -236,6 +242,11 @@ export function serverConversation(): (command: string) => readonly string[] {
         options = { ...options, stateMachine: machine };
         endpoint = new ServerEndpoint(options);
         return [];
+      case "limits": {
+        const scheduling = parseRates(words(command).slice(1));
+        Object.assign(machine, { [JOB_PORT]: { schedulingOf: () => scheduling, keysOf() {} } });
+        return [];
+      }
       case "store":
         storeId = argument;
         return [];
@@ -340,6 +351,15 @@ function formatEffect(effect: ServerEffect): string {
     case "report":
       return `report ${formatReport(effect.report)}`;
   }
+}
+
+function formatDecisions({ ends = [], begins = [] }: Partial<JobDecisions> = {}): readonly string[] {
+  return [
+    ...ends.map(({ workId, attempt, counts }) => `decide EndAttempt ${formatFields({ workId, attempt, counts })}`),
+    ...begins.map(({ sessionId, room, workIds, offers }) => {
+      return `decide BeginAttempts sessionId=${sessionId} room=${room} workIds=[${workIds}] offers=[${offers}]`;
+    }),
+  ];
 }
 
 function formatStatus({ sessionId, ...fields }: SessionStatus): string {

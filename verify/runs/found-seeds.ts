@@ -23,9 +23,9 @@ export const foundSeeds: readonly Step[] = [
   "npm run verify -- simulate --seed 737756427 --seeds 1",
   "npm run verify -- simulate --seed 60912875 --seeds 1",
   // An expiry that waited in the queue counted an attempt that the worker was given meanwhile, and never got.
-  "npm run verify -- simulate --seed 596052116 --seeds 1",
+  "npm run verify -- simulate --service --seed 596052116 --seeds 1",
   // The leader's record that hands a job back waited in the queue for longer than its excuse, so the attempt counted.
-  "npm run verify -- simulate --seed 742850644 --seeds 1",
+  "npm run verify -- simulate --service --seed 742850644 --seeds 1",
   // An expiry that waited for a read barrier counted an attempt that the worker was given meanwhile, and never got.
   "npm run verify -- simulate --service --seed 820001195 --seeds 1",
   // The world of releases missed a server request that an acknowledgement in the same entry had removed.

@@ -1,4 +1,3 @@
-import { encodeLogMessage } from "../../generated/log/codec.ts";
 import type { LogEntry, ServiceRecord } from "../../generated/log/messages.ts";
 import { AmbiguousCommitError, NotLeaderError, UnavailableError } from "../../runtime/engine/consensus.ts";
 import type { Outcome } from "../../runtime/protocol/member/procedures.ts";
@@ -63,7 +62,7 @@ export class Consensus {
 
   /** Writes the first entry, before any member has started. */
   begin(service: readonly ServiceRecord[]): void {
-    const bytes = encodeLogMessage({ type: "LogEntry", proposedAt: 0, records: [], service }, 2);
+    const bytes = encodeEntry({ type: "LogEntry", proposedAt: 0, records: [], service }, 2);
     this.log.push({ index: 1, proposedAfter: 0, bytes });
     this.#world.truth.committed(1, 0, []);
   }

@@ -3,9 +3,8 @@ import type { SnapshotRecord } from "../../generated/log/messages.ts";
 import { decodeClientMessage, encodeServerMessage, type ProtocolVersion } from "../../generated/protocol/codec.ts";
 import type { ClientMessage } from "../../generated/protocol/messages.ts";
 import { NotLeaderError, UnavailableError } from "../../runtime/engine/consensus.ts";
-import { readLogEntry } from "../../runtime/engine/log-reading.ts";
 import { limits } from "../../runtime/limits.ts";
-import { MemberCore } from "../../runtime/protocol/member/member-core.ts";
+import type { MemberCore } from "../../runtime/protocol/member/member-core.ts";
 import type {
   MemberCall,
   MemberEffect,
@@ -28,6 +27,7 @@ import { decide } from "./decide.ts";
 import { describe } from "./describe.ts";
 import { Leases } from "./leases.ts";
 import { MemberClock } from "./member-clock.ts";
+import { MemberShell, type Settle } from "./member-shell.ts";
 import type { Link } from "./network.ts";
 import { SimulatedProcess } from "./process.ts";
 import { check, Violation } from "./violation.ts";
@@ -51,9 +51,7 @@ export interface MemberDoor {
   applied(changes: EntryChanges | undefined): void;
 }
 
-type Settle = (outcome: Outcome) => void;
-
-/** A member of the simulated cluster: a shell of the real core, with an engine that applies entries at its own pace. */
+/** A member of the simulated cluster, with connections, and with an engine that applies entries at its own pace. */
 export class MemberProcess extends SimulatedProcess {
   readonly memberId: string;
   readonly versionMax: ProtocolVersion;
@@ -64,7 +62,7 @@ export class MemberProcess extends SimulatedProcess {
   stored: StoredSnapshot | undefined;
   application!: SimulatedApplication;
   replicated!: ReplicatedState;
-  core!: MemberCore;
+  #shell!: MemberShell;
   #door: MemberDoor | undefined;
   #rates: RateWatch | undefined;
   /** Set if the member behaves like a deployed server. */
@@ -91,8 +89,6 @@ export class MemberProcess extends SimulatedProcess {
   #wakeUnixMs = 0;
   #hasWatchTurn = false;
   #isInviting = false;
-  /** The callback for the answer to each call, by its id. The first call is the start. */
-  readonly #calls: (Settle | undefined)[] = [undefined];
 
   constructor(world: World, memberId: string, versionMax: ProtocolVersion, clock: SkewedClock) {
     super(world, clock);
@@ -101,6 +97,10 @@ export class MemberProcess extends SimulatedProcess {
     this.leases = new Leases(this);
     this.wallClock = new MemberClock(this);
     this.#boot();
+  }
+
+  get core(): MemberCore {
+    return this.#shell.core;
   }
 
   /** The term in which the member believes to lead. */
@@ -140,8 +140,14 @@ export class MemberProcess extends SimulatedProcess {
 
   call(call: MemberCall, answered?: Settle): void {
     this.#openCount += 1;
-    const callId = this.#calls.push(answered) - 1;
-    this.arrives(() => this.step({ type: "call", callId, call }));
+    this.arrives(() => this.#call(call, answered));
+  }
+
+  #call(call: MemberCall, answered?: Settle): void {
+    this.#shell.call(call, (outcome) => {
+      answered?.(outcome);
+      this.#openCount -= 1;
+    });
   }
 
   restart(): void {
@@ -169,7 +175,13 @@ export class MemberProcess extends SimulatedProcess {
     this.#door = this.world.newDoor?.(this);
     this.#startIndex = consensus.committedIndex;
     this.wallClock.booted(consensus.newestUnixMs > 0);
-    this.core = new MemberCore({
+    const host = {
+      now: () => this.nowMs,
+      request: (request: MemberRequest, settle: Settle) => this.#request(request, settle),
+      perform: (effect: MemberEffect) => this.#perform(effect),
+      stepped: () => this.#stepped(),
+    };
+    this.#shell = new MemberShell(host, {
       ...profile,
       replicated: this.replicated,
       stateMachine: this.application.machine,
@@ -186,9 +198,6 @@ export class MemberProcess extends SimulatedProcess {
       clocks: () => [this.wallClock.unixMs, this.nowMs],
       newEpoch: () => this.world.newId(),
       limits,
-      snapshotBytes: limits.snapshotBytes,
-      snapshotStretchMax: 1,
-      snapshotAtStop: true,
       endpoint: {
         memberId: this.memberId,
         members: this.world.addresses,
@@ -348,7 +357,7 @@ export class MemberProcess extends SimulatedProcess {
       this.#startIndex = undefined;
       this.wallClock.loaded();
       this.#openCount += 1;
-      this.step({ type: "call", callId: 0, call: { type: "start" } });
+      this.#call({ type: "start" });
     }
     const elected = this.#elected;
     if (elected === undefined || this.replicated.appliedIndex < elected.index) return;
@@ -360,18 +369,14 @@ export class MemberProcess extends SimulatedProcess {
     const entry = this.world.consensus.log[this.replicated.appliedIndex];
     if (entry === undefined) return;
     const { index } = entry;
-    const decoded = readLogEntry({ index, term: this.#term, payload: entry.bytes });
-    const effects = this.core.step({ type: "entry", entry: decoded, byteLength: entry.bytes.length }, this.nowMs);
-    check(
-      this.replicated.appliedIndex === index && this.core.divergedIndex === undefined,
-      "equal outcomes pass",
-      () => {
+    this.#shell.apply(index, entry.bytes, () => {
+      const isApplied = this.replicated.appliedIndex === index && this.core.divergedIndex === undefined;
+      check(isApplied, "equal outcomes pass", () => {
         return `${this.memberId} refuses entry ${index}, or finds a difference in entry ${this.core.divergedIndex}`;
-      },
-    );
-    this.world.checks.applied(this, index);
-    this.wallClock.applied();
-    this.#performAll(effects);
+      });
+      this.world.checks.applied(this, index);
+      this.wallClock.applied();
+    });
     this.#door?.applied(this.replicated.changes);
     const ready = this.#barriers.filter((barrier) => barrier.index <= index);
     if (ready.length > 0) this.#barriers = this.#barriers.filter((barrier) => barrier.index > index);
@@ -432,12 +437,11 @@ export class MemberProcess extends SimulatedProcess {
   }
 
   step(event: MemberEvent): void {
-    this.#performAll(this.core.step(event, this.nowMs));
+    this.#shell.step(event);
   }
 
-  #performAll(effects: readonly MemberEffect[]): void {
+  #stepped(): void {
     this.world.steps += 1;
-    for (const effect of effects) this.#perform(effect);
     this.arm();
     if (this.#hasWatchTurn || !this.core.endpoint?.hasWatchesToServe) return;
     this.#hasWatchTurn = true;
@@ -448,6 +452,7 @@ export class MemberProcess extends SimulatedProcess {
   }
 
   #perform(effect: MemberEffect): void {
+    this.world.checks.did?.(this, effect);
     switch (effect.type) {
       case "send":
         this.#send(effect);
@@ -460,7 +465,9 @@ export class MemberProcess extends SimulatedProcess {
         });
         return;
       case "wake":
-        this.#wakeUnixMs = this.replicated.nextDeadlineUnixMs ?? Number.POSITIVE_INFINITY;
+        // In format 3 the leader also asks for entries for its decisions about jobs.
+        if (this.replicated.service.format < 3)
+          this.#wakeUnixMs = this.replicated.nextDeadlineUnixMs ?? Number.POSITIVE_INFINITY;
         return;
       case "awaitTurn":
         this.after(0, () => this.step({ type: "turn" }));
@@ -470,20 +477,11 @@ export class MemberProcess extends SimulatedProcess {
           this.step({ type: "error" in outcome ? "readFailed" : "readReady", readId: effect.readId }),
         );
         return;
-      case "request":
-        this.#request(effect.request, (outcome) =>
-          this.step({ type: "settled", requestId: effect.requestId, outcome }),
-        );
-        return;
       case "told":
         if (effect.event.type !== "leadership" && effect.event.type !== "shutdown") return;
         this.leases.begin();
         this.#hasRecords = false;
         this.#wakeUnixMs = 0;
-        return;
-      case "answer":
-        this.#calls[effect.callId]?.(effect.outcome);
-        this.#openCount -= 1;
         return;
       case "stopped":
         this.crash();
@@ -598,6 +596,7 @@ export class MemberProcess extends SimulatedProcess {
   #append({ entry, format }: MemberRequest & { type: "append" }, settle: Settle): void {
     const { memberId, incarnation } = this;
     this.wallClock.check(entry.proposedAt);
+    this.world.checks.appends?.(this, entry);
     const earlyMs = this.#wakeUnixMs - entry.proposedAt;
     check(earlyMs <= 0, "no ticks", () => `${memberId} wants an entry ${earlyMs} ms before the next deadline`);
     check(!this.#isInviting || entry.records.length === 0, "quiet move", () => `${memberId} appends while it invites`);

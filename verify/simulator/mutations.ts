@@ -2,6 +2,7 @@ import type { Edit } from "../shared/mutated-copy.ts";
 import { callerMutations } from "./mutations/callers.ts";
 import { clientMutations } from "./mutations/client.ts";
 import { clusterMutations } from "./mutations/cluster.ts";
+import { jobMutations } from "./mutations/jobs.ts";
 import { memberMutations } from "./mutations/member.ts";
 import { releaseMutations } from "./mutations/releases.ts";
 import { replicatedMutations } from "./mutations/replicated.ts";
@@ -29,6 +30,7 @@ export const mutations: readonly Mutation[] = [
   ...memberMutations,
   ...releaseMutations,
   ...serviceMutations,
+  ...jobMutations,
   ...systemMutations,
   ...callerMutations,
   ...clusterMutations,

@@ -2,6 +2,7 @@ import { type Limits, limits } from "../../runtime/limits.ts";
 import { Chance } from "../shared/chance.ts";
 import { CallerWorld } from "./callers/world.ts";
 import { ClusterWorld } from "./cluster-world.ts";
+import { JobWorld } from "./jobs/world.ts";
 import { RegisterWorld } from "./register-world.ts";
 import { CopiedStoreWorld } from "./releases/copied-store.ts";
 import { type Observer, ReleaseWorld } from "./releases/world.ts";
@@ -29,7 +30,8 @@ export interface WorldResult {
 type Trace = (line: string) => void;
 
 /**
- * Runs the worlds of a seed: that of registers, two short ones of releases and of a copied store, and that of a service.
+ * Runs the worlds of a seed: that of registers, two short ones of releases and of a copied store, and that of a service, which
+ * for even seeds is the one of jobs in format 3.
  * One seed in ten also has a world of system tables, another has one of callers, and a third those of a cluster.
  * `trace` gets every event as a line, and does not change the worlds.
  */
@@ -41,7 +43,7 @@ export async function runWorld(seed: number, trace?: Trace): Promise<WorldResult
     new CopiedStoreWorld(new Chance(seed ^ RELEASES), observer).run();
   });
   if (first.violation !== undefined) return first;
-  const both = joined(first, await singleWorlds.service(seed, trace));
+  const both = joined(first, await singleWorlds[seed % 2 === 0 ? "jobs" : "service"](seed, trace));
   const last = ({ 0: "system", 3: "cluster", 5: "callers" } as const)[seed % 10];
   if (both.violation !== undefined || last === undefined) return both;
   return joined(both, await singleWorlds[last](seed, trace));
@@ -62,8 +64,9 @@ function joined(first: WorldResult, second: WorldResult): WorldResult {
 }
 
 /** The worlds that can run without the others of their seed. */
-export const singleWorlds: Readonly<Record<"service" | "system" | "callers" | "cluster", typeof runWorld>> = {
+export const singleWorlds: Readonly<Record<"service" | "jobs" | "system" | "callers" | "cluster", typeof runWorld>> = {
   service: (seed, trace) => run(seed, new ServiceWorld(seed, trace), trace),
+  jobs: runJobWorlds,
   system: runSystemWorld,
   cluster: runClusterWorlds,
   callers: (seed, trace) => run(seed, new CallerWorld(seed, trace), trace),
@@ -71,7 +74,16 @@ export const singleWorlds: Readonly<Record<"service" | "system" | "callers" | "c
 
 function runClusterWorlds(seed: number, trace?: Trace): Promise<WorldResult> {
   const world = new ClusterWorld(seed, trace);
-  return run(seed, world, trace, () => new ReleaseWorld(new Chance(seed ^ RELEASES), observerOf(world), true).run());
+  return run(seed, world, trace, () =>
+    new ReleaseWorld(new Chance(seed ^ RELEASES), observerOf(world), "followers").run(),
+  );
+}
+
+function runJobWorlds(seed: number, trace?: Trace): Promise<WorldResult> {
+  const world = new JobWorld(seed, trace);
+  return run(seed, world, trace, () =>
+    new ReleaseWorld(new Chance(seed ^ RELEASES), observerOf(world), "format 3").run(),
+  );
 }
 
 function observerOf(world: World): Observer {

@@ -19,6 +19,7 @@ const usage = `npm run verify -- simulate [options]
   --seconds S      ends after so many seconds
   --trace          prints everything that happens in the first world, and runs no other
   --service        runs only the worlds of a service
+  --jobs           runs only the worlds of jobs in format 3
   --system         runs only the worlds of system tables, and one for every seed
   --callers        does the same for the worlds of callers
   --cluster        does the same for the worlds with moves of the leadership and queries on followers
@@ -51,6 +52,7 @@ async function parseOptions(): Promise<Options | undefined> {
       seconds: { type: "string" },
       trace: { type: "boolean" },
       service: { type: "boolean" },
+      jobs: { type: "boolean" },
       system: { type: "boolean" },
       callers: { type: "boolean" },
       cluster: { type: "boolean" },
@@ -63,7 +65,7 @@ async function parseOptions(): Promise<Options | undefined> {
   const mutation = mutations.find(({ name }) => name === values.mutation);
   if (values.mutation !== undefined && mutation === undefined)
     throw new Error(`there is no mutation ${values.mutation}`);
-  const single = (["system", "callers", "cluster", "service"] as const).find((name) => values[name]);
+  const single = (["system", "callers", "cluster", "service", "jobs"] as const).find((name) => values[name]);
   const unchanged = single === undefined ? runWorld : singleWorlds[single];
   return {
     firstSeed: wholeNumber("--seed", values.seed, anySeed()),
@@ -120,7 +122,9 @@ async function simulate({ firstSeed, run, mutation, ...bounds }: Options): Promi
 
 function failure({ seed, violation }: WorldResult, mutation: string | undefined): string {
   const what = violation?.name === "Violation" ? violation.message : (violation?.stack ?? String(violation));
-  const only = process.argv.includes("--system") ? " --system" : "";
+  const only = Object.keys(singleWorlds)
+    .flatMap((name) => (process.argv.includes(`--${name}`) ? [` --${name}`] : []))
+    .join("");
   const again = `npm run verify -- simulate --seed ${seed} --trace${mutation === undefined ? only : ` --mutation ${mutation}`}`;
   return `VIOLATED ${what}\nseed ${seed} commit ${commit()}\nto repeat it with all events: ${again}`;
 }

@@ -1,5 +1,6 @@
-import type { LogRecord } from "../../generated/log/messages.ts";
+import type { LogEntry, LogRecord } from "../../generated/log/messages.ts";
 import type { Member, ServerMessage } from "../../generated/protocol/messages.ts";
+import type { MemberEffect } from "../../runtime/protocol/member/member-events.ts";
 import type { StateMachine } from "../../runtime/protocol/replicated/state-machine.ts";
 import type { Chance } from "../shared/chance.ts";
 import { EventQueue } from "../shared/event-queue.ts";
@@ -28,6 +29,10 @@ export interface MemberChecks {
   applied(member: MemberProcess, index: number): void;
   /** Checks a snapshot that a member has loaded. */
   loaded(member: MemberProcess, index: number): void;
+  /** Checks an entry that a member proposes. */
+  appends?(member: MemberProcess, entry: LogEntry): void;
+  /** Sees an effect of a member's core. */
+  did?(member: MemberProcess, effect: MemberEffect): void;
 }
 
 /** The application of one member. */
@@ -202,10 +207,11 @@ export abstract class World {
   }
 
   /** An entry was committed. */
-  committed(index: number, { member, term, entry: { proposedAt, records } }: Proposal): void {
+  committed(index: number, { member, term, entry: { proposedAt, records, decisions } }: Proposal): void {
     this.note(
       () => `entry ${index} of ${member.memberId}, term ${term}: ${records.map(({ type }) => type).join(", ")}`,
     );
+    if (decisions !== undefined) this.note(() => `  ${JSON.stringify(decisions)}`);
     const expired = this.truth.committed(index, proposedAt, records);
     for (const record of records) {
       if (record.type !== "ExpireSession" || !expired.includes(record.sessionId)) continue;

@@ -48,9 +48,7 @@ export async function hasData(open: () => Promise<LogSource>): Promise<boolean> 
 
 /** Other entries carry only checks and limits. They can follow the snapshot of a clean shutdown. */
 export function mayChangeState({ records, service = [] }: AppliedEntry): boolean {
-  return (
-    records.length > 0 || service.some(({ type }) => type === "Wake" || type === "Version" || type === "EndSessions")
-  );
+  return records.length > 0 || service.some(({ type }) => ["Wake", "Version", "EndSessions", "Format"].includes(type));
 }
 
 /** A restored store continues the indexes of its backup, while its engine counts from 1. */

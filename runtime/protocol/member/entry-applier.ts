@@ -21,11 +21,16 @@ export class EntryApplier {
     // Entries that a start applies again were already reported. Those that it adds as the leader are new.
     const isPast = isStarting && !member.isLeader;
     if (!guard.admits(entry)) return;
+    const formatBefore = replicated.service.format;
     const effects = replicated.applyEntry(entry);
     heap?.changed();
     time.clock.applied(...clocks());
     member.tell({ type: "applied", effects: isPast ? effects.filter(({ type }) => !PAST.has(type)) : effects });
     this.#parts.commits.applied(effects);
+    if (formatBefore > 1 && formatBefore !== replicated.service.format && !isPast) {
+      member.report({ type: "logFormatChanged", index: entry.index, logFormat: replicated.service.format });
+      this.#leadership.formatChanged();
+    }
     changes.applied(entry, effects, isPast);
     if (refuseEntries?.includes(entry.index)) this.#refused(entry.index, effects);
     // The check of an entry for deadlines waits for the next entry, so that a deadline costs one entry and not two.

@@ -1,5 +1,4 @@
-import type { LogRecord, ServiceRecord } from "../../../generated/log/messages.ts";
-import { logFormatOf } from "../replicated/entry-format.ts";
+import type { JobDecisions, LogRecord, ServiceRecord } from "../../../generated/log/messages.ts";
 import { needsFormat2 } from "../replicated/machine-versions.ts";
 import { migratorOf } from "../replicated/migrator.ts";
 import type { LogFormat } from "../replicated/service-state.ts";
@@ -12,9 +11,11 @@ import { entryHead } from "./release-rules.ts";
 import { ReportRoom, reportsApart } from "./report-room.ts";
 import { roomForMigration } from "./version-trial.ts";
 
-/** Decides what a leader's entry holds besides the records of sessions: its time, format, check, limits and epoch. */
+/** Decides what a leader's entry holds besides the records of sessions: its time, format, check, limits, epoch and decisions about jobs. */
 export class EntryMaker {
   readonly limits: LeaderLimits;
+  /** Whether a member of a new cluster is known to lack format 3. */
+  hasOlderMember = false;
   readonly #member: MemberContext;
   readonly #clock: EntryClock;
   readonly #endpoint: ServerEndpoint | undefined;
@@ -53,7 +54,7 @@ export class EntryMaker {
   get firstFormat(): LogFormat {
     const { engine, stateMachine, versions, logFormatMax } = this.#member.options;
     const asksFirst = engine.hasNotes && !needsFormat2(stateMachine, versions) && this.#member.memberIds.length > 1;
-    return asksFirst ? 1 : logFormatOf(logFormatMax);
+    return asksFirst ? 1 : this.hasOlderMember && logFormatMax > 2 ? 2 : logFormatMax;
   }
 
   renewEpoch(): void {
@@ -71,13 +72,27 @@ export class EntryMaker {
     return this.#reportRoom.entriesOf(records, () => this.limits.of({ records, service: undefined }));
   }
 
-  next(records: readonly LogRecord[], own: readonly ServiceRecord[] | undefined): MemberRequest & { type: "append" } {
+  /** Whether an entry with decisions about jobs is not applied yet. */
+  get awaitsDecisions(): boolean {
+    return this.#endpoint?.awaitsDecisions === true;
+  }
+
+  /** Like `next`, for an entry in which deadlines pass. */
+  nextWithDecisions(records: readonly LogRecord[], own: readonly ServiceRecord[] | undefined): Append {
+    const { now, options } = this.#member;
+    return this.next(records, own, this.#endpoint ? this.#endpoint.decide(records, now) : options.decide?.(records));
+  }
+
+  next(records: readonly LogRecord[], own: readonly ServiceRecord[] | undefined, decisions?: JobDecisions): Append {
     const { replicated, versions, clocks } = this.#member.options;
     const proposedAt = this.#clock.next(...clocks());
     const firstFormat = replicated.appliedIndex === 0 ? this.firstFormat : 1;
     const limitsOf = () => this.limits.next({ records, service: own });
     const { format, check, service } = entryHead(replicated, versions, firstFormat, own, limitsOf);
     const epoch = format === 1 ? undefined : this.#epoch;
-    return { type: "append", entry: { type: "LogEntry", proposedAt, records, check, service, epoch }, format };
+    const entry = { type: "LogEntry", proposedAt, records, check, service, epoch, decisions } as const;
+    return { type: "append", entry, format };
   }
 }
+
+type Append = MemberRequest & { readonly type: "append" };

@@ -9,7 +9,7 @@ import { NotLeaderError, UnavailableError } from "./engine-errors.ts";
 import type { EntryMaker } from "./entry-maker.ts";
 import type { MemberContext } from "./member-context.ts";
 import { PostponedCommands } from "./postponed-commands.ts";
-import { type Pending, type Procedure, until } from "./procedures.ts";
+import { type Procedure, until } from "./procedures.ts";
 import { ProposalQueue } from "./proposal-queue.ts";
 
 /**
@@ -186,7 +186,7 @@ export class GroupCommit {
 
   *#commit(records: readonly LogRecord[], service: readonly ServiceRecord[] | undefined): Procedure<number> {
     const member = this.#member;
-    const { index } = yield* this.#append(records, service);
+    const { index } = yield* member.ask(this.#entries.next(records, service));
     if (member.replicated.appliedIndex < member.indexBase + index) yield* member.ask({ type: "readBarrier" });
     return member.indexBase + index;
   }
@@ -213,6 +213,9 @@ export class GroupCommit {
     const member = this.#member;
     this.#inFlight = true;
     while (this.#isDue) {
+      // On etcd an entry is applied a little after its commit. Waiting for that is cheaper than the barrier below.
+      if (this.#entries.awaitsDecisions) yield* until(() => !this.#entries.awaitsDecisions, member.now + APPLY_WAIT_MS);
+      if (!this.#isDue) break;
       if (member.replicated.service.version < this.#queuedVersion) {
         this.#failOvertaken();
         continue;
@@ -233,14 +236,16 @@ export class GroupCommit {
         while (this.#unsent.length > 0) {
           // Whether a timer is due, or a command was postponed, shows only in a state that has the entries before this one.
           const isBehind = this.#postponed.isActive && member.replicated.appliedIndex < this.#lastIndex;
-          if (isHeld || isBehind) yield* member.ask({ type: "readBarrier" });
+          // The next decisions about jobs build on the last ones.
+          if (isHeld || isBehind || this.#entries.awaitsDecisions) yield* member.ask({ type: "readBarrier" });
           if (roles !== this.#roles) break;
           // The entries that were applied during the barrier may have given jobs to a session that expires in this one.
           entry = (this.#unsent.shift() as readonly LogRecord[]).map((record) =>
             record.type === "ExpireSession" ? this.#revised(record) : this.#postponed.marked(record),
           );
           this.#lastIndex = Number.POSITIVE_INFINITY;
-          const { index } = yield* this.#append(entry, first === undefined ? WAKE : undefined);
+          const request = this.#entries.nextWithDecisions(entry, first === undefined ? WAKE : undefined);
+          const { index } = yield* member.ask(request);
           this.#lastIndex = member.indexBase + index;
           entry = NO_RECORDS;
         }
@@ -250,7 +255,7 @@ export class GroupCommit {
         // Even if the records were committed, no client was answered. Clients send the commands again, and the
         // replicated state applies each only once.
         this.#fail([...entry, ...this.#unsent.splice(0).flat()], error);
-        if (isWake) member.tell({ type: "wakeFailed" });
+        if (isWake || this.#entries.awaitsDecisions) member.tell({ type: "wakeFailed" });
       }
     }
     this.#inFlight = false;
@@ -284,10 +289,6 @@ export class GroupCommit {
     for (const record of records) member.tell({ type: "proposalFailed", record, failure });
     for (const record of behind) member.tell({ type: "proposalFailed", record, failure: consequence });
   }
-
-  #append(records: readonly LogRecord[], service?: readonly ServiceRecord[]): Pending<{ readonly index: number }> {
-    return this.#member.ask(this.#entries.next(records, service));
-  }
 }
 
 function dependsOnVersion(record: LogRecord): boolean {
@@ -311,3 +312,4 @@ const NEVER = Number.POSITIVE_INFINITY;
 const NO_RECORDS: readonly LogRecord[] = [];
 const AWAIT_TURN = { type: "awaitTurn" } as const;
 const WAKE: readonly ServiceRecord[] = [{ type: "Wake" }];
+const APPLY_WAIT_MS = 50;

@@ -1,9 +1,10 @@
-import type { MemberNote } from "../../../generated/log/messages.ts";
+import type { MemberNote, ServiceRecord } from "../../../generated/log/messages.ts";
 import type { MemberId } from "../../../generated/protocol/messages.ts";
 import { needsFormat2 } from "../replicated/machine-versions.ts";
 import { type CopyParts, settleCopy } from "./copied-store.ts";
 import { EngineError } from "./engine-errors.ts";
 import type { EntryGuard } from "./entry-guard.ts";
+import { beginsFormat3, FORMAT_3, rollBackFormat } from "./format-changes.ts";
 import type { LayoutSnapshots } from "./layout-snapshots.ts";
 import type { MemberContext } from "./member-context.ts";
 import type { Notes } from "./note-board.ts";
@@ -94,6 +95,16 @@ export class Leadership {
     return this.#term?.isReady === true;
   }
 
+  /**
+   * Notes a change between formats 2 and 3. Each has its own leader of jobs, which starts from the log and from what clients say
+   * when they connect. So the member leads anew, and its clients connect again.
+   */
+  formatChanged(): void {
+    if (!this.isReady) return;
+    this.#parts.commits.discard();
+    this.#announce();
+  }
+
   /** Ends the leader's own work. */
   rest(): void {
     this.#term = undefined;
@@ -112,6 +123,10 @@ export class Leadership {
 
   get #wasCopy(): boolean {
     return this.#member.options.engine.wasCopy?.() === true;
+  }
+
+  get #exceedsFormat(): boolean {
+    return this.#member.replicated.service.format === 3 && this.#member.options.logFormatMax < 3;
   }
 
   get #hasUnchecked(): boolean {
@@ -150,15 +165,25 @@ export class Leadership {
     if (unfit !== undefined) throw unfit;
     if (!service.isRetired) {
       if (notes.isShared && member.replicated.guard?.tenantOf !== undefined) yield* this.#askAboutTenants(term);
+      if (notes.isShared && member.replicated.appliedIndex === 0) yield* this.#askAboutFirstFormat();
       if (!changes.lacksVersion) changes.led();
       const isOwed = service.owedGap !== undefined || guard.hasAccepted || this.#wasCopy;
-      if (changes.lacksVersion || isOwed) yield* this.#changeLog(term);
+      if (changes.lacksVersion || isOwed || beginsFormat3(member) || this.#exceedsFormat) yield* this.#changeLog(term);
       else if (service.format === 1 && member.options.logFormatMax > 1 && !this.#isNewStore) this.#leaveFormat1();
       // A failure is reported, and the next snapshot has the layouts.
       yield* outcomeOf(this.#parts.layouts.prepare());
     }
     // Without a snapshot the refused commands would be applied at a start without the option. A failure is reported.
     if (this.refusedIndex > 0) yield* outcomeOf(snapshots.save(this.refusedIndex));
+  }
+
+  /** A new store begins in format 2 if a member with an older hawser has started already. */
+  *#askAboutFirstFormat(): Procedure {
+    const { member, notes, entries } = this.#parts;
+    const read = yield* outcomeOf(notes.read());
+    const needsFormat3 = member.replicated.jobPort?.optionOfFormat3 !== undefined;
+    entries.hasOlderMember =
+      !needsFormat3 && "value" in read && withoutFormat3(read.value, member.memberIds).length > 0;
   }
 
   /** A store that has tenants keeps getting them, whatever its members can read. Otherwise keys would pass between tenants again. */
@@ -181,10 +206,12 @@ export class Leadership {
     const { member, notes, changes } = this.#parts;
     while (!term.isOver()) {
       try {
+        if (beginsFormat3(member)) yield* this.#parts.commits.commit(FORMAT_3);
         // A change of the version calls handlers, which get ids.
         if (this.#wasCopy) yield* settleCopy(this.#parts);
         if (changes.lacksVersion) yield* changes.leaveOldVersion();
         if (!term.isOver()) yield* this.#endSessionsIfOwed();
+        if (!term.isOver() && this.#exceedsFormat) yield* rollBackFormat(this.#parts);
         return;
       } catch (error) {
         if (error instanceof EngineError || !notes.isShared) throw error;
@@ -206,13 +233,13 @@ export class Leadership {
   #leaveFormat1(): void {
     const { stateMachine, versions } = this.#member.options;
     // On one machine, a program that needs format 2 has replaced the last one that needed format 1.
-    if (needsFormat2(stateMachine, versions) && !this.#parts.notes.isShared) this.#beginFormat2();
+    if (needsFormat2(stateMachine, versions) && !this.#parts.notes.isShared) this.#endFormat1();
     else this.#member.report({ type: "logUnchecked" });
   }
 
   /** Clients need not wait for this. If it fails, the log stays in format 1, and a later attempt is made. */
-  #beginFormat2(): void {
-    this.#member.procedures.start(this.#parts.commits.commit({ type: "Version", version: 1 }));
+  #endFormat1(...records: readonly ServiceRecord[]): void {
+    this.#member.procedures.start(this.#parts.commits.commit(...records, { type: "Version", version: 1 }));
   }
 
   *#checkWhenIdle(term: Term): Procedure {
@@ -238,8 +265,8 @@ export class Leadership {
       if ("value" in read && withoutFormat3(notes, member.memberIds).length === 0) term.withholdsTenants = false;
       const wantsFormat2 = this.#isNewStore && replicated.service.format === 1 && logFormatMax > 1;
       const isAsking = wantsFormat2 && (replicated.appliedIndex > 0 || entries.firstFormat === 1);
-      const isAble = (memberId: MemberId) => (notes.get(memberId)?.formatMax ?? 1) > 1;
-      if (isAsking && member.memberIds.length > 0 && member.memberIds.every(isAble)) this.#beginFormat2();
+      const format = Math.min(logFormatMax, ...member.memberIds.map((memberId) => notes.get(memberId)?.formatMax ?? 1));
+      if (isAsking && member.memberIds.length > 0 && format > 1) this.#endFormat1(...(format > 2 ? [FORMAT_3] : []));
       yield* until(term.isOver, member.now + (isAsking ? NEW_STORE_READ_MS : limits.readNotesEveryMs));
     }
   }

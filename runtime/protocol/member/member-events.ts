@@ -1,4 +1,4 @@
-import type { LogEntry, LogRecord } from "../../../generated/log/messages.ts";
+import type { JobDecisions, LogEntry, LogRecord } from "../../../generated/log/messages.ts";
 import type { MemberId, QueryFailure, SessionId } from "../../../generated/protocol/messages.ts";
 import type { ZoneRules } from "../../../generated/tables/messages.ts";
 import type { MachineVersions } from "../replicated/machine-versions.ts";
@@ -48,7 +48,9 @@ export interface MemberOptions extends MemberState {
   /** Without it, the member knows no time zone. */
   readonly zones?: ZoneData;
   readonly limits: MemberLimits;
-  readonly logFormatMax: LogFormat | 3;
+  readonly logFormatMax: LogFormat;
+  /** For a member without an endpoint: the decisions about jobs for the entry with these records. */
+  readonly decide?: (records: readonly LogRecord[]) => JobDecisions | undefined;
   readonly snapshotEntries: number;
   readonly snapshotBytes: number;
   /** How many times `snapshotEntries` a large state may wait for its next snapshot. */
@@ -118,6 +120,7 @@ export type MemberCall =
       readonly version: number | undefined;
       readonly timeoutMs: number;
       readonly acceptsLoss: boolean;
+      readonly logFormat?: 2 | 3 | undefined;
     }
   /** Tries a version and puts it in force, without a roll call, and without waiting for rows to be written anew. */
   | { readonly type: "changeVersion"; readonly change: VersionChange }

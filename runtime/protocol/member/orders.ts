@@ -96,6 +96,8 @@ export class Orders {
     // Rows are checked against the stored ones, so the state must have every entry.
     if (order.type === "ChangeRows") yield* member.ask({ type: "readBarrier" });
     member.assertLeader();
+    if (order.type === "ChangeJobs" && order.action === "Split" && replicated.service.format < 3)
+      throw new OrderError("only format 3 of the log stores the parts of combined jobs: hawser upgrade begins it");
     const version = activeVersionOf(replicated, member.options.versions);
     const { payload, addedCount } = obeying(this.#system, replicated.service, version).encode(order, version);
     const payloads = [payload];

@@ -33,7 +33,11 @@ function headWithoutLimits(
 ): EntryHead {
   if (state.format > 1) return { format: state.format, check: state.checks.next(appliedIndex), service };
   if (appliedIndex > 0 || firstFormat === 1) return { format: service === undefined ? 1 : 2, service };
-  return { format: firstFormat, service: [{ type: "Version", version: versions.version }, ...(service ?? [])] };
+  const first: readonly ServiceRecord[] = [
+    ...(firstFormat > 2 ? [{ type: "Format", format: firstFormat } as const] : []),
+    { type: "Version", version: versions.version },
+  ];
+  return { format: firstFormat, service: [...first, ...(service ?? [])] };
 }
 
 /** Says why a member with these versions cannot run an entry, whatever the entry's check says. */

@@ -88,12 +88,12 @@ function rollOf(notes: Notes, memberIds: readonly MemberId[], version: number, i
   return { unable, silent, withoutFormat3: withoutFormat3(new Map(answers), []) };
 }
 
-export function refuseUnless({ unable, silent }: Roll, version: number): void {
+export function refuseUnless({ unable, silent }: Roll, change: string): void {
   if (unable.length === 0 && silent.length === 0) return;
   const problem = unable.length > 0 ? `${unable.join(", ")} cannot run it` : `no answer came from ${silent.join(", ")}`;
   throw new EngineError(
     "ERR_MEMBERS_NOT_READY",
-    `version ${version} cannot begin, because ${problem}: run the new release on all members first`,
+    `${change} cannot begin, because ${problem}: run the new release on all members first`,
   );
 }
 

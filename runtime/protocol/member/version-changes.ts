@@ -1,5 +1,5 @@
 import type { MigrationMode, ServiceRecord } from "../../../generated/log/messages.ts";
-import { isVersion } from "../replicated/machine-versions.ts";
+import { activeVersionOf, isVersion } from "../replicated/machine-versions.ts";
 import {
   type Migrator,
   migratorOf,
@@ -12,6 +12,7 @@ import { InvalidArgumentError } from "../shared/errors.ts";
 import { textOfThrown } from "../shared/thrown-text.ts";
 import { EngineError, UnavailableError } from "./engine-errors.ts";
 import type { EntryMaker } from "./entry-maker.ts";
+import { FORMAT_3, formatRefusal, rollBackFormat, rollbackRefusal, upgradesFormat } from "./format-changes.ts";
 import type { GroupCommit } from "./group-commit.ts";
 import type { MemberContext } from "./member-context.ts";
 import type { Answers, MemberCall, Upgraded } from "./member-events.ts";
@@ -69,6 +70,8 @@ export class VersionChanges {
   /** The error for code that cannot read what the store keeps. Only the first call looks. */
   checkStart(): EngineError | undefined {
     const { replicated, versions } = this.#member.options;
+    const ofFormat = formatRefusal(this.#member);
+    if (ofFormat !== undefined) return ofFormat;
     // The trial of the change that must follow finds the same, and lets `versionChanged` mend it first.
     if (this.#isChecked || replicated.service.isRetired || replicated.service.version < versions.oldestVersion)
       return undefined;
@@ -79,8 +82,12 @@ export class VersionChanges {
 
   *upgrade(call: MemberCall & { readonly type: "upgrade" }): Procedure<Answers["upgrade"]> {
     const { member, notes } = this.#parts;
-    const { timeoutMs, acceptsLoss } = call;
-    const version = this.#runnable(call.version);
+    const { timeoutMs, acceptsLoss, logFormat } = call;
+    const active = activeVersionOf(member.replicated, member.options.versions);
+    const asked = call.version ?? (logFormat === undefined ? undefined : active);
+    const version = this.#runnable(asked);
+    const refusal = logFormat === 2 ? rollbackRefusal(member) : undefined;
+    if (refusal !== undefined) throw refusal;
     if (notes.isShared && member.memberIds.length === 0) {
       throw new InvalidArgumentError("an upgrade waits for all members, so the server's option members must name them");
     }
@@ -89,11 +96,14 @@ export class VersionChanges {
     // Tables are closed until a migration is called off, so that does not wait for a member that is away.
     const isCallOff = this.#modeOf(version) === "Undo";
     const roll = yield* callRoll(this.#parts, version, isCallOff ? Math.min(timeoutMs, ABSENT_AFTER_MS) : timeoutMs);
-    refuseUnless(isCallOff && this.#modeOf(version) === "Undo" ? { ...roll, silent: [] } : roll, version);
-    if (call.version === undefined) refuseNewer(yield* notes.read(), member.memberIds, version);
-    const upgraded = yield* this.#putInForce({ to: version, acceptsLoss }, roll);
+    const change = logFormat !== undefined && version === active ? `format ${logFormat}` : `version ${version}`;
+    refuseUnless(isCallOff && this.#modeOf(version) === "Undo" ? { ...roll, silent: [] } : roll, change);
+    if (asked === undefined) refuseNewer(yield* notes.read(), member.memberIds, version);
+    const before = upgradesFormat(member, version, logFormat, roll) ? [FORMAT_3] : [];
+    const upgraded = yield* this.#putInForce({ to: version, acceptsLoss }, roll, before);
     const thrown = this.#thrown?.index === upgraded.index ? this.#thrown : undefined;
     const problems = thrown ? [`versionChanged has thrown: ${textOfThrown(thrown.error)}`] : yield* this.#outcome();
+    if (problems.length === 0 && logFormat === 2) yield* rollBackFormat(this.#parts);
     if (problems.length === 0) return upgraded;
     const text = `version ${version} is in force, but its change is not complete: ${problems.join(". Also, ")}`;
     throw errorOf({ text, cause: thrown?.error });
@@ -116,18 +126,18 @@ export class VersionChanges {
     // if they return with old code. In format 1 a member is also silent if it runs a released hawser.
     const mustAnswer = replicated.service.format === 1;
     const roll = yield* callRoll(this.#parts, version, mustAnswer ? limits.rollCallTimeoutMs : ABSENT_AFTER_MS);
-    refuseUnless(mustAnswer ? roll : { ...roll, silent: [] }, version);
+    refuseUnless(mustAnswer ? roll : { ...roll, silent: [] }, `version ${version}`);
     yield* this.#putInForce({ to: version, acceptsLoss: false }, roll);
     this.#follow();
   }
 
   /** Throws `EngineError`, and changes nothing, if the dry run fails. `roll`: what the other members have answered. */
-  *change({ to, acceptsLoss }: VersionChange, roll?: Roll): Procedure<Upgraded> {
+  *change({ to, acceptsLoss }: VersionChange, roll?: Roll, before: readonly ServiceRecord[] = []): Procedure<Upgraded> {
     const change = { to, acceptsLoss, mode: this.#modeOf(to, roll) };
     // Most rows are looked at while the service goes on.
     const trial = yield* this.#beginTrial(change);
     const record = { type: "Version", version: to, ...(change.mode && { mode: change.mode }) } as const;
-    const upgraded = yield* this.#parts.commits.alone(this.#afterTrial(change, trial, record));
+    const upgraded = yield* this.#parts.commits.alone(this.#afterTrial(change, trial, [...before, record]));
     for (const { name: step, rowsRead, rowsChanged } of upgraded.steps ?? [])
       if (rowsRead > 0 && rowsChanged === 0) this.#member.report({ type: "migrationStepIdle", step, rowsRead });
     return upgraded;
@@ -195,9 +205,10 @@ export class VersionChanges {
     return this.#migrator !== undefined && appliedIndex > 0 && service.version !== to;
   }
 
-  *#putInForce(change: VersionChange, roll: Roll): Procedure<Upgraded> {
+  /** `before`: records for the same entry. */
+  *#putInForce(change: VersionChange, roll: Roll, before?: readonly ServiceRecord[]): Procedure<Upgraded> {
     const isBack = change.to < this.#member.replicated.service.version;
-    const upgraded = yield* this.change(change, roll);
+    const upgraded = yield* this.change(change, roll, before);
     const { index } = upgraded;
     this.#member.report({ type: "versionChanged", index, version: change.to });
     // Older code can start only from a snapshot after the last entry of the newer version.
@@ -205,11 +216,11 @@ export class VersionChanges {
     return upgraded;
   }
 
-  /** Ends the trial, and proposes the record if there is one. */
+  /** Ends the trial, and proposes the records if there are any. */
   *#afterTrial(
     change: VersionChange,
     begun: VersionTrial | undefined,
-    record: ServiceRecord | undefined,
+    records: readonly ServiceRecord[] | undefined,
   ): Procedure<Upgraded> {
     const { member, commits, entries, time } = this.#parts;
     const { replicated, engine } = member.options;
@@ -218,14 +229,14 @@ export class VersionChanges {
       throw new InvalidArgumentError(
         "the service has moved, and its final backup must not change: upgrade the new store",
       );
-    if (record !== undefined) this.#completion = undefined;
+    if (records !== undefined) this.#completion = undefined;
     const trial = this.#needsTrial(change) ? (begun ?? (yield* this.#beginTrial(change))) : undefined;
     const announces = trial !== undefined && engine.expectsPauses === true && engine.hasNotes === true;
     if (announces) yield* commits.commit(...TRIAL_BEGINS);
     try {
       const refusal = trial && refusalOfVersion(trial, { replicated, limits: entries.limits }, change.to, time.read());
       if (refusal !== undefined) throw errorOf(refusal);
-      const index = record === undefined ? replicated.appliedIndex : yield* commits.commit(record);
+      const index = records === undefined ? replicated.appliedIndex : yield* commits.commit(...records);
       return { index, version: change.to, ...(trial?.steps.length && { steps: trial.steps }) };
     } finally {
       // Any further entry ends the pause.

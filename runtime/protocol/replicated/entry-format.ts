@@ -3,21 +3,22 @@ import type { LogEntry, LogRecord, ServiceRecord, SnapshotRecord } from "../../.
 import type { LogFormat } from "./service-state.ts";
 
 /**
- * Encodes an entry of a log in the given format. An entry with something that only format 3 can say is written in that format,
- * and the log stays in format 2. So a member that lacks format 3 can use the store again once a snapshot has replaced the entry.
+ * Encodes an entry of a log in the given format. In format 2, an entry with something that only format 3 can say is written in
+ * that format, and the log stays in format 2. So a member that lacks format 3 can use the store again once a snapshot has replaced the entry.
  */
 export function encodeEntry(entry: LogEntry, format: LogFormat): Uint8Array {
-  const needsFormat3 = entry.service?.some(isServiceRecordOfFormat3) || entry.records.some(isRecordOfFormat3);
+  const needsFormat3 =
+    format === 3 || entry.service?.some(isServiceRecordOfFormat3) || entry.records.some(isRecordOfFormat3);
   return encodeLogMessage(entry, needsFormat3 ? 3 : format);
 }
 
 /** Encodes a chunk of a snapshot. Like an entry, it has format 3 only if it needs that. */
 export function encodeChunk(records: readonly SnapshotRecord[], format: LogFormat): Uint8Array {
-  const needsFormat3 = records.some((record) => "tenant" in record && record.tenant !== undefined);
+  const needsFormat3 = format === 3 || records.some(isSnapshotRecordOfFormat3);
   return encodeSnapshotMessage({ type: "SnapshotChunk", records }, needsFormat3 ? 3 : format);
 }
 
-/** The format of a log that has a frame of this version. */
+/** The least format of a log that has a frame of this version. */
 export function logFormatOf(frameVersion: number): LogFormat {
   return frameVersion === 1 ? 1 : 2;
 }
@@ -25,7 +26,14 @@ export function logFormatOf(frameVersion: number): LogFormat {
 function isServiceRecordOfFormat3(record: ServiceRecord): boolean {
   return record.type === "Version"
     ? record.mode !== undefined
-    : record.type === "SkipIds" || record.type === "SkipUsedIds";
+    : record.type === "SkipIds" || record.type === "SkipUsedIds" || record.type === "Format";
+}
+
+function isSnapshotRecordOfFormat3(record: SnapshotRecord): boolean {
+  if (record.type === "Service") return record.format !== undefined;
+  if (record.type === "Work") return record.attempts?.mayHaveRun !== undefined;
+  if (record.type === "WorkEnd") return record.uncertainUpTo !== undefined;
+  return record.type === "JobRate" || ("tenant" in record && record.tenant !== undefined);
 }
 
 function isRecordOfFormat3(record: LogRecord): boolean {

@@ -18,6 +18,14 @@ export interface Job {
   begun: number;
   /** Number of the latest attempts that ended without a word from the worker. */
   lost: number;
+  /** The end of its delay, or the time limit of its attempt. */
+  until: number | undefined;
+  /** Whether a worker may have begun an attempt that was not counted. Only format 3 of the log knows this. */
+  mayHaveRun: boolean;
+}
+
+export function isRunning({ stage }: Job): boolean {
+  return stage === "Held" || stage === "Taken";
 }
 
 /** The checked options of new work. */
@@ -32,7 +40,9 @@ export function planOf(options: WorkOptions): WorkPlan {
     throw ownError(new TypeError("the options of work must be an object"));
   for (const name in options) {
     if (!Object.hasOwn(RANGES, name))
-      throw ownError(new TypeError(`work has no option ${name}, only ${Object.keys(RANGES).join(", ")}`));
+      throw ownError(
+        new TypeError(`work has no option ${name}, only ${Object.keys(RANGES).join(", ")}. ${MORE_OPTIONS}`),
+      );
   }
   const retryAfterMs = numberOf(options, "retryAfterMs") ?? 1_000;
   const policy = {
@@ -94,3 +104,6 @@ const RANGES: Readonly<Record<keyof WorkOptions, readonly [number, number]>> = {
   retryAfterMs: [0, U32_MAX],
   retryAfterMaxMs: [0, U32_MAX],
 };
+
+const MORE_OPTIONS =
+  "In a service, work.add also takes key, and the handler of a job priority, concurrency, attemptsPerSecond, combine, combineMax and splitOnFailure";

@@ -50,6 +50,9 @@ export class MachineCalls {
       reserveWorkId: () => staged.reserveWorkId(),
       resume: (job) => staged.resume(job),
       reschedule: (workId, delayMs) => staged.reschedule(workId, delayMs),
+      hasFormat3: () => parts.service.format > 2,
+      job: (workId) => staged.job(workId),
+      mayHaveRun: (workId) => parts.work.mayHaveRun(workId),
       nextId: () => parts.service.nextId(),
       commitChanges: () => staged.commit(),
       report: (where, error) => {

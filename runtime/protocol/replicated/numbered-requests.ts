@@ -175,7 +175,8 @@ export class NumberedRequests {
     }
     answers.applied(record.requestId, NO_RESULT);
     if (record.type === "FinishWork") attempts.finish(record, session);
-    else work.routes.demand(session, record.capability, record.count);
+    // In format 3 only the leader keeps what gateways want.
+    else if (this.#parts.service.format < 3) work.routes.demand(session, record.capability, record.count);
   }
 
   /** Tells the gateway of a bug in the handler of the result. The digest does not have this answer, as in earlier releases. */

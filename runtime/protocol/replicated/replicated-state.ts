@@ -1,5 +1,6 @@
 import type {
   EndReason,
+  JobDecisions,
   LogRecord,
   OutcomeCheck,
   ServiceRecord,
@@ -11,6 +12,8 @@ import { legible } from "../shared/refusal.ts";
 import { checkedResult } from "./application-bytes.ts";
 import { EndedSessions } from "./ended-sessions.ts";
 import { ChangeCollector, type EntryChanges } from "./entry-changes.ts";
+import { beginAttempts } from "./job-decisions.ts";
+import { type JobPort, jobPortOf } from "./job-port.ts";
 import { KeptKeys } from "./kept-keys.ts";
 import { type KeepingParts, keptMessages, reword } from "./kept-messages.ts";
 import { limits, type ReplicatedLimits, withDefaults } from "./limits.ts";
@@ -48,8 +51,8 @@ export type { StateEffect };
  * `applyEntry` returns the effects that inform clients. Every member computes them, but only the leader acts on them,
  * perhaps twice after a change of leaders, so clients drop repetitions.
  *
- * Nothing here depends on a clock: the time comes from the log entry. Timers fire, and delays and time limits of work end,
- * before the records of the first entry whose time has reached them. So a busy service needs no entry for a deadline; an
+ * Nothing here depends on a clock: the time comes from the log entry. Timers fire, and delays of jobs end (before format 3
+ * also their time limits), before the records of the first entry whose time has reached them. So a busy service needs no entry for a deadline; an
  * idle leader writes one with `Wake` at `nextDeadlineUnixMs`. Other entries without records let no deadline pass, because
  * new code writes them while a version is in force that it cannot run.
  *
@@ -65,6 +68,8 @@ export class ReplicatedState {
   readonly limits: LoggedLimits;
   /** @internal The outcome of the last order of an operator that this process has applied. */
   lastOrder: OrderDone | { readonly index: number; readonly error: unknown } | undefined;
+  /** @internal The leader's decisions in the last entry. */
+  decisions: JobDecisions | undefined;
   /** @internal */
   readonly endedSessions: EndedSessions = new EndedSessions();
   readonly #entry = new PresentEntry();
@@ -155,7 +160,7 @@ export class ReplicatedState {
     return this.#changes.collected;
   }
 
-  /** The earliest time of a timer, or of a delay or time limit of work. It may have passed if many were due at once. */
+  /** The earliest time of a timer, of the delay of a job, or before format 3 of a time limit. It may have passed if many were due at once. */
   get nextDeadlineUnixMs(): number | undefined {
     if (this.service.isRetired) return undefined;
     const timer = this.#timers.nextUnixMs;
@@ -169,7 +174,10 @@ export class ReplicatedState {
   }
 
   /** @internal The work, for the leader's decisions about it. */
-  get work(): Pick<WorkQueue, "get" | "overdue" | "routes"> {
+  get work(): Pick<
+    WorkQueue,
+    "get" | "jobs" | "counts" | "rates" | "moved" | "mayHaveRun" | "givenTo" | "overdue" | "routes"
+  > {
     return this.#work;
   }
 
@@ -255,8 +263,14 @@ export class ReplicatedState {
     }
     if (!service.isRetired) {
       if (entry.records.length > 0 || entry.service?.some(({ type }) => type === "Wake")) this.#passDeadlines();
+      const decisions = service.format > 2 ? entry.decisions : undefined;
+      if (decisions !== undefined) for (const end of decisions.ends) this.#attempts.end(end);
       for (const record of entry.records) {
         this.#apply(record);
+        this.#dispatch();
+      }
+      if (decisions !== undefined) {
+        beginAttempts({ work: this.#work, sessions: this.#sessions, entry: this.#entry }, decisions);
         this.#dispatch();
       }
     }
@@ -286,6 +300,11 @@ export class ReplicatedState {
     return guardOf(this.#stateMachine);
   }
 
+  /** @internal */
+  get jobPort(): JobPort | undefined {
+    return jobPortOf(this.#stateMachine);
+  }
+
   /** @internal The kind of a job that is not done. */
   capabilityOf(workId: WorkId): string | undefined {
     return this.#work.get(workId)?.capability;
@@ -294,7 +313,7 @@ export class ReplicatedState {
   /** Number of jobs that a session holds. */
   workHeldBy({ sessionId }: Pick<SessionInfo, "sessionId">): number {
     const load = this.#work.routes.loadOf(sessionId);
-    return load === undefined ? 0 : load.held.size + load.taken.size;
+    return (load === undefined ? 0 : load.held.size + load.taken.size) + (this.#work.givenTo(sessionId)?.size ?? 0);
   }
 
   /** The attempt that runs at a job. */
@@ -387,13 +406,15 @@ export class ReplicatedState {
     return { add, end: work.end };
   }
 
-  #begin({ index, proposedAt, format = 1, epoch, check }: AppliedEntry): void {
+  #begin({ index, proposedAt, format = 1, epoch, check, decisions }: AppliedEntry): void {
     const { service } = this;
     const formatBefore = service.format;
     this.#entry.index = index;
     this.#entry.atUnixMs = proposedAt;
     this.#entry.effects = [];
     this.#changes.begin();
+    this.#work.entryBegan();
+    this.decisions = decisions;
     this.#newestUnixMs = proposedAt;
     service.begin(index, format, epoch);
     if (check !== undefined) service.checks.cover(check);
@@ -461,6 +482,9 @@ export class ReplicatedState {
       case "SkipUsedIds":
         this.#skipIds(record.idGap);
         return;
+      case "Format":
+        this.#changeFormat(record.format);
+        return;
       case "Retire":
         service.isRetired = true;
         return;
@@ -471,8 +495,20 @@ export class ReplicatedState {
     }
   }
 
+  #changeFormat(format: number): void {
+    if (format === this.service.format) return;
+    if (format < 3 && this.jobPort !== undefined) {
+      this.jobPort.leaveFormat3(this.#calls.beginEvent());
+      this.#calls.commit();
+    }
+    this.service.setFormat(format);
+    this.#work.formatChanged();
+  }
+
+  /** Ids are skipped when this store has parted from a history in which they may have been used. */
   #skipIds(count: number): void {
     this.service.skipIds(count);
+    this.#work.distrustJobs();
     this.#work.skipIds(count);
   }
 
@@ -595,4 +631,5 @@ export interface AppliedEntry {
   readonly service?: readonly ServiceRecord[] | undefined;
   /** The random number of the leadership that proposed the entry. */
   readonly epoch?: number | undefined;
+  readonly decisions?: JobDecisions | undefined;
 }

@@ -3,8 +3,8 @@ import { EPOCHS_MAX } from "../shared/history.ts";
 import { OutcomeChecks } from "./outcome-checks.ts";
 import { identityIn, identityValues, type StoreIdentity } from "./store-identity.ts";
 
-/** The version of `schema/log.yaml` in which snapshots and ordinary entries are stored. */
-export type LogFormat = 1 | 2;
+/** The version of `schema/log.yaml` whose rules hold, and in which snapshots and ordinary entries are stored. */
+export type LogFormat = 1 | 2 | 3;
 
 /**
  * The first and the last entry with an idempotency key whose command only a version that was taken back can write, and the
@@ -35,7 +35,7 @@ export class ServiceState {
   #lastId = 0;
   #identity: StoreIdentity | undefined;
 
-  /** The newest format among the applied entries. It selects the rules, and never goes down. */
+  /** It selects the rules. The first entry in a later format ends format 1, and a record `Format` chooses between 2 and 3. */
   get format(): LogFormat {
     return this.#format;
   }
@@ -61,7 +61,7 @@ export class ServiceState {
   /** @internal A state in which a call gets the id and the version that it would get at the change to this version. */
   forTrial(version: number): ServiceState {
     const state = new ServiceState();
-    state.#format = 2;
+    state.#format = this.#format === 1 ? 2 : this.#format;
     state.#lastId = this.#lastId;
     state.version = version;
     return state;
@@ -79,8 +79,13 @@ export class ServiceState {
       this.epochs = [...this.epochs.slice(1 - EPOCHS_MAX), { epoch, index }];
     }
     if (this.#format > 1) return;
-    this.#format = format;
+    this.#format = format === 1 ? 1 : 2;
     this.#lastId = lastIdOfFormat1(index - 1);
+  }
+
+  /** @internal Applies a record `Format`. */
+  setFormat(format: number): void {
+    this.#format = format as LogFormat;
   }
 
   /** @internal The id of the last call of the state machine. */
@@ -117,11 +122,12 @@ export class ServiceState {
       epochs,
       restoreIndex,
       limits,
+      ...(this.#format > 2 && { format: this.#format }),
     };
   }
 
   restore(record: ServiceSnapshot | undefined): void {
-    this.#format = record === undefined ? 1 : 2;
+    this.#format = record === undefined ? 1 : ((record.format ?? 2) as LogFormat);
     this.#lastId = record?.lastId ?? 0;
     this.version = record?.version ?? 1;
     this.isRetired = record?.isRetired ?? false;

@@ -1,7 +1,7 @@
 import type { SessionId } from "../../../generated/protocol/messages.ts";
 import { ownError } from "../shared/own-errors.ts";
 import { copyOfPayload } from "./application-bytes.ts";
-import { checkStorableCapability, type WorkPlan } from "./job.ts";
+import { checkStorableCapability, type Job, type WorkPlan } from "./job.ts";
 import { limitError, moreRoom, type ReplicatedLimits } from "./limits.ts";
 import type { OutcomeDigest } from "./outcome-digest.ts";
 import type { PresentEntry } from "./present-entry.ts";
@@ -49,6 +49,8 @@ export class StagedChanges {
   readonly #ended = new Set<WorkId>();
   /** The length of each added job. */
   readonly #addedBytes = new Map<WorkId, number>();
+  /** The jobs that the call has added or rescheduled, as they will be. */
+  readonly #jobs = new Map<WorkId, Pick<Job, "stage" | "begun">>();
   #idsTaken = 0;
   #bytesChange = 0;
   /** The time of each timer that the call has named; `undefined` if it is cancelled. */
@@ -85,6 +87,7 @@ export class StagedChanges {
     this.#addedBytes.set(workId, payload.length);
     this.#bytesChange += payload.length;
     this.#changes.push({ type: "add", capability, payload, plan });
+    this.#willWait(workId, 0, plan?.delayMs ?? 0);
     return workId;
   }
 
@@ -107,12 +110,19 @@ export class StagedChanges {
     this.#addedBytes.set(job.workId, payload.length);
     this.#bytesChange += payload.length;
     this.#changes.push({ type: "resume", job: { ...job, payload } });
+    this.#willWait(job.workId, job.begun, job.delayMs);
   }
 
   reschedule(workId: WorkId, delayMs: number): boolean {
-    if (this.#parts.work.get(workId)?.stage !== "Delayed" || this.#ended.has(workId)) return false;
+    const job = this.#parts.work.get(workId);
+    if (job?.stage !== "Delayed" || this.#ended.has(workId)) return false;
     this.#changes.push({ type: "reschedule", workId, delayMs });
+    this.#willWait(workId, job.begun, delayMs);
     return true;
+  }
+
+  job(workId: WorkId): Pick<Job, "stage" | "begun"> | undefined {
+    return this.#ended.has(workId) ? undefined : (this.#jobs.get(workId) ?? this.#parts.work.get(workId));
   }
 
   /** Ends a job. With `holder`, only if that session held it when the call began. */
@@ -189,6 +199,7 @@ export class StagedChanges {
     if (this.#promised.size > 0) this.#promised.clear();
     if (this.#ended.size > 0) this.#ended.clear();
     if (this.#addedBytes.size > 0) this.#addedBytes.clear();
+    if (this.#jobs.size > 0) this.#jobs.clear();
     if (this.#timers.size > 0) this.#timers.clear();
     this.#idsTaken = 0;
     this.#bytesChange = 0;
@@ -197,6 +208,10 @@ export class StagedChanges {
 
   get #jobCount(): number {
     return this.#parts.work.size + this.#addedBytes.size - this.#ended.size;
+  }
+
+  #willWait(workId: WorkId, begun: number, delayMs: number): void {
+    this.#jobs.set(workId, { stage: delayMs > 0 ? "Delayed" : "Waiting", begun });
   }
 
   #putTimer(name: string, atUnixMs: number, isNew: boolean): void {

@@ -1,5 +1,6 @@
 import type { MigrationMode, WorkPolicy } from "../../../generated/log/messages.ts";
 import { ownError } from "../shared/own-errors.ts";
+import type { Job } from "./job.ts";
 import type { ApplyContext, WorkId } from "./state-machine.ts";
 import type { StateMachineReport } from "./state-machine-report.ts";
 
@@ -19,6 +20,12 @@ export interface SystemCalls {
   resume(job: ResumedJob): void;
   /** Replaces the rest of a job's delay, or of its pause after an attempt. Returns false if it has none. */
   reschedule(workId: WorkId, delayMs: number): boolean;
+  /** Whether the log has format 3, which the states, own keys and parts of jobs need. */
+  hasFormat3(): boolean;
+  /** A job of the replicated state, with the changes of this call. */
+  job(workId: WorkId): Pick<Job, "stage" | "begun"> | undefined;
+  /** Whether a worker may have begun a job although no attempt was counted. The job may also be a row of a system table. */
+  mayHaveRun(workId: WorkId): boolean;
   /** Another id like `context.id`. */
   nextId(): number;
   /** Lets the changes so far take effect, so that `discard` no longer drops them. */

@@ -221,6 +221,10 @@ export interface JobSummary {
   /** The message of the family `work`; `undefined` if this code cannot read it. */
   readonly piece: { readonly type: string } | undefined;
   readonly line?: string | undefined;
+  /** Its own idempotency key. */
+  readonly key?: string | undefined;
+  /** The parts of a combined job that can be split. */
+  readonly parts?: readonly { readonly workId: WorkId; readonly key?: string | undefined }[] | undefined;
   readonly attempts: number;
   /** The end of the delay or of the attempt, or the next call of the handler that throws. */
   readonly untilUnixMs?: number | undefined;

@@ -1,6 +1,7 @@
-import type { EndReason, LogRecord, WorkPolicy } from "../../../generated/log/messages.ts";
+import type { EndAttempt, EndReason, LogRecord, WorkPolicy } from "../../../generated/log/messages.ts";
 import type { Extend, ExtensionMessage } from "../../../generated/work-extension/messages.ts";
-import { type Job, pauseAfter } from "./job.ts";
+import { askedWorkMax } from "../shared/negotiation.ts";
+import { isRunning, type Job, pauseAfter } from "./job.ts";
 import type { MachineEvents } from "./machine-events.ts";
 import type { OutcomeDigest } from "./outcome-digest.ts";
 import type { PresentEntry } from "./present-entry.ts";
@@ -42,8 +43,8 @@ export class WorkAttempts {
     const job = work.get(workId) as Job;
     if (outcome.type === "Returned") {
       // Otherwise the job would come straight back to the worker that does not want it.
-      if (job.stage === "Held") work.routes.silence(worker.sessionId);
-      this.#handBack(job);
+      if (job.stage === "Held" && !work.isLed(job)) work.routes.silence(worker.sessionId);
+      work.handBack(job, outcome.mayHaveRun);
       return;
     }
     job.lost = 0;
@@ -72,14 +73,22 @@ export class WorkAttempts {
     const { work } = this.#parts;
     const job = work.get(workId);
     if (job === undefined || job.lost === 0) return;
-    const isRunning = job.stage === "Held" || job.stage === "Taken";
-    if (attempt !== job.begun - (isRunning ? 1 : 0)) return;
+    if (attempt !== job.begun - (isRunning(job) ? 1 : 0)) return;
     job.lost = 0;
     if (job.stage === "Waiting") work.requeue(job, 0);
     else work.routes.clearOfSuspicion(job);
   }
 
-  /** Ends the delays and attempts whose time is over. */
+  /** Applies the leader's decision to end an attempt. */
+  end({ workId, attempt, until, counts }: EndAttempt): void {
+    const { work } = this.#parts;
+    const job = work.get(workId);
+    if (job === undefined || !isRunning(job) || job.begun !== attempt || job.until !== until) return;
+    if (counts) this.#timedOut(job);
+    else work.handBack(job);
+  }
+
+  /** Ends the delays whose time is over, and before format 3 also such attempts. */
   passDeadlines(countMax: number): void {
     const { work } = this.#parts;
     for (let count = 0; count < countMax; count++) {
@@ -90,25 +99,25 @@ export class WorkAttempts {
         continue;
       }
       if (job.stage === "Held" && job.holder !== undefined) work.routes.silence(job.holder);
-      this.#lose(job, `the worker has not reported within ${job.policy?.timeoutMs} ms`);
+      this.#timedOut(job);
     }
   }
 
   /** A worker that can report, and closes cleanly, has reported on all that it has begun. */
   sessionEnded(session: SessionInfo, reason: EndReason): void {
     const { work } = this.#parts;
-    const hasReported = reason === "ClientShutdown" && work.routes.loadOf(session.sessionId)?.way === "pushed";
+    const hasReported = reason === "ClientShutdown" && askedWorkMax(session.capabilities) !== undefined;
     for (const job of work.sessionEnded(session)) {
       // `workFailed` of an earlier job may have cancelled this one.
       if (work.get(job.workId) === undefined) continue;
-      if (hasReported) this.#handBack(job);
+      // The worker may have continued the session of a process that died at this job.
+      if (hasReported) work.handBack(job, true);
       else this.#lose(job, `the worker's session has ended (${reason})`);
     }
   }
 
-  #handBack(job: Job): void {
-    job.begun -= 1;
-    this.#parts.work.requeue(job, 0);
+  #timedOut(job: Job): void {
+    this.#lose(job, `the worker has not reported within ${job.policy?.timeoutMs} ms`);
   }
 
   #lose(job: Job, problem: string): void {

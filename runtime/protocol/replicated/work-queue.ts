@@ -1,7 +1,9 @@
 import type { SnapshotRecord, WorkStage } from "../../../generated/log/messages.ts";
 import type { SessionId } from "../../../generated/protocol/messages.ts";
+import { askedWorkMax, leaderOwner } from "../shared/negotiation.ts";
 import { copyOfPayload } from "./application-bytes.ts";
-import { checkCapability, type Job, type WorkPlan } from "./job.ts";
+import { checkCapability, isRunning, type Job, type WorkPlan } from "./job.ts";
+import { JobRates } from "./job-rates.ts";
 import type { PresentEntry } from "./present-entry.ts";
 import { Schedule } from "./schedule.ts";
 import type { RunningAttempt } from "./state-effect.ts";
@@ -29,7 +31,7 @@ export interface WorkCounts {
 }
 
 /** The snapshot records that belong to the queue. */
-type WorkRecord = RouteRecord | (SnapshotRecord & { readonly type: "Work" | "WorkEnd" });
+type WorkRecord = RouteRecord | (SnapshotRecord & { readonly type: "Work" | "WorkEnd" | "JobRate" });
 
 /** Takes the records of a snapshot in their order. The state is whole after `end`. */
 export interface Restoring<Record> {
@@ -38,26 +40,38 @@ export interface Restoring<Record> {
 }
 
 /**
- * The unfinished jobs, with their stages and deadlines. `WorkRoutes` chooses the session for each job, and
- * `WorkAttempts` decides what follows an attempt. `Worker` names the ways in which a job reaches its session.
+ * The unfinished jobs, with their stages and deadlines. `WorkAttempts` decides what follows an attempt, and `Worker` names the
+ * ways in which a job reaches its session.
+ *
+ * In format 3 of the log a job waits until the leader begins an attempt (`beginAttempts`). Its time limit is no deadline here, because
+ * the leader ends such attempts too. `WorkRoutes` chooses the sessions in earlier formats, and for work whose attempts are not counted.
  *
  * Everything here is replicated and deterministic.
  */
 export class WorkQueue {
   readonly routes: WorkRoutes;
+  readonly rates: JobRates = new JobRates();
+  /** The types of the leader's jobs that have changed their stage or ended in the present entry. This is no state. */
+  moved: Map<WorkId, string> = new Map();
   /** Number of jobs whose last attempt has failed. */
   failedCount = 0;
   readonly #parts: QueueParts;
   readonly #pending = new Map<WorkId, Job>();
   #pendingBytes = 0;
-  /** The ends of delays and of attempts. */
+  /** The ends of delays, and of the attempts that the leader does not end. */
   readonly #deadlines = new Schedule<WorkId>();
   readonly #counts = new Map<string, Record<keyof WorkCounts, number>>();
   #lastWorkId: WorkId = 0;
+  /** Jobs up to this id may have run without a trace in this log. */
+  #uncertainUpTo: WorkId = 0;
+  /** The running jobs that the leader has given to each session. */
+  readonly #given = new Map<SessionId, Set<Job>>();
+  /** The leader's jobs that the present entry has added without a delay, or whose delay it has ended. */
+  #released: Job[] = [];
 
   constructor(parts: QueueParts) {
     this.#parts = parts;
-    this.routes = new WorkRoutes(parts, (job, worker) => this.#give(job, worker));
+    this.routes = new WorkRoutes(parts, (job, { load, way }) => this.give(job, load.sessionId, way));
   }
 
   /** Number of unfinished jobs. */
@@ -104,18 +118,74 @@ export class WorkQueue {
   /** The counted attempt that runs at a job. */
   attempt(workId: WorkId): RunningAttempt | undefined {
     const job = this.#pending.get(workId);
-    const deadline = this.#deadlines.get(workId);
-    if (job === undefined || deadline === undefined || job.stage === "Delayed") return undefined;
-    const { begun, capability, payload } = job;
-    return { workId, attempt: begun, capability, payload, endsAtUnixMs: deadline.atUnixMs };
+    if (job?.until === undefined || job.stage === "Delayed") return undefined;
+    const { begun, capability, payload, until } = job;
+    return { workId, attempt: begun, capability, payload, endsAtUnixMs: until };
   }
 
   /** The attempts that a session gets as `WorkRequest`, oldest job first. */
   attemptsOf(sessionId: SessionId): readonly RunningAttempt[] {
     const load = this.routes.loadOf(sessionId);
-    if (load === undefined) return [];
-    const jobs = [...load.taken, ...(load.way === "pushed" ? load.held : [])];
+    const given = this.#given.get(sessionId);
+    if (load === undefined && given === undefined) return [];
+    const isPushed = askedWorkMax(this.#parts.sessions.get(sessionId)?.capabilities ?? {}) !== undefined;
+    const all = [...(load?.taken ?? []), ...(load?.held ?? []), ...(given ?? [])];
+    const jobs = all.filter(({ stage }) => isPushed || stage === "Taken");
     return jobs.sort(byId).flatMap(({ workId }) => this.attempt(workId) ?? []);
+  }
+
+  /** The running jobs that the leader has given to a session. */
+  givenTo(sessionId: SessionId): ReadonlySet<Job> | undefined {
+    return this.#given.get(sessionId);
+  }
+
+  /** The jobs of a type that wait since the present entry, and have not lost an attempt. Oldest first. */
+  newlyWaiting(capability: string): readonly Job[] {
+    const isWaiting = (job: Job) => job.stage === "Waiting" && job.lost === 0 && this.#pending.get(job.workId) === job;
+    return this.#released.filter((job) => job.capability === capability && isWaiting(job)).sort(byId);
+  }
+
+  /** Whether a worker may have begun the job with this id, whatever its counted attempts say. */
+  mayHaveRun(workId: WorkId): boolean {
+    return workId <= this.#uncertainUpTo || this.#pending.get(workId)?.mayHaveRun === true;
+  }
+
+  /** Whether the leader decides about the attempts at this job. */
+  isLed({ policy }: Job): boolean {
+    return policy !== undefined && this.#parts.service.format > 2;
+  }
+
+  entryBegan(): void {
+    if (this.moved.size === 0) return;
+    this.moved = new Map();
+    this.#released = [];
+  }
+
+  /** Notes that workers may have begun any of the present jobs, in a history that this log lacks. */
+  distrustJobs(): void {
+    if (this.#parts.service.format > 2) this.#uncertainUpTo = this.#lastWorkId;
+  }
+
+  /** Moves the jobs between the routes and the leader, after a change to format 3 or back. Running attempts go on. */
+  formatChanged(): void {
+    const { sessions } = this.#parts;
+    const jobs = [...this.#pending.values()];
+    this.#given.clear();
+    this.rates.clear();
+    this.#uncertainUpTo = 0;
+    // Format 2 does not record why an attempt was not counted.
+    this.distrustJobs();
+    for (const job of jobs) {
+      job.mayHaveRun = false;
+      this.#settle(job, job.until);
+    }
+    const turns = [...this.routes.snapshot()].filter((turn) => turn.type !== "Worker" || turn.wanted === undefined);
+    this.routes.restore(turns, this.#routed());
+    // All clients connect again. Until then no session gets a job from the routes, and its turns are computed anew after that.
+    if (jobs.some(({ policy }) => policy !== undefined))
+      for (const sessionId of sessions.keys()) this.routes.silence(sessionId);
+    // A leader in format 2 parks jobs in a session of its own, so no worker has them.
+    for (const job of jobs) if (sessions.get(job.holder ?? "")?.owner === leaderOwner) this.handBack(job);
   }
 
   /** The running attempts that have reached their time limit, and that no entry has ended yet. */
@@ -170,6 +240,8 @@ export class WorkQueue {
       holder: undefined,
       begun,
       lost: 0,
+      until: undefined,
+      mayHaveRun: false,
     };
     this.#insert(job);
     this.requeue(job, plan?.delayMs ?? 0);
@@ -193,26 +265,54 @@ export class WorkQueue {
     this.#pendingBytes -= job.payload.length;
     this.#deadlines.delete(workId);
     this.#count(job, -1);
-    this.routes.refill(job, this.routes.withdraw(job));
+    if (this.isLed(job)) this.#noteMove(job);
+    else this.routes.refill(job, this.routes.withdraw(job));
     return true;
   }
 
   /** Takes a job from where it is, and lets it wait for a worker after a pause. */
   requeue(job: Job, pauseMs: number): void {
+    if (this.isLed(job)) {
+      if (job.stage === "Delayed" && pauseMs === 0) this.#released.push(job);
+      this.#wait(job, pauseMs);
+      return;
+    }
     const load = this.routes.withdraw(job);
     this.#wait(job, pauseMs);
     this.routes.refill(job, load);
+  }
+
+  /** Ends the running attempt at a job without counting it. */
+  handBack(job: Job, mayHaveRun = false): void {
+    job.begun -= 1;
+    job.mayHaveRun ||= mayHaveRun && this.isLed(job);
+    this.requeue(job, 0);
+  }
+
+  /** Begins an attempt, or gives a session work whose attempts are not counted. Returns false if the session has no room. */
+  give(job: Job, sessionId: SessionId, workerWay: Worker["way"]): boolean {
+    const { sessions, send, entry } = this.#parts;
+    const { policy, workId } = job;
+    // While the state machine hears of a session's end, the session still has its turn.
+    if (!sessions.has(sessionId)) return false;
+    const way = policy === undefined ? "request" : workerWay;
+    if (way === "request" && !send(sessionId, job.payload)) return false;
+    if (policy !== undefined) job.begun += 1;
+    this.#move(job, way === "pulled" ? "Taken" : "Held", sessionId, policy?.timeoutMs);
+    if (way === "request") return true;
+    entry.effects.push({ type: "assigned", sessionId, attempt: this.attempt(workId) as RunningAttempt });
+    return true;
   }
 
   /** Lets the running attempt at a job last at least this much longer. */
   extend(job: Job, timeoutMs: number): RunningAttempt {
     const { workId, stage, holder } = job;
     const atUnixMs = this.#parts.entry.atUnixMs + timeoutMs;
-    if (atUnixMs > (this.#deadlines.get(workId)?.atUnixMs ?? 0))
-      this.#deadlines.set({ name: workId, atUnixMs, position: 0 });
+    if (atUnixMs > (job.until ?? 0)) this.#settle(job, atUnixMs);
     // A gateway forgets a job at its first time limit, and would take it for a new one if it were sent again.
     if (stage === "Taken" && holder !== undefined) {
       this.routes.loadOf(holder)?.taken.delete(job);
+      this.#given.get(holder)?.delete(job);
       job.holder = undefined;
     }
     return this.attempt(workId) as RunningAttempt;
@@ -230,11 +330,15 @@ export class WorkQueue {
    */
   sessionEnded(session: SessionInfo): readonly Job[] {
     const load = this.routes.sessionEnded(session);
-    if (load === undefined) return [];
+    const given = [...(this.#given.get(session.sessionId) ?? [])];
+    this.#given.delete(session.sessionId);
+    for (const job of given) if (job.stage === "Taken") job.holder = undefined;
+    const held = given.filter(({ stage }) => stage === "Held");
+    if (load === undefined) return held.sort(byId);
     for (const job of load.taken) job.holder = undefined;
     for (const job of load.held) if (job.policy === undefined) this.#wait(job, 0);
     for (const capability of Object.keys(session.capabilities)) this.routes.assign(capability);
-    return [...load.held].filter(({ policy }) => policy !== undefined).sort(byId);
+    return [...held, ...load.held].filter(({ policy }) => policy !== undefined).sort(byId);
   }
 
   /** Lets every running job wait, because all sessions have ended at once. That is no fault of the jobs. */
@@ -245,41 +349,50 @@ export class WorkQueue {
       if (job.stage !== "Waiting" && job.policy !== undefined) job.begun -= 1;
       this.#wait(job, 0);
     }
+    this.#given.clear();
   }
 
   /** The queue's records for a snapshot. */
   *snapshot(): Generator<SnapshotRecord> {
     yield* this.routes.snapshot();
-    for (const { workId, capability, payload, holder, policy, begun, lost, stage } of this.#pending.values()) {
-      const attempts = policy && { policy, begun, lost, stage, until: this.#deadlines.get(workId)?.atUnixMs };
+    for (const { workId, capability, payload, holder, policy, begun, lost, stage, until, mayHaveRun } of this.jobs()) {
+      const attempts = policy && { policy, begun, lost, stage, until, ...(mayHaveRun && { mayHaveRun }) };
       yield { type: "Work", workId, capability, payload, holder, attempts };
     }
+    yield* this.rates.snapshot();
     const failedCount = this.failedCount > 0 ? this.failedCount : undefined;
-    if (this.#lastWorkId > 0) yield { type: "WorkEnd", lastWorkId: this.#lastWorkId, failedCount };
+    const uncertain = this.#uncertainUpTo > 0 && { uncertainUpTo: this.#uncertainUpTo };
+    if (this.#lastWorkId > 0) yield { type: "WorkEnd", lastWorkId: this.#lastWorkId, failedCount, ...uncertain };
   }
 
   /** Replaces the queue by the records of a snapshot. The sessions must be restored before the end. */
   restoring(): Restoring<WorkRecord> {
-    this.routes.clear();
-    this.#pending.clear();
-    this.#deadlines.clear();
-    this.#counts.clear();
-    this.#pendingBytes = 0;
-    this.#lastWorkId = 0;
-    this.failedCount = 0;
+    for (const all of [this.routes, this.rates, this.#pending, this.#given, this.#deadlines, this.#counts]) all.clear();
+    this.#pendingBytes = this.#lastWorkId = this.#uncertainUpTo = this.failedCount = 0;
     const routes: RouteRecord[] = [];
     const add = (record: WorkRecord) => {
       if (record.type === "Work") this.#restoreJob(record);
+      else if (record.type === "JobRate") this.rates.restore(record);
       else if (record.type !== "WorkEnd") routes.push(record);
-      else [this.#lastWorkId, this.failedCount] = [record.lastWorkId, record.failedCount ?? 0];
+      else {
+        this.#lastWorkId = record.lastWorkId;
+        this.#uncertainUpTo = record.uncertainUpTo ?? 0;
+        this.failedCount = record.failedCount ?? 0;
+      }
     };
-    return { add, end: () => this.routes.restore(routes, [...this.#pending.values()]) };
+    return { add, end: () => this.routes.restore(routes, this.#routed()) };
   }
 
-  #restoreJob({ workId, capability, payload, holder, attempts }: WorkRecord & { type: "Work" }): void {
+  #routed(): readonly Job[] {
+    return [...this.#pending.values()].filter((job) => !this.isLed(job));
+  }
+
+  #restoreJob({ workId, capability, payload: lent, holder, attempts }: WorkRecord & { type: "Work" }): void {
     const { policy, stage = holder === undefined ? "Waiting" : "Held", begun = 0, lost = 0, until } = attempts ?? {};
-    this.#insert({ workId, capability, payload: new Uint8Array(payload), policy, stage, holder, begun, lost });
-    if (until !== undefined) this.#deadlines.set({ name: workId, atUnixMs: until, position: 0 });
+    const [payload, mayHaveRun] = [new Uint8Array(lent), attempts?.mayHaveRun === true];
+    const job = { workId, capability, payload, policy, stage, holder, begun, lost, until, mayHaveRun };
+    this.#insert(job);
+    this.#settle(job, until);
   }
 
   #insert(job: Job): void {
@@ -290,22 +403,7 @@ export class WorkQueue {
 
   #wait(job: Job, pauseMs: number): void {
     this.#move(job, pauseMs > 0 ? "Delayed" : "Waiting", undefined, pauseMs > 0 ? pauseMs : undefined);
-    if (pauseMs === 0) this.routes.enqueue(job);
-  }
-
-  #give(job: Job, worker: Worker): boolean {
-    const { sessions, send, entry } = this.#parts;
-    const { sessionId } = worker.load;
-    const { policy, workId } = job;
-    // While the state machine hears of a session's end, the session still has its turn.
-    if (!sessions.has(sessionId)) return false;
-    const way = policy === undefined ? "request" : worker.way;
-    if (way === "request" && !send(sessionId, job.payload)) return false;
-    if (policy !== undefined) job.begun += 1;
-    this.#move(job, way === "pulled" ? "Taken" : "Held", sessionId, policy?.timeoutMs);
-    if (way === "request") return true;
-    entry.effects.push({ type: "assigned", sessionId, attempt: this.attempt(workId) as RunningAttempt });
-    return true;
+    if (pauseMs === 0 && !this.isLed(job)) this.routes.enqueue(job);
   }
 
   /** `lastsMs`: when the stage ends by itself. */
@@ -313,10 +411,26 @@ export class WorkQueue {
     const counts = this.#counts.get(job.capability) as Record<keyof WorkCounts, number>;
     counts[COUNTED_AS[job.stage]] -= 1;
     counts[COUNTED_AS[stage]] += 1;
+    if (this.isLed(job)) this.#noteMove(job);
     job.stage = stage;
     job.holder = holder;
-    if (lastsMs === undefined) this.#deadlines.delete(job.workId);
-    else this.#deadlines.set({ name: job.workId, atUnixMs: this.#parts.entry.atUnixMs + lastsMs, position: 0 });
+    this.#settle(job, lastsMs === undefined ? undefined : this.#parts.entry.atUnixMs + lastsMs);
+  }
+
+  /** Call this before one of the leader's jobs leaves its stage. */
+  #noteMove(job: Job): void {
+    this.moved.set(job.workId, job.capability);
+    if (job.holder !== undefined) this.#given.get(job.holder)?.delete(job);
+  }
+
+  /** Sets when a job's stage ends, and files the job under its deadline or, if the leader ends the stage, under its holder. */
+  #settle(job: Job, atUnixMs: number | undefined): void {
+    const { workId, holder } = job;
+    const isGiven = isRunning(job) && this.isLed(job);
+    job.until = atUnixMs;
+    if (atUnixMs === undefined || isGiven) this.#deadlines.delete(workId);
+    else this.#deadlines.set({ name: workId, atUnixMs, position: 0 });
+    if (isGiven && holder !== undefined) this.#given.set(holder, (this.#given.get(holder) ?? new Set<Job>()).add(job));
   }
 
   #count({ capability, stage }: Job, change: 1 | -1): void {

@@ -34,7 +34,7 @@ export interface Withdrawal {
 export type RouteRecord = SnapshotRecord & { readonly type: "Worker" | "Route" | "SilentWorker" };
 
 /**
- * Decides which session gets which job.
+ * Decides which session gets which job in formats 1 and 2 of the log. In format 3 only work whose attempts are not counted comes here.
  *
  * The oldest waiting job goes to the next session in turn that has the capability and room for it. Turns begin in the
  * order in which the sessions were created; a session that receives a job moves to the end. A session that has no room
@@ -74,6 +74,11 @@ export class WorkRoutes {
   /** The workers and gateways that can take another job of a capability. */
   takersOf(capability: string): Iterable<Worker> {
     return this.#routes.get(capability)?.turns ?? [];
+  }
+
+  /** The sessions with a capability, oldest first. */
+  sessionsWith(capability: string): Iterable<SessionId> {
+    return this.#capable.get(capability) ?? [];
   }
 
   /** The withdrawals of the entry that was applied last, in their order. */

@@ -75,8 +75,8 @@ export class ServerEndpointLimits {
   /** The longest stop that a start believes: five years. After a longer one the time goes on from the newest entry. */
   readonly clockStopMaxMs: number = 1_826 * 86_400_000;
   /**
-   * How long at least a time limit of work waits for its worker after an outage, and at most for a report on its way into the
-   * log. Workers find a new leader within this time. Timers wait too, until a command comes.
+   * How long at least a time limit waits after an outage for a worker of protocol 3 or older. In format 2 of the log it holds for all
+   * workers, and for a report on its way into the log.
    */
   readonly workGraceMinMs: number = 5_000;
   /**

@@ -2,7 +2,7 @@ import type { Capabilities, Nonce, SessionCloseReason, SessionId } from "../../.
 import { Deadlines } from "../collections/deadlines.ts";
 import type { ClientAccounts } from "./client-accounts.ts";
 import { Connections } from "./connections.ts";
-import type { LeaderWork } from "./leader-work.ts";
+import type { JobLeaders } from "./jobs/job-leaders.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 import { LiveSession } from "./live-session.ts";
 import type { ConnectionId, Recipient } from "./server-events.ts";
@@ -19,7 +19,7 @@ export interface LiveSessionParts {
   readonly holders: ShareHolders;
   readonly accounts: ClientAccounts;
   readonly delivery: ServerRequestDelivery;
-  readonly work: LeaderWork;
+  readonly work: JobLeaders;
   readonly watches: Watches;
   readonly output: ServerOutput;
 }
@@ -35,7 +35,7 @@ export class LiveSessions {
   readonly #accounts: ClientAccounts;
   readonly #output: ServerOutput;
   readonly #delivery: ServerRequestDelivery;
-  readonly #work: LeaderWork;
+  readonly #work: JobLeaders;
   readonly #watches: Watches;
   readonly #sessions = new Map<SessionId, LiveSession>();
   /**
@@ -270,7 +270,7 @@ export class LiveSessions {
   #endConversation({ sessionId, connection }: LiveSession): void {
     if (connection === undefined) return;
     this.#watches.removeAll(connection.connectionId);
-    this.#work.disconnected(sessionId);
+    this.#work.present.disconnected(sessionId);
   }
 }
 

@@ -1,4 +1,4 @@
-import type { ClientMessage, ServerMessage } from "../../../generated/protocol/messages.ts";
+import type { ClientMessage, ServerMessage, WorkRequest } from "../../../generated/protocol/messages.ts";
 import { limits } from "./limits.ts";
 
 /**
@@ -62,7 +62,7 @@ export function serverBytesInBatch(message: ServerMessage): number | undefined {
     case "ServerRequest":
       return MESSAGE_BYTES + message.payload.length;
     case "WorkRequest":
-      return MESSAGE_BYTES + textBytes(message.capability) + message.payload.length;
+      return MESSAGE_BYTES + textBytes(message.capability) + message.payload.length + keyBytes(message);
     case "ClientResponse":
     case "WatchAnswer":
       return MESSAGE_BYTES + message.result.length;
@@ -81,6 +81,16 @@ export function serverBytesInBatch(message: ServerMessage): number | undefined {
 }
 
 /** The greatest length of a text in UTF-8. */
+/** At most so many bytes say the key and the parts of a job. */
+export function keyBytes({ key, parts }: Pick<WorkRequest, "key" | "parts">): number {
+  return textBytes(key) + (parts?.reduce((sum, part) => sum + partBytes(part.key), 0) ?? 0);
+}
+
+/** The bytes of one part of a combined job. Keys are ASCII. */
+export function partBytes(key: string | undefined): number {
+  return 10 + (key?.length ?? 0);
+}
+
 function textBytes(text = ""): number {
   return text.length * 3;
 }

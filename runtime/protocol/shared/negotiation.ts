@@ -18,6 +18,9 @@ export const newestVersion: ProtocolVersion = 4;
 /** Capabilities with this prefix belong to the protocol, not to the application. */
 export const reservedPrefix = "zraft-";
 
+/** The owner of the sessions that a leader opens for itself in format 2 of the log. It is neither a key nor a user, so no client can continue one. */
+export const leaderOwner: string = `${reservedPrefix}leader`;
+
 /** What a client states about itself in its capabilities. */
 export interface ClientOffer {
   /** The newest version that the client speaks. */

@@ -44,6 +44,11 @@ export function hasIdentities(version: number): boolean {
   return version > 3;
 }
 
+/** Whether a worker gets the own keys of jobs, and says whether it could read a job instead of leaving that to a text. */
+export function hasJobKeys(version: number): boolean {
+  return version > 3;
+}
+
 /** Whether there are watches, idempotency keys, attempts at work and callers of gateways. */
 export function hasServices(version: number): boolean {
   return version > 2;

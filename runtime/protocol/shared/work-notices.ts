@@ -1,3 +1,4 @@
+import type { WorkRequest } from "../../../generated/protocol/messages.ts";
 import { reservedPrefix, versionsIn } from "./negotiation.ts";
 
 /**
@@ -25,8 +26,18 @@ export function storeIn(capability: string): string | undefined {
 }
 
 /** The key of a job for other services. Programs store it, so its form never changes. */
-export function workKeyOf(storeId: string, workId: number): string {
+function workKeyOf(storeId: string, workId: number): string {
   return `${storeId}-${workId}`;
+}
+
+/** The keys that a worker gets with a job. They are missing only if the store has no identity. */
+export function keysOf(
+  { workId, key, parts }: Pick<WorkRequest, "workId" | "key" | "parts">,
+  storeId: string | undefined,
+): { readonly workKey: string | undefined; readonly partKeys?: readonly string[] } {
+  if (storeId === undefined) return { workKey: key };
+  const workKey = key ?? workKeyOf(storeId, workId);
+  return parts ? { workKey, partKeys: parts.map((part) => part.key ?? workKeyOf(storeId, part.workId)) } : { workKey };
 }
 
 /** No job has this id. A report on it asks for more time, which a member that does not know extensions refuses. */

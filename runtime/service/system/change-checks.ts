@@ -35,6 +35,7 @@ export function rowsLeftIn({ tables, since, isStalled }: SystemRules): readonly 
     // A stalled migration ends with the rollback that calls it off.
     "failed timers": failedTimers - (isStalled ? 1 : 0),
     "lines of jobs": lines,
+    "own keys of jobs": lines === 0 ? tables.jobDetails.size : 0,
     "repeating timers": repeatingTimers,
   };
   const left = Object.entries(counts).flatMap(([what, count]) => (count > 0 ? [`${what} (${count})`] : []));

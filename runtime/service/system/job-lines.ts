@@ -2,6 +2,7 @@ import { copyOfPayload, refusePromise } from "../../protocol/replicated/applicat
 import { planOf } from "../../protocol/replicated/job.ts";
 import type { WorkId } from "../../protocol/replicated/state-machine.ts";
 import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
+import { partBytes } from "../../protocol/shared/frame-draft.ts";
 import { limits as sharedLimits } from "../../protocol/shared/limits.ts";
 import { ownError } from "../../protocol/shared/own-errors.ts";
 import type { Message } from "../definition.ts";
@@ -12,7 +13,7 @@ import type { SystemRow, SystemTables } from "./system-tables.ts";
 interface NextHead {
   readonly capability: string;
   readonly payload: Uint8Array;
-  readonly workIds: readonly WorkId[];
+  readonly parts: readonly SystemRow<"Queued">[];
 }
 
 /** Jobs that run one after the other. Only the head of a line is a job of the replicated state, so a line may be very long. */
@@ -42,28 +43,56 @@ export class JobLines {
   /** Removes a job that waits behind a head. Returns false if there is none. */
   remove(workId: WorkId): boolean {
     const job = this.#tables.queued.firstInIndex(workId);
+    if (job !== undefined) this.#tables.jobDetails.delete(workId);
     return job !== undefined && this.#tables.queued.delete(job.line, workId);
   }
 
+  /** The parts of a combined job, in order. Other jobs have none, and neither have those that format 2 of the log has combined. */
+  partsOf(workId: WorkId): readonly SystemRow<"JobPart">[] {
+    const { heads, jobParts } = this.#tables;
+    const line = jobParts.size === 0 ? undefined : heads.firstInIndex(workId)?.line;
+    return line === undefined ? [] : [...jobParts.all({ prefix: [line] })];
+  }
+
+  /** Puts the parts of a combined job back at the front of their line, where each runs alone. Returns false if it has none. */
+  split(workId: WorkId, freesRoom: boolean): boolean {
+    const { queued, jobParts, jobDetails } = this.#tables;
+    const parts = this.partsOf(workId);
+    for (const part of parts) {
+      jobParts.delete(part.line, part.workId);
+      queued.put(part);
+      jobDetails.put({ workId: part.workId, key: jobDetails.get(part.workId)?.key, isSplit: true });
+    }
+    if (parts.length > 0) this.release(workId, freesRoom);
+    return parts.length > 0;
+  }
+
   /**
-   * Lets the next job of a line begin, if this one was its head. `freesRoom`: whether it leaves the replicated state in this call.
-   * Otherwise the next one needs room, and nothing has changed if there is none.
+   * Notes that a job is over, and lets the next one of a line begin if it was the head. `freesRoom`: whether it leaves the replicated
+   * state in this call. Otherwise the next one needs room, and nothing has changed if there is none.
    */
   release(workId: WorkId, freesRoom: boolean): void {
-    const { heads, queued } = this.#tables;
+    const { heads, queued, jobParts, jobDetails } = this.#tables;
     const line = heads.firstInIndex(workId)?.line;
+    const first = line === undefined ? undefined : queued.first({ prefix: [line] });
+    const next = first && this.#nextHead(first);
+    if (next !== undefined && !freesRoom) this.#checkRoom(next.payload.length);
+    jobDetails.delete(workId);
     if (line === undefined) return;
-    const first = queued.first({ prefix: [line] });
-    if (first === undefined) {
+    for (const part of this.partsOf(workId)) {
+      jobParts.delete(line, part.workId);
+      jobDetails.delete(part.workId);
+    }
+    if (first === undefined || next === undefined) {
       heads.delete(line);
       return;
     }
-    const { capability, payload, workIds } = this.#nextHead(first);
-    if (!freesRoom) this.#checkRoom(payload.length);
-    for (const taken of workIds) queued.delete(line, taken);
+    const system = systemCallsOf(this.#calls.context);
+    const isCombined = next.parts.length > 1;
+    for (const part of next.parts) queued.delete(line, part.workId);
+    if (isCombined && system.hasFormat3()) for (const part of next.parts) jobParts.put(part);
     // Under the id of a part, a cancel of that part would end the others too.
-    const id = workIds.length > 1 ? systemCallsOf(this.#calls.context).reserveWorkId() : first.workId;
-    this.#begin(line, id, capability, payload);
+    this.#begin(line, isCombined ? system.reserveWorkId() : first.workId, next.capability, next.payload);
   }
 
   #begin(line: string, workId: WorkId, capability: string, payload: Uint8Array): void {
@@ -84,25 +113,31 @@ export class JobLines {
     const codec = code.messages.codec("work");
     const payload = code.messages.nearest("work", first.piece, schemaVersion);
     const piece = codec.decode(payload.slice()).message;
-    const alone = { capability: piece.type, payload, workIds: [workId] };
+    const alone = { capability: piece.type, payload, parts: [first] };
     const handler = code.handlers.work?.[piece.type];
-    if (handler?.combine === undefined) return alone;
-    const [pieces, workIds] = [[piece], [workId]];
-    for (let bytes = payload.length; pieces.length < (handler.combineMax ?? 100); ) {
-      const next = this.#tables.queued.first({ prefix: [line], after: [line, workIds.at(-1)] });
-      bytes += next?.piece.length ?? 0;
-      if (next === undefined || bytes > sharedLimits.payloadBytesMax / 2) break;
-      const { message } = codec.decode(next.piece);
+    const { queued, jobDetails } = this.#tables;
+    if (handler?.combine === undefined || jobDetails.get(workId)?.isSplit === true) return alone;
+    const [pieces, parts] = [[piece], [first]];
+    // In format 3 the worker gets the ids and keys of the parts in the frame of the job.
+    const keyBytesMax = systemCallsOf(context).hasFormat3() ? KEY_BYTES_MAX : Number.POSITIVE_INFINITY;
+    for (let [bytes, keyBytes] = [payload.length, 0]; pieces.length < (handler.combineMax ?? 100); ) {
+      const next = queued.first({ prefix: [line], after: [line, parts.at(-1)?.workId] });
+      if (next === undefined) break;
+      bytes += next.piece.length;
+      keyBytes += partBytes(jobDetails.get(next.workId)?.key);
+      if (bytes > sharedLimits.payloadBytesMax / 2 || keyBytes > keyBytesMax) break;
+      // Decoders return views, which `combine` may change.
+      const { message } = codec.decode(next.piece.slice());
       if (message.type !== piece.type) break;
       pieces.push(message);
-      workIds.push(next.workId);
+      parts.push(next);
     }
     if (pieces.length === 1) return alone;
     try {
       const combined: Message = handler.combine(pieces);
       refusePromise(combined, "a handler");
       const bytes = copyOfPayload(codec.encode(combined, schemaVersion), "the combined job");
-      return { capability: combined.type, payload: bytes, workIds };
+      return { capability: combined.type, payload: bytes, parts };
     } catch (cause) {
       // The line goes on, only slower.
       const error = new Error(`work.${piece.type}.combine has failed, so job ${workId} runs alone`, { cause });
@@ -113,3 +148,5 @@ export class JobLines {
 }
 
 const LINE_LENGTH_MAX = 1_024;
+/** A frame has this much room beside the longest job. It is enough for 20,000 parts without own keys. */
+const KEY_BYTES_MAX = 200_000;

@@ -1,6 +1,7 @@
 import type { Action, Event, JobEnd, Policy } from "../../../generated/tables/messages.ts";
 import { copyOfPayload, refusePromise } from "../../protocol/replicated/application-bytes.ts";
 import { pauseAfter, planOf } from "../../protocol/replicated/job.ts";
+import type { JobKeys } from "../../protocol/replicated/job-port.ts";
 import { limitError, moreRoom } from "../../protocol/replicated/limits.ts";
 import { limitsOf } from "../../protocol/replicated/limits-in-force.ts";
 import type { ApplyContext, Asking, WorkContext, WorkId } from "../../protocol/replicated/state-machine.ts";
@@ -8,7 +9,8 @@ import { systemCallsOf, type WithSystemCalls } from "../../protocol/replicated/s
 import { refusalOf } from "../../protocol/shared/refusal.ts";
 import { checkKeys } from "../../shell/check-options.ts";
 import type { Message } from "../definition.ts";
-import type { Context } from "../service-code.ts";
+import type { JobState } from "../job-state.ts";
+import { type Context, ownOption } from "../service-code.ts";
 import { Forbidden, textOfClaims } from "../service-guard.ts";
 import type { Transactor } from "../transactor.ts";
 import { type Failures, Rejection, sessionInfoOf } from "./failures.ts";
@@ -53,6 +55,47 @@ export class KeptJobs {
     return this.#lines.add(line, piece.type, payload);
   }
 
+  setKey(workId: WorkId, key: string): void {
+    this.#tables.jobDetails.put({ workId, key, isSplit: false });
+  }
+
+  keysOf(workId: WorkId): JobKeys | undefined {
+    const { jobDetails, jobParts } = this.#tables;
+    if (jobDetails.size + jobParts.size === 0) return undefined;
+    const key = jobDetails.get(workId)?.key;
+    const parts = this.#lines.partsOf(workId).map(({ workId }) => ({ workId, key: jobDetails.get(workId)?.key }));
+    return key === undefined && parts.length === 0 ? undefined : { key, parts: parts.length > 0 ? parts : undefined };
+  }
+
+  /** The state of a job that is a row here, or has some. `replicated`: what the replicated state says about any job. */
+  stateOf(workId: WorkId, replicated: (workId: WorkId) => JobState | undefined): JobState | undefined {
+    const { heads, queued, failedJobs, jobParts, jobDetails } = this.#tables;
+    const system = systemCallsOf(this.#calls.context);
+    const line = jobParts.firstInIndex(workId)?.line;
+    const partOf = line === undefined ? undefined : heads.get(line)?.workId;
+    const id = partOf ?? workId;
+    const event = this.#failures.waiting.get(jobTimer(id))?.event;
+    const ended = failedJobs.get(id) ?? (event?.type === "Job" ? event : undefined);
+    if (ended !== undefined) {
+      const state = ended.end.type === "Done" ? "done" : "failed";
+      return { state, attempts: ended.attempts, mayHaveRun: true, ...(partOf && { partOf }) };
+    }
+    const isQueued = queued.firstInIndex(id) !== undefined;
+    const job = isQueued ? ({ state: "queued", attempts: 0, mayHaveRun: false } as const) : replicated(id);
+    if (job === undefined) return undefined;
+    // The first part of a combined job is its oldest.
+    const oldest = this.#lines.partsOf(workId)[0]?.workId ?? workId;
+    const mayHaveRun = job.mayHaveRun || system.mayHaveRun(oldest) || jobDetails.get(workId)?.isSplit === true;
+    return { ...job, mayHaveRun, ...(partOf && { partOf }) };
+  }
+
+  /** Forgets the parts of combined jobs, and that jobs were such parts. No job has an own key by now. */
+  leaveFormat3(): void {
+    const { jobParts, jobDetails } = this.#tables;
+    for (const { line, workId } of jobParts.all()) jobParts.delete(line, workId);
+    for (const { workId } of jobDetails.all()) jobDetails.delete(workId);
+  }
+
   cancel(workId: WorkId): boolean {
     if (this.#calls.context.work.cancel(workId)) {
       this.#lines.release(workId, true);
@@ -78,6 +121,10 @@ export class KeptJobs {
   /** Returns false if the action does not apply to the job. */
   obey(action: Action, workId: WorkId): boolean {
     if (action === "Retry") return this.retry(workId);
+    if (action === "Split") {
+      const hasFailed = this.#tables.failedJobs.get(workId)?.end.type === "Failed";
+      return hasFailed && this.#lines.split(workId, false) && this.#forget(workId);
+    }
     if (action === "Drop") return this.#drop(workId) || this.#tables.handledJobs.delete(workId);
     if (this.cancel(workId)) return true;
     if (!this.#failures.waiting.remove(jobTimer(workId))) return false;
@@ -192,6 +239,10 @@ export class KeptJobs {
     const { workId, attempts, failedAt } = job;
     const piece = code.messages.codec("work").decode(job.piece.slice()).message;
     const handler = code.handlers.work?.[piece.type];
+    if (ownOption(handler, "splitOnFailure") === true && this.#lines.split(workId, this.#isLeaving(job))) {
+      this.#forget(workId);
+      return;
+    }
     const kept = this.reword({ ...job, throws: 0 });
     // The row comes first, so that the handler can retry or cancel the job.
     this.#tables.problems.delete(jobTimer(workId));

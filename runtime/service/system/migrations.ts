@@ -279,7 +279,9 @@ export class Migrations {
   /** The steps from the migration's own on; `undefined` if this code lacks that one. */
   #stepsLeft({ from, to, step }: Migration): readonly TableStep[] | undefined {
     const { code, database } = this.#calls;
-    const { queued, failedJobs, handledJobs, undoLog, undoTimers } = this.#tables;
+    const { queued, failedJobs, handledJobs, jobParts, undoLog, undoTimers } = this.#tables;
+    // Format 2 has no parts, and its logs must not get a step for them.
+    const hasParts = jobParts.size > 0 || (step.type === "Reword" && step.table === jobParts.stored.definition.tag);
     const isAfterPasses = step.type === "Undo" || step.type === "Resume";
     const steps: readonly TableStep[] = [
       ...(isAfterPasses ? [] : passesOf(code, from, to)).map((pass): TableStep => {
@@ -291,7 +293,7 @@ export class Migrations {
         };
       }),
       ...database.stored.map((table): TableStep => ({ step: { type: "Rewrite", table: table.definition.tag }, table })),
-      ...[queued, failedJobs, handledJobs].map(
+      ...[...(hasParts ? [jobParts] : []), queued, failedJobs, handledJobs].map(
         ({ stored: table }): TableStep => ({ step: { type: "Reword", table: table.definition.tag }, table }),
       ),
       ...[undoLog, undoTimers].map(

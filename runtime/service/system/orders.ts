@@ -77,7 +77,7 @@ export function obey(calls: Transactions, system: SystemRules, payload: Uint8Arr
 }
 
 function payloadOf(message: OrderMessage): Uint8Array {
-  const payload = encodeOrderMessage(message, 2);
+  const payload = encodeOrderMessage(message, message.type === "ChangeJobs" && message.action === "Split" ? 3 : 2);
   if (payload.length <= sharedLimits.payloadBytesMax) return payload;
   throw new OrderError(`the order is ${payload.length} bytes, the limit is ${sharedLimits.payloadBytesMax}: divide it`);
 }

@@ -34,6 +34,8 @@ export class SystemTables {
   readonly waiting: SystemTable<"Waiting">;
   readonly undoLog: SystemTable<"UndoPart">;
   readonly undoTimers: SystemTable<"UndoTimer">;
+  readonly jobDetails: SystemTable<"JobDetail">;
+  readonly jobParts: SystemTable<"JobPart">;
   readonly stored: StoredTable[] = [];
   /** These sums cover the rows that no limit refuses. If such rows counted, failures at full tables would keep the tables full. */
   readonly unlimitedSums: RowSums = new RowSums();
@@ -67,11 +69,13 @@ export class SystemTables {
     this.waiting = table("Waiting", 11, unlimited, [number("at"), number("position")], text("name"));
     this.undoLog = table("UndoPart", 12, unlimited, [number("batch"), number("part")]);
     this.undoTimers = table("UndoTimer", 13, unlimited, [text("name")]);
+    this.jobDetails = table("JobDetail", 14, limited, [number("workId")]);
+    this.jobParts = table("JobPart", 15, unlimited, [text("line"), number("workId")], number("workId"));
   }
 
   /** The version of `schema/tables.yaml` that holds all rows. */
   get format(): 2 | 3 {
-    return this.migration.first()?.isOrdered ? 3 : 2;
+    return this.migration.first()?.isOrdered || this.jobDetails.size + this.jobParts.size > 0 ? 3 : 2;
   }
 
   get isEmpty(): boolean {
@@ -127,8 +131,8 @@ export class SystemTable<Type extends SystemMessage["type"]> {
   }
 
   /** The table may change meanwhile. */
-  *all(): Generator<SystemRow<Type>, void, undefined> {
-    for (const row of this.stored.rows.walk({})) yield this.#decoded(row) as SystemRow<Type>;
+  *all(range: Range<unknown[]> = {}): Generator<SystemRow<Type>, void, undefined> {
+    for (const row of this.stored.rows.walk(range)) yield this.#decoded(row) as SystemRow<Type>;
   }
 
   put(row: SystemRow<Type>): void {
@@ -171,4 +175,10 @@ function number(name: string): KeyField {
 }
 
 const INDEX = "index";
-const FORMAT_3: ReadonlySet<SystemMessage["type"]> = new Set(["Waiting", "UndoPart", "UndoTimer"] as const);
+const FORMAT_3: ReadonlySet<SystemMessage["type"]> = new Set([
+  "Waiting",
+  "UndoPart",
+  "UndoTimer",
+  "JobDetail",
+  "JobPart",
+] as const);

@@ -7,7 +7,7 @@ const alarm = "server/deadline-alarm.ts";
 const watches = "server/watches/watches.ts";
 const clientWatches = "client/client-watches.ts";
 const clientWork = "client/client-work.ts";
-const leaderWork = "server/leader-work.ts";
+const leaderWork = "server/old-formats/leader-work.ts";
 const storedTable = "../service/stored-table.ts";
 
 const ofTables: readonly Mutation[] = [
@@ -126,8 +126,8 @@ const ofWork: readonly Mutation[] = [
     name: "lost-worker-is-no-attempt",
     doc: "the end of a worker's session is no attempt, so a job kills workers for ever",
     file: attempts,
-    original: "if (hasReported) this.#handBack(job);",
-    mutated: "if (hasReported || reason) this.#handBack(job);",
+    original: "if (hasReported) work.handBack(job, true);",
+    mutated: "if (hasReported || reason) work.handBack(job, true);",
   },
   {
     name: "pauses-do-not-grow",
@@ -140,8 +140,8 @@ const ofWork: readonly Mutation[] = [
     name: "work-deadline-not-restored",
     doc: "a member that restarts has forgotten the delays and time limits of work",
     file: "replicated/work-queue.ts",
-    original: "if (until !== undefined) this.#deadlines.set(",
-    mutated: "if (until === 0) this.#deadlines.set(",
+    original: "this.#settle(job, until);",
+    mutated: "job.until = until;",
   },
   {
     name: "worker-limit-ignored",

@@ -80,8 +80,22 @@ const bugs: readonly Mutation[] = [
     name: "combined-jobs-stay",
     doc: "jobs that were combined also run alone",
     file: lines,
-    original: "for (const taken of workIds) queued.delete(line, taken);",
+    original: "for (const part of next.parts) queued.delete(line, part.workId);",
     mutated: "queued.delete(line, first.workId);",
+  },
+  {
+    name: "part-loses-key",
+    doc: "a worker does not get the own keys of the parts of a combined job",
+    file: jobs,
+    original: "({ workId, key: jobDetails.get(workId)?.key })",
+    mutated: "({ workId, key: undefined })",
+  },
+  {
+    name: "split-parts-combined",
+    doc: "the parts of a job that was split are combined again",
+    file: lines,
+    original: "?.key, isSplit: true }",
+    mutated: "?.key, isSplit: false }",
   },
   {
     name: "reserved-id-used-again",

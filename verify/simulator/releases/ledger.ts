@@ -10,7 +10,7 @@ export interface Code extends MachineVersions {
   readonly flaw: Flaw | undefined;
   /** The reason of its refusals. Texts of errors differ between versions of Node. */
   readonly refusal: string;
-  readonly formatMax: 1 | 2;
+  readonly formatMax: 1 | 2 | 3;
 }
 
 export const flaws = ["result", "payload", "recipient", "refusal", "work", "cancel", "migration"] as const;

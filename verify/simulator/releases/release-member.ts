@@ -1,8 +1,6 @@
 import { decodeSnapshotMessage, encodeSnapshotMessage } from "../../../generated/log/codec.ts";
 import { NotLeaderError } from "../../../runtime/engine/consensus.ts";
-import { readLogEntry } from "../../../runtime/engine/log-reading.ts";
-import { limits } from "../../../runtime/protocol/member/limits.ts";
-import { MemberCore } from "../../../runtime/protocol/member/member-core.ts";
+import type { MemberCore } from "../../../runtime/protocol/member/member-core.ts";
 import type {
   MemberCall,
   MemberEffect,
@@ -12,6 +10,8 @@ import type {
 import type { Outcome } from "../../../runtime/protocol/member/procedures.ts";
 import type { ReplicatedLimits } from "../../../runtime/protocol/replicated/limits.ts";
 import { type AppliedEntry, ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
+import type { Session } from "../../../runtime/protocol/replicated/session.ts";
+import { MemberShell, type Settle } from "../member-shell.ts";
 import { check } from "../violation.ts";
 import { type Code, type Doings, Ledger } from "./ledger.ts";
 import {
@@ -36,11 +36,13 @@ export interface Surroundings {
   keep(member: ReleaseMember, snapshot: Snapshot | undefined): void;
   /** Checks that a leader may ask this member to take over. */
   invited(leader: ReleaseMember, memberId: string): void;
+  /** Checks that all members have agreed to format 3. */
+  beganFormat3(): void;
   count(what: string): void;
   note(text: () => string): void;
 }
 
-/** One process of a member: a shell of the real core, with one release of the application. It checks all that the core does. */
+/** One process of a member, with one release of the application and an engine that never fails. It checks all that the core does. */
 export class ReleaseMember {
   readonly memberId: string;
   readonly code: Code;
@@ -58,7 +60,7 @@ export class ReleaseMember {
   readonly #world: Surroundings;
   /** The requests that the engine has not performed yet. */
   readonly #requests: (() => void)[] = [];
-  readonly #calls: ((outcome: Outcome) => void)[] = [];
+  readonly #shell: MemberShell;
   /** Stands for the term in which the engine lets this member lead. */
   #term: object | undefined;
   #isRefusing = false;
@@ -81,7 +83,18 @@ export class ReleaseMember {
     this.code = code;
     this.ledger = new Ledger(code);
     this.replicated = new ReplicatedState(this.ledger, world.limits);
-    this.core = new MemberCore({
+    const host = {
+      now: () => world.nowMs,
+      request: (request: MemberRequest, settle: Settle) => {
+        const finish = this.#begin(request);
+        this.#requests.push(() => {
+          const outcome = finish();
+          if (this.isUp) settle(outcome);
+        });
+      },
+      perform: (effect: MemberEffect) => this.#perform(effect),
+    };
+    this.#shell = new MemberShell(host, {
       replicated: this.replicated,
       stateMachine: this.ledger,
       versions: code,
@@ -92,16 +105,11 @@ export class ReleaseMember {
         invites: true,
         hasFollowerBarrier: true,
       },
-      clocks: () => [world.nowMs, world.nowMs],
-      newEpoch: () => 1,
-      limits,
       logFormatMax: code.formatMax,
       snapshotEntries: world.snapshotEntries,
-      snapshotBytes: limits.snapshotBytes,
-      snapshotStretchMax: 1,
-      snapshotAtStop: true,
       acceptDivergence,
     });
+    this.core = this.#shell.core;
     if (from === undefined) return;
     this.isUp = from.facts.version <= code.version;
     if (!this.isUp) return;
@@ -114,12 +122,13 @@ export class ReleaseMember {
   }
 
   step(event: MemberEvent): void {
-    if (this.isUp) this.#perform(this.core.step(event, this.#world.nowMs));
+    if (this.isUp) this.#shell.step(event);
   }
 
   call(call: MemberCall, answered: (outcome: Outcome) => void = () => {}): void {
     const isEarly = call.type !== "start" && call.type !== "query" && this.core.phase === "starting";
-    const callId = this.#calls.push((outcome) => {
+    if (!this.isUp) return;
+    this.#shell.call(call, (outcome) => {
       check(
         !isEarly || "error" in outcome,
         "ready first",
@@ -127,7 +136,6 @@ export class ReleaseMember {
       );
       answered(outcome);
     });
-    this.step({ type: "call", callId, call });
   }
 
   /** Offers a query, as the member's gateway does. */
@@ -148,7 +156,7 @@ export class ReleaseMember {
 
   /** Lets the engine do all that the core has asked for, and rings its timer. */
   work(): void {
-    if ((this.core.nextDeadline ?? Number.POSITIVE_INFINITY) <= this.#world.nowMs) this.step({ type: "deadline" });
+    if (this.isUp) this.#shell.ring();
     while (this.isUp && this.#requests.length > 0) this.#requests.shift()?.();
   }
 
@@ -167,7 +175,7 @@ export class ReleaseMember {
       () => `${this.memberId} leaves ${this.#unsaved} entries without a snapshot`,
     );
     const last = this.outcomes.at(-1);
-    const isChecked = !wasServing || last?.format !== 2 || last.index <= store.facts.checkedIndex;
+    const isChecked = !wasServing || (last?.format ?? 1) === 1 || (last?.index ?? 0) <= store.facts.checkedIndex;
     check(isChecked, "clean shutdown", () => `${this.memberId} leaves entry ${last?.index} without a check`);
   }
 
@@ -177,7 +185,7 @@ export class ReleaseMember {
       const index = this.replicated.appliedIndex + 1;
       const stored = this.#world.store.entry(index);
       if (stored === undefined) return;
-      this.#apply(readLogEntry({ index, term: 1, payload: stored.bytes }), stored);
+      this.#apply(index, stored);
     }
   }
 
@@ -186,16 +194,10 @@ export class ReleaseMember {
     return this.facts.version >= this.code.oldestVersion;
   }
 
-  #perform(effects: readonly MemberEffect[]): void {
-    for (const effect of effects) {
-      if (effect.type === "request") {
-        const finish = this.#begin(effect.request);
-        this.#requests.push(() => this.step({ type: "settled", requestId: effect.requestId, outcome: finish() }));
-      } else if (effect.type === "answer") this.#calls[effect.callId - 1]?.(effect.outcome);
-      else if (effect.type === "refuse" || effect.type === "stopped") this.isUp = false;
-      else if (effect.type === "told" && effect.event.type === "leadership")
-        this.#told(effect.event.leadership.role === "leader");
-    }
+  #perform(effect: MemberEffect): void {
+    if (effect.type === "refuse" || effect.type === "stopped") this.isUp = false;
+    else if (effect.type === "told" && effect.event.type === "leadership")
+      this.#told(effect.event.leadership.role === "leader");
   }
 
   #told(isLeader: boolean): void {
@@ -204,6 +206,9 @@ export class ReleaseMember {
     this.isServing = isLeader;
     check(!isLeader || !(facts.owesEnd || facts.isRetired || lacksVersion || this.#hasAccepted), "ready first", () => {
       return `${memberId} serves clients with ${JSON.stringify(facts)}`;
+    });
+    check(!isLeader || facts.format <= Math.max(this.code.formatMax, 2), "ready first", () => {
+      return `${memberId} serves in format 3, and has logFormatMax`;
     });
     check(!isLeader || !this.#isWrong, "wrong state kept apart", () => `${memberId} has diverged, and serves`);
   }
@@ -219,8 +224,9 @@ export class ReleaseMember {
     switch (request.type) {
       case "append":
         return asLeader(() => {
-          const { version } = store.facts;
+          const { version, format } = store.facts;
           store.append(request.entry, request.format, appliedIndex, outcomes);
+          if (format < 3 && store.facts.format === 3 && appliedIndex > 0) this.#world.beganFormat3();
           this.#world.note(() => `entry ${store.lastIndex} of ${memberId}: ${JSON.stringify(request, short)}`);
           const isMigration = appliedIndex > 0 && store.facts.version !== version;
           check(
@@ -269,16 +275,28 @@ export class ReleaseMember {
     return { index: replicated.appliedIndex, replicated: chunk, application: this.ledger.state, outcomes, facts };
   }
 
-  #apply(entry: AppliedEntry, stored: StoredEntry): void {
+  #apply(index: number, stored: StoredEntry): void {
+    const before = {
+      sessions: [...this.replicated.sessions.values()].map((session) => ({
+        session,
+        lastId: session.lastServerRequestId,
+      })),
+      doings: this.ledger.begin(stored.facts),
+      divergedBefore: this.core.divergedIndex,
+    };
+    let isIdle = false;
+    this.#shell.apply(index, stored.bytes, (entry, effects) => {
+      this.#checkEntry(entry, stored, effects, before);
+      isIdle = this.#requests.length === 0 && this.isServing && this.core.phase === "serving" && !this.#isRefusing;
+    });
+    const isShort = !isIdle || this.#unsaved < this.#world.snapshotEntries;
+    check(isShort, "short log", () => `${this.memberId} takes no snapshot`);
+  }
+
+  #checkEntry(entry: AppliedEntry, stored: StoredEntry, effects: readonly MemberEffect[], before: BeforeEntry): void {
     const { replicated, core } = this;
     const { facts } = stored;
-    const sessions = [...replicated.sessions.values()].map((session) => ({
-      session,
-      lastId: session.lastServerRequestId,
-    }));
-    const doings = this.ledger.begin(facts);
-    const divergedBefore = core.divergedIndex;
-    const effects = core.step({ type: "entry", entry, byteLength: stored.bytes.length }, this.#world.nowMs);
+    const { sessions, doings, divergedBefore } = before;
     this.#hasAccepted ||= effects.some(
       (effect) => effect.type === "report" && effect.report.type === "divergenceAccepted",
     );
@@ -306,13 +324,6 @@ export class ReleaseMember {
       if (entry.records.length > 0) this.#unsaved += 1;
       this.#checkState();
     }
-    const isIdle = this.#requests.length === 0 && this.isServing && core.phase === "serving" && !this.#isRefusing;
-    this.#perform(effects);
-    check(
-      !isIdle || this.#unsaved < this.#world.snapshotEntries,
-      "short log",
-      () => `${this.memberId} takes no snapshot`,
-    );
   }
 
   /** Compares the core's decision about an entry with what the applications have seen. */
@@ -379,6 +390,12 @@ export class ReleaseMember {
       check(isKnown, "divergence found", () => `${at} has forgotten the outcome of entry ${index}, which has no check`);
     }
   }
+}
+
+interface BeforeEntry {
+  readonly sessions: readonly { readonly session: Session; readonly lastId: number }[];
+  readonly doings: Doings;
+  readonly divergedBefore: number | undefined;
 }
 
 function short(key: string, value: unknown): unknown {

@@ -1,5 +1,5 @@
-import { encodeLogMessage } from "../../../generated/log/codec.ts";
 import type { LogEntry } from "../../../generated/log/messages.ts";
+import { encodeEntry } from "../../../runtime/protocol/replicated/entry-format.ts";
 import type { LogFormat } from "../../../runtime/protocol/replicated/service-state.ts";
 import type { LedgerState } from "./ledger.ts";
 
@@ -59,17 +59,18 @@ export class Store {
 
   /** `appliedIndex` and `answered`: how far the leader has applied the log, and with which outcomes. */
   append(entry: LogEntry, format: LogFormat, appliedIndex: number, answered: Outcomes): void {
-    let facts: Facts = { ...this.facts, format: this.facts.format === 2 ? 2 : format };
+    let facts: Facts = { ...this.facts, format: this.facts.format > 1 ? this.facts.format : format === 1 ? 1 : 2 };
     if (entry.check !== undefined) facts = { ...facts, checkedIndex: Math.max(facts.checkedIndex, appliedIndex) };
     for (const record of entry.service ?? []) {
       if (record.type === "Version") facts = { ...facts, version: record.version };
+      else if (record.type === "Format") facts = { ...facts, format: record.format as LogFormat };
       else if (record.type === "Retire") facts = { ...facts, isRetired: true };
       else if (record.type === "EndSessions") facts = { ...facts, owesEnd: false };
       else if (record.type === "Restoring") facts = { ...facts, isRestoring: true };
     }
     this.facts = facts;
     this.lastIndex += 1;
-    const bytes = encodeLogMessage(entry, format);
+    const bytes = encodeEntry(entry, format);
     this.#entries.set(this.lastIndex, { bytes, facts, answered });
   }
 }

@@ -1,6 +1,7 @@
-import { decodeSnapshotMessage, encodeSnapshotMessage } from "../../../generated/log/codec.ts";
+import { decodeSnapshotMessage } from "../../../generated/log/codec.ts";
 import type { LogRecord } from "../../../generated/log/messages.ts";
 import { readNotes, wantedIndex } from "../../../runtime/protocol/member/note-board.ts";
+import { encodeChunk } from "../../../runtime/protocol/replicated/entry-format.ts";
 import { limits, type ReplicatedLimits } from "../../../runtime/protocol/replicated/limits.ts";
 import { restoredHead } from "../../../runtime/server/backup/restored-head.ts";
 import type { Chance } from "../../shared/chance.ts";
@@ -39,12 +40,17 @@ export class ReleaseWorld implements Surroundings {
   #given = { lastId: 0, lastWorkId: 0 };
   #lastNumber = 0;
   readonly #usesFollowers: boolean;
+  readonly #hasFormat3: boolean;
+  /** The members that have run code with format 3 since an upgrade was called that has not been answered. */
+  readonly #withFormat3 = new Set<string>();
+  #openUpgrades = 0;
   /** For each leader that moves its leadership: the processes at the call, and those that were down or had diverged. */
   readonly #moves = new Map<ReleaseMember, { readonly all: ReleaseMember[]; readonly unfit: ReleaseMember[] }>();
 
-  /** `usesFollowers`: whether followers get queries and invitations to lead. */
-  constructor(chance: Chance, { count, note }: Observer, usesFollowers = false) {
-    this.#usesFollowers = usesFollowers;
+  /** `extra`: whether followers get queries and invitations to lead, or most releases have format 3. */
+  constructor(chance: Chance, { count, note }: Observer, extra?: "followers" | "format 3") {
+    this.#usesFollowers = extra === "followers";
+    this.#hasFormat3 = extra === "format 3";
     this.#chance = chance;
     this.count = count;
     this.note = note;
@@ -190,8 +196,11 @@ export class ReleaseWorld implements Surroundings {
     const able = new Set<string>();
     const upgrade = { version, able };
     this.#upgrade = upgrade;
+    if (this.#openUpgrades++ === 0) this.#withFormat3.clear();
     this.#noteAble();
-    leader.call({ type: "upgrade", version, timeoutMs: 30 * STEP_MS, acceptsLoss: false }, (outcome) => {
+    const logFormat = this.#hasFormat3 ? this.#chance.oneOf<2 | undefined>(undefined, undefined, 2) : undefined;
+    leader.call({ type: "upgrade", version, timeoutMs: 30 * STEP_MS, acceptsLoss: false, logFormat }, (outcome) => {
+      this.#openUpgrades -= 1;
       const kind = format === 1 ? "upgrade to format 2" : version < from ? "upgrade back" : "upgrade";
       this.count("error" in outcome ? "upgrade refused" : kind);
       const isAgreed = "error" in outcome || this.#upgrade !== upgrade || able.size === this.memberIds.length;
@@ -199,9 +208,16 @@ export class ReleaseWorld implements Surroundings {
     });
   }
 
+  beganFormat3(): void {
+    this.count("upgrade to format 3");
+    const able = [...this.#withFormat3];
+    check(able.length === this.memberIds.length, "upgrade agreed", () => `format 3 begins, and only [${able}] have it`);
+  }
+
   #noteAble(): void {
     const version = this.#upgrade?.version ?? 0;
     for (const { memberId, isUp, code } of this.#members) {
+      if (isUp && code.formatMax > 2) this.#withFormat3.add(memberId);
       if (isUp && code.formatMax > 1 && code.oldestVersion <= version && version <= code.version)
         this.#upgrade?.able.add(memberId);
     }
@@ -266,7 +282,7 @@ export class ReleaseWorld implements Surroundings {
         ? chance.pick(newest === this.store.facts.version ? flaws : MIGRATING_FLAWS)
         : undefined,
       refusal: chance.oneOf("no", "refused"),
-      formatMax: mayBeOld && chance.happens(0.3) ? 1 : 2,
+      formatMax: mayBeOld && chance.happens(0.3) ? 1 : this.#hasFormat3 && chance.happens(0.8) ? 3 : 2,
     };
   }
 
@@ -315,9 +331,10 @@ export class ReleaseWorld implements Surroundings {
     check(start?.type === "Start", "no fault of ours", () => "a restored snapshot has no start");
     const index = start.appliedIndex;
     const rest = records.filter((record) => record !== service);
-    const replicated = encodeSnapshotMessage({ type: "SnapshotChunk", records: [...head, ...rest] }, 2);
+    const replicated = encodeChunk([...head, ...rest], 2);
     const loss = keepSessions ? {} : { owesEnd: true, lost: this.#given };
-    const facts = { ...backup.facts, ...loss, format: 2, isRetired: false, checkedIndex: index } as const;
+    const format = backup.facts.format === 3 ? 3 : 2;
+    const facts = { ...backup.facts, ...loss, format, isRetired: false, checkedIndex: index } as const;
     const restored = { ...backup, index, replicated, facts };
     this.note(() => `a new store begins with entry ${index}`);
     this.store = new Store(restored);

@@ -1,5 +1,9 @@
-import type { LogRecord } from "../../../generated/log/messages.ts";
-import type { ReplicatedState, StateEffect } from "../../../runtime/protocol/replicated/replicated-state.ts";
+import type { EndAttempt, LogRecord } from "../../../generated/log/messages.ts";
+import type {
+  AppliedEntry,
+  ReplicatedState,
+  StateEffect,
+} from "../../../runtime/protocol/replicated/replicated-state.ts";
 import type { AttemptEnded } from "../../../runtime/protocol/replicated/state-effect.ts";
 import { askedWorkMax } from "../../../runtime/protocol/shared/negotiation.ts";
 import { check } from "../violation.ts";
@@ -17,6 +21,9 @@ interface Entry {
   readonly atUnixMs: number;
   readonly records: readonly LogRecord[];
   readonly effects: readonly StateEffect[];
+  /** The attempts that the leader ends; `undefined` in format 2, where time limits end them. */
+  readonly ends: readonly EndAttempt[] | undefined;
+  readonly changesFormat: boolean;
 }
 
 /** Checks that attempts begin and end only for a reason, at the right times, and that they are counted. */
@@ -42,13 +49,10 @@ export class Attempts {
   }
 
   /** `open`: the jobs that are left after the entry. */
-  committed(
-    atUnixMs: number,
-    records: readonly LogRecord[],
-    effects: readonly StateEffect[],
-    open: ReadonlyMap<number, OpenJob>,
-  ): void {
-    const entry = { atUnixMs, records, effects };
+  committed(logged: AppliedEntry, effects: readonly StateEffect[], open: ReadonlyMap<number, OpenJob>): void {
+    const { proposedAt: atUnixMs, records, decisions, service = [] } = logged;
+    const ends = this.#replicated.service.format > 2 ? (decisions?.ends ?? []) : undefined;
+    const entry = { atUnixMs, records, effects, ends, changesFormat: service.some(({ type }) => type === "Format") };
     for (const record of records) {
       const workMax = record.type === "CreateSession" ? askedWorkMax(record.capabilities) : undefined;
       if (workMax !== undefined) this.#workMax.set(record.sessionId, workMax);
@@ -90,7 +94,9 @@ export class Attempts {
     check(progress?.running !== undefined && attempt === progress.failures + 1, "attempts", told);
     const { job, running } = progress;
     const reports = reportsOn(workId, progress, entry);
-    const isOver = entry.atUnixMs >= running.endsAtUnixMs || (!running.isTaken && endOf(running, entry) !== undefined);
+    const isLate =
+      entry.ends?.some((end) => end.workId === workId && end.counts) ?? entry.atUnixMs >= running.endsAtUnixMs;
+    const isOver = isLate || (!running.isTaken && endOf(running, entry) !== undefined);
     const hasReason = reports.includes("Done") || (outcome !== "done" && (reports.includes("Failed") || isOver));
     check(
       hasReason && (outcome === "done" || (outcome === "failed") === (attempt === job.attemptsMax)),
@@ -110,17 +116,21 @@ export class Attempts {
       this.#returned(workId, progress, entry);
       return;
     }
-    const mayLag = this.#replicated.limits.inForce.deadlinesPerEntryMax < this.#progress.size + entry.effects.length;
+    const mayLag =
+      entry.ends !== undefined ||
+      entry.changesFormat ||
+      this.#replicated.limits.inForce.deadlinesPerEntryMax < this.#progress.size + entry.effects.length;
     const isOver =
       (entry.atUnixMs >= running.endsAtUnixMs && !mayLag) || (!running.isTaken && endOf(running, entry) !== undefined);
     check(!isOver, "attempts", () => `work ${workId} runs beyond its time limit or its session`);
   }
 
-  /** An attempt has ended without being counted. Only its worker can say that it has not begun. */
+  /** An attempt has ended without being counted. Only its worker, or in format 3 the leader, can say that it has not begun. */
   #returned(workId: number, progress: Progress, entry: Entry): void {
     const { running } = progress;
     const isClosed = running?.isTaken === false && endOf(running, entry) === "ClientShutdown";
-    check(isClosed || reportsOn(workId, progress, entry).includes("Returned"), "attempts", () => {
+    const isTakenBack = entry.changesFormat || entry.ends?.some((end) => end.workId === workId && !end.counts) === true;
+    check(isClosed || isTakenBack || reportsOn(workId, progress, entry).includes("Returned"), "attempts", () => {
       return `an attempt at work ${workId} has ended, and is not counted`;
     });
     this.#world.count("piece returned");

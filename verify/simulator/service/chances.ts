@@ -20,7 +20,7 @@ interface Begun {
   isTold: boolean;
 }
 
-/** Checks that an attempt without a report counts only if it had a chance. */
+/** Checks that an attempt without a report counts only if it had a chance, in format 2. `DecisionChecks` does so in format 3. */
 export class Chances {
   readonly #replicated: ReplicatedState;
   readonly #world: World;
@@ -50,6 +50,10 @@ export class Chances {
     if (epoch !== this.#last.epoch) this.#outageUnixMs = this.#last.atUnixMs;
     this.#last = { epoch, atUnixMs };
     this.#timersAfter.set(index, this.#replicated.nextTimerUnixMs);
+    if (this.#replicated.service.format > 2) {
+      this.#begun.clear();
+      return;
+    }
     for (const effect of effects) {
       if (effect.type === "assigned") {
         const { workId, endsAtUnixMs } = effect.attempt;

@@ -1,7 +1,11 @@
 import { encodeClientMessage } from "../../../generated/protocol/codec.ts";
 import type { ClientMessage, ServerMessage, WorkOutcome, WorkRequest } from "../../../generated/protocol/messages.ts";
 import { Call, type CallExtras } from "../../../runtime/protocol/client/call.ts";
-import type { ClientEffect, ClientEvent } from "../../../runtime/protocol/client/client-events.ts";
+import type {
+  ClientEffect,
+  ClientEvent,
+  ClientSessionOptions,
+} from "../../../runtime/protocol/client/client-events.ts";
 import { ClientSession } from "../../../runtime/protocol/client/client-session.ts";
 import { GatewayWork } from "../../../runtime/protocol/client/gateway-work.ts";
 import { recallNotice } from "../../../runtime/protocol/shared/work-notices.ts";
@@ -33,9 +37,11 @@ export class ServiceClient extends SessionProcess {
   readonly #taken = new Set<string>();
   readonly #renews: boolean;
   #workMax: number | undefined;
+  /** The session that the next process continues. */
+  #saved: ClientSessionOptions["resumed"];
 
   constructor(world: ServiceWorld, name: string, role: Role, publicKey: string | undefined, clock: SkewedClock) {
-    super(world, name, 3, { address: "10.0.0.1", publicKey }, clock);
+    super(world, name, world.protocolVersion(), { address: "10.0.0.1", publicKey }, clock);
     this.role = role;
     this.#renews = world.chance.happens(0.7);
     this.#boot();
@@ -84,12 +90,12 @@ export class ServiceClient extends SessionProcess {
 
   #boot(): void {
     const { profile, chance } = this.world;
-    this.#workMax = this.role === "worker" ? chance.oneOf(1, 2, 8) : undefined;
+    if (this.#saved === undefined) this.#workMax = this.role === "worker" ? chance.oneOf(1, 2, 8) : undefined;
     for (const all of [this.watchers, this.#open, this.#running, this.#taken]) all.clear();
     this.core = new ClientSession({
       members: this.world.addresses,
-      capabilities: { [this.role === "worker" ? "Job" : this.role]: "1" },
-      protocolVersionMax: 3,
+      capabilities: this.role === "worker" ? { Job: "1", Chore: "1" } : { [this.role]: "1" },
+      protocolVersionMax: this.versionMax,
       sessionTimeoutMs: profile.askedSessionTimeoutMs,
       keepAliveIntervalMs: undefined,
       connectionTimeoutMs: profile.connectionTimeoutMs,
@@ -99,6 +105,8 @@ export class ServiceClient extends SessionProcess {
       newNonce: () => BigInt(this.world.newId()),
       isAddress: () => true,
       renewSession: this.#renews,
+      resumed: this.#saved,
+      savesSession: this.role === "worker" && this.world.workersSaveSessions === true,
       asksForLeader: true,
       workMax: this.#workMax,
       takesNotices: this.role === "gateway",
@@ -195,6 +203,7 @@ export class ServiceClient extends SessionProcess {
     if (this.role === "gateway") {
       const other = chance.pick(clients.filter(({ role }) => role === "gateway"));
       const given = chance.happens(0.2) ? ({ type: "Returned" } as const) : outcome;
+      if (!ends || given.type !== "Returned") this.world.started?.(workId);
       if (ends) other.after(durationMs, () => other.#request({ type: "FinishWork", workId, attempt, outcome: given }));
       return;
     }
@@ -203,6 +212,7 @@ export class ServiceClient extends SessionProcess {
       return `${this.name} starts work ${workId} beside ${[...this.#running].map((other) => other.workId)}`;
     });
     this.#running.add(request);
+    this.world.started?.(workId);
     this.after(durationMs, () => {
       if (behaviour === "Kills" && this.#running.has(request)) this.world.kill(this);
       else if (ends && this.#running.delete(request)) this.step({ type: "workEnded", request, outcome });
@@ -226,6 +236,7 @@ export class ServiceClient extends SessionProcess {
       return `${this.name} is over, and leaves calls, watches or handlers without an end`;
     });
     this.isUp = false;
+    this.#saved = undefined;
     this.world.after(this.world.chance.around(100), () => this.world.revive(this));
   }
 
@@ -263,6 +274,10 @@ export class ServiceClient extends SessionProcess {
         return;
       case "stopWork":
         this.#running.delete(effect.request);
+        return;
+      case "save":
+        this.#saved = effect.session;
+        this.after(0, () => this.step({ type: "saved" }));
         return;
       case "report":
         this.world.note(() => `${this.name}: ${JSON.stringify(effect.status)}`);

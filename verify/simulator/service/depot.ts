@@ -24,7 +24,8 @@ export function stateOf({ digest }: SimulatedApplication, replicated: Replicated
   const attempts = [...replicated.sessions.keys()].map((sessionId) =>
     replicated.attemptsOf(sessionId).map(({ workId, attempt, endsAtUnixMs }) => [workId, attempt, endsAtUnixMs]),
   );
-  return JSON.stringify([digest, timers, keys, [...work], workFailed, attempts, replicated.nextDeadlineUnixMs]);
+  const jobs = [[...work].sort(), workFailed, attempts, [...replicated.work.rates.snapshot()]];
+  return JSON.stringify([digest, timers, keys, jobs, replicated.nextDeadlineUnixMs]);
 }
 
 const ALL_ITEMS = encodeQueryMessage({ type: "GetPage", from: 0, limit: SLOTS, reverse: false }, 1);

@@ -48,6 +48,7 @@ types:
           timeoutMs: Millis
           retryAfterMs: Millis
           attemptsMax: Count
+          isChore: { type: bool?, doc: "Whether the job has the type Chore." }
       CancelJob: { tag: 6, doc: "Cancels work.", fields: { workId: Count } }
       Tell: { tag: 7, doc: "Sends the session a server request." }
 
@@ -119,6 +120,7 @@ messages:
 
   work:
     Job: { tag: 1, doc: "Ends with a change of a slot.", fields: { slot: Slot, behaviour: Behaviour } }
+    Chore: { tag: 2, doc: "Competes with Job for the slots of workers.", fields: { slot: Slot, behaviour: Behaviour } }
 
   workResult:
     JobDone: { tag: 1, doc: "Names the attempt that the worker was given.", fields: { attempt: Count } }
@@ -133,3 +135,4 @@ flows:
   mine: { ask: GetMine, answer: [Items] }
   size: { ask: GetSize, answer: [Size] }
   job: { ask: Job, answer: [JobDone] }
+  chore: { ask: Chore, answer: [JobDone] }

@@ -1,6 +1,17 @@
-import type { Handlers, ServiceCommandContext } from "../../../runtime/service/index.ts";
-import type { Step } from "./generated/messages.ts";
+import type { Handlers, ServiceCommandContext, WorkHandler } from "../../../runtime/service/index.ts";
+import type { JobDone, Step, WorkMessage } from "./generated/messages.ts";
 import type { Types } from "./generated/service.ts";
+
+type JobHandler = WorkHandler<Types, { readonly ask: WorkMessage; readonly answer: JobDone }>;
+
+/** How the jobs of both types end. */
+export const ending: JobHandler = {
+  done({ slot, behaviour }, _, { tables, attempt, session }) {
+    tables.items.put({ slot, colour: attempt % COLOURS, owner: session.owner ?? "" });
+    if (behaviour === "Rejected" && attempt === 1) throw new Error("the result is rejected");
+  },
+  failed: ({ slot }, _, { tables }) => tables.items.delete(slot),
+};
 
 /** The behaviour of the depot. Members run it on real tables, and `PlainState` runs it on maps. */
 export const handlers: Handlers<Types> = {
@@ -40,15 +51,7 @@ export const handlers: Handlers<Types> = {
       if (slot === 3) throw new Error("the timer fails");
     },
   },
-  work: {
-    Job: {
-      done({ slot, behaviour }, _, { tables, attempt, session }) {
-        tables.items.put({ slot, colour: attempt % COLOURS, owner: session.owner ?? "" });
-        if (behaviour === "Rejected" && attempt === 1) throw new Error("the result is rejected");
-      },
-      failed: ({ slot }, _, { tables }) => tables.items.delete(slot),
-    },
-  },
+  work: { Job: ending, Chore: ending },
 };
 
 /** Few slots and colours make commands, timers and watches meet. A slot has one digit, so timers sort by it. */
@@ -67,8 +70,8 @@ function take(step: Step, context: ServiceCommandContext<Types>): unknown {
     case "CancelTimer":
       return timers.ripen.cancel(step.slot);
     case "AddJob": {
-      const { type: _, slot, behaviour, ...options } = step;
-      return work.add({ type: "Job", slot, behaviour }, options);
+      const { type: _, slot, behaviour, isChore, ...options } = step;
+      return work.add({ type: isChore ? "Chore" : "Job", slot, behaviour }, options);
     }
     case "CancelJob":
       return work.cancel(step.workId);

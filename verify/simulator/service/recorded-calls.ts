@@ -1,7 +1,7 @@
 import type { Handlers, ServiceContext } from "../../../runtime/service/index.ts";
 import type { ResultMessage } from "./generated/messages.ts";
 import type { Types } from "./generated/service.ts";
-import { handlers } from "./handlers.ts";
+import { ending, handlers } from "./handlers.ts";
 import type { Actions } from "./plain-state.ts";
 
 /** One call of a handler by the real core. `again` repeats it with other tables, timers and work. */
@@ -25,7 +25,21 @@ export type RecordedCall = { readonly context: ServiceContext<Types> } & (
 
 /** The depot's handlers, which also add each of their calls to a list. */
 export function recording(calls: RecordedCall[]): Handlers<Types> {
-  const { commands, queries, timers, work } = handlers;
+  const { commands, queries, timers } = handlers;
+  const recordedEnding: typeof ending = {
+    done(job, result, context) {
+      const { workId, attempt } = context;
+      const again = (actions: Actions) => ending.done(job, result, { ...context, ...actions });
+      calls.push({ type: "done", context, workId, attempt, reported: result.attempt, again });
+      again(context);
+    },
+    failed(job, problem, context) {
+      const { workId, attempt } = context;
+      const again = (actions: Actions) => ending.failed(job, problem, { ...context, ...actions });
+      calls.push({ type: "failed", context, workId, attempt, again });
+      again(context);
+    },
+  };
   return {
     queries,
     commands: {
@@ -43,21 +57,6 @@ export function recording(calls: RecordedCall[]): Handlers<Types> {
         again(context);
       },
     },
-    work: {
-      Job: {
-        done(job, result, context) {
-          const { workId, attempt } = context;
-          const again = (actions: Actions) => work.Job.done(job, result, { ...context, ...actions });
-          calls.push({ type: "done", context, workId, attempt, reported: result.attempt, again });
-          again(context);
-        },
-        failed(job, problem, context) {
-          const { workId, attempt } = context;
-          const again = (actions: Actions) => work.Job.failed(job, problem, { ...context, ...actions });
-          calls.push({ type: "failed", context, workId, attempt, again });
-          again(context);
-        },
-      },
-    },
+    work: { Job: recordedEnding, Chore: recordedEnding },
   };
 }

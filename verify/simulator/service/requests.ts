@@ -19,7 +19,7 @@ export class Requests {
     const key = chance.happens(0.4) ? `k${chance.below(chance.oneOf(4, 100))}` : "";
     const known = this.#keyed.get(key);
     if (known !== undefined && chance.happens(0.7)) return { ...known, owner };
-    const steps = Array.from({ length: 1 + chance.below(3) }, () => this.#step());
+    const steps = this.steps();
     const ending = chance.happens(0.75) ? "Keep" : chance.oneOf<Ending>("Refuse", "Refuse", "Throw", "Overflow");
     const command = { type: "Change", owner, key, steps, ending } as const;
     if (key !== "") this.#keyed.set(key, command);
@@ -35,6 +35,10 @@ export class Requests {
     }
     const mine = { type: "GetMine", slot: 0 } as const;
     return chance.oneOf<QueryMessage>({ type: "GetItem", slot: chance.below(SLOTS) }, { type: "GetSize" }, mine, mine);
+  }
+
+  protected steps(): readonly Step[] {
+    return Array.from({ length: 1 + this.#chance.below(3) }, () => this.#step());
   }
 
   #step(): Step {

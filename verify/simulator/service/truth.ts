@@ -1,6 +1,10 @@
 import type { LogRecord } from "../../../generated/log/messages.ts";
 import { readLogEntry } from "../../../runtime/engine/log-reading.ts";
-import { ReplicatedState, type StateEffect } from "../../../runtime/protocol/replicated/replicated-state.ts";
+import {
+  type AppliedEntry,
+  ReplicatedState,
+  type StateEffect,
+} from "../../../runtime/protocol/replicated/replicated-state.ts";
 import { check } from "../violation.ts";
 import type { SessionTruth, World } from "../world.ts";
 import { Attempts } from "./attempts.ts";
@@ -47,6 +51,8 @@ export class ServiceTruth implements SessionTruth {
   readonly depot: Depot;
   readonly replicated: ReplicatedState;
   readonly chances: Chances;
+  /** For further checks of each entry. */
+  onEntry: ((entry: AppliedEntry, effects: readonly StateEffect[]) => void) | undefined;
   readonly #world: World;
   readonly #calls: RecordedCall[] = [];
   readonly #attempts: Attempts;
@@ -83,8 +89,10 @@ export class ServiceTruth implements SessionTruth {
     const expired = records.filter((record) => this.#record(record, entry)).map(({ sessionId }) => sessionId);
     this.#endWork();
     check(this.#calls.length === 0, "handlers obeyed", () => `entry ${index} calls a handler without a reason`);
-    if (passesDeadlines) this.#attempts.committed(atUnixMs, records, effects, this.#state.jobs);
+    const changesFormat = logged.service?.some(({ type }) => type === "Format") === true;
+    if (passesDeadlines || changesFormat) this.#attempts.committed(logged, effects, this.#state.jobs);
     this.chances.committed(logged, effects);
+    this.onEntry?.(logged, effects);
     this.#compare(index);
     this.states.push(this.#state);
     this.memberStates.push(stateOf(this.depot, this.replicated));
@@ -224,9 +232,12 @@ export class ServiceTruth implements SessionTruth {
   #compare(index: number): void {
     const state = this.#state;
     const { timers, work } = this.replicated.figures;
-    const { delayed = 0, waiting = 0, running = 0 } = work.get("Job") ?? {};
+    const jobCount = [...work.values()].reduce(
+      (sum, { delayed, waiting, running }) => sum + delayed + waiting + running,
+      0,
+    );
     const sessions = [...this.replicated.sessions.values()];
-    const real = [this.depot.digest, delayed + waiting + running, ...sessions.map((each) => each.lastServerRequestId)];
+    const real = [this.depot.digest, jobCount, ...sessions.map((each) => each.lastServerRequestId)];
     const rows = JSON.stringify(state.answer({ type: "GetPage", from: 0, limit: SLOTS, reverse: false }, ""));
     const plain = [rows, state.jobs.size, ...sessions.map(({ sessionId }) => state.sent.get(sessionId) ?? 0)];
     check(real.join() === plain.join(), "handlers obeyed", () => {

@@ -1,3 +1,5 @@
+import type { ServiceRecord } from "../../../generated/log/messages.ts";
+import type { ProtocolVersion } from "../../../generated/protocol/codec.ts";
 import { decodeTablesMessage } from "../../../generated/tables/codec.ts";
 import { Chance } from "../../shared/chance.ts";
 import type { MemberProcess } from "../member-process.ts";
@@ -17,18 +19,41 @@ export class ServiceWorld extends World {
   readonly clients: ServiceClient[] = [];
   readonly truth: ServiceTruth = new ServiceTruth(this);
   readonly calls: CallChecks = new CallChecks(this.truth);
-  readonly requests: Requests = new Requests(this.chance, () => this.truth.present.lastWorkId);
-  readonly checks: MemberChecks = {
+  requests: Requests = new Requests(this.chance, () => this.truth.present.lastWorkId);
+  checks: MemberChecks = {
     said: (_member, _link, message) => this.truth.chances.said(message),
     applied: (member, index) => this.#agrees(member, index),
     loaded: (member, index) => this.#agrees(member, index),
   };
 
-  constructor(seed: number, trace?: (line: string) => void) {
+  constructor(
+    seed: number,
+    trace?: (line: string) => void,
+    drawProfile: typeof drawServiceProfile = drawServiceProfile,
+  ) {
     const chance = new Chance(seed ^ SERVICE);
-    super(chance, drawServiceProfile(chance), trace);
+    super(chance, drawProfile(chance), trace);
+  }
+
+  override run(): Promise<void> {
     // Code with only version 1 has begun the log.
-    this.consensus.begin([{ type: "Version", version: 1 }]);
+    this.consensus.begin([...this.firstRecords(), { type: "Version", version: 1 }]);
+    return super.run();
+  }
+
+  /** Whether the next process of a worker continues its session. */
+  declare readonly workersSaveSessions?: boolean;
+
+  /** Notes that a worker has started a job. */
+  started?(workId: number): void;
+
+  /** The newest version that the next client speaks. */
+  protocolVersion(): ProtocolVersion {
+    return 3;
+  }
+
+  protected firstRecords(): readonly ServiceRecord[] {
+    return [];
   }
 
   newApplication(): Depot {

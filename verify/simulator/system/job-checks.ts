@@ -1,4 +1,5 @@
 import type { Action } from "../../../generated/tables/messages.ts";
+import type { JobPort } from "../../../runtime/protocol/replicated/job-port.ts";
 import type { JobSummary } from "../../../runtime/protocol/replicated/system-port.ts";
 import { check } from "../violation.ts";
 import type { Mail } from "./generated/messages.ts";
@@ -9,7 +10,12 @@ interface Job {
   /** Orders the jobs of a line. */
   readonly place: number;
   readonly line: string | undefined;
-  readonly letters: string[];
+  readonly letters: readonly string[];
+  readonly key: string | undefined;
+  /** The jobs that it was combined from. */
+  readonly parts: readonly Job[];
+  /** Whether it was a part of a job that was split. */
+  readonly isSplit: boolean;
   /** Whether `done` or `failed` has thrown, so that the job waits for another call and for no worker. */
   awaitsCall: boolean;
   /** Whether it was listed as failed after the last entry, or has ended an attempt since. */
@@ -18,7 +24,6 @@ interface Job {
 
 /** The jobs that have not ended, as docs/services/tables.md describes them. */
 export class JobChecks {
-  /** In the order in which they were added. */
   readonly #jobs = new Map<number, Job>();
   #lastWorkId = 0;
   /** The jobs that were retried since the last call of `done` or `failed` began. */
@@ -48,16 +53,18 @@ export class JobChecks {
   obey(action: Action, workId: number, hasApplied: boolean): void {
     const job = this.#jobs.get(workId);
     const told = () => `${action} of job ${workId} says ${hasApplied}`;
-    if (action === "Cancel") check(this.#end(workId) === hasApplied, "orders", told);
+    if (action === "Split") this.#split(workId, hasApplied);
+    else if (action === "Cancel") check(this.#end(workId) === hasApplied, "orders", told);
     else if (job !== undefined && action === "Drop" && hasApplied)
       check(job.mayHaveFailed && this.#end(workId), "orders", told);
     else if (job?.awaitsCall) check(hasApplied, "orders", told);
     else if (job === undefined && action === "Retry") check(!hasApplied, "orders", told);
   }
 
-  compare(all: readonly JobSummary[]): void {
+  /** `port` is given if the log has format 3. */
+  compare(all: readonly JobSummary[], port: JobPort | undefined): void {
     const listed = all.filter(({ state }) => state !== "handled").sort((a, b) => a.workId - b.workId);
-    const [ids, owed] = [listed.map(({ workId }) => workId), [...this.#jobs.keys()]];
+    const [ids, owed] = [listed.map(({ workId }) => workId), [...this.#jobs.keys()].sort((a, b) => a - b)];
     check(ids.join() === owed.join(), "events kept", () => `the jobs [${ids}] are listed, and [${owed}] are owed`);
     for (const { workId, state, line, piece, waitsForMigration } of listed) {
       const job = this.#jobs.get(workId) as Job;
@@ -66,14 +73,33 @@ export class JobChecks {
       const isInPlace = line === job.line && (state === "queued") !== this.#isHead(job);
       check(isInPlace && (piece as Mail).letters.join() === job.letters.join(), "lines", told);
       check(!job.awaitsCall || state === "failed" || waitsForMigration === true, "events kept", told);
+      const { key, parts = [] } = port?.keysOf(workId) ?? {};
+      const [given, right] = [
+        [{ workId, key }, ...parts],
+        [job, ...job.parts],
+      ].map((jobs) => jobs.map((one) => `${one.workId} ${one.key}`).join());
+      check(port === undefined || given === right, "job keys", () => `a worker gets the keys ${given}, not ${right}`);
       job.mayHaveFailed = state === "failed" || (job.awaitsCall && waitsForMigration === true);
     }
   }
 
-  #add({ workId, letter, line }: Noted & { type: "add" }): void {
+  #add({ workId, letter, line, key }: Noted & { type: "add" }): void {
     check(workId > this.#lastWorkId, "unique ids", () => `job ${workId} follows ${this.#lastWorkId}`);
     this.#lastWorkId = workId;
-    this.#jobs.set(workId, { workId, place: workId, line, letters: [letter], awaitsCall: false, mayHaveFailed: false });
+    const job = { workId, place: workId, line, letters: [letter], key, parts: [], isSplit: false };
+    this.#jobs.set(workId, { ...job, awaitsCall: false, mayHaveFailed: false });
+  }
+
+  #split(workId: number, hasApplied: boolean): void {
+    if (!hasApplied) return;
+    const { parts, mayHaveFailed } = this.#head(workId);
+    check(
+      parts.length > 0 && mayHaveFailed,
+      "orders",
+      () => `job ${workId} is split, and is no combined job that has failed`,
+    );
+    this.#jobs.delete(workId);
+    for (const part of parts) this.#jobs.set(part.workId, { ...part, isSplit: true });
   }
 
   #called({ type, workId, letters, isKept }: Noted & { type: "done" | "failed" }, hasSwitched: boolean): void {
@@ -107,14 +133,13 @@ export class JobChecks {
     if (job === undefined) return false;
     const [head, next, ...behind] = this.#lineOf(job);
     this.#jobs.delete(workId);
-    if (head !== job || next === undefined || behind.length === 0 || staysAlone(next.letters[0] ?? "")) return true;
-    for (const taken of behind.slice(0, COMBINE_MAX - 1)) {
-      next.letters.push(...taken.letters);
-      this.#jobs.delete(taken.workId);
-    }
-    this.#jobs.delete(next.workId);
+    if (head !== job || next === undefined || behind.length === 0) return true;
+    if (next.isSplit || staysAlone(next.letters[0] ?? "")) return true;
+    const parts = [next, ...behind.slice(0, COMBINE_MAX - 1)];
+    for (const part of parts) this.#jobs.delete(part.workId);
     this.#lastWorkId += 1;
-    this.#jobs.set(this.#lastWorkId, { ...next, workId: this.#lastWorkId });
+    const letters = parts.flatMap((part) => part.letters);
+    this.#jobs.set(this.#lastWorkId, { ...next, workId: this.#lastWorkId, letters, key: undefined, parts });
     return true;
   }
 }

@@ -1,10 +1,9 @@
 import type { LogEntry } from "../../../generated/log/messages.ts";
 import { NotLeaderError } from "../../../runtime/engine/consensus.ts";
-import { readLogEntry } from "../../../runtime/engine/log-reading.ts";
 import { limits } from "../../../runtime/protocol/member/limits.ts";
-import { MemberCore } from "../../../runtime/protocol/member/member-core.ts";
 import type {
   MemberCall,
+  MemberEffect,
   MemberEvent,
   MemberRequest,
   ZoneData,
@@ -13,7 +12,9 @@ import type { Outcome } from "../../../runtime/protocol/member/procedures.ts";
 import type { ReplicatedLimits } from "../../../runtime/protocol/replicated/limits.ts";
 import { migratorOf } from "../../../runtime/protocol/replicated/migrator.ts";
 import type { LogFormat } from "../../../runtime/protocol/replicated/service-state.ts";
+import { TestJobs } from "../../../runtime/testing/test-jobs.ts";
 import { TestMember, type TestSnapshot } from "../../../runtime/testing/test-member.ts";
+import { MemberShell, type Settle } from "../member-shell.ts";
 import { check } from "../violation.ts";
 import { Office, type Plan } from "./office.ts";
 
@@ -27,37 +28,42 @@ export interface Cluster {
   append(entry: LogEntry, format: LogFormat): void;
 }
 
-/** One process of a member: a shell of the real core, whose engine works only when the world says so. */
+/** One process of a member, whose engine works only when the world says so. In format 3 it decides about jobs as `hawser/testing` does. */
 export class Member {
   readonly state: TestMember;
   readonly #cluster: Cluster;
   readonly #office: Office;
-  readonly #core: MemberCore;
-  readonly #requests: { readonly requestId: number; readonly request: MemberRequest; readonly term: number }[] = [];
+  readonly #shell: MemberShell;
+  readonly #requests: { readonly settle: Settle; readonly request: MemberRequest; readonly term: number }[] = [];
   /** Grows with each change of the role. */
   #term = 0;
   #isLeader = false;
-  #lastCallId = 0;
+  #jobs: TestJobs | undefined;
 
   constructor(cluster: Cluster, zones: ZoneData) {
-    const never = Number.POSITIVE_INFINITY;
     this.#cluster = cluster;
     this.#office = new Office(cluster.plan);
     this.state = new TestMember(this.#office.machine, cluster.limits);
-    this.#core = new MemberCore({
+    const host = {
+      now: () => cluster.nowMs,
+      request: (request: MemberRequest, settle: Settle) =>
+        void this.#requests.push({ request, settle, term: this.#term }),
+      perform: (effect: MemberEffect) => this.#did(effect),
+    };
+    this.#shell = new MemberShell(host, {
       ...this.state,
-      memberIds: () => [],
-      engine: {},
-      clocks: () => [cluster.nowMs, cluster.nowMs],
-      zones,
-      newEpoch: () => 1,
       limits,
+      zones,
       logFormatMax: cluster.plan.isOrdered ? 3 : 2,
-      snapshotEntries: never,
-      snapshotBytes: never,
-      snapshotStretchMax: 1,
-      snapshotAtStop: false,
+      decide: (records) => this.#jobs?.decide(records),
     });
+  }
+
+  /** Whether a deadline has come, or the leader has a job to begin. */
+  get wantsEntry(): boolean {
+    const { nextDeadlineUnixMs = Number.POSITIVE_INFINITY } = this.state.replicated;
+    const dueUnixMs = Math.min(nextDeadlineUnixMs, this.#jobs?.nextUnixMs ?? nextDeadlineUnixMs);
+    return dueUnixMs <= this.#cluster.nowMs || this.#jobs?.hasChoice === true;
   }
 
   async start(from: TestSnapshot | undefined): Promise<void> {
@@ -73,39 +79,46 @@ export class Member {
     if (isLeader) this.catchUp();
     this.#term += 1;
     this.#isLeader = isLeader;
+    this.#jobs = undefined;
     this.step({ type: "role", role: isLeader ? { role: "leader", term: this.#term } : { role: "follower" } });
   }
 
   call(call: MemberCall): void {
-    this.step({ type: "call", callId: ++this.#lastCallId, call });
+    this.#shell.call(call);
   }
 
-  /** A member stops if the digests in the log differ from its own. */
   step(event: MemberEvent): void {
-    for (const effect of this.#core.step(event, this.#cluster.nowMs)) {
-      if (effect.type === "request") this.#requests.push({ ...effect, term: this.#term });
-      const end = effect.type === "report" ? effect.report : effect;
-      if (end.type === "refuse" || end.type === "failed") check(false, "members agree", () => String(end.error));
-    }
+    this.#shell.step(event);
   }
 
   catchUp(): void {
     const { replicated } = this.state;
     for (const payload of this.#cluster.log.slice(replicated.appliedIndex)) {
-      const entry = readLogEntry({ index: replicated.appliedIndex + 1, term: 1, payload: new Uint8Array(payload) });
       this.#office.notes.length = 0;
-      this.step({ type: "entry", entry, byteLength: payload.length });
+      this.#shell.apply(replicated.appliedIndex + 1, payload);
     }
+  }
+
+  /** A member stops if the digests in the log differ from its own. */
+  #did(effect: MemberEffect): void {
+    const { replicated } = this.state;
+    const end = effect.type === "report" ? effect.report : effect;
+    if (end.type === "refuse" || end.type === "failed") check(false, "members agree", () => String(end.error));
+    if (effect.type !== "told" || effect.event.type !== "applied" || !this.#isLeader) return;
+    this.#jobs?.applied(effect.event.effects);
+    if (this.#jobs !== undefined || replicated.service.format < 3 || !replicated.sessions.has(CALLER)) return;
+    this.#jobs = new TestJobs(replicated, () => this.#cluster.nowMs);
+    this.#jobs.ask(CALLER, "Mail");
   }
 
   /** Performs up to so many requests, and those that follow from them. */
   async work(countMax: number = Number.POSITIVE_INFINITY): Promise<void> {
-    if ((this.#core.nextDeadline ?? Number.POSITIVE_INFINITY) <= this.#cluster.nowMs) this.step({ type: "deadline" });
+    this.#shell.ring();
     for (let count = 0; count < countMax; count++) {
       this.step({ type: "turn" });
       const next = this.#requests.shift();
       if (next === undefined) return;
-      this.step({ type: "settled", requestId: next.requestId, outcome: await this.#perform(next.request, next.term) });
+      next.settle(await this.#perform(next.request, next.term));
     }
   }
 
@@ -120,3 +133,6 @@ export class Member {
     return { value: { index: this.#cluster.log.length } };
   }
 }
+
+/** The session that sends all commands, and takes all jobs. */
+export const CALLER = "caller";

@@ -7,7 +7,13 @@ export type Note =
   | { readonly type: "repeat"; readonly key: number; readonly rule: Rule }
   | { readonly type: "cancelTimer"; readonly key: number; readonly result: boolean }
   | { readonly type: "session"; readonly sessionId: string; readonly event: "created" | "ended" }
-  | { readonly type: "add"; readonly workId: number; readonly letter: string; readonly line: string | undefined }
+  | {
+      readonly type: "add";
+      readonly workId: number;
+      readonly letter: string;
+      readonly line: string | undefined;
+      readonly key: string | undefined;
+    }
   | { readonly type: "cancel" | "retry"; readonly workId: number; readonly result: boolean }
   | { readonly type: "done" | "failed"; readonly workId: number; readonly letters: readonly string[] }
   /** The handler `done` or `failed` has come to its end. */

@@ -173,8 +173,9 @@ export class Office {
 
   #add(context: Context, letter: string, line: string | undefined): void {
     const job = { type: "Mail", letters: [letter] } as const;
-    const workId = line === undefined ? context.work.add(job) : context.work.inOrder(line, job);
-    this.#note(context, { type: "add", workId, letter, line });
+    const key = this.#plan.isOrdered && context.version > 1 && context.id % 2 === 0 ? letter : undefined;
+    const workId = line === undefined ? context.work.add(job, { key }) : context.work.inOrder(line, job, { key });
+    this.#note(context, { type: "add", workId, letter, line, key });
   }
 
   #changeRow(context: Context, chance: Chance): void {

@@ -79,7 +79,7 @@ export class Witness {
     this.#timers.compare(timers);
     // A timer that has waited for its zone until this entry has got its time from the former rules.
     for (const order of orders) if (order.type === "PutZone" && order.rules) this.#timers.periods = order.rules.periods;
-    this.#jobs.compare(this.jobs);
+    this.#jobs.compare(this.jobs, this.#isOrdered ? replicated.jobPort : undefined);
     this.#rows.compare(inspection, service.version, replicated.isRewriting);
   }
 
@@ -110,7 +110,9 @@ export class Witness {
     const outcome = this.state.replicated.lastOrder;
     const changed = outcome !== undefined && "changed" in outcome ? outcome.changed : undefined;
     this.#observer.note(() => `  ${JSON.stringify({ ...order, rules: undefined })} changes ${changed}`);
-    this.#observer.count(`system: ${order.type}${changed === undefined ? " refused" : ""}`);
+    this.#observer.count(
+      `system: ${order.type === "ChangeJobs" && order.action === "Split" ? "Split" : order.type}${changed === undefined ? " refused" : ""}`,
+    );
     // The world names one job or timer in each order. If a refused one has changed something, the comparisons show it.
     if (order.type === "ChangeRows") this.#rows.obey(order.changes, order.onlyNew, changed);
     else if (changed === undefined) return;

@@ -10,7 +10,8 @@ import { Chance } from "../../shared/chance.ts";
 import type { Observer } from "../releases/world.ts";
 import { check } from "../violation.ts";
 import { encodeCommandMessage, encodeWorkResultMessage } from "./generated/codec.ts";
-import { type Cluster, Member } from "./member.ts";
+import type { Mail } from "./generated/messages.ts";
+import { CALLER, type Cluster, Member } from "./member.ts";
 import { drawItem, type Plan, TIMER_KEYS } from "./office.ts";
 import { Witness } from "./witness.ts";
 import { HOUR_MS, START, zoneData } from "./zones.ts";
@@ -96,8 +97,7 @@ export class SystemWorld implements Cluster {
 
   async #pass(ms: number, requestsMax?: number): Promise<void> {
     this.nowMs += Math.ceil(ms);
-    const deadline = this.#leader.state.replicated.nextDeadlineUnixMs;
-    if (deadline !== undefined && deadline <= this.nowMs) this.#propose();
+    if (this.#leader.wantsEntry) this.#propose();
     await this.#leader.work(requestsMax);
     await this.#follower.work();
   }
@@ -148,6 +148,9 @@ export class SystemWorld implements Cluster {
     const changes = Array.from({ length: chance.wholeBetween(1, 3) }, () =>
       chance.happens(0.25) ? { delete: [drawItem(chance).id] } : { put: drawItem(chance) },
     );
+    const combined = failed.find(({ piece }) => (piece as Mail).letters.length > 1);
+    if (combined !== undefined && chance.happens(0.7))
+      return { type: "ChangeJobs", action: "Split", workIds: [combined.workId] };
     return chance.oneOf<Order>(
       { type: "ChangeJobs", action, workIds: [workId] },
       { type: "ChangeTimers", action, names: [JSON.stringify(["tick", chance.below(TIMER_KEYS)])] },
@@ -196,6 +199,8 @@ export class SystemWorld implements Cluster {
       await this.#pass(round % 8 === 0 ? PAUSE_MAX_MS : 1);
     }
     this.#follower.catchUp();
+    const hasKeys = this.#witness.state.replicated.jobPort?.hasOwnKeys === true;
+    check(!hasKeys, "job keys", () => "the key of a job outlives it");
     const [expected, ...states] = await Promise.all(
       [this.#witness, this.#leader, this.#follower].map(async ({ state }) =>
         (await snapshotOf(viewOf(state))).state.join(),
@@ -209,7 +214,6 @@ export class SystemWorld implements Cluster {
   }
 }
 
-const CALLER = "caller";
 const STEPS = 120;
 const ROUNDS_MAX = 400;
 const PAUSE_MAX_MS = 300_000;

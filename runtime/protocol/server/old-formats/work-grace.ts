@@ -1,6 +1,6 @@
-import type { ReplicatedState } from "../replicated/replicated-state.ts";
-import type { RunningAttempt } from "../replicated/state-effect.ts";
-import type { ServerEndpointLimits } from "./limits.ts";
+import type { ReplicatedState } from "../../replicated/replicated-state.ts";
+import type { RunningAttempt } from "../../replicated/state-effect.ts";
+import type { ServerEndpointLimits } from "../limits.ts";
 
 /**
  * Knows the times in which workers could not report, and for how long after them a time limit must not end an attempt.

@@ -1,31 +1,22 @@
-import type { FinishWork, SessionId, TakeWork, WorkId } from "../../../generated/protocol/messages.ts";
-import type { Job } from "../replicated/job.ts";
-import { askingOf } from "../replicated/session.ts";
-import type { RunningAttempt, StateEffect } from "../replicated/state-effect.ts";
-import { extensionIn } from "../replicated/work-extensions.ts";
-import { lineOf } from "../replicated/work-lines.ts";
-import { askedWorkVersions, takesNotices } from "../shared/negotiation.ts";
-import { cancelNotice, readsIn, recallNotice } from "../shared/work-notices.ts";
-import { LeaderSession, leaderOwner } from "./leader-session.ts";
-import type { LiveSession } from "./live-session.ts";
+import type { LogRecord } from "../../../../generated/log/messages.ts";
+import type { FinishWork, SessionId, TakeWork, WorkId } from "../../../../generated/protocol/messages.ts";
+import type { Job } from "../../replicated/job.ts";
+import type { RunningAttempt, StateEffect } from "../../replicated/state-effect.ts";
+import { extensionIn } from "../../replicated/work-extensions.ts";
+import { lineOf } from "../../replicated/work-lines.ts";
+import { askedWorkVersions, leaderOwner, takesNotices } from "../../shared/negotiation.ts";
+import { cancelNotice, readsIn, recallNotice } from "../../shared/work-notices.ts";
+import type { JobLeader, JobParts } from "../jobs/job-leader.ts";
+import { isDismissed, overNotice, type WorkContent, WorkDelivery } from "../jobs/work-delivery.ts";
+import { refusedJobsMin, type Wording, WorkWording } from "../jobs/work-wording.ts";
+import type { LiveSession } from "../live-session.ts";
+import { LeaderSession } from "./leader-session.ts";
 import { type ParkedGroup, ParkedWork, type Unanswered } from "./parked-work.ts";
-import type { ServerEndpointOptions } from "./server-events.ts";
-import { type DeliveryParts, type WorkContent, WorkDelivery } from "./work-delivery.ts";
 import { WorkGrace } from "./work-grace.ts";
-import { refusedJobsMin, type Wording, WorkWording } from "./work-wording.ts";
-
-/** The parts of the endpoint that the leader's care for work uses. */
-export interface WorkParts extends DeliveryParts {
-  /** @internal */
-  readonly options: Pick<ServerEndpointOptions, "newSessionId" | "stateMachine">;
-  readonly entryUnixMs: () => number;
-  readonly sessionOf: (sessionId: SessionId) => LiveSession | undefined;
-  /** Lets a worker that has returned a job get work again. */
-  readonly heard: (session: LiveSession) => void;
-}
 
 /**
- * Brings attempts to their workers, and sees to it that an attempt counts only if it had a chance.
+ * The leader of jobs in formats 1 and 2 of the log. It brings attempts to their workers, and sees to it that an attempt counts only if
+ * it had a chance. This folder gets no new features: `Dispatcher` has them.
  *
  * Theory of operation. The replicated state assigns work without knowing connections, outages or versions of the schema, and counts every
  * attempt that is not returned. The leader knows these things, and acts with the records that any member applies:
@@ -41,8 +32,8 @@ export interface WorkParts extends DeliveryParts {
  *
  * None of this is replicated. A new leader takes every running attempt for one that its worker may have.
  */
-export class LeaderWork {
-  readonly #parts: WorkParts;
+export class LeaderWork implements JobLeader {
+  readonly #parts: JobParts;
   readonly #delivery: WorkDelivery;
   readonly #grace: WorkGrace;
   readonly #wording: WorkWording;
@@ -66,7 +57,7 @@ export class LeaderWork {
   #hasOwnFailed = false;
   #isApplying = false;
 
-  constructor(parts: WorkParts) {
+  constructor(parts: JobParts) {
     const { replicated, output, limits, options } = parts;
     this.#parts = parts;
     this.#delivery = new WorkDelivery(parts);
@@ -158,8 +149,8 @@ export class LeaderWork {
     this.#grace.stalled(stalledMs, now, this.#parts.entryUnixMs());
   }
 
-  /** Notes that an entry may not have reached the log. `sessionId`: that of a record in it. */
-  commitFailed(sessionId: SessionId | undefined, now: number): void {
+  commitFailed(record: LogRecord | undefined, now: number): void {
+    const sessionId = record?.sessionId;
     const { limits } = this.#parts;
     this.stalled(limits.workGraceMinMs, now);
     if (sessionId === undefined || !this.owns(sessionId)) return;
@@ -232,8 +223,12 @@ export class LeaderWork {
   }
 
   /** Returns parked jobs to the queue as far as workers that read them have room. Call this after each entry. */
-  applied(now: number): void {
+  applied(_: readonly StateEffect[], now: number): void {
     this.#isApplying = false;
+    this.#unpark(now);
+  }
+
+  #unpark(now: number): void {
     if (this.#parked.size === 0 || !this.#own.isSettled) return;
     for (const group of this.#parked.groups) {
       let room = this.#roomFor(group);
@@ -247,7 +242,7 @@ export class LeaderWork {
   // ---------------------------------------------------------------- sessions
 
   /** Sends every running attempt of a session that has a new connection. */
-  redeliver(session: LiveSession, now: number): void {
+  connected(session: LiveSession, now: number): void {
     // A session that the present entry has created gets its jobs by `assigned`.
     if (this.#isApplying && this.#isNew(session)) return;
     const { sessionId } = session;
@@ -259,7 +254,7 @@ export class LeaderWork {
       if (followed.state === "returning") continue;
       this.#delivery.add(session, (at) => this.#contentOf(session, followed, false, at), now);
     }
-    if (!this.#isApplying) this.applied(now);
+    if (!this.#isApplying) this.#unpark(now);
   }
 
   /** Stops sending to a session whose connection has ended. */
@@ -292,10 +287,8 @@ export class LeaderWork {
     }
   }
 
-  /** Whether a report on a running attempt has a result that only a version after the active one can hold. */
-  hasNewerResult({ workId, attempt, outcome }: FinishWork): boolean {
-    if (outcome.type !== "Done" || this.#parts.replicated.attempt(workId)?.attempt !== attempt) return false;
-    return this.#wording.result(outcome.result) === undefined;
+  hasNewerResult(report: FinishWork): boolean {
+    return this.#wording.hasNewerResult(report);
   }
 
   /** Returns the request about work that the log gets for a client's. */
@@ -456,7 +449,7 @@ export class LeaderWork {
       // A gateway counts the jobs that it has asked for, and would wait for this one for ever.
       return session.isGateway ? overNotice(attempt) : undefined;
     }
-    if (this.#isDismissed(session, capability)) return undefined;
+    if (isDismissed(replicated, session, capability)) return undefined;
     const isTaken = replicated.work.get(workId)?.stage === "Taken";
     const hasNotices = isTaken && takesNotices(replicated.sessions.get(session.sessionId)?.capabilities ?? {});
     const timeout = Math.min(Math.max(0, Math.floor(followed.endsAtUnixMs - entryUnixMs())), TIMEOUT_MAX_MS);
@@ -489,18 +482,6 @@ export class LeaderWork {
       payload: NOTHING,
       ...(isFull && { timeout: 1 }),
     };
-  }
-
-  /** Whether a row has just taken this kind of work from a worker. The server ends its session after the present entry. */
-  #isDismissed({ caller }: LiveSession, capability: string): boolean {
-    try {
-      return (
-        caller !== undefined && this.#parts.replicated.guard?.refusal(askingOf(caller), [capability]) !== undefined
-      );
-    } catch {
-      // Its report meets the rule again, and the error is reported then.
-      return false;
-    }
   }
 
   #lingers({ sessionId, attempt, endsAtUnixMs }: Followed): void {
@@ -787,10 +768,6 @@ interface Backlog {
   isMixed: boolean;
   /** How many jobs were parked since the leader last asked for some. */
   parkedCount: number;
-}
-
-function overNotice({ workId, attempt, capability }: RunningAttempt): WorkContent {
-  return { workId, attempt, capability, payload: NOTHING, timeout: 0 };
 }
 
 /** The jobs whose attempts an entry has begun, or has ended otherwise than by a cancel. */

@@ -1,14 +1,16 @@
-import type { SessionId, WorkRequest } from "../../../generated/protocol/messages.ts";
-import { Deadlines } from "../collections/deadlines.ts";
-import { Fifo } from "../collections/fifo.ts";
-import type { ReplicatedState } from "../replicated/replicated-state.ts";
-import { hasServices } from "../shared/versions.ts";
-import { storeNotice } from "../shared/work-notices.ts";
-import type { ServerEndpointLimits } from "./limits.ts";
-import { nextPauseMs } from "./link-pause.ts";
-import type { LiveSession } from "./live-session.ts";
-import type { ConnectionId } from "./server-events.ts";
-import type { ServerOutput } from "./server-output.ts";
+import type { SessionId, WorkRequest } from "../../../../generated/protocol/messages.ts";
+import { Deadlines } from "../../collections/deadlines.ts";
+import { Fifo } from "../../collections/fifo.ts";
+import type { ReplicatedState } from "../../replicated/replicated-state.ts";
+import { askingOf } from "../../replicated/session.ts";
+import { keyBytes } from "../../shared/frame-draft.ts";
+import { hasServices } from "../../shared/versions.ts";
+import { storeNotice } from "../../shared/work-notices.ts";
+import type { ServerEndpointLimits } from "../limits.ts";
+import { nextPauseMs } from "../link-pause.ts";
+import type { LiveSession } from "../live-session.ts";
+import type { ConnectionId } from "../server-events.ts";
+import type { ServerOutput } from "../server-output.ts";
 
 /** The parts of the endpoint that the delivery of work uses. */
 export interface DeliveryParts {
@@ -102,11 +104,27 @@ export class WorkDelivery {
         line.storeId = storeId;
         output.send(connection, { ...STORE_NOTICE, capability: storeNotice(storeId), logIndex });
       }
-      const { workId, attempt, capability, payload, timeout } = content;
-      line.stepBytes += payload.length;
+      const { workId, attempt, capability, payload, timeout, key, parts } = content;
+      line.stepBytes += payload.length + keyBytes(content);
       this.#used.add(line);
-      output.send(connection, { type: "WorkRequest", workId, attempt, capability, logIndex, payload, timeout });
+      const request = { type: "WorkRequest", workId, attempt, capability, logIndex, payload, timeout } as const;
+      output.send(connection, (key ?? parts) === undefined ? request : { ...request, key, parts });
     }
+  }
+}
+
+/** Tells a gateway that an attempt is over. It counts the jobs that it has asked for, and would wait for this one for ever. */
+export function overNotice({ workId, attempt, capability }: Omit<WorkContent, "payload">): WorkContent {
+  return { workId, attempt, capability, payload: STORE_NOTICE.payload, timeout: 0 };
+}
+
+/** Whether a row has just taken this job type from a worker. The server ends its session after the present entry. */
+export function isDismissed({ guard }: ReplicatedState, { caller }: LiveSession, capability: string): boolean {
+  try {
+    return caller !== undefined && guard?.refusal(askingOf(caller), [capability]) !== undefined;
+  } catch {
+    // Its report meets the rule again, and the error is reported then.
+    return false;
   }
 }
 

@@ -1,9 +1,9 @@
-import type { LogRecord } from "../../../generated/log/messages.ts";
-import type { RequestId, SessionId } from "../../../generated/protocol/messages.ts";
-import type { ReplicatedState } from "../replicated/replicated-state.ts";
-import type { RunningAttempt } from "../replicated/state-effect.ts";
-import { reservedPrefix } from "../shared/negotiation.ts";
-import type { ServerOutput } from "./server-output.ts";
+import type { LogRecord } from "../../../../generated/log/messages.ts";
+import type { RequestId, SessionId } from "../../../../generated/protocol/messages.ts";
+import type { ReplicatedState } from "../../replicated/replicated-state.ts";
+import type { RunningAttempt } from "../../replicated/state-effect.ts";
+import { leaderOwner } from "../../shared/negotiation.ts";
+import type { ServerOutput } from "../server-output.ts";
 
 /**
  * A session in which the leader itself acts as a gateway. The log has no record by which a leader hands a job back,
@@ -76,9 +76,6 @@ export class LeaderSession {
     return { sessionId: this.#sessionId, requestId: this.#lastRequestId, lowestPendingRequestId: this.#lastRequestId };
   }
 }
-
-/** The owner of such sessions. It is neither a key nor a user, so no client can continue one. */
-export const leaderOwner: string = `${reservedPrefix}leader`;
 
 const ORIGIN = { nonce: 1n, capabilities: { [leaderOwner]: "1" }, sessionTimeout: 15_000, owner: leaderOwner };
 

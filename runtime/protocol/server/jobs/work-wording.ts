@@ -1,16 +1,18 @@
-import type { SessionId, WorkId } from "../../../generated/protocol/messages.ts";
-import type { ReplicatedState } from "../replicated/replicated-state.ts";
-import type { RunningAttempt } from "../replicated/state-effect.ts";
-import type { StateMachine } from "../replicated/state-machine.ts";
-import { askedWorkVersions } from "../shared/negotiation.ts";
-import type { PollVersions } from "../shared/work-notices.ts";
-import type { LiveSession } from "./live-session.ts";
+import type { FinishWork, SessionId, WorkId } from "../../../../generated/protocol/messages.ts";
+import type { Job } from "../../replicated/job.ts";
+import type { ReplicatedState } from "../../replicated/replicated-state.ts";
+import type { StateMachine } from "../../replicated/state-machine.ts";
+import { askedWorkVersions } from "../../shared/negotiation.ts";
+import type { PollVersions } from "../../shared/work-notices.ts";
+import type { LiveSession } from "../live-session.ts";
 
 /** A job as a worker gets it. `version`: that of the schema; `undefined` if the state machine has none. */
 export interface Wording {
   readonly payload: Uint8Array;
   readonly version: number | undefined;
 }
+
+type Worded = Pick<Job, "workId" | "capability" | "payload">;
 
 /** What the leader needs of a state machine that `service()` has made. */
 interface Schema {
@@ -59,7 +61,7 @@ export class WorkWording {
    * The job for this session; `undefined` if it can read no version that says the job. `unnamedRead`: what has become known
    * of the workers without names that have got this job from a gateway.
    */
-  for(session: LiveSession, attempt: RunningAttempt, unnamedRead: readonly number[] | undefined): Wording | undefined {
+  for(session: LiveSession, attempt: Worded, unnamedRead: readonly number[] | undefined): Wording | undefined {
     if (this.#schema === undefined) return { payload: attempt.payload, version: undefined };
     const inForce = this.#inForce;
     const known = this.knownVersions(session, attempt);
@@ -79,7 +81,7 @@ export class WorkWording {
   /** The versions in which a worker reads a job, or that the polls of a gateway have named; `undefined` if nothing is known. */
   knownVersions(
     { sessionId, isGateway }: LiveSession,
-    { workId, capability }: Pick<RunningAttempt, "workId" | "capability">,
+    { workId, capability }: Pick<Job, "workId" | "capability">,
   ): readonly number[] | undefined {
     if (isGateway) return this.#polls.get(sessionId)?.get(capability)?.named;
     const learned = this.#learned.get(sessionId);
@@ -97,7 +99,7 @@ export class WorkWording {
   }
 
   /** The versions up to the one in force that say a job without loss. */
-  versionsOf({ payload }: RunningAttempt): readonly number[] {
+  versionsOf({ payload }: Worded): readonly number[] {
     return this.#inForce.filter((version) => this.#says(payload, version));
   }
 
@@ -145,6 +147,26 @@ export class WorkWording {
       const ahead = Number(found) - Math.max(...expected.split(", ").map(Number));
       return isNewer || (ahead > 0 && ahead <= VERSIONS_AHEAD_MAX) ? undefined : bytes;
     }
+  }
+
+  /** Whether a report on a running attempt has a result that only a version after the active one can hold. */
+  hasNewerResult({ workId, attempt, outcome }: FinishWork): boolean {
+    if (outcome.type !== "Done" || this.#replicated.attempt(workId)?.attempt !== attempt) return false;
+    return this.result(outcome.result) === undefined;
+  }
+
+  /** The versions that are left for a worker which has said that it lacks this one; `undefined` if there is no choice. */
+  readWithout({ version }: Wording, before: readonly number[] | undefined): readonly number[] | undefined {
+    if (this.#schema === undefined || version === undefined) return undefined;
+    return (before ?? this.#schema.definition.versions).filter((other) => other !== version);
+  }
+
+  /** Whether nothing suggests that a session lacks the active version, in which handlers add jobs. */
+  readsNewJobs(session: LiveSession, capability: string): boolean {
+    if (this.#schema === undefined) return true;
+    if (session.isGateway && !this.hasNamed(session, capability)) return true;
+    const known = this.knownVersions(session, { workId: 0, capability });
+    return known?.includes(this.#inForce.at(-1) ?? 1) ?? true;
   }
 
   /** Notes that a worker reads at most these versions of a job. Returns false if its results have shown that it reads `sent`. */
@@ -198,7 +220,7 @@ export class WorkWording {
     return tried[version];
   }
 
-  #first(attempt: RunningAttempt, versions: readonly number[]): Wording | undefined {
+  #first(attempt: Worded, versions: readonly number[]): Wording | undefined {
     for (const version of versions) {
       if (this.#tried.get(attempt.payload)?.[version] === false) continue;
       const payload = this.#schema?.reworded("work", attempt.payload, version);

@@ -1,6 +1,6 @@
-import type { SessionId, WorkId } from "../../../generated/protocol/messages.ts";
-import { Deadlines } from "../collections/deadlines.ts";
-import type { RunningAttempt } from "../replicated/state-effect.ts";
+import type { SessionId, WorkId } from "../../../../generated/protocol/messages.ts";
+import { Deadlines } from "../../collections/deadlines.ts";
+import type { RunningAttempt } from "../../replicated/state-effect.ts";
 
 /** Parked jobs that the same workers can read, oldest first. */
 export interface ParkedGroup {

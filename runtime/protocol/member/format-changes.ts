@@ -1,0 +1,81 @@
+import type { ServiceRecord } from "../../../generated/log/messages.ts";
+import { EngineError } from "./engine-errors.ts";
+import type { GroupCommit } from "./group-commit.ts";
+import type { MemberContext } from "./member-context.ts";
+import type { Procedure } from "./procedures.ts";
+import type { Roll } from "./roll-call.ts";
+import type { Snapshots } from "./snapshots.ts";
+
+/**
+ * The changes between formats 2 and 3 of the log. Only an operator begins format 3 in an existing store, because hawser 0.2.0 cannot
+ * read it. The rollback is possible while no job needs format 3.
+ */
+interface FormatParts {
+  readonly member: MemberContext;
+  readonly commits: GroupCommit;
+  readonly snapshots: Snapshots;
+}
+
+export const FORMAT_3: ServiceRecord = { type: "Format", format: 3 };
+
+/** The error for code whose options the store's format would ignore. */
+export function formatRefusal(member: MemberContext): EngineError | undefined {
+  if (!lacksFormat3(member) || mayChangeAtStart(member)) return undefined;
+  const { jobPort, service } = member.replicated;
+  return new EngineError(
+    "ERR_STATE_MACHINE_VERSION",
+    `${jobPort?.optionOfFormat3} needs format 3 of the log, and this store has format ${service.format}: start all members without it, run \`hawser upgrade\`, and then add it`,
+  );
+}
+
+/** Whether a new leader begins format 3 by itself. */
+export function beginsFormat3(member: MemberContext): boolean {
+  return lacksFormat3(member) && mayChangeAtStart(member);
+}
+
+/** Whether an upgrade to this version also begins format 3. Throws if the operator has asked for that, and a member lacks it. */
+export function upgradesFormat(member: MemberContext, version: number, wanted: 2 | 3 | undefined, roll: Roll): boolean {
+  const { appliedIndex, service } = member.replicated;
+  const older = member.options.logFormatMax < 3 ? ["the leader"] : roll.withoutFormat3;
+  if (service.format === 3 || wanted === 2) return false;
+  // After the rollback of a version the former release follows, and it may have an older hawser.
+  if (wanted === undefined) return older.length === 0 && (appliedIndex === 0 || version >= service.version);
+  if (older.length === 0) return true;
+  throw new EngineError(
+    "ERR_MEMBERS_NOT_READY",
+    `${older.join(", ")} cannot use format 3 of the log: run this release of hawser on all members, without logFormatMax`,
+  );
+}
+
+/** Why the log cannot go back to format 2; `undefined` if it can. */
+export function rollbackRefusal({ replicated: { jobPort, service } }: MemberContext): EngineError | undefined {
+  if (service.format < 3 || jobPort === undefined) return undefined;
+  const option = jobPort.optionOfFormat3;
+  if (option === undefined && !jobPort.hasOwnKeys) return undefined;
+  const problem =
+    option === undefined
+      ? "jobs with own keys are unfinished: let them end or cancel them, and run code that adds no more"
+      : `${option} needs format 3: run code without it on all members first`;
+  return new EngineError("ERR_STATE_MACHINE_VERSION", `the log cannot go back to format 2, because ${problem}`);
+}
+
+/** Goes back to format 2, and stores the snapshot from which an older hawser can start. */
+export function* rollBackFormat({ member, commits, snapshots }: FormatParts): Procedure {
+  function* commit(): Procedure<number> {
+    yield* member.ask({ type: "readBarrier" });
+    const refusal = rollbackRefusal(member);
+    if (refusal !== undefined) throw refusal;
+    const { service, appliedIndex } = member.replicated;
+    return service.format === 3 ? yield* commits.commit({ type: "Format", format: 2 }) : appliedIndex;
+  }
+  yield* snapshots.saveAnswered(yield* commits.alone(commit()));
+}
+
+function lacksFormat3({ replicated: { jobPort, service, appliedIndex } }: MemberContext): boolean {
+  return jobPort?.optionOfFormat3 !== undefined && appliedIndex > 0 && service.format < 3 && !service.isRetired;
+}
+
+/** A store that was just restored from an old backup must start with today's code, and the backup remains for a rollback. */
+function mayChangeAtStart({ replicated: { service, appliedIndex } }: MemberContext): boolean {
+  return service.owedGap !== undefined || service.restoreIndex === appliedIndex;
+}

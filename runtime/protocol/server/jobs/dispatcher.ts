@@ -1,0 +1,466 @@
+import type { EndAttempt, JobDecisions, LogRecord } from "../../../../generated/log/messages.ts";
+import type { FinishWork, SessionId, TakeWork, WorkId } from "../../../../generated/protocol/messages.ts";
+import { isRunning, type Job } from "../../replicated/job.ts";
+import type { RunningAttempt, StateEffect } from "../../replicated/state-effect.ts";
+import { extensionIn } from "../../replicated/work-extensions.ts";
+import { answerVersion, newestVersion } from "../../shared/negotiation.ts";
+import { legible } from "../../shared/refusal.ts";
+import { hasJobKeys } from "../../shared/versions.ts";
+import { cancelNotice, readsIn, recallNotice } from "../../shared/work-notices.ts";
+import type { LoggedCommand } from "../commands.ts";
+import type { LiveSession } from "../live-session.ts";
+import type { JobLeader, JobParts } from "./job-leader.ts";
+import { JobReaders } from "./job-readers.ts";
+import { Lease, Leases } from "./leases.ts";
+import { type Choice, Scheduler } from "./scheduler.ts";
+import { isDismissed, overNotice, type WorkContent, WorkDelivery } from "./work-delivery.ts";
+import type { Wording } from "./work-wording.ts";
+import { WorkerPool } from "./worker-pool.ts";
+import type { WorkerSlots } from "./worker-slots.ts";
+
+/**
+ * The leader of jobs in format 3 of the log: it decides when attempts begin, and when those without a report end.
+ *
+ * Theory of operation. `decide` makes the decisions at the moment at which an entry is written, so none waits in a queue. `Scheduler`
+ * chooses among the workers of `WorkerPool`, and `JobReaders` knows what they read. When the entry is applied, the leader brings its
+ * view into line with the jobs that have moved, whatever has moved them. It sends each new attempt, and keeps a timer for it in `Leases`.
+ * It decides nothing more before that, so it needs no account of decisions that are under way.
+ *
+ * An attempt counts once its job has left for a worker. A new leader cannot know that of the attempts that it finds. It asks each
+ * worker that comes back to return those that it does not have.
+ *
+ * Invariants: (1) a job is sent only after its attempt is in the log; (2) every running attempt has a lease; (3) every waiting job is
+ * in the scheduler, or in the choice that is under way; (4) no timer or delay waits for any of this.
+ */
+export class Dispatcher implements JobLeader {
+  readonly #parts: JobParts;
+  readonly #delivery: WorkDelivery;
+  readonly #leases: Leases;
+  readonly #readers: JobReaders;
+  readonly #scheduler: Scheduler;
+  readonly #workers: WorkerPool;
+  /** The attempts that the next entry is to end. */
+  readonly #ending = new Set<Lease>();
+  /** The attempts that each gateway has not confirmed yet. */
+  readonly #unconfirmed = new Map<SessionId, Set<Lease>>();
+  /** The choice of the entry that is neither applied nor failed. */
+  #underWay: Choice | undefined;
+  #version: number;
+  #isDeciding = false;
+  #hasAskedForEntry = false;
+  /** After a failure the dispatcher asks for no entry until then. */
+  #restsUntil: number | undefined;
+  #failingSince: number | undefined;
+
+  constructor(parts: JobParts) {
+    const { replicated, entryUnixMs, output } = parts;
+    this.#parts = parts;
+    this.#version = replicated.service.version;
+    this.#delivery = new WorkDelivery(parts);
+    this.#leases = new Leases(parts.limits);
+    this.#readers = new JobReaders(parts, (capability) => this.#connectedFor(capability));
+    this.#scheduler = new Scheduler({
+      replicated,
+      entryUnixMs,
+      groupOf: (job) => {
+        this.#readers.warnUnlessRead(job);
+        return this.#readers.groupOf(job);
+      },
+      typeAdded: (capability) => this.#workers.typeAdded(capability),
+      priorityFailed: ({ workId, capability }, error) =>
+        output.report({ type: "jobPriorityFailed", workId, capability, error: legible(error) }),
+    });
+    this.#workers = new WorkerPool(parts, this.#scheduler, this.#readers);
+  }
+
+  get nextDeadline(): number | undefined {
+    if (!this.#isDeciding) return this.#delivery.nextDeadline;
+    const at = Math.min(
+      this.#delivery.nextDeadline ?? NEVER,
+      this.#leases.nextDeadline ?? NEVER,
+      this.#readers.retries.next ?? NEVER,
+      this.#scheduler.nextDeadline ?? NEVER,
+      this.#restsUntil ?? NEVER,
+    );
+    return at === NEVER ? undefined : at;
+  }
+
+  /** Whether an entry with decisions is not applied yet. */
+  get awaitsEntry(): boolean {
+    return this.#underWay !== undefined;
+  }
+
+  start(now: number): void {
+    const { replicated, sessionOf } = this.#parts;
+    this.#isDeciding = true;
+    for (const job of replicated.work.jobs()) {
+      if (job.policy === undefined) continue;
+      if (isRunning(job)) this.#inherit(job, now);
+      else this.#scheduler.follow(job.workId, job.capability);
+    }
+    for (const sessionId of replicated.sessions.keys()) {
+      const session = sessionOf(sessionId);
+      if (session?.connection !== undefined) this.#workers.connected(session, now);
+    }
+  }
+
+  /** A leader that stops reads no reports, so it lets no attempt begin or end. */
+  stop(): void {
+    this.#isDeciding = false;
+  }
+
+  // ---------------------------------------------------------------- entries
+
+  /** The decisions for the entry with these records. */
+  decide(records: readonly LogRecord[], now: number): JobDecisions | undefined {
+    this.#hasAskedForEntry = false;
+    if (!this.#isDeciding || this.#underWay !== undefined) return undefined;
+    const ends = this.#ends();
+    if (this.#leases.size > 0) this.#noteReports(records);
+    const choice = this.#scheduler.choose(now);
+    if (ends.length + choice.begins.length === 0) return undefined;
+    this.#underWay = choice;
+    return { ends, begins: choice.begins, limits: choice.limits };
+  }
+
+  applied(effects: readonly StateEffect[], now: number): void {
+    const { work, decisions, service } = this.#parts.replicated;
+    this.#failingSince = undefined;
+    for (const [workId, capability] of work.moved) this.#follow(workId, capability, now);
+    for (const effect of effects) {
+      if (effect.type === "extended") this.#extended(effect.attempt, now);
+      // A full outbox has room again, or a session that gets no jobs has survived its expiry.
+      else if (effect.type === "acknowledged" || effect.type === "survived") this.#workers.heard(effect.sessionId);
+      else if (effect.type === "respond") this.#workers.answered(effect.sessionId);
+    }
+    if (decisions !== undefined) this.#settle(now);
+    if (service.version === this.#version) return;
+    this.#version = service.version;
+    for (const job of work.jobs()) if (job.policy !== undefined) this.#scheduler.follow(job.workId, job.capability);
+  }
+
+  commitFailed(record: LogRecord | undefined, now: number): void {
+    const { retryAfterMs } = this.#parts.limits;
+    if (record === undefined) {
+      this.#hasAskedForEntry = false;
+      this.#restsUntil = now + retryAfterMs;
+      this.#settle(now);
+    } else if (record.type === "ExpireSession" || record.type === "CloseSession") {
+      this.#workers.heard(record.sessionId);
+    }
+    this.#failingSince ??= now;
+    const outageMs = now - this.#failingSince + retryAfterMs;
+    this.#leases.stalled(outageMs, now);
+    const lease = record?.type === "FinishWork" ? this.#leases.get((extensionIn(record) ?? record).workId) : undefined;
+    if (lease?.request === undefined || lease.state !== "sent") return;
+    // The worker sends its report again.
+    this.#ending.delete(lease);
+    this.#leases.holdAfter(lease, outageMs + retryAfterMs, now);
+  }
+
+  stepBegins(now: number): void {
+    this.#leases.stepBegins(now);
+  }
+
+  /** Asks for an entry if there is something to decide. */
+  stepEnded(now: number): void {
+    this.#delivery.stepEnded();
+    this.#leases.stepEnded(now);
+    if (!this.#isDeciding || this.#hasAskedForEntry || this.#underWay !== undefined || this.#restsUntil !== undefined)
+      return;
+    this.#hasAskedForEntry = this.#ending.size > 0 || this.#scheduler.hasChoice(now);
+    if (this.#hasAskedForEntry) this.#parts.output.wake();
+  }
+
+  deadline(now: number): void {
+    this.#delivery.deadline(now);
+    if (!this.#isDeciding) return;
+    this.#scheduler.deadline(now);
+    if (now >= (this.#restsUntil ?? NEVER)) this.#restsUntil = undefined;
+    for (let job = this.#readers.takeRetry(now); job !== undefined; job = this.#readers.takeRetry(now))
+      this.#scheduler.follow(job.workId, job.capability);
+    for (let lease = this.#leases.takeDue(now); lease !== undefined; lease = this.#leases.takeDue(now))
+      this.#overdue(lease, now);
+  }
+
+  // ---------------------------------------------------------------- sessions
+
+  connected(session: LiveSession, now: number): void {
+    this.#workers.connected(session, now);
+    for (const worker of this.#workers.of(session.sessionId)) {
+      for (const lease of this.#leasesOf(worker)) {
+        // A gateway forgets a job that its worker has extended.
+        if (lease.state !== "cancelled" && lease.job.holder !== session.sessionId) continue;
+        this.#send(lease, now);
+        // The connection may belong to a new process, which would never report on a cancelled job.
+        if (lease.state === "cancelled") this.#release(lease);
+      }
+    }
+  }
+
+  disconnected(sessionId: SessionId): void {
+    this.#delivery.end(sessionId);
+    this.#readers.wording.forget(sessionId);
+    for (const worker of this.#workers.of(sessionId)) {
+      // A gateway says again what it wants, and drops the jobs that it has not passed on.
+      if (worker.way === "pulled") worker.limit = 0;
+      for (const lease of this.#leasesOf(worker))
+        if (lease.state === "unsent" || lease.state === "unconfirmed") this.#giveBack(lease);
+    }
+  }
+
+  sessionEnded(sessionId: SessionId): void {
+    this.#workers.sessionEnded(sessionId);
+  }
+
+  keptAlive({ sessionId }: LiveSession): void {
+    this.#workers.heard(sessionId);
+    for (const lease of this.#unconfirmed.get(sessionId) ?? []) lease.state = "sent";
+    this.#unconfirmed.delete(sessionId);
+  }
+
+  hasNewerResult(report: FinishWork): boolean {
+    return this.#readers.wording.hasNewerResult(report);
+  }
+
+  requested(session: LiveSession, request: FinishWork | TakeWork, now: number): LoggedCommand {
+    if (request.type === "TakeWork") {
+      this.#demanded(session, request, now);
+      return request;
+    }
+    const extension = extensionIn(request);
+    const { workId, attempt } = extension ?? request;
+    const lease = this.#leases.get(workId);
+    const worker = lease?.worker;
+    const mayEnd = lease?.job.stage === "Taken" ? session.isGateway : worker?.session === session;
+    if (lease === undefined || lease.attempt !== attempt || !mayEnd || lease.state === "cancelled") {
+      if (lease?.state === "cancelled" && mayEnd && extension === undefined) this.#release(lease);
+      if (!session.isGateway) this.#workers.heard(session.sessionId);
+      return request;
+    }
+    lease.request = { session, requestId: request.requestId };
+    if (lease.state === "unconfirmed") this.#setState(lease, "sent");
+    if (lease.state === "sent" && this.#ending.delete(lease)) this.#leases.hold(lease, now + REPORT_CHECK_MS);
+    if (extension !== undefined) return request;
+    lease.isReported = true;
+    // Otherwise the job would come straight back to the worker that does not want it.
+    if (worker?.way === "pushed") worker.isSilent = request.outcome.type === "Returned" && !lease.isRecalled;
+    const outcome = this.#readers.outcomeOf(session, lease, request.outcome, now);
+    return outcome === request.outcome ? request : { ...request, outcome };
+  }
+
+  // ---------------------------------------------------------------- decisions
+
+  #ends(): readonly EndAttempt[] {
+    const ends: EndAttempt[] = [];
+    for (const { job, attempt, state } of this.#ending) {
+      const end = { workId: job.workId, attempt, until: job.until ?? 0, counts: state !== "returning" };
+      if (ends.push(end) === ENDS_MAX) break;
+    }
+    return ends;
+  }
+
+  /** A report frees its slot for a job that begins in the same entry. */
+  #noteReports(records: readonly LogRecord[]): void {
+    for (const record of records) {
+      const lease = record.type === "FinishWork" ? this.#leases.get(record.workId) : undefined;
+      if (record.type !== "FinishWork" || lease?.request?.requestId !== record.requestId || !lease.isReported) continue;
+      this.#scheduler.ending(lease.job.capability, lease.worker?.way === "pushed" ? lease.worker : undefined);
+    }
+  }
+
+  /** Takes back the jobs of the last choice that have not begun. */
+  #settle(now: number): void {
+    const { replicated, limits } = this.#parts;
+    const { jobs = [], takers = [] } = this.#underWay ?? {};
+    this.#underWay = undefined;
+    const left = jobs.filter((job) => job.stage === "Waiting" && replicated.work.get(job.workId) === job);
+    for (const { workId, capability } of left) this.#scheduler.follow(workId, capability);
+    if (left.length === 0) return;
+    for (const taker of takers) this.#scheduler.wake(taker);
+    // The same choice would fail again at once.
+    if (left.length === jobs.length && takers.every(({ room }) => room > 0))
+      this.#restsUntil ??= now + limits.retryAfterMs;
+  }
+
+  #demanded(session: LiveSession, { capability, count }: TakeWork, now: number): void {
+    const reads = readsIn(capability);
+    const worker = this.#workers.demand(session, reads?.capability ?? capability);
+    if (reads === undefined) worker.limit = count;
+    else this.#readers.wording.declare(session.sessionId, reads.capability, reads);
+    if (count > 0) this.#scheduler.expectJobs(capability, now);
+    worker.isSilent = false;
+    this.#scheduler.wake(worker);
+  }
+
+  #connectedFor(capability: string): readonly WorkerSlots[] {
+    const workers = this.#scheduler.takersOf(capability) as readonly WorkerSlots[];
+    return workers.filter(({ session }) => session.connection !== undefined);
+  }
+
+  // ---------------------------------------------------------------- leases
+
+  /** A job that has moved is not in the attempt that it had before. */
+  #follow(workId: WorkId, capability: string, now: number): void {
+    const job = this.#parts.replicated.work.get(workId);
+    const lease = this.#leases.get(workId);
+    if (lease !== undefined) this.#attemptOver(lease, job === undefined, now);
+    this.#scheduler.follow(workId, capability);
+    if (job === undefined) this.#readers.forget(workId, capability);
+    else if (isRunning(job)) this.#begun(job, now);
+  }
+
+  #begun(job: Job, now: number): void {
+    const lease = this.#leaseFor(job, now);
+    const { worker } = lease;
+    this.#leases.hold(lease, now + lease.timeoutMs);
+    this.#scheduler.expectJobs(job.capability, now, worker);
+    if (worker?.way === "pulled") worker.limit = Math.max(0, worker.limit - 1);
+    if (worker?.way === "request") lease.state = "sent";
+    else if (!this.#send(lease, now)) this.#giveBack(lease);
+  }
+
+  #inherit(job: Job, now: number): void {
+    const lease = this.#leaseFor(job, now);
+    const restMs = (job.until ?? 0) - this.#parts.entryUnixMs();
+    lease.state = "sent";
+    lease.isRepeated = true;
+    this.#leases.hold(lease, now + restMs);
+    this.#leases.holdAfter(lease, lease.timeoutMs - restMs, now);
+    // Earlier releases have promised their workers this time.
+    if (this.#isOldWorker(lease.worker)) this.#leases.hold(lease, now + this.#parts.limits.workGraceMinMs);
+  }
+
+  #isOldWorker(worker: WorkerSlots | undefined): boolean {
+    const session = worker && this.#parts.replicated.sessions.get(worker.sessionId);
+    return session !== undefined && !hasJobKeys(answerVersion(1, session.capabilities, newestVersion));
+  }
+
+  #leaseFor(job: Job, now: number): Lease {
+    const { holder, stage, capability } = job;
+    const session = holder === undefined ? undefined : this.#parts.sessionOf(holder);
+    const worker = session && this.#workers[stage === "Taken" ? "demand" : "ownSlots"](session, capability);
+    worker?.jobs.add(job);
+    return new Lease(job, worker, now);
+  }
+
+  #leasesOf({ jobs }: WorkerSlots): readonly Lease[] {
+    return Array.from(jobs, ({ workId }) => this.#leases.get(workId) as Lease).sort(
+      (a, b) => a.job.workId - b.job.workId,
+    );
+  }
+
+  #extended({ workId, endsAtUnixMs }: RunningAttempt, now: number): void {
+    const lease = this.#leases.get(workId);
+    if (lease?.state !== "sent") return;
+    const endsAt = now + endsAtUnixMs - this.#parts.replicated.newestUnixMs;
+    lease.workerEndsAt = Math.max(lease.workerEndsAt, endsAt);
+    this.#ending.delete(lease);
+    this.#leases.hold(lease, endsAt);
+  }
+
+  #overdue(lease: Lease, now: number): void {
+    const { state, worker } = lease;
+    if (state === "cancelled") this.#release(lease);
+    else if (lease.awaitsCommit) this.#leases.hold(lease, now + REPORT_CHECK_MS);
+    else if (state === "sent") this.#ending.add(lease);
+    else if (state !== "returning") this.#giveBack(lease);
+    // A dead worker keeps its session for a while, and would use up the attempts of one job after the other.
+    if (!this.#ending.has(lease) || state === "returning" || worker === undefined) return;
+    if (worker.way !== "pulled" || state !== "sent") this.#workers.silence(worker);
+  }
+
+  /** Ends an attempt that no worker has got, without counting it. */
+  #giveBack(lease: Lease): void {
+    const { worker, job, attempt } = lease;
+    // The gateway may only be slow. It reads this notice before the answer to its keep-alive, and drops the job.
+    if (lease.state === "unconfirmed" && worker !== undefined)
+      this.#delivery.addAtOnce(worker.session, overNotice({ ...job, attempt }));
+    this.#setState(lease, "returning");
+    this.#ending.add(lease);
+  }
+
+  /** The handler of a cancelled job keeps its slot until it reports, or until its time limit. */
+  #attemptOver(lease: Lease, isGone: boolean, now: number): void {
+    const { worker, state, isReported } = lease;
+    const isCancelled = isGone && state === "sent" && !isReported && !this.#ending.has(lease);
+    if (!isCancelled || worker?.way !== "pushed" || worker.limit === 0) {
+      this.#release(lease);
+      return;
+    }
+    lease.state = "cancelled";
+    this.#send(lease, now);
+  }
+
+  #release(lease: Lease): void {
+    const { worker, job } = lease;
+    this.#leases.delete(lease);
+    this.#ending.delete(lease);
+    if (lease.state === "unconfirmed") this.#setState(lease, "sent");
+    if (worker?.jobs.delete(job) === true) this.#scheduler.wake(worker);
+  }
+
+  #setState(lease: Lease, state: Lease["state"]): void {
+    const sessionId = lease.worker?.sessionId ?? "";
+    const unconfirmed = this.#unconfirmed.get(sessionId);
+    if (state === "unconfirmed") this.#unconfirmed.set(sessionId, (unconfirmed ?? new Set<Lease>()).add(lease));
+    else if (unconfirmed?.delete(lease) === true && unconfirmed.size === 0) this.#unconfirmed.delete(sessionId);
+    lease.state = state;
+  }
+
+  // ---------------------------------------------------------------- sending
+
+  /** Returns false if the worker has no connection. */
+  #send(lease: Lease, now: number): boolean {
+    const { worker } = lease;
+    if (worker === undefined || worker.way === "request") return false;
+    return this.#delivery.add(worker.session, (at) => this.#contentOf(worker, lease, at), now);
+  }
+
+  /** What a worker gets at the moment at which it can leave. The time limit starts when the job leaves for the first time. */
+  #contentOf(worker: WorkerSlots, lease: Lease, now: number): WorkContent | undefined {
+    const { replicated } = this.#parts;
+    const { job, attempt } = lease;
+    const { workId, capability } = job;
+    const { session, way } = worker;
+    if (lease.state === "cancelled") return { workId, attempt, capability: cancelNotice, payload: NOTHING, timeout: 0 };
+    const isWanted = this.#leases.get(workId) === lease && !this.#ending.has(lease);
+    const isBarred = session.ending || isDismissed(replicated, session, capability);
+    const wording = isWanted && !isBarred ? this.#readers.wordingFor(session, job) : undefined;
+    const isReadable = wording !== undefined && !this.#readers.lacksKeys(worker, job);
+    worker.isSilent ||= isBarred;
+    if (isWanted && lease.state === "sent" && !isBarred) {
+      lease.isRepeated = true;
+      // A worker that has forgotten the job would do it again, while its report is on the way.
+      if (!isReadable || lease.workerEndsAt - now < 1) return this.#recall(lease, now);
+    } else if (!isReadable) {
+      if (isWanted && lease.state === "unsent") this.#giveBack(lease);
+      return way === "pulled" ? overNotice({ workId, attempt, capability }) : undefined;
+    } else {
+      lease.workerEndsAt = now + lease.timeoutMs;
+      this.#leases.hold(lease, lease.workerEndsAt);
+      this.#setState(lease, way === "pulled" ? "unconfirmed" : "sent");
+    }
+    if (!lease.isRepeated) lease.guess = this.#readers.wording.hasNamed(session, capability) ? undefined : wording;
+    const timeout = Math.min(Math.round(lease.workerEndsAt - now), TIMEOUT_MAX_MS);
+    const content = { workId, attempt, capability, payload: (wording as Wording).payload, timeout };
+    const keys = replicated.jobPort?.keysOf(workId);
+    return keys === undefined ? content : { ...content, ...keys };
+  }
+
+  /** A worker that has the attempt ignores this notice, and any other returns it. */
+  #recall(lease: Lease, now: number): WorkContent {
+    if (!lease.isRecalled) this.#leases.holdAfter(lease, 0, now);
+    lease.isRecalled = true;
+    return { workId: lease.job.workId, attempt: lease.attempt, capability: recallNotice, payload: NOTHING };
+  }
+}
+
+const NEVER = Number.POSITIVE_INFINITY;
+const NOTHING = new Uint8Array(0);
+/** What fits into a `WorkRequest`. */
+const TIMEOUT_MAX_MS = 2 ** 32 - 1;
+/** Keeps an entry within its size. */
+const ENDS_MAX = 4_096;
+/** How often an overdue attempt checks whether its report is still on the way into the log. */
+const REPORT_CHECK_MS = 100;

@@ -1,0 +1,55 @@
+import type { LogRecord } from "../../../../generated/log/messages.ts";
+import type { StateEffect } from "../../replicated/state-effect.ts";
+import { LeaderWork } from "../old-formats/leader-work.ts";
+import { Dispatcher } from "./dispatcher.ts";
+import type { JobLeader, JobParts } from "./job-leader.ts";
+
+/** Chooses the leader of jobs by the format of the log. No other file knows the one for old formats. */
+export class JobLeaders {
+  /** Set unless this member leads in format 3. */
+  old: LeaderWork | undefined;
+  /** Set while it does. */
+  dispatcher: Dispatcher | undefined;
+  readonly #parts: JobParts;
+
+  constructor(parts: JobParts) {
+    this.#parts = parts;
+    this.old = new LeaderWork(parts);
+  }
+
+  get present(): JobLeader {
+    return (this.dispatcher ?? this.old) as JobLeader;
+  }
+
+  /** A member that does not lead has the old leader, which asks for nothing. */
+  stop(): void {
+    this.old?.stop();
+    this.dispatcher = undefined;
+    this.old ??= new LeaderWork(this.#parts);
+  }
+
+  start(now: number): void {
+    this.dispatcher = this.#hasFormat3 ? new Dispatcher(this.#parts) : undefined;
+    this.old = this.#hasFormat3 ? undefined : new LeaderWork(this.#parts);
+    this.present.start(now);
+  }
+
+  /** Call this before the effects of an entry. A new store gets its format after its leader has started. */
+  applying(effects: readonly StateEffect[], now: number): void {
+    if (this.#hasFormat3 !== (this.dispatcher !== undefined)) this.start(now);
+    this.old?.applying(effects, now);
+  }
+
+  /** See `ServerEndpoint.holdsDeadlines`. Format 3 has no time limits among its deadlines, and so never holds them. */
+  holdsDeadlines(now: number, records: readonly LogRecord[], isLeader: boolean, hasStalled: boolean): boolean {
+    const { old } = this;
+    if (old === undefined || this.#hasFormat3) return false;
+    // A member also writes entries before it serves, and after it has sent its clients away. No worker can report then.
+    const holds = isLeader ? old.holdsDeadlines(now, hasStalled) : old.hasOverdueAttempt;
+    return holds && (!records.some(({ type }) => type === "Commands") || !old.hasDueTimer);
+  }
+
+  get #hasFormat3(): boolean {
+    return this.#parts.replicated.service.format > 2;
+  }
+}

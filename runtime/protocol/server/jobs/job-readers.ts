@@ -1,0 +1,250 @@
+import type { WorkOutcome as LoggedOutcome } from "../../../../generated/log/messages.ts";
+import type { SessionId, WorkId, WorkOutcome } from "../../../../generated/protocol/messages.ts";
+import { Deadlines } from "../../collections/deadlines.ts";
+import type { Job } from "../../replicated/job.ts";
+import { lineOf } from "../../replicated/work-lines.ts";
+import { hasJobKeys } from "../../shared/versions.ts";
+import { recallNotice } from "../../shared/work-notices.ts";
+import type { LiveSession } from "../live-session.ts";
+import type { JobParts } from "./job-leader.ts";
+import type { Lease } from "./leases.ts";
+import { refusedJobsMin, type Wording, WorkWording } from "./work-wording.ts";
+import type { Reading, WorkerSlots } from "./worker-slots.ts";
+
+/**
+ * Knows which worker can read which job, and in which version. A job that nobody reads is not begun, so it costs nothing.
+ *
+ * Most workers name their versions. About the others the leader learns from their failures: a worker of protocol 4 gives the cause, and
+ * only for older ones, and for polls without `Work-Versions`, the text is searched. Polls have no identity, so a job that one has
+ * refused is tried again after growing pauses. None of this is replicated.
+ */
+export class JobReaders implements Reading {
+  readonly wording: WorkWording;
+  /** When a job goes to polls without names again. Only another try shows whether their workers were replaced. */
+  readonly retries: Deadlines<WorkId> = new Deadlines();
+  readonly #parts: JobParts;
+  readonly #workersOf: (capability: string) => readonly WorkerSlots[];
+  readonly #troubles = new Map<WorkId, Trouble>();
+  readonly #unnamedPolls = new Map<string, UnnamedPolls>();
+  readonly #warned = new Set<WorkId>();
+
+  /** `workersOf`: the connected workers of a job type. */
+  constructor(parts: JobParts, workersOf: (capability: string) => readonly WorkerSlots[]) {
+    this.#parts = parts;
+    this.#workersOf = workersOf;
+    this.wording = new WorkWording(parts.replicated, parts.options.stateMachine);
+  }
+
+  reads(worker: WorkerSlots, job: Job): boolean {
+    if (this.lacksKeys(worker, job)) return false;
+    return worker.way === "request" || this.wordingFor(worker.session, job) !== undefined;
+  }
+
+  readsNew(worker: WorkerSlots, capability: string): boolean {
+    const { session } = worker;
+    return (
+      getsKeys(worker) && this.#assumedRead(capability) === undefined && this.wording.readsNewJobs(session, capability)
+    );
+  }
+
+  /** An older worker would pass the usual key to other services, and a newer one the job's own. */
+  lacksKeys(worker: WorkerSlots, job: Job): boolean {
+    return !getsKeys(worker) && this.#hasOwnKeys(job);
+  }
+
+  /** The job as a session gets it; `undefined` if it reads no version that holds the job, or cannot answer it. */
+  wordingFor(session: LiveSession, job: Job): Wording | undefined {
+    const trouble = this.#troubles.get(job.workId);
+    if (this.#unansweredBy(trouble).includes(session.sessionId)) return undefined;
+    return this.wording.for(session, job, trouble?.tries ? trouble.unnamedRead : this.#assumedRead(job.capability));
+  }
+
+  /** Jobs with the same text are accepted by the same workers. */
+  groupOf(job: Job): string {
+    const trouble = this.#troubles.get(job.workId);
+    const own = trouble && [trouble.tries > 0, trouble.unnamedRead, this.#unansweredBy(trouble), trouble.refusedAs];
+    return JSON.stringify([lineOf(job), this.#hasOwnKeys(job), this.wording.versionsOf(job), own]);
+  }
+
+  /** Reports once that no connected worker can take a job. */
+  warnUnlessRead(job: Job): void {
+    const { workId, capability } = job;
+    if (this.#warned.has(workId) || this.#workersOf(capability).some((worker) => this.reads(worker, job))) return;
+    this.#warned.add(workId);
+    const isUnanswered = this.#unansweredBy(this.#troubles.get(workId)).length > 0;
+    const versions = isUnanswered ? [] : this.wording.versionsOf(job);
+    const hasOwnKey = this.#hasOwnKeys(job) && !this.#workersOf(capability).some(getsKeys);
+    this.#parts.output.report({
+      type: "workUnreadable",
+      workId,
+      capability,
+      versions,
+      ...(hasOwnKey && { hasOwnKey }),
+    });
+  }
+
+  /** The outcome that the log gets. An attempt does not count if the worker could not read the job, or the service its result. */
+  outcomeOf(session: LiveSession, lease: Lease, outcome: WorkOutcome, now: number): LoggedOutcome {
+    if (outcome.type === "Returned") return lease.isRepeated ? UNCOUNTED : outcome;
+    if (outcome.type === "Failed") return this.#couldNotRead(session, lease, outcome, now) ? UNCOUNTED : outcome;
+    this.#noteDone(session, lease);
+    const result = this.wording.result(outcome.result);
+    if (result !== undefined) return result === outcome.result ? outcome : { type: "Done", result };
+    const trouble = this.#troubleOf(lease.job);
+    // A worker that names its versions answers in that of its job, and may have got the job before a rollback.
+    if (trouble.isAskedAgain || !this.wording.hasNamed(session, lease.job.capability)) {
+      const { service, sessions } = this.#parts.replicated;
+      const others = this.#unansweredBy(trouble).filter((sessionId) => sessions.has(sessionId));
+      trouble.unanswered = { version: service.version, by: [...others, session.sessionId] };
+    }
+    trouble.isAskedAgain = true;
+    return UNCOUNTED;
+  }
+
+  /** A job that polls without names may try again. */
+  takeRetry(now: number): Job | undefined {
+    const workId = this.retries.takeDue(now);
+    const job = workId === undefined ? undefined : this.#parts.replicated.work.get(workId);
+    if (job === undefined) return undefined;
+    this.#troubleOf(job).unnamedRead = undefined;
+    this.#pollsOf(job).isMixed = false;
+    return job;
+  }
+
+  /** Forgets a job that has ended. */
+  forget(workId: WorkId, capability: string): void {
+    if (this.#warned.size > 0) this.#warned.delete(workId);
+    if (this.#troubles.size === 0 || !this.#troubles.delete(workId)) return;
+    this.retries.delete(workId);
+    this.#unnamedPolls.get(capability)?.refused.delete(workId);
+  }
+
+  #couldNotRead(session: LiveSession, lease: Lease, failure: WorkOutcome & { type: "Failed" }, now: number): boolean {
+    const { job, isRecalled } = lease;
+    const { isGateway, sessionId, connection } = session;
+    const { problem, cause = isGateway || !hasJobKeys(connection?.version ?? 1) ? undefined : "Handler" } = failure;
+    if (cause === "Handler") return false;
+    // A worker of 0.1.0 does not know the notice, and fails for lack of a handler.
+    if (isRecalled && !isGateway && cause === undefined && problem.endsWith(recallNotice)) return true;
+    const { wording } = this;
+    // An earlier leader has probably sent what this one would.
+    const isInherited = lease.workerEndsAt === Number.NEGATIVE_INFINITY && !wording.hasNamed(session, job.capability);
+    const guess = isInherited ? this.wordingFor(session, job) : lease.guess;
+    if (guess === undefined) return false;
+    const before = isGateway ? this.#troubles.get(job.workId)?.unnamedRead : wording.knownVersions(session, job);
+    let read = cause === "Version" ? wording.readWithout(guess, before) : wording.readAfter(problem, guess, before);
+    if (isGateway && wording.refusesJson(problem, job.capability)) read = [];
+    if (read === undefined) return false;
+    if (isGateway) return this.#pollRefused(job, guess, read, now);
+    if (!wording.refused(sessionId, job.workId, guess.version, read)) return false;
+    this.#troubleOf(job).refusedAs = job.workId;
+    return true;
+  }
+
+  /**
+   * Returns false if polls keep refusing this job while they do others of its version. An old worker beside a new one explains
+   * that for a while. In the end the job itself is the cause, and its attempts must count.
+   */
+  #pollRefused(job: Job, { version }: Wording, read: readonly number[], now: number): boolean {
+    const [trouble, polls] = [this.#troubleOf(job), this.#pollsOf(job)];
+    const doneCount = polls.doneCounts.get(version) ?? 0;
+    if (doneCount !== (trouble.doneCount ?? doneCount)) trouble.overtakenCount += 1;
+    trouble.doneCount = doneCount;
+    if (trouble.overtakenCount >= OVERTAKEN_MAX) return false;
+    const isUnread = !this.wording.versionsOf(job).some((other) => read.includes(other));
+    const idleCount = this.#workersOf(job.capability).reduce((sum, one) => sum + (one.isGateway ? one.limit : 0), 0);
+    // The next poll may be that of a newer worker.
+    if (isUnread && trouble.otherPolls++ < Math.min(idleCount, OTHER_POLLS_MAX)) return true;
+    trouble.otherPolls = 0;
+    trouble.unnamedRead = read;
+    this.retries.set(job.workId, now + Math.min(FIRST_RETRY_MS * 2 ** trouble.tries++, RETRY_MAX_MS));
+    // A worker that has refused a field of JSON has said nothing about other jobs.
+    if (read.length > 0) {
+      polls.read = read;
+      polls.refused.add(job.workId);
+    }
+    this.warnUnlessRead(job);
+    return true;
+  }
+
+  /** A result shows what its worker reads. From a poll it may show that only some workers are old. */
+  #noteDone({ sessionId, isGateway }: LiveSession, { job, guess }: Lease): void {
+    if (guess?.version === undefined) return;
+    if (!isGateway) {
+      this.wording.did(sessionId, guess.version);
+      return;
+    }
+    const polls = this.#pollsOf(job);
+    polls.doneCounts.set(guess.version, (polls.doneCounts.get(guess.version) ?? 0) + 1);
+    polls.isMixed ||= polls.refused.size > 0 && !polls.read.includes(guess.version);
+  }
+
+  /** What polls without names are taken to read, once they have refused several jobs. Those jobs are tried again for all others. */
+  #assumedRead(capability: string): readonly number[] | undefined {
+    const polls = this.#unnamedPolls.get(capability);
+    return polls !== undefined && polls.refused.size >= refusedJobsMin && !polls.isMixed ? polls.read : undefined;
+  }
+
+  #unansweredBy(trouble: Trouble | undefined): readonly SessionId[] {
+    return trouble?.unanswered?.version === this.#parts.replicated.service.version ? trouble.unanswered.by : NOBODY;
+  }
+
+  #hasOwnKeys({ workId }: Job): boolean {
+    const keys = this.#parts.replicated.jobPort?.keysOf(workId);
+    return keys !== undefined && (keys.key !== undefined || keys.parts?.some(({ key }) => key !== undefined) === true);
+  }
+
+  #troubleOf({ workId }: Job): Trouble {
+    const trouble = this.#troubles.get(workId) ?? { tries: 0, otherPolls: 0, overtakenCount: 0, isAskedAgain: false };
+    this.#troubles.set(workId, trouble);
+    return trouble;
+  }
+
+  #pollsOf({ capability }: Job): UnnamedPolls {
+    const known = this.#unnamedPolls.get(capability);
+    const polls = known ?? { read: [], refused: new Set(), isMixed: false, doneCounts: new Map() };
+    this.#unnamedPolls.set(capability, polls);
+    return polls;
+  }
+}
+
+/** What the leader remembers about a job that a worker could not read or answer. */
+interface Trouble {
+  /** How often polls without names have refused it, and what the last one reads. */
+  tries: number;
+  unnamedRead?: readonly number[] | undefined;
+  /** To how many more polls it was offered since its last pause. */
+  otherPolls: number;
+  /** How often polls did other jobs between two refusals of this one, and how many they had done at the last. */
+  overtakenCount: number;
+  doneCount?: number;
+  /** The job's id, if a worker without names has refused this very job and may still take others. */
+  refusedAs?: WorkId;
+  /** Whether a worker has had the chance to give its result in another version. */
+  isAskedAgain: boolean;
+  /** The workers whose results the service could not read while `version` was active. */
+  unanswered?: { readonly version: number; readonly by: readonly SessionId[] };
+}
+
+/** What the polls without names have shown for one job type. */
+interface UnnamedPolls {
+  read: readonly number[];
+  /** The unfinished jobs whose frames they have refused. */
+  readonly refused: Set<WorkId>;
+  /** Whether one of them has done a job in a version that `read` lacks. */
+  isMixed: boolean;
+  /** How many jobs they have done in each version. */
+  readonly doneCounts: Map<number | undefined, number>;
+}
+
+function getsKeys({ way, session }: WorkerSlots): boolean {
+  return way !== "request" && hasJobKeys(session.connection?.version ?? 1);
+}
+
+const UNCOUNTED: LoggedOutcome = { type: "Returned", mayHaveRun: true };
+const NOBODY: readonly SessionId[] = [];
+const FIRST_RETRY_MS = 1_000;
+const RETRY_MAX_MS = 300_000;
+const OTHER_POLLS_MAX = 8;
+/** If half of the workers are old, one job in 65,000 meets one of them this often in a row. */
+const OVERTAKEN_MAX = 16;

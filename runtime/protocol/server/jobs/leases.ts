@@ -1,0 +1,139 @@
+import type { RequestId, WorkId } from "../../../../generated/protocol/messages.ts";
+import { Deadlines } from "../../collections/deadlines.ts";
+import type { Job } from "../../replicated/job.ts";
+import type { ServerEndpointLimits } from "../limits.ts";
+import type { LiveSession } from "../live-session.ts";
+import type { Wording } from "./work-wording.ts";
+import type { WorkerSlots } from "./worker-slots.ts";
+
+/** What the leader knows about a running attempt. Instants are monotonic milliseconds. */
+export class Lease {
+  readonly job: Job;
+  readonly attempt: number;
+  /** `undefined` if an earlier leader has given the job to a gateway that is gone. */
+  readonly worker: WorkerSlots | undefined;
+  readonly beganAt: number;
+  /**
+   * `unconfirmed`: sent to a gateway, which passes it on only after the answer to its next keep-alive. `returning`: no worker has
+   * got it, and none will. `cancelled`: the job is gone, but its handler may still have the worker's slot.
+   */
+  state: "unsent" | "unconfirmed" | "sent" | "returning" | "cancelled" = "unsent";
+  /** When the leader ends the attempt. */
+  endsAt: number = Number.NEGATIVE_INFINITY;
+  /** When the worker stops its handler and forgets the job. It is long past if an earlier leader has begun the attempt. */
+  workerEndsAt: number = Number.NEGATIVE_INFINITY;
+  /** The longest outage that has moved `endsAt`. */
+  excusedMs = 0;
+  /** Whether it has gone over another connection before. A worker that returns it then may not be the process that got it. */
+  isRepeated = false;
+  /** Whether the worker was asked to return it unless it has it. */
+  isRecalled = false;
+  isReported = false;
+  /** The job as it was sent to a worker that has named no versions. */
+  guess: Wording | undefined;
+  /** The last report or request for more time. */
+  request: { readonly session: LiveSession; readonly requestId: RequestId } | undefined;
+
+  constructor(job: Job, worker: WorkerSlots | undefined, now: number) {
+    this.job = job;
+    this.attempt = job.begun;
+    this.worker = worker;
+    this.beganAt = now;
+  }
+
+  get timeoutMs(): number {
+    return this.job.policy?.timeoutMs ?? 0;
+  }
+
+  /** Whether a report or a request for more time is on its way into the log. */
+  get awaitsCommit(): boolean {
+    return this.request?.session.proposals.has(this.request.requestId) === true;
+  }
+}
+
+/**
+ * A timer for each running attempt. An outage moves these timers, and no others.
+ *
+ * A worker that doubles its pauses is back at most as long after an outage as the outage has lasted. So an attempt waits for 1.5 times
+ * the outage, up to `limits.workGraceMaxMs`. Only a longer outage moves it again, or a leader that is always late would never end it.
+ */
+export class Leases {
+  readonly #all = new Map<WorkId, Lease>();
+  readonly #limits: ServerEndpointLimits;
+  readonly #ends = new Deadlines<WorkId>();
+  #checkAt: number | undefined;
+  #outage = { at: Number.NEGATIVE_INFINITY, lengthMs: 0, waitsUntil: Number.NEGATIVE_INFINITY };
+
+  constructor(limits: ServerEndpointLimits) {
+    this.#limits = limits;
+  }
+
+  get size(): number {
+    return this.#all.size;
+  }
+
+  get nextDeadline(): number | undefined {
+    return this.#checkAt;
+  }
+
+  get(workId: WorkId): Lease | undefined {
+    return this.#all.get(workId);
+  }
+
+  /** Lets a lease last at least until this instant. */
+  hold(lease: Lease, endsAt: number): void {
+    lease.endsAt = Math.max(lease.endsAt, endsAt);
+    this.#all.set(lease.job.workId, lease);
+    this.#ends.set(lease.job.workId, lease.endsAt);
+  }
+
+  /**
+   * Lets a lease wait for a worker that an outage has cut off. A new leader takes the attempt's age for the outage, and cannot
+   * rely on that after a step of the clock, so the attempt also gets its time limit again.
+   */
+  holdAfter(lease: Lease, outageMs: number, now: number): void {
+    const waitMs = Math.max(RETURN_FACTOR * outageMs, lease.timeoutMs);
+    this.hold(lease, now + Math.min(waitMs, this.#limits.workGraceMaxMs));
+  }
+
+  delete({ job }: Lease): void {
+    this.#all.delete(job.workId);
+    this.#ends.delete(job.workId);
+  }
+
+  /** Notes that the leader could take no report for at least this time. */
+  stalled(lengthMs: number, now: number): void {
+    const waitsUntil = now + Math.min(RETURN_FACTOR * lengthMs, this.#limits.workGraceMaxMs);
+    if (waitsUntil > this.#outage.waitsUntil) this.#outage = { at: now, lengthMs, waitsUntil };
+  }
+
+  /** A check that comes late shows that the process has stood still. */
+  stepBegins(now: number): void {
+    if (this.#checkAt === undefined || now - this.#checkAt <= LATE_MS) return;
+    this.stalled(now - this.#checkAt, now);
+    this.#checkAt = now;
+  }
+
+  stepEnded(now: number): void {
+    const next = this.#ends.next;
+    const isSet = this.#checkAt !== undefined && this.#checkAt > now;
+    const regularAt = isSet ? (this.#checkAt as number) : now + this.#limits.deadlineLookMs;
+    this.#checkAt = next === undefined ? undefined : Math.max(now, Math.min(next, regularAt));
+  }
+
+  /** A lease whose time is over, and that no outage excuses. It has no timer until the next `hold`. */
+  takeDue(now: number): Lease | undefined {
+    const { at, lengthMs, waitsUntil } = this.#outage;
+    for (let workId = this.#ends.takeDue(now); workId !== undefined; workId = this.#ends.takeDue(now)) {
+      const lease = this.#all.get(workId) as Lease;
+      if (now >= waitsUntil || lease.beganAt >= at || lengthMs <= lease.excusedMs) return lease;
+      lease.excusedMs = lengthMs;
+      this.hold(lease, waitsUntil);
+    }
+    return undefined;
+  }
+}
+
+const RETURN_FACTOR = 1.5;
+/** The timer of a process that runs is less late than this. */
+const LATE_MS = 20;

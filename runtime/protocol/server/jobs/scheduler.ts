@@ -1,0 +1,372 @@
+import type { BeginAttempts, JobDecisions, JobLimits } from "../../../../generated/log/messages.ts";
+import type { SessionId, WorkId } from "../../../../generated/protocol/messages.ts";
+import { Deadlines } from "../../collections/deadlines.ts";
+import { Fifo } from "../../collections/fifo.ts";
+import type { Job } from "../../replicated/job.ts";
+import type { JobScheduling } from "../../replicated/job-port.ts";
+import type { ReplicatedState } from "../../replicated/replicated-state.ts";
+import { type WaitingJob, WaitingJobs } from "./waiting-jobs.ts";
+
+/** Slots for jobs that one or more job types of a session share. */
+export interface Taker {
+  readonly sessionId: SessionId;
+  readonly isGateway: boolean;
+  /** How many more jobs it can take now; `-Infinity` if it takes none, whatever ends. Call `Scheduler.wake` when this may have grown. */
+  readonly room: number;
+  /** `chosen`: the other jobs that it gets in the same entry. */
+  accepts(job: Job, chosen: readonly Job[]): boolean;
+  /** Whether it would accept any job of a type that a handler adds next. */
+  acceptsNew(capability: string): boolean;
+}
+
+export interface SchedulerParts {
+  readonly replicated: ReplicatedState;
+  readonly entryUnixMs: () => number;
+  /** Jobs with the same text here are accepted by the same takers. It is asked when a taker has refused a job. */
+  groupOf(job: Job): string;
+  /** Told when a job type comes up, so that takers for it can join. */
+  typeAdded(capability: string): void;
+  priorityFailed(job: Job, error: unknown): void;
+}
+
+/**
+ * Chooses which waiting job goes to which worker. It knows nothing of connections or time limits.
+ *
+ * The workers of a job type take turns. A worker with several types gets the job with the highest priority, and among equals the type
+ * that was served longest ago. Every tenth job of a worker is chosen without regard to priorities, so no type starves.
+ *
+ * The cost of a choice does not depend on idle types or full workers: only types are looked at that have got a job or a free slot.
+ */
+export class Scheduler {
+  readonly #parts: SchedulerParts;
+  readonly #types = new Map<string, JobType>();
+  readonly #slots = new Map<Taker, Slots>();
+  /** The types for which a choice may be possible. */
+  readonly #stirred = new Set<JobType>();
+  /** Until when each type gets offers. An offer costs bytes in every entry, so only types that are in use get one. */
+  readonly #lively = new Map<JobType, number>();
+  /** When each type that has used up its rate may go on. */
+  readonly #slowed = new Deadlines<JobType>();
+  /** The slots and types that the present choice has touched. */
+  readonly #touched = new Set<Slots | JobType>();
+  #lastTurn = 0;
+
+  constructor(parts: SchedulerParts) {
+    this.#parts = parts;
+  }
+
+  /** When a rate allows another job, in monotonic milliseconds. */
+  get nextDeadline(): number | undefined {
+    return this.#slowed.next;
+  }
+
+  hasType(capability: string): boolean {
+    return this.#types.has(capability);
+  }
+
+  takersOf(capability: string): readonly Taker[] {
+    return Array.from(this.#types.get(capability)?.seats ?? [], ({ slots }) => slots.taker);
+  }
+
+  join(taker: Taker, capabilities: readonly string[]): void {
+    const slots: Slots = { taker, seats: [], chosen: [], freed: 0, choiceCount: 0 };
+    this.#slots.set(taker, slots);
+    for (const capability of capabilities) {
+      const seat = { slots, type: this.#typeOf(capability), hasTurn: false };
+      slots.seats.push(seat);
+      seat.type.seats.add(seat);
+    }
+    const first = slots.seats[0]?.type;
+    if (first !== undefined) {
+      slots.choiceCount = Math.min(first.leftChoices, FAIR_EVERY - 1);
+      first.leftChoices -= slots.choiceCount;
+    }
+    this.wake(taker);
+  }
+
+  /** The taker must have no room from now on. */
+  leave(taker: Taker): void {
+    const { seats = [], choiceCount = 0 } = this.#slots.get(taker) ?? {};
+    if (seats[0] !== undefined) seats[0].type.leftChoices += choiceCount % FAIR_EVERY;
+    for (const seat of seats) {
+      const { type } = seat;
+      type.seats.delete(seat);
+      // Workers that come and go would otherwise pile up in the turns of an idle type.
+      if (type.turns.size > 2 * type.seats.size)
+        for (const other of type.turns.takeAll()) if (type.seats.has(other)) type.turns.push(other);
+      this.#forgetIfUnused(type);
+    }
+    this.#slots.delete(taker);
+  }
+
+  /** Notes that a taker may have more room, or may accept more jobs. */
+  wake(taker: Taker): void {
+    for (const seat of this.#slots.get(taker)?.seats ?? []) {
+      if (!seat.hasTurn) seat.type.turns.push(seat);
+      seat.hasTurn = true;
+      this.#stir(seat.type);
+    }
+  }
+
+  /** Brings the queue into line with a job of the replicated state, which may have ended. */
+  follow(workId: WorkId, capability: string): void {
+    const job = this.#parts.replicated.work.get(workId);
+    const type = job?.stage === "Waiting" ? this.#typeOf(capability) : this.#types.get(capability);
+    if (type === undefined) return;
+    type.waiting.delete(workId);
+    if (job?.stage === "Waiting") type.waiting.add(job, this.#priorityOf(type, job));
+    this.#stir(type);
+    this.#forgetIfUnused(type);
+  }
+
+  /** Lets the next jobs of a type begin in the entry that adds them. `taker` has just got one, and moves to the end of the turns. */
+  expectJobs(capability: string, now: number, taker?: Taker): void {
+    const type = this.#types.get(capability);
+    if (type === undefined) return;
+    this.#lively.set(type, now + LIVELY_MS);
+    if (type.offered !== taker || type.turns.first?.slots.taker !== taker || taker === undefined) return;
+    type.offered = undefined;
+    type.lastTurn = ++this.#lastTurn;
+    type.turns.push(type.turns.shift() as Seat);
+  }
+
+  deadline(now: number): void {
+    for (let type = this.#slowed.takeDue(now); type !== undefined; type = this.#slowed.takeDue(now)) this.#stir(type);
+  }
+
+  /** Whether `choose` would give a job to a worker. */
+  hasChoice(now: number): boolean {
+    for (const type of this.#stirred) if (this.#nextSeat(type, now) !== undefined) return true;
+    return false;
+  }
+
+  /** Tells the next `choose` that its entry ends an attempt. */
+  ending(capability: string, taker: Taker | undefined): void {
+    const [type, slots] = [this.#types.get(capability), taker && this.#slots.get(taker)];
+    if (type !== undefined) {
+      type.freed += 1;
+      this.#touched.add(type);
+      this.#stir(type);
+    }
+    if (slots === undefined) return;
+    slots.freed += 1;
+    this.#touched.add(slots);
+    this.wake(slots.taker);
+  }
+
+  /** Chooses for the next entry. When that is applied or has failed, `follow` each chosen job and `wake` each taker. */
+  choose(now: number): Choice {
+    if (this.#stirred.size + this.#lively.size + this.#touched.size === 0) return NO_CHOICE;
+    const records = new Map<Slots, BeginAttempts & { readonly offers: string[] }>();
+    const limited = new Set<JobType>();
+    const jobs: Job[] = [];
+    const recordOf = (slots: Slots, type: JobType) => {
+      const { sessionId, isGateway, room } = slots.taker;
+      const known = records.get(slots);
+      const record = known ?? {
+        sessionId,
+        isGateway,
+        room: Math.min(room + slots.freed, CHOICES_MAX),
+        workIds: [],
+        offers: [],
+      };
+      if (known === undefined) records.set(slots, record);
+      if (type.limits !== undefined) limited.add(type);
+      return record;
+    };
+    for (const stirred of this.#stirred) {
+      while (jobs.length < CHOICES_MAX) {
+        const seat = this.#nextSeat(stirred, now);
+        if (seat === undefined) break;
+        stirred.turns.push(stirred.turns.shift() as Seat);
+        const job = this.#take(seat.slots, now);
+        (recordOf(seat.slots, this.#typeOf(job.capability)).workIds as WorkId[]).push(job.workId);
+        jobs.push(job);
+      }
+    }
+    for (const { slots, type } of this.#offers(now)) recordOf(slots, type).offers.push(type.name);
+    const takers = Array.from(records.keys(), ({ taker }) => taker);
+    for (const touched of this.#touched) Object.assign(touched, { chosen: [], freed: 0 });
+    this.#touched.clear();
+    return {
+      begins: [...records.values()],
+      limits: Array.from(limited, (type) => type.limits as JobLimits),
+      jobs,
+      takers,
+    };
+  }
+
+  /** The first seat in turn that can get a job of its type. If there is none, the type rests until it is stirred again. */
+  #nextSeat(type: JobType, now: number): Seat | undefined {
+    const { turns } = type;
+    for (let left = this.#mayBegin(type, now) ? turns.size : 0; left > 0; left--) {
+      const seat = turns.first as Seat;
+      seat.hasTurn = roomOf(seat.slots) > 0;
+      if (seat.hasTurn && this.#firstFor(seat) !== undefined) return seat;
+      turns.shift();
+      if (seat.hasTurn) turns.push(seat);
+    }
+    this.#stirred.delete(type);
+    return undefined;
+  }
+
+  /** Takes the best job for a worker that has at least one to choose from. */
+  #take(slots: Slots, now: number): Job {
+    const isFair = ++slots.choiceCount % FAIR_EVERY === 0;
+    let best: { readonly type: JobType; readonly item: WaitingJob } | undefined;
+    for (const seat of slots.seats) {
+      const { type } = seat;
+      const item = this.#mayBegin(type, now) ? this.#firstFor(seat) : undefined;
+      if (item === undefined) continue;
+      const byPriority = best === undefined ? -1 : isFair ? 0 : item.atUnixMs - best.item.atUnixMs;
+      const order = byPriority || type.lastTurn - (best?.type.lastTurn ?? 0) || item.name - (best?.item.name ?? 0);
+      if (order < 0) best = { type, item };
+    }
+    const { type, item } = best as NonNullable<typeof best>;
+    type.waiting.delete(item.name);
+    type.lastTurn = ++this.#lastTurn;
+    for (const touched of [slots, type]) {
+      touched.chosen.push(item.job);
+      this.#touched.add(touched);
+    }
+    return item.job;
+  }
+
+  #firstFor({ slots: { taker, chosen }, type }: Seat): WaitingJob | undefined {
+    return type.waiting.first((job) => taker.accepts(job, chosen), this.#parts.groupOf);
+  }
+
+  /** Whether a job of this type waits, and its limits allow another attempt. */
+  #mayBegin(type: JobType, now: number): boolean {
+    if (type.waiting.size === 0) return false;
+    if (type.limits === undefined) return true;
+    const { replicated, entryUnixMs } = this.#parts;
+    const { counts, rates } = replicated.work;
+    const { capability, concurrency = Number.POSITIVE_INFINITY, perSecond } = type.limits;
+    if ((counts.get(capability)?.running ?? 0) - type.freed + type.chosen.length >= concurrency) return false;
+    if (perSecond === undefined) return true;
+    const unixMs = Math.floor(entryUnixMs());
+    if (rates.room(capability, perSecond, unixMs) > type.chosen.length) return true;
+    // The time of entries may be set, so one long wait is not trusted.
+    this.#slowed.set(type, now + Math.min(rates.waitMs(capability, perSecond, unixMs), RATE_WAIT_MAX_MS));
+    return false;
+  }
+
+  /** For each type that is in use and has no waiting job, the next seat with room. */
+  #offers(now: number): readonly Seat[] {
+    const seats: Seat[] = [];
+    for (const [type, until] of this.#lively) {
+      if (until < now) this.#lively.delete(type);
+      const { turns, waiting, name } = type;
+      for (let left = waiting.size === 0 ? turns.size : 0; left > 0; left--) {
+        const seat = turns.first as Seat;
+        seat.hasTurn = roomOf(seat.slots) > 0;
+        if (seat.hasTurn && seat.slots.taker.acceptsNew(name)) seats.push(seat);
+        // A worker that takes no offers keeps its turn, and gets the next job in an entry of its own.
+        if (seat.hasTurn) break;
+        turns.shift();
+      }
+      type.offered = seats.at(-1)?.type === type ? seats.at(-1)?.slots.taker : undefined;
+    }
+    return seats.sort(
+      ({ type: one }, { type: other }) => other.priority - one.priority || one.lastTurn - other.lastTurn,
+    );
+  }
+
+  #priorityOf(type: JobType, job: Job): number {
+    const { priority } = type.scheduling;
+    if (typeof priority !== "function") return type.priority;
+    try {
+      const value: unknown = priority(job.payload);
+      if (Number.isFinite(value)) return value as number;
+      throw new TypeError(
+        `a priority must be a finite number, not ${typeof value === "number" ? value : typeof value}`,
+      );
+    } catch (error) {
+      this.#parts.priorityFailed(job, error);
+      return 0;
+    }
+  }
+
+  #stir(type: JobType): void {
+    if (type.waiting.size > 0) this.#stirred.add(type);
+  }
+
+  #typeOf(capability: string): JobType {
+    const known = this.#types.get(capability);
+    if (known !== undefined) return known;
+    const type = new JobType(capability, this.#parts.replicated.jobPort?.schedulingOf(capability) ?? {});
+    this.#types.set(capability, type);
+    this.#parts.typeAdded(capability);
+    return type;
+  }
+
+  /** Applications choose the names, and could add ever more. */
+  #forgetIfUnused(type: JobType): void {
+    if (type.seats.size + type.waiting.size > 0) return;
+    this.#types.delete(type.name);
+    this.#lively.delete(type);
+  }
+}
+
+/** The decisions that begin attempts, with the jobs and the takers that they name. */
+export interface Choice extends Omit<JobDecisions, "ends"> {
+  readonly jobs: readonly Job[];
+  readonly takers: readonly Taker[];
+}
+
+class JobType {
+  readonly name: string;
+  readonly scheduling: JobScheduling;
+  /** The priority of all its jobs, unless a function gives each its own. */
+  readonly priority: number;
+  readonly limits: JobLimits | undefined;
+  readonly waiting: WaitingJobs = new WaitingJobs();
+  readonly seats: Set<Seat> = new Set();
+  /** The seats that may have room, in the order of their turns. */
+  readonly turns: Fifo<Seat> = new Fifo();
+  /** Grows with each job that it gets a slot for. */
+  lastTurn = 0;
+  /** The choices that former workers have made since their last fair one. New workers go on counting, or short-lived ones would never be fair. */
+  leftChoices = 0;
+  /** Who has got the last offer. */
+  offered: Taker | undefined;
+  /** The attempts that the present choice begins, and the number of those that its entry ends. */
+  chosen: Job[] = [];
+  freed = 0;
+
+  constructor(name: string, scheduling: JobScheduling) {
+    const { priority, concurrency, attemptsPerSecond: perSecond } = scheduling;
+    this.name = name;
+    this.scheduling = scheduling;
+    this.priority = typeof priority === "number" ? priority : 0;
+    this.limits = (concurrency ?? perSecond) === undefined ? undefined : { capability: name, concurrency, perSecond };
+  }
+}
+
+/** What the scheduler knows of a taker. `chosen` and `freed` are like those of a type. */
+interface Slots {
+  readonly taker: Taker;
+  readonly seats: Seat[];
+  chosen: Job[];
+  freed: number;
+  choiceCount: number;
+}
+
+/** A taker's place in one job type. */
+interface Seat {
+  readonly slots: Slots;
+  readonly type: JobType;
+  hasTurn: boolean;
+}
+
+function roomOf({ taker, freed, chosen }: Slots): number {
+  return taker.room + freed - chosen.length;
+}
+
+const NO_CHOICE: Choice = { begins: [], limits: [], jobs: [], takers: [] };
+/** Keeps the decisions of an entry below 256 KiB, even if each job goes to another worker. */
+const CHOICES_MAX = 4_096;
+const FAIR_EVERY = 10;
+const LIVELY_MS = 60_000;
+const RATE_WAIT_MAX_MS = 60_000;

@@ -1,0 +1,78 @@
+import type { SessionId } from "../../../../generated/protocol/messages.ts";
+import type { Job } from "../../replicated/job.ts";
+import type { ReplicatedState } from "../../replicated/replicated-state.ts";
+import { lineOf } from "../../replicated/work-lines.ts";
+import type { Worker } from "../../replicated/workers.ts";
+import { hasServices } from "../../shared/versions.ts";
+import type { LiveSession } from "../live-session.ts";
+import type { Taker } from "./scheduler.ts";
+
+/** What the slots ask about the jobs that a session can read. */
+export interface Reading {
+  reads(worker: WorkerSlots, job: Job): boolean;
+  readsNew(worker: WorkerSlots, capability: string): boolean;
+}
+
+/** A worker's slots for all its job types. A gateway, and a client that gets jobs as server requests, have such slots for each type. */
+export class WorkerSlots implements Taker {
+  readonly session: LiveSession;
+  readonly way: Worker["way"];
+  /** How many jobs the worker takes at once, or how many more the gateway wants. */
+  limit: number;
+  /** The jobs that it has, also cancelled ones whose handlers may still run. */
+  readonly jobs: Set<Job> = new Set();
+  /** A worker that has let an attempt run out, or has returned a job, gets none until its next sign of life. */
+  isSilent = false;
+  readonly #replicated: ReplicatedState;
+  readonly #reading: Reading;
+
+  constructor(session: LiveSession, way: Worker["way"], limit: number, replicated: ReplicatedState, reading: Reading) {
+    this.session = session;
+    this.way = way;
+    this.limit = limit;
+    this.#replicated = replicated;
+    this.#reading = reading;
+  }
+
+  get sessionId(): SessionId {
+    return this.session.sessionId;
+  }
+
+  get isGateway(): boolean {
+    return this.way === "pulled";
+  }
+
+  get room(): number {
+    const { connection, ending } = this.session;
+    if (connection === undefined || ending || this.isSilent || this.limit === 0) return NO_ROOM;
+    if (this.way === "request") {
+      const { sessions, limits } = this.#replicated;
+      const unacknowledged = sessions.get(this.sessionId)?.outbox.length ?? 0;
+      return Math.min(this.limit - this.jobs.size, limits.inForce.serverRequestsPendingMax - unacknowledged);
+    }
+    if (!hasServices(connection.version)) return NO_ROOM;
+    return this.way === "pulled" ? this.limit : this.limit - this.jobs.size;
+  }
+
+  accepts(job: Job, chosen: readonly Job[]): boolean {
+    return (job.lost === 0 || this.#mayShare(job, chosen)) && this.#reading.reads(this, job);
+  }
+
+  acceptsNew(capability: string): boolean {
+    return this.#reading.readsNew(this, capability);
+  }
+
+  /** Keeps jobs apart that may have killed a worker, by the rules of `Line`. A gateway has many workers. */
+  #mayShare(job: Job, chosen: readonly Job[]): boolean {
+    if (this.way === "pulled") return true;
+    let suspect = chosen.find(({ lost }) => lost > 0);
+    for (const held of suspect === undefined ? this.jobs : []) {
+      if (held.lost === 0) continue;
+      suspect = held;
+      break;
+    }
+    return suspect === undefined || (lineOf(job) === "suspect" && lineOf(suspect) === "suspect");
+  }
+}
+
+const NO_ROOM = Number.NEGATIVE_INFINITY;

@@ -1,0 +1,64 @@
+import type { JobKeys, JobPort, JobScheduling } from "../protocol/replicated/job-port.ts";
+import type { ApplyContext, WorkId } from "../protocol/replicated/state-machine.ts";
+import { type AnyJobHandler, OPTIONS_OF_FORMAT_3, ownOption } from "./service-code.ts";
+import type { Transactions } from "./transactions.ts";
+
+/** What format 3 of the log asks a service about its jobs. */
+export class ServiceJobs implements JobPort {
+  readonly optionOfFormat3: string | undefined;
+  /** A restore replaces `calls`. */
+  readonly #present: { readonly calls: Transactions };
+
+  constructor(present: { readonly calls: Transactions }) {
+    this.#present = present;
+    this.optionOfFormat3 = Object.entries(present.calls.code.handlers.work ?? {}).flatMap(([capability, handler]) =>
+      OPTIONS_OF_FORMAT_3.filter((name) => (ownOption(handler, name) ?? false) !== false).map(
+        (name) => `work.${capability}.${name}`,
+      ),
+    )[0];
+  }
+
+  get hasOwnKeys(): boolean {
+    for (const { key } of this.#present.calls.system?.tables.jobDetails.all() ?? []) if (key !== undefined) return true;
+    return false;
+  }
+
+  schedulingOf(capability: string): JobScheduling {
+    const { handlers, messages } = this.#present.calls.code;
+    const handler = Object.hasOwn(handlers.work ?? {}, capability) ? handlers.work?.[capability] : undefined;
+    const priority = ownOption(handler, "priority");
+    return {
+      priority:
+        typeof priority === "function"
+          ? // Decoders return views, and the function must not change the stored job.
+            (payload) => priority.call(handler, messages.codec("work").decode(payload.slice()).message)
+          : priority,
+      concurrency: ownOption(handler, "concurrency"),
+      attemptsPerSecond: ownOption(handler, "attemptsPerSecond"),
+    };
+  }
+
+  keysOf(workId: WorkId): JobKeys | undefined {
+    return this.#present.calls.system?.jobs.keysOf(workId);
+  }
+
+  leaveFormat3(context: ApplyContext): void {
+    const { calls } = this.#present;
+    if (calls.system?.tables.format === 3) calls.run(context, () => calls.system?.jobs.leaveFormat3());
+  }
+}
+
+/** Throws `RangeError` for a wrong option of format 3. */
+export function checkJobOptions(handler: AnyJobHandler): void {
+  const [priority = 0, concurrency = 1, perSecond = 1, splits = false] = OPTIONS_OF_FORMAT_3.map((name): unknown =>
+    ownOption(handler, name),
+  );
+  if (typeof priority !== "function" && !Number.isFinite(priority))
+    throw new RangeError("priority must be a finite number or a function");
+  if (!Number.isSafeInteger(concurrency) || (concurrency as number) < 1)
+    throw new RangeError("concurrency must be a whole number from 1");
+  if (!Number.isFinite(perSecond) || (perSecond as number) <= 0)
+    throw new RangeError("attemptsPerSecond must be a finite number above 0");
+  if (typeof splits !== "boolean") throw new RangeError("splitOnFailure must be true or false");
+  if (splits && handler.combine === undefined) throw new RangeError("splitOnFailure needs combine");
+}

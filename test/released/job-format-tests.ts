@@ -1,0 +1,117 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { connect, type WorkAttempt } from "hawser/client";
+import { type ServerOptions, startServer } from "hawser/server";
+import { etcdEngine } from "hawser/server/etcd";
+import { lmdbEngine } from "hawser/server/lmdb";
+import { expect, onTestFinished, test } from "vitest";
+import { Child } from "../support/child-process.ts";
+import { freePort } from "../support/child-server.ts";
+import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
+import { until } from "../support/until.ts";
+import { courier } from "./programs/courier/courier.ts";
+import { clientCodec } from "./programs/courier/generated/codec.ts";
+
+type Members = Readonly<Record<string, string>>;
+
+/** Defines the tests that jobs go on while a store changes between 0.2.0 and today's code, and between formats 2 and 3. */
+export function jobFormatTests(sources: () => string): void {
+  async function startReleased(settings: object): Promise<Child> {
+    const script = join(sources(), "programs/courier/serve-courier.child.ts");
+    const child = new Child(script, [JSON.stringify({ version: 1, ...settings })]);
+    onTestFinished(() => child.kill());
+    await child.said("serving");
+    return child;
+  }
+
+  async function startToday(members: Members, memberId: string, engine: ServerOptions["engine"]) {
+    const own = { stateMachine: courier(1, true), claims: () => ({ depot: "north" }), onReport() {} };
+    const server = await startServer({ members, memberId, address: members[memberId] ?? "", engine, ...own });
+    onTestFinished(() => server.stop());
+    return server;
+  }
+
+  /** A worker with one slot, and a backlog for it. Each `pass` ends the running job, and waits for the next. */
+  async function startWork(members: Members, count: number) {
+    const started: string[] = [];
+    let finish = () => {};
+    const Carry = ({ name }: { name: string }, { attempt }: WorkAttempt) =>
+      new Promise<{ type: "Receipt"; signature: string }>((resolve) => {
+        started.push(`${name}/${attempt}`);
+        finish = () => resolve({ type: "Receipt", signature: "x" });
+      });
+    const client = await connect({ members, codec: clientCodec(1), work: { Carry } });
+    onTestFinished(() => client.close());
+    for (let name = 1; name <= count; name++) await client.submit({ type: "Send", name: `${name}` });
+    await until(() => started.length === 1);
+    const pass = async () => {
+      const { length } = started;
+      finish();
+      await until(() => started.length > length);
+    };
+    return { pass, started: () => started.toSorted(), all: Array.from({ length: count }, (_, at) => `${at + 1}/1`) };
+  }
+
+  test("its store goes to today's code, to format 3 and back to it, always with a running job", async () => {
+    const directory = mkdtempSync(join(tmpdir(), "hawser-released-data-"));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const members = { a: `tcp://127.0.0.1:${await freePort()}` };
+    const [old, today] = [() => startReleased({ directory, members }), () => startToday(members, "a", lmdbEngine({ directory }))];
+    const first = await old();
+    const { pass, started, all } = await startWork(members, 7);
+    await first.kill();
+    const second = await today();
+    await pass();
+    await second.stop();
+    const third = await old();
+    await pass();
+    await third.kill();
+    const fourth = await today();
+    await fourth.upgrade();
+    await pass();
+    await fourth.stop();
+    await expect(old()).rejects.toThrow("ERR_STORE_VERSION");
+    const fifth = await today();
+    await pass();
+    await fifth.upgrade({ logFormat: 2 });
+    await pass();
+    await fifth.stop();
+    await old();
+    await pass();
+    expect(started()).toEqual(all);
+  });
+
+  describeWithEtcd("its member", () => {
+    test("keeps a cluster in format 2, and joins again after the rollback", async () => {
+      const { endpoints } = await startEtcd(1);
+      const members = { a: `tcp://127.0.0.1:${await freePort()}`, b: `tcp://127.0.0.1:${await freePort()}` };
+      const old = (memberId: string) => startReleased({ endpoints, members, memberId });
+      const today = (memberId: string) => startToday(members, memberId, etcdEngine({ endpoints, memberId }));
+      const first = await old("a");
+      const { pass, started, all } = await startWork(members, 6);
+      const b = await today("b");
+      await pass();
+      await first.kill();
+      await until(() => b.leadership.role === "leader");
+      const second = await old("a");
+      await b.upgrade();
+      await expect(b.upgrade({ logFormat: 3 })).rejects.toThrow("a cannot use format 3");
+      expect(b.status().logFormat).toBe(2);
+      await pass();
+      await second.kill();
+      const a = await today("a");
+      await b.upgrade();
+      await pass();
+      await b.moveLeadership({ to: "a" });
+      await pass();
+      expect(a.status().logFormat).toBe(3);
+      await a.upgrade({ logFormat: 2 });
+      await b.stop();
+      await old("b");
+      await a.stop();
+      await pass();
+      expect(started()).toEqual(all);
+    });
+  });
+}

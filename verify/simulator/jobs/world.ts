@@ -1,0 +1,120 @@
+import type { ServiceRecord } from "../../../generated/log/messages.ts";
+import type { ProtocolVersion } from "../../../generated/protocol/codec.ts";
+import type { Chance } from "../../shared/chance.ts";
+import type { Profile } from "../profile.ts";
+import { Depot } from "../service/depot.ts";
+import type { Step } from "../service/generated/messages.ts";
+import { ending, handlers } from "../service/handlers.ts";
+import { drawServiceProfile } from "../service/profile.ts";
+import { Requests } from "../service/requests.ts";
+import { ServiceWorld } from "../service/world.ts";
+import { DecisionChecks } from "./decision-checks.ts";
+import { CHORE_PRIORITY, priorityOfJob, type Scheduling, SchedulingChecks } from "./scheduling-checks.ts";
+
+/**
+ * The world of a service in format 3 of the log, with more jobs and two types of them. Either the types have priorities and limits,
+ * or an operator changes the format back and forth while jobs run.
+ */
+export class JobWorld extends ServiceWorld {
+  override readonly workersSaveSessions: boolean = this.chance.happens(0.5);
+  readonly #scheduling: Scheduling | undefined;
+  readonly #decisions = new DecisionChecks(this);
+
+  constructor(seed: number, trace?: (line: string) => void) {
+    const changesFormat = seed % 3 === 0;
+    super(seed ^ JOBS, trace, (chance) => drawJobProfile(chance, changesFormat));
+    const { chance, truth } = this;
+    this.#scheduling = !changesFormat
+      ? { concurrency: chance.oneOf(undefined, 1, 3), attemptsPerSecond: chance.oneOf(undefined, undefined, 2, 60) }
+      : undefined;
+    const decisions = this.#decisions;
+    const scheduling = this.#scheduling && new SchedulingChecks(truth.replicated, this.#scheduling, this);
+    const { said } = this.checks;
+    this.requests = new JobRequests(chance, () => truth.present.lastWorkId);
+    this.checks = {
+      ...this.checks,
+      said(member, link, message) {
+        said(member, link, message);
+        decisions.said(message);
+      },
+      did: (member, effect) => decisions.did(member, effect),
+      appends(member, entry) {
+        decisions.appends(member, entry);
+        scheduling?.appends(member, entry);
+      },
+    };
+    truth.onEntry = (entry, effects) => {
+      decisions.committed(entry);
+      scheduling?.committed(entry, effects);
+    };
+  }
+
+  override newApplication(): Depot {
+    if (this.#scheduling === undefined) return super.newApplication();
+    const Job = { ...ending, ...this.#scheduling, priority: priorityOfJob };
+    return new Depot({ ...handlers, work: { Job, Chore: { ...ending, priority: CHORE_PRIORITY } } });
+  }
+
+  override started(workId: number): void {
+    this.#decisions.started(workId);
+  }
+
+  override protocolVersion(): ProtocolVersion {
+    return this.chance.oneOf(3, 4, 4, 4);
+  }
+
+  protected override firstRecords(): readonly ServiceRecord[] {
+    return [{ type: "Format", format: 3 }];
+  }
+
+  protected override startClients(): void {
+    super.startClients();
+    if (this.#scheduling === undefined) this.#changeFormat();
+  }
+
+  #changeFormat(): void {
+    const { consensus, chance, truth } = this;
+    if (this.isCalm) return;
+    this.after(chance.around(1_000), () => this.#changeFormat());
+    const logFormat = truth.replicated.service.format === 3 ? 2 : 3;
+    if (consensus.leader?.isUp)
+      consensus.leader.call({ type: "upgrade", version: undefined, logFormat, timeoutMs: 5_000, acceptsLoss: false });
+  }
+}
+
+/** Some commands add a backlog of one job type. */
+class JobRequests extends Requests {
+  readonly #chance: Chance;
+
+  constructor(chance: Chance, lastWorkId: () => number) {
+    super(chance, lastWorkId);
+    this.#chance = chance;
+  }
+
+  protected override steps(): readonly Step[] {
+    const chance = this.#chance;
+    const steps = super
+      .steps()
+      .map((step) => (step.type === "AddJob" ? { ...step, isChore: chance.happens(0.3) } : step));
+    if (!chance.happens(0.02)) return steps;
+    const options = { delayMs: 0, timeoutMs: 3_000, retryAfterMs: 0, attemptsMax: 1 };
+    const job = (slot: number) => ({ type: "AddJob", slot, behaviour: "Good", ...options, isChore: slot > 2 }) as const;
+    return Array.from({ length: 24 }, (_, at) => job(Math.min(at, 7)));
+  }
+}
+
+/** A change of the format needs the answers of all members, so those worlds are calmer and last longer. */
+function drawJobProfile(chance: Chance, changesFormat: boolean): Profile {
+  const drawn = drawServiceProfile(chance);
+  const everyMs = changesFormat ? 8 : chance.oneOf(1, 4);
+  return {
+    ...drawn,
+    ...(changesFormat && { thinkMs: 1_000, durationMs: 30_000 }),
+    logFormatMax: 3,
+    memberVersions: drawn.memberVersions.map(() => 4),
+    faultEveryMs: new Map([...drawn.faultEveryMs].map(([kind, meanMs]) => [kind, everyMs * meanMs])),
+  };
+}
+
+/** Separates the random numbers of this world from those of the seed's other worlds. */
+const JOBS = 0x10b5_0000;

@@ -1,0 +1,88 @@
+import { readLogEntry } from "../../runtime/engine/log-reading.ts";
+import { limits } from "../../runtime/limits.ts";
+import { MemberCore } from "../../runtime/protocol/member/member-core.ts";
+import type {
+  MemberCall,
+  MemberEffect,
+  MemberEvent,
+  MemberOptions,
+  MemberRequest,
+} from "../../runtime/protocol/member/member-events.ts";
+import type { Outcome } from "../../runtime/protocol/member/procedures.ts";
+import type { AppliedEntry } from "../../runtime/protocol/replicated/replicated-state.ts";
+
+export type Settle = (outcome: Outcome) => void;
+
+/** What a world puts behind a member: its clock, its engine, and whoever watches it. */
+export interface MemberHost {
+  now(): number;
+  /** Performs a request of the core. It must settle it later, and not within this call. */
+  request(request: MemberRequest, settle: Settle): void;
+  /** Gets every effect but requests and the answers to calls. */
+  perform(effect: MemberEffect): void;
+  /** Called after the effects of each step. */
+  stepped?(): void;
+}
+
+type Required = "replicated" | "stateMachine" | "versions" | "logFormatMax";
+
+/** The shell of the real `MemberCore` in every simulated world. One instance is one process. */
+export class MemberShell {
+  readonly core: MemberCore;
+  readonly #host: MemberHost;
+  readonly #calls: (Settle | undefined)[] = [];
+
+  /** By default the member is alone, its clocks are the host's, and it takes no snapshots by itself. */
+  constructor(host: MemberHost, options: Pick<MemberOptions, Required> & Partial<MemberOptions>) {
+    this.#host = host;
+    this.core = new MemberCore({
+      memberIds: () => [],
+      engine: {},
+      clocks: () => [host.now(), host.now()],
+      newEpoch: () => 1,
+      limits,
+      snapshotEntries: Number.POSITIVE_INFINITY,
+      snapshotBytes: limits.snapshotBytes,
+      snapshotStretchMax: 1,
+      snapshotAtStop: true,
+      ...options,
+    });
+  }
+
+  step(event: MemberEvent): void {
+    this.#perform(this.core.step(event, this.#host.now()));
+  }
+
+  call(call: MemberCall, answered?: Settle): void {
+    this.step({ type: "call", callId: this.#calls.push(answered), call });
+  }
+
+  /** Rings the core's timer if it is due. */
+  ring(): void {
+    if ((this.core.nextDeadline ?? Number.POSITIVE_INFINITY) <= this.#host.now()) this.step({ type: "deadline" });
+  }
+
+  /** Gives the core a stored entry. `look` sees the state after it, before any effect is performed. */
+  apply(
+    index: number,
+    bytes: Uint8Array,
+    look?: (entry: AppliedEntry, effects: readonly MemberEffect[]) => void,
+  ): void {
+    const entry = readLogEntry({ index, term: 1, payload: new Uint8Array(bytes) });
+    const effects = this.core.step({ type: "entry", entry, byteLength: bytes.length }, this.#host.now());
+    look?.(entry, effects);
+    this.#perform(effects);
+  }
+
+  #perform(effects: readonly MemberEffect[]): void {
+    for (const effect of effects) {
+      if (effect.type === "answer") this.#calls[effect.callId - 1]?.(effect.outcome);
+      else if (effect.type !== "request") this.#host.perform(effect);
+      else
+        this.#host.request(effect.request, (outcome) =>
+          this.step({ type: "settled", requestId: effect.requestId, outcome }),
+        );
+    }
+    this.#host.stepped?.();
+  }
+}
