@@ -107,6 +107,12 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
   "One attempt has one worker": { nemesis: ["an attempt has one worker"] },
   "A result that was acknowledged": { nemesis: ["an accepted result is never lost"] },
   "If a worker's session ends": { nemesis: ["a job ends once"], simulator: ["attempts"] },
+  "The concurrency and the rate": { nemesis: ["a job type keeps to its concurrency"], simulator: ["job limits"] },
+  "A backlog of one job type": { simulator: ["job order"] },
+  "If `mayHaveRun` is false": {
+    nemesis: ["a job that is cancelled as not started has never run"],
+    simulator: ["not started"],
+  },
   "A job in a line": {
     nemesis: ["jobs of a line run in order", "combined jobs have each part once, in order"],
     simulator: ["lines"],

@@ -2,6 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Chance } from "../shared/chance.ts";
 import { Arena } from "./arena.ts";
+import { chooseCode } from "./code-under-test.ts";
 import { EtcdCluster } from "./etcd-cluster.ts";
 import { commonEvents } from "./events.ts";
 import { features } from "./features/index.ts";
@@ -22,6 +23,7 @@ export interface RunOptions extends Profile {
 export async function run(engine: "lmdb" | "etcd", directory: string, options: RunOptions): Promise<readonly string[]> {
   const { seed, only, patienceMs } = options;
   mkdirSync(directory);
+  chooseCode(only?.includes("change-format") ?? seed % 3 === 2);
   const start = now();
   const clock = (at: number) => `${((at - start) / 1_000).toFixed(1).padStart(7)} s`;
   const say = (line: string) => console.log(`${clock(now())}  ${line}`);

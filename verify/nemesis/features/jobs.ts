@@ -2,6 +2,8 @@
  * Jobs alone, in lines and combined, from commands, from a timer and from `changed`. A job's name is the `context.id`
  * of the call that has added it, so it is unique even over restores.
  */
+import { hasJobOptions, isRelease020 } from "../code-under-test.ts";
+import type { Event } from "../events.ts";
 import { swapEntries } from "../example.ts";
 import { type Context, type Feature, record } from "../feature.ts";
 import type { Charge, Named, Ok, Task } from "../generated/new/messages.ts";
@@ -25,9 +27,25 @@ interface Seen {
   readonly runs: Run[];
   /** How many changes of accounts must have been exported at the end. */
   changes: number | undefined;
+  /** The concurrency of tasks, if jobs have the options of format 3. */
+  concurrency: number | undefined;
 }
 
 const ATTEMPTS_MAX = 3;
+const CONCURRENCY = 5;
+
+const changeFormat: Event = {
+  name: "change-format",
+  kind: "migration",
+  times: 2,
+  async run({ arena, strikes, last, another }) {
+    for (const format of ["2", "3"]) {
+      strikes(`to format ${format}`);
+      const change = arena.insist(["upgrade", arena.urls, "--log-format", format]);
+      await Promise.all([change, last(500, 3_000).then(() => another("fault", "gentle"))]);
+    }
+  },
+};
 
 const jobHandler = {
   attemptsMax: ATTEMPTS_MAX,
@@ -45,9 +63,14 @@ export const jobs: Feature<Seen> = {
     commands: {
       Add({ op, plan, line, isCharge, readsAccounts }, context) {
         const job = { type: isCharge ? "Charge" : "Task", name: context.id, plan, readsAccounts } as const;
-        return record(context, "Add", op, line === 0 ? context.work.add(job) : context.work.inOrder(`${line}`, job));
+        const options = hasJobOptions() && isCharge ? { key: ownKey(job.name) } : {};
+        const { work } = context;
+        return record(context, "Add", op, line === 0 ? work.add(job, options) : work.inOrder(`${line}`, job, options));
       },
-      Cancel: ({ op, workId }, context) => record(context, "Cancel", op, Number(context.work.cancel(workId))),
+      Cancel({ op, workId }, context) {
+        const unlessStarted = hasJobOptions() && isCareful(workId);
+        return record(context, "Cancel", op, Number(context.work.cancel(workId, { unlessStarted })));
+      },
       Bill({ op, isOn }, context) {
         if (isOn) context.timers.billing.repeat("all", { everyMs: 1_500 });
         else context.timers.billing.cancel("all");
@@ -57,12 +80,12 @@ export const jobs: Feature<Seen> = {
     timers: {
       billing(_, context) {
         const job = { type: "Charge", name: context.id, plan: "succeeds", readsAccounts: false } as const;
-        record(context, "Billed", 0, context.work.add(job));
+        record(context, "Billed", 0, context.work.add(job, hasJobOptions() ? { key: ownKey(job.name) } : {}));
       },
     },
     work: {
-      Task: jobHandler,
-      Charge: jobHandler,
+      Task: { ...jobHandler, ...(hasJobOptions() && { concurrency: CONCURRENCY, priority: ({ name }) => name % 3 }) },
+      Charge: { ...jobHandler, ...(hasJobOptions() && { attemptsPerSecond: 30 }) },
       Export: {
         attemptsMax: 1_000,
         timeoutMs: TIMEOUT_MS,
@@ -73,7 +96,7 @@ export const jobs: Feature<Seen> = {
       },
     },
   },
-  nothingSeen: () => ({ runs: [], changes: undefined }),
+  nothingSeen: () => ({ runs: [], changes: undefined, concurrency: hasJobOptions() ? CONCURRENCY : undefined }),
 
   async start(world, { runs }) {
     const { chance, history } = world;
@@ -92,7 +115,8 @@ export const jobs: Feature<Seen> = {
     startWorkers(world, runs);
   },
 
-  events: () => [
+  events: ({ concurrency }) => [
+    ...(concurrency === undefined && !isRelease020() ? [changeFormat] : []),
     {
       name: "misleading-failure",
       kind: "operation",
@@ -121,7 +145,7 @@ export const jobs: Feature<Seen> = {
     "a job ends once": {
       find: (seen, history) =>
         added(seen, history).flatMap((job) => (job.ends.length === 1 ? [] : [finding(job.add.readAt, "", job)])),
-      corrupt: (_, { journal }) => journal.push({ ...journal[2]!, seq: 9 }),
+      corrupt: (_, { journal }) => journal.splice(3, 0, { ...journal[2]! }),
     },
     "a job ends with the result of its own run": {
       *find({ runs }, history) {
@@ -227,8 +251,10 @@ export const jobs: Feature<Seen> = {
       corrupt: ({ runs }) => Object.assign(runs[3]!.job, { changes: [2, 1] }),
     },
     "a job has one workKey, and no other job has it": {
-      *find({ runs }) {
+      *find({ runs, concurrency }) {
         const named = runs.filter((run) => nameOf(run) !== undefined);
+        for (const run of concurrency === undefined ? [] : named)
+          if (run.job.type === "Charge" && run.workKey !== ownKey(run.job.name)) yield finding(run.beganAt, "", run);
         for (const same of [...groupBy(named, nameOf).values(), ...groupBy(named, ({ workKey }) => workKey).values()]) {
           for (const [run, next] of pairs(same))
             if (run.workKey !== next.workKey || nameOf(run) !== nameOf(next))
@@ -236,6 +262,28 @@ export const jobs: Feature<Seen> = {
         }
       },
       corrupt: ({ runs }) => Object.assign(runs[2]!, { workKey: "key 1" }),
+    },
+    "a job type keeps to its concurrency": {
+      *find({ runs, concurrency = Number.POSITIVE_INFINITY }, history) {
+        // An accepted report proves that the attempt has lasted until then.
+        const sure = runs.filter(({ job, acceptedAt }) => job.type === "Task" && acceptedAt !== undefined);
+        for (const own of groupBy(sure, ({ beganAt }) => epochAt(history, beganAt)).values()) {
+          let open: readonly Run[] = [];
+          for (const run of own) {
+            open = [...open.filter(({ endedAt = 0 }) => endedAt > run.beganAt), run];
+            if (open.length > concurrency) yield finding(run.beganAt, "", ...open);
+          }
+        }
+      },
+      corrupt: (seen) => Object.assign(seen, { concurrency: 0 }),
+    },
+    "a job that is cancelled as not started has never run": {
+      find: (seen, history) =>
+        added(seen, history)
+          .filter(({ add, ends }) => seen.concurrency !== undefined && isCareful(add.n) && ends[0]?.kind === "Cancel")
+          .flatMap(({ runs }) => runs.map((run) => finding(run.beganAt, "", run))),
+      corrupt: ({ runs }) =>
+        runs.push({ ...runs[0]!, job: { ...runs[0]!.job, name: 6 } as Task, workId: 4, workKey: "4" }),
     },
   },
 
@@ -253,7 +301,10 @@ export const jobs: Feature<Seen> = {
     run(3, 1, 1_045, { job: { type: "Export", changes: [1, 2] } });
     for (const name of [1, 2]) example.entry("JobDone", name, name).by = "web/worker";
     example.entry("Exported", 0, 3);
+    example.command({ type: "Add", plan: "succeeds", line: 0, isCharge: false, readsAccounts: false }, 4);
+    example.command({ type: "Cancel", workId: 4 }, 1);
     seen.changes = 2;
+    seen.concurrency = CONCURRENCY;
   },
 };
 
@@ -292,6 +343,15 @@ function* repeatedAttempts({ runs }: Seen, history: History, afterFailure: boole
       }
     }
   }
+}
+
+function ownKey(name: number): string {
+  return `charge-${name}`;
+}
+
+/** Whether a cancel of this job spares it once it may have started. */
+function isCareful(workId: number): boolean {
+  return workId % 2 === 0;
 }
 
 function nameOf({ job }: Run): number | undefined {

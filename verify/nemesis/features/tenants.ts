@@ -1,7 +1,7 @@
 /** One user belongs to two tenants, and sends the same commands with the same keys in both. A token's role names its tenant. */
 import { createHmac } from "node:crypto";
-import { readFileSync } from "node:fs";
 import { JWT } from "../arena.ts";
+import { isRelease020 } from "../code-under-test.ts";
 import type { Feature } from "../feature.ts";
 import type { Done } from "../generated/new/messages.ts";
 import { finding, now } from "../history.ts";
@@ -21,13 +21,9 @@ interface Seen {
   readonly answers: Answer[];
 }
 
-/** `--commit` can run the code of 0.2.0, which refuses a service with `tenantOf`. */
-const hasTenants =
-  JSON.parse(readFileSync(new URL("../../../package.json", import.meta.url), "utf8")).version !== "0.2.0";
-
 export const tenants: Feature<Seen> = {
   handlers: {
-    ...(hasTenants && { tenantOf: ({ role }) => (TENANTS.includes(role) ? role : undefined) }),
+    ...(!isRelease020() && { tenantOf: ({ role }) => (TENANTS.includes(role) ? role : undefined) }),
     commands: {
       Whose: (_, { caller, id, index }) => ({ type: "Done", seq: id, index, n: TENANTS.indexOf(caller.role) }),
     },

@@ -1,0 +1,19 @@
+/** What the service of a run can use. The servers inherit the choice by their environment. */
+import { readFileSync } from "node:fs";
+
+export function chooseCode(changesFormat: boolean): void {
+  const { version } = JSON.parse(readFileSync(new URL("../../package.json", import.meta.url), "utf8"));
+  process.env[CODE] = version === "0.2.0" ? version : changesFormat ? "any format" : "format 3";
+}
+
+/** `--commit` can run the code of 0.2.0, which has neither tenants nor format 3 of the log. */
+export function isRelease020(): boolean {
+  return process.env[CODE] === "0.2.0";
+}
+
+/** Whether jobs have limits, priorities and own keys. Otherwise the log can change between formats 2 and 3. */
+export function hasJobOptions(): boolean {
+  return process.env[CODE] === "format 3";
+}
+
+const CODE = "NEMESIS_CODE";
