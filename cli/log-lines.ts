@@ -40,7 +40,9 @@ export function linesOfItem(item: LogItem, read: PayloadReader, decoders: Decode
   if (item.type === "gone") return [{ place: {}, type: "Gone", fields: { from: item.from, to: item.to } }];
   const { index, proposedAt, service = [], records, check, decisions } = item.entry;
   const place = { entry: index, at: new Date(proposedAt).toISOString(), term: item.term };
-  const ends = (decisions?.ends ?? []).map((end) => ({ type: "EndAttempt", ...end, until: timeText(end.until) }) as const);
+  const ends = (decisions?.ends ?? []).map(
+    (end) => ({ type: "EndAttempt", ...end, until: timeText(end.until) }) as const,
+  );
   const begins = (decisions?.begins ?? []).map((begin) => ({ type: "BeginAttempts", ...begin }) as const);
   const limits = (decisions?.limits ?? []).map((limit) => ({ type: "JobLimits", ...limit }) as const);
   const lines = [...service, ...ends, ...records, ...limits, ...begins].flatMap((record): readonly LogLine[] => {

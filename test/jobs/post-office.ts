@@ -49,7 +49,11 @@ export interface PostOffice {
 /** Starts a server with an HTTP API, until the end of the test. Give `after` to start on its store and at its addresses. */
 export async function startPostOffice(
   own: Own,
-  { directory = newDirectory(), after, ...options }: Partial<ServerOptions> & { directory?: string; after?: PostOffice } = {},
+  {
+    directory = newDirectory(),
+    after,
+    ...options
+  }: Partial<ServerOptions> & { directory?: string; after?: PostOffice } = {},
 ): Promise<PostOffice & { readonly directory: string }> {
   const reports: ServerReport[] = [];
   const server = await startServer({

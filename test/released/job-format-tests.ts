@@ -57,7 +57,10 @@ export function jobFormatTests(sources: () => string): void {
     const directory = mkdtempSync(join(tmpdir(), "hawser-released-data-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     const members = { a: `tcp://127.0.0.1:${await freePort()}` };
-    const [old, today] = [() => startReleased({ directory, members }), () => startToday(members, "a", lmdbEngine({ directory }))];
+    const [old, today] = [
+      () => startReleased({ directory, members }),
+      () => startToday(members, "a", lmdbEngine({ directory })),
+    ];
     const first = await old();
     const { pass, started, all } = await startWork(members, 7);
     await first.kill();

@@ -32,7 +32,10 @@ export class CallerWorld extends World {
     this.hasTenants = hasTenants;
     this.truth = new CallerTruth(this, this.hasTenants);
     this.#gate = gateOf(this.truth.replicated.guard);
-    this.consensus.begin([...(hasTenants ? [{ type: "Format", format: 3 } as const] : []), { type: "Version", version: 1 }]);
+    this.consensus.begin([
+      ...(hasTenants ? [{ type: "Format", format: 3 } as const] : []),
+      { type: "Version", version: 1 },
+    ]);
   }
 
   newApplication(): SimulatedApplication {
