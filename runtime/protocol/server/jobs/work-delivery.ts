@@ -119,9 +119,9 @@ export function overNotice({ workId, attempt, capability }: Omit<WorkContent, "p
 }
 
 /** Whether a row has just taken this job type from a worker. The server ends its session after the present entry. */
-export function isDismissed({ guard }: ReplicatedState, { caller }: LiveSession, capability: string): boolean {
+export function isDismissed(replicated: ReplicatedState, { caller }: LiveSession, capability: string): boolean {
   try {
-    return caller !== undefined && guard?.refusal(askingOf(caller), [capability]) !== undefined;
+    return caller !== undefined && replicated.guard?.refusal(askingOf(caller), [capability]) !== undefined;
   } catch {
     // Its report meets the rule again, and the error is reported then.
     return false;
