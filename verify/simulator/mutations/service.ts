@@ -188,7 +188,7 @@ const ofChances: readonly Mutation[] = [
     file: leaderWork,
     original: "return attempts.length > 0 && attempts.every(isUnsent);",
     mutated: "return false;",
-    seed: 95,
+    seed: 102,
   },
 ];
 
