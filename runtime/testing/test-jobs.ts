@@ -18,7 +18,7 @@ export class TestJobs {
   readonly #timeLimits = new Schedule<WorkId>();
   /** The sessions that get jobs as server requests, with their slots by job type. */
   readonly #clients = new Map<SessionId, Map<string, ClientSlots>>();
-  /** Those that have let an attempt run out, and have not been heard of since. */
+  /** The sessions that missed a time limit. As on a server, they get no jobs until their next sign of life. */
   readonly #silent = new Set<SessionId>();
   #choice: Choice | undefined;
 

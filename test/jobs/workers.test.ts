@@ -182,7 +182,7 @@ describe.each(Object.keys(workerKinds) as (keyof typeof workerKinds)[])("a worke
   for (const { name, skips, run } of cases) {
     const reason = skips?.[kind];
     if (reason === undefined) test(name, () => run(workerKinds[kind]));
-    else test.skip(`${name} (skipped: ${reason})`, () => {});
+    else test.skip(`${name} (skipped: ${reason})`, () => run(workerKinds[kind]));
   }
 });
 

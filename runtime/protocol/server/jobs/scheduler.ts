@@ -329,7 +329,7 @@ class JobType {
   lastTurn = 0;
   /** The choices that former workers have made since their last fair one. New workers go on counting, or short-lived ones would never be fair. */
   leftChoices = 0;
-  /** Who has got the last offer. */
+  /** The worker that got the last offer of this type. It loses its turn if a job begins by that offer. */
   offered: Taker | undefined;
   /** The attempts that the present choice begins, and the number of those that its entry ends. */
   chosen: Job[] = [];
