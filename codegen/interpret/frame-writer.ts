@@ -1,4 +1,5 @@
 import { endOfText, unitSize } from "../model/encodings.ts";
+import { paddedMessages, shortestFormMax } from "../model/held-padding.ts";
 import { baseOf, caseNamed, caseTagged, endsAtZero, keepsTag, keptBytes } from "../model/measure.ts";
 import type {
   BytesStep,
@@ -67,6 +68,8 @@ export class FrameWriter {
   readonly #unused: (() => void)[] = [];
   /** Bytes that are still to follow the last field of the message. */
   #ignored: Uint8Array | undefined;
+  /** How many held messages with padding have been written. */
+  #paddedHeld = 0;
 
   constructor({ version, family, functions }: WritingContext, known: readonly Computed[]) {
     this.#version = version;
@@ -242,7 +245,7 @@ export class FrameWriter {
       return;
     }
     const number = extent.kind === "prefix" ? this.#reserve("length", extent.number) : undefined;
-    const start = this.#out.byte;
+    const [start, padded] = [this.#out.byte, this.#paddedHeld];
     this.#write(step, value, sources);
     if (extent.kind === "end") this.#endBody();
     if (scope.trimmed !== undefined) {
@@ -250,11 +253,18 @@ export class FrameWriter {
       this.#out.dropZeros(start, least, unit);
     }
     const count = this.#out.byte - start;
-    if (number !== undefined && extent.kind === "prefix") this.#setNumber(number, this.#scaled(count, extent.scale));
+    if (number !== undefined && extent.kind === "prefix")
+      this.#setNumber(number, this.#unmoved(extent.number, this.#scaled(count, extent.scale), padded));
     else this.#writeSize("length", extent, count, sources);
     if (extent.kind === "fixed" && extent.count !== count)
       throw new NotEncodable(`${this.#out.id} has ${count} bytes, not ${extent.count}`);
     this.#terminator(extent);
+  }
+
+  /** Refuses a length that encoders refuse, because it would move padding. `padded` is `#paddedHeld` before the counted bytes. */
+  #unmoved(step: NumberStep, length: bigint, padded: number): bigint {
+    if (padded === this.#paddedHeld || length <= (shortestFormMax(step) ?? length)) return length;
+    throw new NotEncodable(`${this.#out.id} is too long for the padding of a message in it`);
   }
 
   #function({ name }: FunctionStep, value: Value): void {
@@ -365,6 +375,7 @@ export class FrameWriter {
       return;
     }
     const record = recordOf(value);
+    if (paddedMessages(this.#version, this.#family).some(({ name }) => name === record["type"])) this.#paddedHeld++;
     this.#out.within(`.${String(record["type"])}`, undefined, () => this.held(record));
   }
 
@@ -422,9 +433,11 @@ export class FrameWriter {
         break;
       }
       case "length": {
-        const later = this.#reserve("length", numberOf(baseOf(step, this.#version)));
-        const start = this.#out.byte;
-        atEnd.push(() => this.#setNumber(later, this.#scaled(this.#out.byte - start, role.scale)));
+        const number = numberOf(baseOf(step, this.#version));
+        const later = this.#reserve("length", number);
+        const [start, padded] = [this.#out.byte, this.#paddedHeld];
+        const length = () => this.#unmoved(number, this.#scaled(this.#out.byte - start, role.scale), padded);
+        atEnd.push(() => this.#setNumber(later, length()));
         break;
       }
       case "check": {

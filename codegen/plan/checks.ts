@@ -26,6 +26,8 @@ export type EncoderCheck =
   | Readonly<
       /** Fails if the size is above `max`, with `tooLarge(path, offset, size, unit, max)`. */
       | { kind: "tooLarge"; unit: Unit; max: bigint }
+      /** The same, if the counted bytes have one of `paddedMessages`. */
+      | { kind: "movesPadding"; unit: "bytes"; max: bigint }
       /** Fails unless the size plus `scale.more` is a multiple of `scale.times`, with `error(path, offset, size, reason)`. */
       | { kind: "multiple"; scale: Scale; error: "lengthOutOfRange" | "countOutOfRange"; reason: string }
     >;
@@ -51,15 +53,10 @@ export function constraintChecks(step: Step, version: VersionModel, side: "decod
 }
 
 /** The checks that a number on the wire can hold a size. Afterwards the number is `(size + more) / times`. */
-export function sizeChecks(
-  number: NumberStep,
-  scale: Scale,
-  unit: Unit,
-  numberMax: bigint = integerBounds(number).max,
-): readonly EncoderCheck[] {
+export function sizeChecks(number: NumberStep, scale: Scale, unit: Unit): readonly EncoderCheck[] {
   const { times, more } = scale;
   const error = sizeError(unit);
-  const max = numberMax * BigInt(times) - BigInt(more);
+  const max = integerBounds(number).max * BigInt(times) - BigInt(more);
   const reason = `which is no multiple of ${times}${more === 0 ? "" : ` less ${more}`}`;
   return [
     // No program has a value of 2^53 bytes.

@@ -1,11 +1,12 @@
 import { integerBounds } from "../model/accepted-values.ts";
+import { paddedMessages } from "../model/held-padding.ts";
 import type { NumberStep } from "../model/model.ts";
 import type { EncoderCheck } from "./checks.ts";
 import type { EncoderBody } from "./encoder-body.ts";
-import type { Site, Term } from "./encoder-program.ts";
+import type { Site, Term, Variable } from "./encoder-program.ts";
 import { literalOf } from "./literals.ts";
 import { integerShape, type Shapes } from "./shapes.ts";
-import { anyOf, asLength, binary, boolShape, plus, unary } from "./terms.ts";
+import { anyOf, asLength, binary, boolShape, plus, term, unary, variable } from "./terms.ts";
 
 /** What checks look at. `size` is the length of a text or bytes, or the count of a list or map. */
 export interface Checked extends Site {
@@ -30,11 +31,36 @@ export function addChecks(body: EncoderBody, checks: readonly EncoderCheck[], ch
       body.fail({ kind: "mismatch", of, pattern, shape: boolShape }, "invalidValue", checked, shown, expected);
     } else if (check.kind === "tooLarge")
       body.fail(binary(of, ">", check.max), "tooLarge", checked, of, check.unit, check.max);
-    else {
+    else if (check.kind === "movesPadding") {
+      const isMoved = binary(body.paddingFlags.pop() as Variable, "&&", binary(of, ">", check.max));
+      body.fail(isMoved, "tooLarge", checked, of, check.unit, check.max);
+    } else {
       const rest = binary(plus(of, check.scale.more), "%", check.scale.times);
       body.fail(binary(rest, "!=", 0), check.error, checked, of, check.reason);
     }
   }
+}
+
+/** Declares what the check `movesPadding` needs, before the bytes that a length counts. */
+export function beginLength(body: EncoderBody, name: string, checks: readonly { readonly kind: string }[]): void {
+  if (!checks.some(({ kind }) => kind === "movesPadding")) return;
+  const into = variable(name, "HasPadding", boolShape);
+  body.add({ op: "let", into, value: term(false) });
+  body.paddingFlags.push(into);
+}
+
+/** Tells the open lengths whether a held message has padding. */
+export function notePadding(body: EncoderBody, message: Term): void {
+  const variants = paddedMessages(body.context.version, body.context.family).map(
+    ({ typeName: name }): Term => ({
+      kind: "isVariant",
+      of: message,
+      variant: { kind: "record", name },
+      shape: boolShape,
+    }),
+  );
+  const sets = body.paddingFlags.map((into) => ({ op: "set", into, value: term(true) }) as const);
+  if (variants.length > 0 && sets.length > 0) body.add({ op: "if", condition: anyOf(variants), body: sets });
 }
 
 /** Adds the checks that the wire has a place for a number that is not null. Its constraints come after them. */

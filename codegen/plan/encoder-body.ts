@@ -35,6 +35,8 @@ export class EncoderBody {
   readonly nesting: Nesting<Term>;
   /** Set in a `bitRun`. `used` counts the bits of the last byte that are taken. */
   run: { readonly used: Variable; readonly order: BitOrder } | undefined;
+  /** For each open length with the check `movesPadding`, whether it counts a message with padding. The innermost is last. */
+  readonly paddingFlags: Variable[] = [];
   #statements: Statement[] = [];
 
   constructor(context: EncoderContext, inherited: Inherited) {

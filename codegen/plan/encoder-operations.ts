@@ -65,7 +65,7 @@ export type FieldOperation = OfField &
     /** A flag that is set if the field `source` is present. Without a source it is 0. */
     | { op: "flag"; step: NumberStep; source: Part | undefined }
     | { op: "reserveSize"; step: NumberStep; isSetOnce: boolean }
-    | { op: "reserveLength"; step: NumberStep }
+    | { op: "reserveLength"; step: NumberStep; checks: readonly EncoderCheck[] }
   >;
 
 /** Bytes follow a value if one of these conditions holds. */
@@ -121,7 +121,14 @@ export type WriteOperation =
           announces: readonly OfField[];
         })
       /** Sets the length of all that follows the field. A varint moves those bytes, so it is the last operation. */
-      | (OfField & { op: "setLength"; step: NumberStep; scale: Scale; checks: readonly EncoderCheck[] })
+      | (OfField & {
+          op: "setLength";
+          step: NumberStep;
+          scale: Scale;
+          checks: readonly EncoderCheck[];
+          /** The counted fields that hold messages. */
+          holders: readonly Part[];
+        })
       /**
        * Sets a checksum. Its bytes begin at the field `from`, or without one after the checksum. They end before the checksum, or with
        * `isToEnd` where the fields do. If they contain the checksum, its room has zeros.
@@ -154,7 +161,7 @@ export type ValueOperation =
 
 export function isCheck(operation: ValueOperation): operation is EncoderCheck {
   const { kind } = operation;
-  return kind === "limit" || kind === "pattern" || kind === "tooLarge" || kind === "multiple";
+  return ["limit", "pattern", "tooLarge", "movesPadding", "multiple"].includes(kind);
 }
 
 /** What an encoder does for a list or map. What follows its elements is in `planValue`. */

@@ -70,6 +70,8 @@ export type Term =
       | { kind: "differs"; of: Term; literal: Literal }
       /** The version has no name for the number of an enum. */
       | { kind: "isUnnamed"; of: Term; version: VersionModel }
+      /** The value of a union has this shape. */
+      | { kind: "isVariant"; of: Term; variant: Shape }
       | { kind: "checksum"; name: string; of: Term }
     >);
 

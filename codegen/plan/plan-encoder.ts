@@ -1,13 +1,15 @@
 import { type BitOrder, bitFormOf, hasPresenceBit, orderAt, placeAfter, wholeByte } from "../model/bit-layout.ts";
 import { canEndEarly, takesBytesIf } from "../model/early-ends.ts";
 import { bodyOf } from "../model/frame.ts";
-import { unmovedLengthMax } from "../model/held-padding.ts";
+import { paddedMessages, unmovedLengthMax } from "../model/held-padding.ts";
 import { baseOf, checksOf, endsAtZero, fieldsOf, leastBits } from "../model/measure.ts";
 import type { BytesStep, NumberStep, Part, Scale, ScopeStep, Step, VersionModel } from "../model/model.ts";
+import { holdsMessages } from "../model/step-search.ts";
 import { unusedNumber } from "../model/unused-lengths.ts";
 import { bitGroupAt } from "./bit-groups.ts";
 import {
   constraintChecks,
+  type EncoderCheck,
   emptyElementCheck,
   exactSizeCheck,
   hasEmptyElements,
@@ -102,7 +104,7 @@ function planExtent(
     case "part":
       return setSize(extent.part, extent.scale, "bytes", around);
     case "prefix":
-      return sizeChecks(extent.number, extent.scale, "bytes", unmovedLengthMax(extent.number, [step], version));
+      return lengthChecks(extent.number, extent.scale, [step], version);
     case "stop":
       return [{ kind: "noTerminator", byte: extent.byte }];
     case "fixed":
@@ -111,6 +113,19 @@ function planExtent(
     case "end":
       return [];
   }
+}
+
+function lengthChecks(
+  number: NumberStep,
+  scale: Scale,
+  counted: readonly Step[],
+  version: VersionModel,
+): readonly EncoderCheck[] {
+  const checks = sizeChecks(number, scale, "bytes");
+  const max = unmovedLengthMax(number, counted, version);
+  if (max === undefined || version.families.every((family) => paddedMessages(version, family).length === 0))
+    return checks;
+  return [{ kind: "movesPadding", unit: "bytes", max: max * BigInt(scale.times) - BigInt(scale.more) }, ...checks];
 }
 
 function setSize(field: string, scale: Scale, unit: Unit, around: Surroundings): readonly ValueOperation[] {
@@ -268,10 +283,12 @@ class EncoderPlanner {
     const refused = checksOf(part.step, this.#version)
       .flatMap(({ not = [] }) => not)
       .map((one) => refusedSizeCheck(BigInt(one) * BigInt(scale.times) - BigInt(scale.more), "which is not allowed"));
-    const counted = this.#fields.slice(this.#fields.indexOf(part) + 1).map((one) => one.step);
-    const checks = [...sizeChecks(step, scale, "bytes", unmovedLengthMax(step, counted, this.#version)), ...refused];
-    this.#lengths.push({ op: "setLength", ...field, step, scale, checks });
-    return { op: "reserveLength", ...field, step };
+    const counted = this.#fields.slice(this.#fields.indexOf(part) + 1);
+    const steps = counted.map((one) => one.step);
+    const checks = [...lengthChecks(step, scale, steps, this.#version), ...refused];
+    const holders = counted.filter((one) => isInVersion(one) && holdsMessages(one.step, this.#version));
+    this.#lengths.push({ op: "setLength", ...field, step, scale, checks, holders });
+    return { op: "reserveLength", ...field, step, checks };
   }
 
   #field(part: Part): FieldOperation {

@@ -2,9 +2,9 @@ import { acceptedValues, isAcceptedText } from "../model/accepted-values.ts";
 import { placeAfter, wholeByte } from "../model/bit-layout.ts";
 import { canEndEarly } from "../model/early-ends.ts";
 import { frameOf } from "../model/frame.ts";
-import { unmovedLengthMax } from "../model/held-padding.ts";
+import { paddedMessages, unmovedLengthMax } from "../model/held-padding.ts";
 import { baseOf, fieldsOf, sequencesOf } from "../model/measure.ts";
-import type { Model, Part, Step, VersionModel } from "../model/model.ts";
+import type { Family, Model, Part, Step, VersionModel } from "../model/model.ts";
 import { stepsIn } from "../model/steps-in.ts";
 import { type Diagnostic, DiagnosticSink } from "../schema/diagnostics.ts";
 import { child } from "../schema/schema-source.ts";
@@ -14,7 +14,8 @@ import type { ProvenSchema } from "./failures.ts";
 export function fieldWarnings({ source, text, file }: ProvenSchema, model: Model): readonly Diagnostic[] {
   const sink = new DiagnosticSink(text, file);
   for (const version of model.versions) {
-    for (const [pointer, parts, all] of sequencesIn(version)) {
+    for (const [pointer, parts, all, family] of sequencesIn(version)) {
+      const padded = paddedMessages(version, family).map(({ name }) => name);
       const ignored = ignoredOrders(all, version);
       const present = parts.filter(({ step, place }) => step.kind !== "lacking" && place !== "tail");
       for (const part of parts) {
@@ -30,9 +31,9 @@ export function fieldWarnings({ source, text, file }: ProvenSchema, model: Model
             `the text that decides "${part.name}" is never ${JSON.stringify(text)}`,
             "list it as readers give it: without its fill, and within its size and encoding",
           );
-        const lengthMax = lengthMaxOf(part, present, version);
+        const lengthMax = padded.length === 0 ? undefined : lengthMaxOf(part, present, version);
         if (lengthMax !== undefined) {
-          const message = `a held message can have padding, which a longer length would move; so encoders refuse a length above ${lengthMax} in "${part.name}"`;
+          const message = `a longer length would move the padding of ${padded.join(" or ")}; so around such a message encoders refuse a length above ${lengthMax} in "${part.name}"`;
           warn("P002", message, "give the length one size, such as u32");
         }
         const next = present.includes(part) ? present[present.indexOf(part) + 1] : undefined;
@@ -118,11 +119,11 @@ function impossibleTexts({ step }: Part, parts: readonly Part[], version: Versio
 function sequencesIn({
   families,
   types,
-}: VersionModel): readonly (readonly [string, readonly Part[], readonly Part[]])[] {
+}: VersionModel): readonly (readonly [string, readonly Part[], readonly Part[], Family?])[] {
   const messages = families.flatMap((family) =>
     Array.from(frameOf(family).messages, ([name, { step, parts }]) => {
       const all = fieldsOf({ kind: "sequence", parts });
-      return [`${child(child("/messages", family.name), name)}/fields`, fieldsOf(step), all] as const;
+      return [`${child(child("/messages", family.name), name)}/fields`, fieldsOf(step), all, family] as const;
     }),
   );
   const others = types.flatMap(({ name, step }) =>

@@ -197,6 +197,13 @@ export function aligned(offset: number, size: number): number {
   return Math.ceil(offset / size) * size;
 }
 
+/** Whether a value is a message of one of these types, or a list or map that has one. */
+export function holdsMessage(value: unknown, types: readonly string[]): boolean {
+  if (typeof value !== "object" || value === null) return false;
+  if ("type" in value && typeof value.type === "string") return types.includes(value.type);
+  return Object.values(value).some((item) => holdsMessage(item, types));
+}
+
 /** Whether a text, bytes, a list or a map has nothing in it. Values of other types are refused when they are written. */
 export function isEmpty(value: unknown): boolean {
   if (typeof value === "string" || isBytes(value) || Array.isArray(value)) return value.length === 0;

@@ -125,6 +125,8 @@ export class TermPrinter {
         throw patternRefusal(term.pattern, this.#owner + ("name" in term.of ? `.${term.of.name}` : ""));
       case "differs":
         return literals.differs(of, term.literal);
+      case "isVariant":
+        return `${member(of, "type")} == ${types.alternative(term.of.shape, term.variant).constant}`;
       case "isUnnamed":
         return this.#file.isUnnamed(of, shape, types.shapes.declared("enum", shape).name, term.version);
     }

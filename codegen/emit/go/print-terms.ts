@@ -101,6 +101,8 @@ export class TermPrinter {
         return `!${this.#file.pattern(term.pattern)}.MatchString(${of})`;
       case "differs":
         return types.differs(of, term.literal);
+      case "isVariant":
+        return `hasType[*${types.text(term.variant)}](${of})`;
       case "isUnnamed":
         return `!${this.#file.knownNames(types.shapes.declared("enum", shape).name, term.version)}(${of})`;
     }

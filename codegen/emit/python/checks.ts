@@ -1,4 +1,4 @@
-import type { Scale } from "../../model/model.ts";
+import type { Scale, SequenceType } from "../../model/model.ts";
 import { snakeCase } from "../../model/naming.ts";
 import type { EncoderCheck } from "../../plan/checks.ts";
 import { operand, positionText } from "../arithmetic-text.ts";
@@ -14,6 +14,8 @@ export interface CheckedValue {
   readonly at: string;
   /** The expression for a value of an enum, by its name. */
   readonly named?: ((name: string) => string) | undefined;
+  /** The messages with padding that the value can hold. */
+  readonly padded?: readonly SequenceType[];
 }
 
 /** Prints checks of the encoder's plan. */
@@ -21,7 +23,7 @@ export function emitChecks(
   file: CodecModule,
   writer: PythonWriter,
   checks: readonly EncoderCheck[],
-  { value, size = "", path, at, named = quoted }: CheckedValue,
+  { value, size = "", path, at, named = quoted, padded = [] }: CheckedValue,
 ): void {
   const refuse = (condition: string, error: string, ...details: unknown[]) =>
     writer.raiseIf(condition, `wire.${snakeCase(error)}(${[path, at, ...details].join(", ")})`);
@@ -39,7 +41,11 @@ export function emitChecks(
       refuse(`not ${file.pattern(check.pattern)}.fullmatch(${value})`, "invalidValue", value, quoted(check.expected));
     else if (check.kind === "tooLarge")
       refuse(`${size} > ${check.max}`, "tooLarge", size, `"${check.unit}"`, check.max);
-    else refuse(`${sumText(size, check.scale)} % ${check.scale.times} != 0`, check.error, size, quoted(check.reason));
+    else if (check.kind === "movesPadding") {
+      const holds = `wire.holds_message(${value}, [${padded.map(({ typeName }) => file.type(typeName)).join(", ")}])`;
+      if (padded.length > 0)
+        refuse(`${size} > ${check.max} and ${holds}`, "tooLarge", size, `"${check.unit}"`, check.max);
+    } else refuse(`${sumText(size, check.scale)} % ${check.scale.times} != 0`, check.error, size, quoted(check.reason));
   }
 }
 

@@ -1,4 +1,5 @@
 import { integerBounds } from "../../model/accepted-values.ts";
+import { paddedMessages } from "../../model/held-padding.ts";
 import { baseOf } from "../../model/measure.ts";
 import type { NumberStep, Part } from "../../model/model.ts";
 import { type BitMember, shiftOf } from "../../plan/bit-groups.ts";
@@ -317,11 +318,13 @@ class Printer {
       this.#requirePresence(one, `(${this.#localOf(one.part)} is None) != (${local} == 0)`, value.name, at);
   }
 
-  #setLength({ value, step, scale, checks }: WriteOperationOf<"setLength">): void {
+  #setLength({ value, step, scale, checks, holders }: WriteOperationOf<"setLength">): void {
     const { chunks } = this.#values;
     const { local, path, at, index } = this.#reserved(value);
     this.#writer.line(`${local} = ${chunks.sizeText(index + 1)}`);
-    emitChecks(this.#context.file, this.#writer, checks, { size: local, path, at });
+    const held = `[${holders.map(({ name = "" }) => this.#attribute(name)).join(", ")}]`;
+    const padded = paddedMessages(this.#context.version, this.#context.family);
+    emitChecks(this.#context.file, this.#writer, checks, { padded, value: held, size: local, path, at });
     // The chunk of numbers that share bytes has the variable in it already.
     if (this.#sharedLengths.has(value.name)) {
       const number = unscaledText(local, scale);

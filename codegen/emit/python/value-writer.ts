@@ -1,5 +1,6 @@
 import { integerBounds } from "../../model/accepted-values.ts";
 import { isUtf16 } from "../../model/encodings.ts";
+import { paddedMessages } from "../../model/held-padding.ts";
 import { baseOf, keptBytes } from "../../model/measure.ts";
 import type {
   BytesStep,
@@ -392,9 +393,11 @@ export class ValueWriter {
     const writer = this.#writer;
     const { path } = value;
     const { size = "", at, content } = checked;
+    const { file, version, family } = this.#context;
+    const padded = paddedMessages(version, family);
     for (const one of operations) {
       if (isCheck(one))
-        emitChecks(this.#context.file, writer, [one], { ...checked, path, named: namedIn(this.#context, value.step) });
+        emitChecks(file, writer, [one], { ...checked, path, padded, named: namedIn(this.#context, value.step) });
       else if (one.kind === "noTerminator") {
         const expected = `a value without the byte ${one.byte}, which ends it`;
         writer.raiseIf(

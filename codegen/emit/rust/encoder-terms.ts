@@ -125,6 +125,10 @@ export class EncoderTerms {
         return `${receiver(this.bytes(term.of))}.last() == Some(&${term.byte})`;
       case "mismatch":
         return this.#file.mismatch(term.pattern, of);
+      case "isVariant": {
+        const { key = "", type } = spelling.types.variantOf(term.variant)?.variant ?? {};
+        return `matches!(${reference(of.text)}, ${spelling.path(of.type, key)}${type === undefined ? "" : "(_)"})`;
+      }
       case "differs":
         return spelling.differs(of, term.literal);
       default:

@@ -1,12 +1,14 @@
 import type CodeBlockWriter from "code-block-writer";
-import type { Plain, Scale } from "../../model/model.ts";
+import type { Plain, Scale, SequenceType } from "../../model/model.ts";
 import type { EncoderCheck } from "../../plan/checks.ts";
 import { operand, positionText } from "../arithmetic-text.ts";
 import { throwIf } from "./codec-file.ts";
 
-/** The names of a value in the surrounding code. Every member but the first is an expression. */
+/** The names of a value in the surrounding code. Every member but the first two is an expression. */
 export interface CheckedValue {
   readonly isBigint?: boolean;
+  /** The messages with padding that the value can hold. */
+  readonly padded?: readonly SequenceType[];
   readonly value?: string | undefined;
   /** The length of a string or bytes, or the count of a list or map. */
   readonly size?: string | undefined;
@@ -42,6 +44,12 @@ export function emitChecks(writer: CodeBlockWriter, checks: readonly EncoderChec
       case "tooLarge":
         refuse(`${size} > ${check.max}`, "tooLarge", size, `"${check.unit}"`, check.max);
         break;
+      case "movesPadding": {
+        const names = checked.padded?.map(({ name }) => name) ?? [];
+        const isMoved = `${size} > ${check.max} && wire.holdsMessage(${value}, ${JSON.stringify(names)})`;
+        if (names.length > 0) refuse(isMoved, "tooLarge", size, `"${check.unit}"`, check.max);
+        break;
+      }
       case "multiple": {
         const { scale, error, reason } = check;
         refuse(`${sumText(size, scale)} % ${scale.times} !== 0`, error, size, JSON.stringify(reason));

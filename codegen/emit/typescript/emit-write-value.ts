@@ -1,5 +1,6 @@
 import type CodeBlockWriter from "code-block-writer";
 import { isUtf16 } from "../../model/encodings.ts";
+import { paddedMessages } from "../../model/held-padding.ts";
 import { baseOf, keptBytes, numberRange } from "../../model/measure.ts";
 import type {
   BytesStep,
@@ -404,7 +405,9 @@ export class ValueWriter {
   }
 
   #checks(value: WireValue, local: string | undefined, size: string | undefined, at: string): void {
-    const checked = { isBigint: isBigint(value.step, this.#context.version), value: local, size, path: value.path, at };
+    const { version, family } = this.#context;
+    const padded = paddedMessages(version, family);
+    const checked = { isBigint: isBigint(value.step, version), padded, value: local, size, path: value.path, at };
     for (const one of this.#plan(value)) this.#print(one, checked);
   }
 

@@ -244,6 +244,11 @@ func shown[T integer](value T) string {
 
 func shownFloat(value float64) string { return strconv.FormatFloat(value, 'g', -1, 64) }
 
+func hasType[T any](value any) bool {
+	_, ok := value.(T)
+	return ok
+}
+
 func otherType(isNil bool) string {
 	if isNil {
 		return "nil"

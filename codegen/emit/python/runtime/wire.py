@@ -241,6 +241,12 @@ def check_single(value: float, path: str, offset: int) -> None:
         raise out_of_range(path, offset, value, limit) from None
 
 
+def holds_message(value: object, types: Collection[type]) -> bool:
+    """Whether a value is a message of one of these types, or a list or map that has one."""
+    items = value.values() if isinstance(value, Mapping) else value if isinstance(value, list | tuple) else []
+    return type(value) in types or any(holds_message(item, types) for item in items)
+
+
 def is_same(one: object, other: object) -> bool:
     """Whether two values have the same bytes: NaN is the same as itself, 0 is not -0, and a tuple can be a list."""
     return _comparable(one) == _comparable(other)
