@@ -67,6 +67,8 @@ test("a length does not grow where it would move the padding of a held message",
   const holding = (length: number) => ({ type: "M", m: { type: "A", text: "a".repeat(length) } });
   expect(codec.decode(codec.encode(holding(124), 1))).toEqual(holding(124));
   expect(() => codec.encode(holding(125), 1)).toThrow(/M\.m has 128 bytes.* 127/);
+  const long = { type: "B", text: "a".repeat(126) };
+  expect(() => codec.encode({ type: "N", l: [long, holding(1).m] }, 1)).toThrow(/N\.size has \d+ bytes.* 127/);
 });
 
 test("with `trailing: ignore` decoders pass over bytes before the trailer", () => {

@@ -222,8 +222,31 @@ export const rightBytes: Readonly<Record<string, RightBytes>> = {
     ],
   },
   "a varint counts a held message with padding": {
-    schema: `messages: { A: { tag: 1, fields: { text: string<u8>, fill: align<2> } }, M: { tag: 2, fields: { m: message<v32> } } }`,
-    frames: [["02 04 01 01 61 00", { type: "M", m: { type: "A", text: "a" } }]],
+    schema: `messages: { A: { tag: 1, fields: { text: string<u8>, fill: align<2> } }, M: { tag: 2, fields: { m: message<v32> } },
+      B: { tag: 3, fields: { text: string<u8> } }, N: { tag: 4, fields: { size: length<v32>, l: "list<u8, message<v32>>" } } }`,
+    frames: [
+      ["02 04 01 01 61 00", { type: "M", m: { type: "A", text: "a" } }],
+      [`02 8001 03 7e ${"61".repeat(126)}`, { type: "M", m: { type: "B", text: "a".repeat(126) } }],
+      [`04 8301 01 8001 03 7e ${"61".repeat(126)}`, { type: "N", l: [{ type: "B", text: "a".repeat(126) }] }],
+    ],
+  },
+  "a text in UTF-16 has a length that the program gives": {
+    schema: `{ types: { S: { struct: { text: { type: string<n>, encoding: utf-16be, example: a } } } },
+      messages: { M: { tag: 1, fields: { n: { type: u8, example: 2 }, s: S } } } }`,
+    frames: [["01 02 0061", { type: "M", n: 2, s: { text: "a" } }]],
+  },
+  "the tag of another message decides a field": {
+    schema: `{ frame: { header: { kind: tag<u8> } },
+      messages: { A: { tag: 1 }, M: { unknown: keep, fields: { x: { type: u8, when: kind } } } } }`,
+    frames: [
+      ["00", { type: "M", kind: 0 }],
+      ["07 05", { type: "M", kind: 7, x: 5 }],
+    ],
+  },
+  "every value of an element would end its list": {
+    schema: `{ types: { E: { enum: u8, values: { A: { tag: 0 } } }, L: { type: "list<zero, E>", example: [] } },
+      messages: { M: { tag: 1, fields: { l: L } } } }`,
+    frames: [["01 00", { type: "M", l: [] }]],
   },
   "constant bytes begin within a byte": {
     schema: `{ versions: [bit], messages: { M: { tag: 1, fields: { a: u4, mark: { type: "bytes[2]", value: ok }, b: u4 } } } }`,

@@ -27,7 +27,7 @@ class CodecLaws {
     this.#samples = Samples.of(examined, subject);
     this.#defaulted = this.#namesOf((node) => "default" in node || "ignorable" in node);
     this.#atEnd = this.#namesOf((node) => node["when"] === "rest");
-    this.#padded = this.#namesOf((node) => "padding" in node);
+    this.#padded = this.#namesOf((node) => "padding" in node || "trailingZeros" in node);
   }
 
   /** `check` has run the valid vectors, unless they need functions. */
@@ -107,6 +107,7 @@ class CodecLaws {
       const again = outcome(() => codec.encode(read, decode(frame).version ?? 1).slice());
       if (again instanceof WireError && this.#examined.loaded.text.includes("check: encode")) continue;
       // Overlong varints get shorter, which can leave less space for the padding that was kept.
+      // And encoders omit the trailing zeros that a frame had, so a size that the message gives no longer fits.
       if (again instanceof WireError && this.#padded.has(again.path.split(".").at(-1))) continue;
       this.#requireBack(
         read,

@@ -29,6 +29,7 @@ import { camelCase } from "../../../model/naming.ts";
 import { holdsMessages } from "../../../model/step-search.ts";
 import { unlistedTag } from "../../../model/unused-tag.ts";
 import { literalOf } from "../../../plan/literals.ts";
+import { referencesWithin } from "../../../plan/references.ts";
 import { shapesOf } from "../../../plan/shapes.ts";
 import { reservedWords } from "../../../schema/rules/name-rules.ts";
 import type { GeneratedFile, GenerateOptions } from "../../generated-file.ts";
@@ -257,7 +258,8 @@ class ArbitrariesFile {
       drawn.set(name, { step, expression: variableOf(name) });
     };
     this.#drawn = drawn;
-    if (tag?.isProperty && needed.has(tag.name)) draw(tag.name, tag.step, tag.expression);
+    if (tag?.isProperty && (needed.has(tag.name) || referencesWithin(parts).has(tag.name)))
+      draw(tag.name, tag.step, tag.expression);
     // In a frame without a header, a field can have the name of the tag.
     else if (tag?.isProperty === false && !parts.some(({ name }) => name === tag.name)) drawn.set(tag.name, tag);
     for (const part of parts.filter(isProperty)) {

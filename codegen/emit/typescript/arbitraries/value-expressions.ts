@@ -193,6 +193,9 @@ function listExpression(base: ListStep, accepted: Accepted, context: ValueContex
   const options = sizeOptions(accepted, "Length");
   const zero =
     base.extent.kind === "stop" && base.extent.byte === 0 ? beginsWithZero(base.item, "item", context.all) : undefined;
+  // A filter of the element would never end if each value began with the terminator.
+  if (zero !== undefined && (accepted.extent?.min ?? 0n) === 0n)
+    return `fc.array(${item}${options === "" ? "" : `, ${options}`}).map((all) => all.filter((item) => !(${zero})))`;
   const allowed = zero === undefined ? item : `${item}.filter((item) => !(${zero}))`;
   return `fc.array(${allowed}${options === "" ? "" : `, ${options}`})${inSteps(base.extent)}`;
 }
@@ -218,7 +221,8 @@ function orNull(expression: string, isNullable: boolean): string {
 
 function textExpression({ extent, exact, not, patterns, encoding }: Accepted, { use }: ValueContext): string {
   const inUnits = (bytes: string, round: string) => (isUtf16(encoding) ? `Math.${round}(${bytes} / 2)` : bytes);
-  const min = inUnits(exact ?? String(extent?.min ?? 0n), "ceil");
+  // No text in UTF-16 has an odd size. The encoder refuses the shorter one, and the message is drawn again.
+  const min = exact === undefined ? inUnits(String(extent?.min ?? 0n), "ceil") : inUnits(exact, "floor");
   const max = inUnits(
     exact ?? (extent === undefined || extent.max >= longText ? "Infinity" : String(extent.max)),
     "floor",
