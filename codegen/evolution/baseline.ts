@@ -1,4 +1,5 @@
 import type { SchemaDocument, VersionDefinition } from "../schema/document.ts";
+import { documentIn } from "../schema/earlier-forms.ts";
 import { exampleDigests } from "./examples.ts";
 import { type FirstTags, firstTagsOf } from "./first-members.ts";
 import { projectVersion, type VersionProjection } from "./projection.ts";
@@ -25,7 +26,7 @@ export interface BaselineVersion {
 /** All that a comparison needs to know of one version of a schema. */
 export function versionState(document: SchemaDocument, number: number): Omit<BaselineVersion, "status"> {
   const projection = projectVersion(document, number);
-  const [units, firstTags] = [unitsOf(document, projection), firstTagsOf(document, projection)];
+  const [units, firstTags] = [unitsOf(documentIn(document, number), projection), firstTagsOf(document, projection)];
   return { projection, examples: exampleDigests(document, number), units, firstTags };
 }
 

@@ -4,7 +4,7 @@ import type { Part, Presence, SequenceStep, Step } from "../model/model.ts";
 import { child } from "../schema/schema-source.ts";
 import { canonicalJson, type JsonValue } from "./canonical-json.ts";
 import { namedValue } from "./canonical-value.ts";
-import { type Comparison, newVersionHint, removalHint } from "./comparison.ts";
+import { type Comparison, earlierFormHint, newVersionHint, removalHint } from "./comparison.ts";
 import type { Place } from "./findings.ts";
 import type { ProjectedVersion } from "./projected-version.ts";
 import type { LackProjection } from "./projection.ts";
@@ -141,7 +141,9 @@ function compareField(comparison: Comparison, owner: FieldOwner, before: Field, 
     if (comparison.isDraft && isOptional(before) && after.default !== undefined) {
       findings.report("C041", "note", place, change);
     } else {
-      const hint = isOptional(before) ? `write ${textOf(after.step)}? again` : "remove the question mark";
+      const hint = isOptional(before)
+        ? `write ${textOf(after.step)}? again`
+        : `remove the question mark, or ${earlierFormHint(comparison, `type: ${textOf(before.step)}`)}`;
       findings.report("C040", "refused", place, change, hint);
     }
   }

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { SchemaDocument } from "../schema/document.ts";
+import { documentIn } from "../schema/earlier-forms.ts";
 import { child, type SchemaSource } from "../schema/schema-source.ts";
 import { pointerInTables } from "../schema/table-rows.ts";
 import type { Baseline, BaselineVersion } from "./baseline.ts";
@@ -12,6 +13,7 @@ import { type Finding, Findings } from "./findings.ts";
 import { withFirstMembers } from "./first-members.ts";
 import { resolveProjection } from "./projected-version.ts";
 import { projectVersion, type VersionProjection } from "./projection.ts";
+import { compareSubstitutes } from "./service-changes.ts";
 import { checkTaken } from "./taken.ts";
 import { compareUnits } from "./units.ts";
 
@@ -92,7 +94,9 @@ function compareFrozen(known: BaselineVersion, current: SchemaState, number: num
   compareIdleFields(known, current.document, number, findings);
   const isSame = findings.list.every(({ rule }) => keepsExamples.includes(rule));
   if (isSame) compareExamples(known, current.document, number, findings);
-  compareUnits(known.units, current.document, projectVersion(current.document, number), findings);
+  const [document, projection] = [documentIn(current.document, number), projectVersion(current.document, number)];
+  compareUnits(known.units, document, projection, findings);
+  compareSubstitutes(known.projection, projection, findings);
   return findings;
 }
 

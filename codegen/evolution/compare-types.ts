@@ -1,4 +1,5 @@
-import { typeNamed } from "../model/measure.ts";
+import { acceptedValues } from "../model/accepted-values.ts";
+import { baseOf, typeNamed } from "../model/measure.ts";
 import type { Extent, NamedType, Step } from "../model/model.ts";
 import { formulaText } from "../model/scaling.ts";
 import { child } from "../schema/schema-source.ts";
@@ -6,7 +7,7 @@ import { acceptedBySide, describeAccepted, isFormWithin, isWithin } from "./acce
 import { canonicalJson } from "./canonical-json.ts";
 import { compareFields } from "./compare-fields.ts";
 import { compareMembers, type TaggedMember } from "./compare-members.ts";
-import { type Comparison, renameHint } from "./comparison.ts";
+import { type Comparison, earlierFormHint, renameHint } from "./comparison.ts";
 import type { Place } from "./findings.ts";
 import { lacksOf, type ProjectedVersion } from "./projected-version.ts";
 import { depthOf, meaningOf, textOf } from "./type-meaning.ts";
@@ -27,7 +28,7 @@ export function compareUse(comparison: Comparison, before: Step, after: Step, pl
     const [was, is] = [fullText(blamed.before, comparison.before), fullText(blamed.after, comparison.after)];
     const change = was === is ? `is ${is}, and a type in it has other bytes` : `was ${was} and is ${is}`;
     const rule = isResigned(from.step, to.step) ? "C044" : "C001";
-    comparison.findings.report(rule, "refused", blamed.place, change, putBack(before, comparison.before));
+    comparison.findings.report(rule, "refused", blamed.place, change, putBack(comparison, before, after));
     return;
   }
   compareAccepted(comparison, before, after, blamed.place);
@@ -97,8 +98,15 @@ function baseText(step: Step, from: ProjectedVersion): string {
   return type?.name ?? textOf(base) + formula;
 }
 
-function putBack(step: Step, from: ProjectedVersion): string {
-  return `put ${baseText(step, from)} back; a new version can have a new field of another type`;
+function putBack(comparison: Comparison, before: Step, after: Step): string {
+  const text = baseText(before, comparison.before);
+  const [from, to] = [acceptedBySide(before, comparison.before).decode, acceptedBySide(after, comparison.after).decode];
+  const [was, is] = [baseOf(before, comparison.before.version), baseOf(after, comparison.after.version)];
+  const isAlike =
+    was.kind === is.kind && ["value", "form"].every((key) => Reflect.get(was, key) === Reflect.get(is, key));
+  const hasGrown = from.extent && to.extent && to.extent.min <= from.extent.min && to.extent.max > from.extent.max;
+  if (isAlike && hasGrown) return earlierFormHint(comparison, `type: ${text.includes(",") ? `"${text}"` : text}`);
+  return `put ${text} back; a new version can have a new field of another type`;
 }
 
 /** Finds where two uses begin to differ, and how both are written there. That can be the place itself or an alias. */
@@ -177,11 +185,21 @@ function compareAccepted(comparison: Comparison, before: Step, after: Step, plac
     const hint = "older programs send more; put it back, or allow it with --allow C002 --because TEXT";
     findings.report("C002", "refused", place, change, hint);
   } else if (isWider) {
-    const hint = "older programs refuse more; with check: encode beside the old constraint, decoders alone get wider";
+    const hint =
+      from.encode.extent?.min === to.encode.extent?.min && from.encode.extent?.max === to.encode.extent?.max
+        ? "older programs refuse more; with check: encode beside the old constraint, decoders alone get wider"
+        : `older programs refuse more, also in stored rows; ${earlierFormHint(comparison, limitText(before, comparison))}`;
     findings.report("C003", "warning", place, change, hint);
   } else if (isLenient) {
     findings.report("C003", "note", place, `${change}; what is sent stays as it is`);
   }
+}
+
+/** The limit of a step as a schema writes it: `range: 1..100`. */
+function limitText(step: Step, { before }: Comparison): string {
+  const { kind } = baseOf(step, before.version);
+  const { extent } = acceptedValues(step, before.version, () => undefined);
+  return `${kind === "number" ? "range" : kind === "list" ? "count" : "length"}: ${extent?.min}..${extent?.max}`;
 }
 
 function compareNamed(comparison: Comparison, before: NamedType, after: NamedType, place: Place): void {

@@ -27,6 +27,11 @@ export function newVersionHint({ draftVersion }: Comparison): string {
     : `write since: ${draftVersion}`;
 }
 
+/** Suggests how to keep the form that a frozen version has. `keys`: what it had, such as `type: u16`. */
+export function earlierFormHint({ draftVersion }: Comparison, keys: string): string {
+  return `${draftVersion === undefined ? "begin a new version N, and " : ""}keep the old form by before: { ${draftVersion ?? "N"}: { ${keys} } }`;
+}
+
 /** Suggests what to do instead of deleting something from a frozen version. */
 export function removalHint({ draftVersion }: Comparison): string {
   const version = draftVersion === undefined ? "with the number of a new draft version" : String(draftVersion);

@@ -31,7 +31,8 @@ export type EvolutionRuleId =
   | "C073"
   | "C074"
   | "C075"
-  | "C076";
+  | "C076"
+  | "C077";
 
 export interface EvolutionRule {
   /** The subject of the rule in one or two words. Every diagnostic shows it. */
@@ -183,4 +184,10 @@ export const evolutionRules: Readonly<Record<EvolutionRuleId, EvolutionRule>> = 
     allowedBy: "--allow",
   },
   C076: { topic: "status", summary: "A refusal keeps its HTTP status.", verdict: "warns", allowedBy: "--allow" },
+  C077: {
+    topic: "substitute",
+    summary: "A value of a frozen version keeps its `olderAs`, if the results of commands can have it.",
+    verdict: "warns",
+    allowedBy: "--allow",
+  },
 };

@@ -99,11 +99,10 @@ export const lockShape: object = {
     type: {
       oneOf: [
         objectOf({ type: { type: "string" } }, { ...constraintShapes(), longer: listOf({ type: "string" }), depth }),
-        objectOf({
-          enum: tagType,
-          unknown: { enum: ["reject", "keep"] },
-          values: mapOf({ type: "integer" }),
-        }),
+        objectOf(
+          { enum: tagType, unknown: { enum: ["reject", "keep"] }, values: mapOf({ type: "integer" }) },
+          { olderAs: mapOf({ type: "string" }) },
+        ),
         objectOf(
           { union: tagType, cases: mapOf({ $ref: "#/$defs/case" }) },
           { size: { type: "string" }, unknown: { const: "keep" }, invalid: { const: "keep" }, depth },

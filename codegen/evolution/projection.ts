@@ -22,6 +22,7 @@ import {
   type TypeDefinition,
   type VarintForm,
 } from "../schema/document.ts";
+import { documentIn } from "../schema/earlier-forms.ts";
 import { isIntegerRange, parseRange } from "../schema/rules/integer-range.ts";
 import { visitType } from "../schema/rules/rule-context.ts";
 import type { JsonValue } from "./canonical-json.ts";
@@ -140,6 +141,8 @@ export interface EnumProjection {
   readonly unknown: "reject" | "keep";
   /** Tags by name. */
   readonly values: Readonly<Record<string, number>>;
+  /** What older versions get in the place of the values that are new in this one, if any has a substitute. */
+  readonly olderAs?: Readonly<Record<string, string>>;
 }
 
 export interface UnionProjection extends Nesting {
@@ -159,7 +162,8 @@ export interface StructProjection extends Nesting {
 export type FlowProjection = Pick<FlowDefinition, "ask" | "answer" | "refusal" | "match">;
 
 /** Projects a version that the schema declares. It can be a retired one. */
-export function projectVersion(document: SchemaDocument, number: number): VersionProjection {
+export function projectVersion(today: SchemaDocument, number: number): VersionProjection {
+  const document = documentIn(today, number);
   const version = new Projector(document, number).version();
   const all = () => lowerVersion(document, { number: 0, packing: "byte", doc: "" });
   return { ...version, ...projectService(document, number, version, all) };
@@ -325,7 +329,13 @@ class Projector {
     if ("enum" in type) {
       const present = Object.entries(type.values).filter(([, value]) => this.#isPresent(value, since));
       const values = record(present.toSorted(byTag).map(([value, { tag }]) => [value, tag]));
-      return { enum: type.enum, unknown: type.unknown ?? "reject", values };
+      const substitutes = present
+        .toSorted(byTag)
+        .flatMap(([value, { since, olderAs }]) =>
+          since === this.#number && olderAs !== undefined ? [[value, olderAs] as const] : [],
+        );
+      const olderAs = substitutes.length > 0 && { olderAs: record(substitutes) };
+      return { enum: type.enum, unknown: type.unknown ?? "reject", values, ...olderAs };
     }
     if ("union" in type) {
       const present = Object.entries(type.cases).filter(([, one]) => this.#isPresent(one, since));
@@ -409,11 +419,11 @@ class Projector {
   }
 }
 
-/** The bytes of a version that the schema declares. */
+/** The bytes of a version that the schema declares, with the names that its fields have there. */
 export function versionOf(document: SchemaDocument, number: number): VersionModel {
   const declared = document.versions[String(number)];
   if (declared === undefined) throw new Error(`the schema has no version ${number}`);
-  return lowerVersion(document, { ...declared, number });
+  return lowerVersion(documentIn(document, number), { ...declared, number });
 }
 
 function partNamed(name: string, sequence: SequenceStep | undefined): Part | undefined {

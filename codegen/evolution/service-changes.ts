@@ -1,5 +1,6 @@
 import { child } from "../schema/schema-source.ts";
 import { type Comparison, removalHint, renameHint } from "./comparison.ts";
+import type { Findings } from "./findings.ts";
 import type { VersionProjection } from "./projection.ts";
 import { sorted, type TableProjection } from "./service-projection.ts";
 
@@ -18,6 +19,31 @@ export function compareServices(comparison: Comparison): void {
     if (from !== to) reportTimer(comparison, name, from, to);
   }
   compareSystemTables(comparison);
+}
+
+/** C077. Members with different substitutes give an old client's command different outcomes. */
+export function compareSubstitutes(before: VersionProjection, after: VersionProjection, findings: Findings): void {
+  const inResults = new Set(namesIn(after.messages["result"]));
+  for (const name of inResults) for (const inner of namesIn(after.types[name])) inResults.add(inner);
+  for (const name of inResults) {
+    const [from, to] = [before.types[name], after.types[name]];
+    if (from === undefined || to === undefined || !("enum" in from && "enum" in to)) continue;
+    const isOld = (value: string) => Object.hasOwn(from.values, value);
+    for (const value of Object.keys(to.values).filter(isOld)) {
+      const [was, is] = [from, to].map(({ olderAs }) => olderAs?.[value]);
+      if (from.values[was ?? ""] === to.values[is ?? ""]) continue;
+      const place = { label: `value ${name}.${value}`, pointer: child(`${child("/types", name)}/values`, value) };
+      const hint =
+        "commands of old clients get other results, so stop all members cleanly to deploy it; then --allow C077 --because TEXT";
+      findings.report("C077", "warning", place, `had olderAs: ${was ?? "none"} and has ${is ?? "none"}`, hint);
+    }
+  }
+}
+
+/** The words in a part of a projection that can name a type. */
+function namesIn(part: object | undefined): readonly string[] {
+  const types = JSON.stringify(part ?? {}).match(/"(?:type|cases)":(?:"[^"]*"|\{(?:"[^"]*":"[^"]*",?)*\})/g) ?? [];
+  return types.join().match(/\b[A-Z]\w*/g) ?? [];
 }
 
 function compareSystemTables(comparison: Comparison): void {

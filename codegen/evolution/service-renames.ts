@@ -1,19 +1,23 @@
 import type { Step, VersionModel } from "../model/model.ts";
 import { answeringFamilies, callKinds } from "../model/service-model.ts";
 import { stepsIn } from "../model/step-search.ts";
-import { type Comparison, renameHint } from "./comparison.ts";
+import { type Comparison, earlierFormHint, renameHint } from "./comparison.ts";
 import type { Place } from "./findings.ts";
 
 /**
  * The advice for a renamed message, field, case or enum value. A service also has these names in its routes, in its JSON and
  * in its stored jobs, so there a rename breaks more than programs that are compiled again.
  */
-export function memberRenameHint({ after }: Comparison, place: Place, oldName: string): string {
+export function memberRenameHint(comparison: Comparison, place: Place, oldName: string): string {
+  const { after } = comparison;
   const isService = Object.values(after.projection.flows).some(({ ask }) =>
     callKinds.some((kind) => Object.hasOwn(after.projection.messages[kind] ?? {}, ask)),
   );
   const harm = isService ? harmOf(after.version, place, oldName) : undefined;
-  return harm === undefined ? renameHint(oldName) : `${harm}; keep ${oldName}, or allow it with --allow-source`;
+  if (harm === undefined) return renameHint(oldName);
+  if (/\/(fields|struct)\/\w+$/.test(place.pointer))
+    return `${harm}; ${earlierFormHint(comparison, `name: ${oldName}`)}`;
+  return `${harm}; keep ${oldName}, or allow it with --allow-source`;
 }
 
 function harmOf(version: VersionModel, { pointer }: Place, name: string): string | undefined {

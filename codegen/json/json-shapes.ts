@@ -2,7 +2,9 @@ import { acceptedValues, integerBounds } from "../model/accepted-values.ts";
 import { baseOf, fieldsOf } from "../model/measure.ts";
 import type {
   ChoiceStep,
+  EarlierForm,
   Family,
+  Lifetime,
   Model,
   NamedType,
   NumberRange,
@@ -37,6 +39,7 @@ export type Shape =
       readonly names: readonly string[];
       readonly numbers: readonly number[];
       readonly unknown?: IntegerShape;
+      readonly lifetimes?: Readonly<Record<string, VersionSpan>>;
     }
   | { readonly kind: "nullable" | "list" | "map"; readonly item: Shape }
   | RecordShape
@@ -81,8 +84,20 @@ interface RecordShape {
     readonly conditionalDefault?: ConditionalDefault;
     readonly isNullAbsent?: boolean;
     readonly decides?: boolean;
+    readonly versions?: FieldVersions;
   }[];
   readonly constants?: Readonly<Record<string, number | string>>;
+}
+
+export interface VersionSpan {
+  readonly since: number;
+  readonly removed?: number;
+}
+
+interface FieldVersions extends VersionSpan {
+  readonly isIgnorable?: boolean;
+  readonly defaultBefore?: number;
+  readonly formerNames?: readonly { readonly before: number; readonly name: string }[];
 }
 
 interface ChosenShape<Value> {
@@ -134,7 +149,7 @@ function decidersIn(step: Step): readonly string[] {
 function recordShape(record: JsonRecord & Context, deciders: ReadonlySet<string>): RecordShape {
   const fields = propertiesOf(record.step).map((part) => {
     const { name = "", step } = part;
-    const otherwise = defaultText(part, record.all);
+    const otherwise = defaultText({ ...part, step: requiredForm(part)?.step ?? step }, record.all);
     const conditional = conditionalDefault(part, record);
     return {
       name,
@@ -144,6 +159,7 @@ function recordShape(record: JsonRecord & Context, deciders: ReadonlySet<string>
       ...(conditional === undefined ? {} : { conditionalDefault: conditional }),
       ...(isNullAbsent(part, record.all) ? { isNullAbsent: true } : {}),
       ...(deciders.has(name) ? { decides: true } : {}),
+      ...versionsOf(part, record),
     };
   });
   const constants = fieldsOf(record.step).flatMap(({ name = "", role }) => {
@@ -152,6 +168,27 @@ function recordShape(record: JsonRecord & Context, deciders: ReadonlySet<string>
     return [[name, decidingValues({ is }, { kind: "part", part: name }, record)[0]]];
   });
   return { kind: "record", fields, ...(constants.length === 0 ? {} : { constants: Object.fromEntries(constants) }) };
+}
+
+/** Nothing for a field that all versions of its record have under one name. */
+function versionsOf(part: Part, record: JsonRecord): { readonly versions?: FieldVersions } {
+  const { name = "", since, removed, isIgnorable, earlier = [] } = part;
+  const isRenamed = earlier.some((form) => form.name !== undefined);
+  const isLacking = since > record.since || removed !== undefined;
+  if (!isRenamed && !isLacking) return {};
+  const formerNames = earlier.map((form) => ({ before: form.before, name: form.name ?? name }));
+  const required = part.default === undefined ? undefined : requiredForm(part);
+  const more = { ...(isRenamed && { formerNames }), ...(required && { defaultBefore: required.before }) };
+  return { versions: { ...spanOf(part), ...(isIgnorable && { isIgnorable }), ...more } };
+}
+
+/** The last form in which a field was required that is now optional. */
+function requiredForm({ step, earlier = [] }: Part): EarlierForm | undefined {
+  return step.kind === "optional" ? earlier.findLast((form) => (form.step ?? step).kind !== "optional") : undefined;
+}
+
+function spanOf({ since, removed }: Lifetime): VersionSpan {
+  return removed === undefined ? { since } : { since, removed };
 }
 
 /** The default of a field with `when`, if the other fields can demand a value. Writers of older versions leave such a field out. */
@@ -227,7 +264,10 @@ function numberShape(base: NumberStep, step: Step, all: VersionModel): Shape {
   if (base.value === "name") {
     const names = (base.names ?? []).map(({ name }) => name);
     const numbers = (base.names ?? []).map(({ number }) => number);
-    return { kind: "enum", names, numbers, ...(base.keepsUnknown ? { unknown: integerShape(base) } : {}) };
+    if (!base.keepsUnknown) return { kind: "enum", names, numbers };
+    const some = (base.names ?? []).filter(({ since, removed }) => since > 1 || removed !== undefined);
+    const lifetimes = some.length > 0 && { lifetimes: Object.fromEntries(some.map((one) => [one.name, spanOf(one)])) };
+    return { kind: "enum", names, numbers, unknown: integerShape(base), ...lifetimes };
   }
   const { min, max } = acceptedValues(step, all, () => undefined).extent ?? integerBounds(base);
   if (base.value === "bigint") return { kind: "bigint", min: String(min), max: String(max) };

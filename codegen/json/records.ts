@@ -19,6 +19,8 @@ export interface JsonRecord extends Surroundings {
   readonly type: string | undefined;
   readonly doc: string;
   readonly isDeprecated: boolean;
+  /** The first version that has it. */
+  readonly since: number;
   /** All of its parts, also those of the header. */
   readonly step: SequenceStep;
   /** The tags of a message. */
@@ -49,6 +51,7 @@ function recordsOfType(type: NamedType, all: VersionModel): readonly JsonRecord[
     type: one.type?.name,
     doc: (one.type ?? type).doc,
     isDeprecated: (one.type ?? type).deprecated !== undefined,
+    since: (one.type ?? type).since,
     step: one,
     tags: undefined,
   }));
@@ -57,7 +60,7 @@ function recordsOfType(type: NamedType, all: VersionModel): readonly JsonRecord[
 function messageRecords(family: Family, all: VersionModel): readonly JsonRecord[] {
   return messagesIn(all, family).map(({ type }, index) => {
     const step: SequenceStep = { kind: "sequence", parts: framedMessage(all, family, type.name).parts };
-    const { typeName, name, doc, deprecated } = type;
+    const { typeName, name, doc, deprecated, since } = type;
     const tags = choiceOf(family.frame)?.cases[index];
     return {
       all,
@@ -67,6 +70,7 @@ function messageRecords(family: Family, all: VersionModel): readonly JsonRecord[
       type: name,
       doc,
       isDeprecated: deprecated !== undefined,
+      since,
       step,
       tags,
     };

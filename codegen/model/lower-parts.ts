@@ -20,6 +20,7 @@ import {
   type TaggedMessage,
   valuesOfCases,
 } from "./conditions.ts";
+import { withHistory } from "./earlier-steps.ts";
 import { type Endianness, floatStep, integerName, isBit, numberStep } from "./integers.ts";
 import {
   unscaled,
@@ -114,7 +115,7 @@ export class PartLowering {
       const definition = this.#decided(fieldDefinition(written));
       if (definition === undefined) return [];
       const { isPresent, lifetime } = lifetimeOf(definition, containerSince, this.#context.version);
-      const { type, optional } = parseFieldType(definition.type);
+      const { type } = parseFieldType(definition.type);
       const notes = {
         ...lifetime,
         doc: definition.doc?.trim(),
@@ -124,10 +125,11 @@ export class PartLowering {
         unit: unitOf(definition, this.#context),
       };
       if (definition.inline === true) return this.#inline(type, definition, lifetime);
-      const step = this.#field(definition, type, optional);
+      // A version without the field needs only the type that programs have for it.
+      const formed = withHistory(definition, isPresent ? this.#context.version : 0, (form) => this.#field(form));
       if (!isPresent && isFiller(definition)) return [];
-      if (!isPresent) return [withoutUndefined<Part>({ name, ...notes, step: { kind: "lacking", step } })];
-      const part: Draft = withoutUndefined<Part>({ name, ...notes, step, role: this.#role(definition, type) });
+      if (!isPresent) return [withoutUndefined<Part>({ name, ...notes, step: { kind: "lacking", step: formed.step } })];
+      const part: Draft = withoutUndefined<Part>({ name, ...notes, ...formed, role: this.#role(definition, type) });
       this.#earlier.set(name, part);
       return [part];
     });
@@ -233,12 +235,15 @@ export class PartLowering {
   #withoutAlias(type: TypeExpression): Step {
     const definition = type.kind === "named" ? this.#context.document.types[type.name] : undefined;
     if (definition === undefined || !("type" in definition)) return this.type(type);
-    return withAlias(this.#withoutAlias(parseFieldType(definition.type).type), definition, this.#context);
+    const lower = (form: AliasDefinition) =>
+      withAlias(this.#withoutAlias(parseFieldType(form.type).type), form, this.#context);
+    return withHistory(definition, this.#context.version, lower).step;
   }
 
   // ------------------------------------------------------------------ fields
 
-  #field(definition: FieldDefinition, type: TypeExpression, isOptional: boolean): Step {
+  #field(definition: FieldDefinition): Step {
+    const { type, optional: isOptional } = parseFieldType(definition.type);
     const { by, when } = definition;
     const own = by === undefined ? this.type(type) : this.#choice(by, definition, type);
     const formed = withForm(withFill(own, definition), definition, this.#context);

@@ -6,6 +6,7 @@ import type {
   TypeDefinition,
   UnionDefinition,
 } from "../schema/document.ts";
+import { withHistory } from "./earlier-steps.ts";
 import { numberStep } from "./integers.ts";
 import { type LoweringContext, lifetimeOf, outerPartsOf, PartLowering, unitOf, withAlias } from "./lower-parts.ts";
 import { withoutUndefined } from "./lower-step.ts";
@@ -38,11 +39,11 @@ function lowerDefinition(
   context: LoweringContext,
   name: string,
   definition: TypeDefinition,
-): Pick<NamedType, "kind" | "step"> {
+): Pick<NamedType, "kind" | "step" | "earlier"> {
   if ("enum" in definition) return { kind: "enum", step: enumStep(context, definition) };
   if ("union" in definition) return { kind: "union", step: unionStep(context, name, definition) };
   if ("struct" in definition) return { kind: "struct", step: structStep(context, name, definition) };
-  return { kind: "alias", step: aliasStep(context, name, definition) };
+  return { kind: "alias", ...withHistory(definition, context.version, (form) => aliasStep(context, name, form)) };
 }
 
 function loweringOf(context: LoweringContext, type: string): PartLowering {
@@ -54,9 +55,9 @@ function aliasStep(context: LoweringContext, name: string, definition: AliasDefi
 }
 
 function enumStep(context: LoweringContext, definition: EnumDefinition): NumberStep {
-  const values = Object.entries(definition.values).map(([name, { tag, doc, ...written }]) => {
+  const values = Object.entries(definition.values).map(([name, { tag, doc, olderAs, ...written }]) => {
     const { isPresent, lifetime } = lifetimeOf(written, definition.since ?? 1, context.version);
-    return { isPresent, name: { number: tag, name, doc: doc.trim(), ...lifetime } };
+    return { isPresent, name: { number: tag, name, doc: doc.trim(), ...lifetime, ...(olderAs && { olderAs }) } };
   });
   const lacking = values.filter(({ isPresent }) => !isPresent).map(({ name }) => name.name);
   return withoutUndefined<NumberStep>({

@@ -18,7 +18,7 @@ import {
   offsetOf,
   plus,
 } from "./decoder-operations.ts";
-import { isInVersion, isSized, scalarSize } from "./fields.ts";
+import { isInVersion, isSized, propertyStep, scalarSize } from "./fields.ts";
 import type { UnusedField } from "./unused-fields.ts";
 
 /** Plans the fields of a header, message, struct or case. */
@@ -142,11 +142,19 @@ export class FieldPlanner {
     const properties = fieldsOf({ kind: "sequence", parts }).filter(isProperty);
     const fields = properties.map((part) => {
       const value = this.values.get(part.name ?? "");
-      if (value !== undefined) return { part, value };
+      if (value !== undefined) return { part, value: part.isOptionalLater ? this.#present(part, value) : value };
       if (part.default === undefined) return { part };
       return { part, value: { kind: "constant", value: part.default, step: part.step } as const };
     });
     return { kind: "record", step, fields };
+  }
+
+  /** The value of a required field, in the optional type that programs have for it. */
+  #present(part: Part, value: Local): Local {
+    const into = this.#body.local(`${part.name}Given`, propertyStep(part));
+    this.#body.add({ op: "declare", into, isSetAtOnce: true });
+    this.#body.add({ op: "set", into, value, isOptional: true });
+    return into;
   }
 
   #field({ name = "", step }: Part): Field & { readonly path: string } {

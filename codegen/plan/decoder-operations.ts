@@ -184,7 +184,8 @@ export type ControlOperation = Readonly<
       at: Offset;
     }
   | { op: "let"; into: Local; value: Expression }
-  | { op: "declare"; into: Local; value?: Expression | undefined }
+  /** `isSetAtOnce`: the next operation sets the local, and no other does. */
+  | { op: "declare"; into: Local; value?: Expression | undefined; isSetAtOnce?: boolean }
   /** `isOptional`: the local can also be absent or null, which the value cannot. */
   | { op: "set"; into: Local; value: Expression; isOptional?: boolean }
   /**

@@ -46,6 +46,11 @@ export function anonymousValue(step: Step, name: string, functionName: string): 
   return { field: undefined, name, path: '""', step, functionName };
 }
 
+/** The step that has the type of a part's property in programs. It takes no more bytes than the part. */
+export function propertyStep({ step, isOptionalLater }: Part): Step {
+  return isOptionalLater ? { kind: "optional", by: { kind: "rest" }, step } : step;
+}
+
 /** Whether a version has a part. */
 export function isInVersion({ step }: Part): boolean {
   return step.kind !== "lacking";

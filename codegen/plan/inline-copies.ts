@@ -10,8 +10,10 @@ export function inlineCopies({ body }: DecoderFunction, version: VersionModel): 
   const replacements = new Map<number, Local>();
   const inline = (operations: readonly Operation[]): readonly Operation[] => {
     const defined = definedIn(operations);
-    return operations.flatMap((one): Operation[] => {
-      const [copy, original] = copyIn(one, defined, version) ?? [];
+    return operations.flatMap((one, index): Operation[] => {
+      if (isSetAtOnce(one)) return [];
+      const isGiven = one.op === "set" && one.value.kind === "local" && isSetAtOnce(operations[index - 1]);
+      const [copy, original] = isGiven ? [one.into, one.value as Local] : (copyIn(one, defined, version) ?? []);
       if (copy !== undefined && original !== undefined) {
         replacements.set(copy.id, original);
         return [];
@@ -26,6 +28,10 @@ export function inlineCopies({ body }: DecoderFunction, version: VersionModel): 
   };
   const withOneEntryPath = ({ index, body: operations }: OperationOf<"loop">) => joinEntry(inline(operations), index);
   return replaced(inline(body), replacements) as readonly Operation[];
+}
+
+function isSetAtOnce(one: Operation | undefined): boolean {
+  return one?.op === "declare" && one.isSetAtOnce === true;
 }
 
 /** If an operation only copies: the local that is not needed, and the one that takes its place. */

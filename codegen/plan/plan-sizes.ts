@@ -3,7 +3,7 @@ import { baseOf, fieldsOf } from "../model/measure.ts";
 import type { ChoiceStep, Decider, Extent, Family, Model, Part, Step, VersionModel } from "../model/model.ts";
 import { stepsIn } from "../model/steps-in.ts";
 import type { Term, Variable } from "./encoder-program.ts";
-import { isInVersion, scalarSize } from "./fields.ts";
+import { isInVersion, propertyStep, scalarSize } from "./fields.ts";
 import { headerOf } from "./frame-header.ts";
 import { familyIn, messagesIn, messagesOf } from "./frame-parts.ts";
 import { messageWriting } from "./framed-messages.ts";
@@ -113,8 +113,9 @@ class SizePlanner {
     return whole(sum(before, size));
   }
 
-  #field(of: Term, { name = "", role, step }: Part): Term {
-    const shape = this.#shapes.of(step, this.#family);
+  #field(of: Term, part: Part): Term {
+    const { name = "", role } = part;
+    const shape = this.#shapes.of(propertyStep(part), this.#family);
     if (role?.kind !== "constant") return { kind: "field", of, name, shape };
     return { kind: "constant", literal: literalOf(role.value, shape, this.#shapes), shape };
   }
@@ -127,7 +128,7 @@ class SizePlanner {
     };
     const sizes = parts.filter(isInVersion).map((part) => {
       if (part.name === undefined) return unnamed(part.step);
-      return this.#value(part.step, this.#field(record, part), within(around, part.name));
+      return this.#value(propertyStep(part), this.#field(record, part), within(around, part.name));
     });
     return sum(...sizes);
   }

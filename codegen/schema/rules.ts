@@ -27,6 +27,9 @@ export type RuleId =
   | "V008"
   | "V009"
   | "V010"
+  | "V011"
+  | "V012"
+  | "V013"
   | "U001"
   | "U002"
   | "U003"
@@ -164,6 +167,17 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
     topic: "default",
     summary: "A field with `by` has no default, which would fit only one of its types. Otherwise `check` warns.",
   },
+  V011: {
+    topic: "earlier form",
+    summary:
+      "`before` names versions after the first of its definition, is for a field that nothing refers to, and gives no name that another field has.",
+  },
+  V012: {
+    topic: "earlier form",
+    summary:
+      "Each form accepts all values of the one before. Only integers, lengths, counts and limits grow, and a field can become optional.",
+  },
+  V013: { topic: "substitute", summary: "`olderAs` names a value that the version before `since` has." },
 
   U001: { topic: "duplicate tag", summary: "A tag has one meaning in its enum, union or family." },
   U002: { topic: "tag range", summary: "A tag fits the type that carries it." },

@@ -80,7 +80,7 @@ function completed(message: MessageDefinition, original: MessageDefinition): Mes
 function fieldsWithin(fields: FieldDefinitions, first: number, end: number): FieldDefinitions {
   const left = Object.entries(fields).flatMap(([name, field]) => {
     if (typeof field === "string") return [[name, field]];
-    const { since = 1, removed = never, deprecated: _, default: fallback, ignorable, ...rest } = field;
+    const { since = 1, removed = never, deprecated: _, default: fallback, ignorable, before = {}, ...rest } = field;
     if (removed <= first || since >= end) return [];
     const lifetime = { ...(since > first && { since }), ...(removed < end && { removed }) };
     // Only a field that some version of its message lacks has a value that stands for it.
@@ -88,7 +88,11 @@ function fieldsWithin(fields: FieldDefinitions, first: number, end: number): Fie
     const forLack = Object.entries({ default: fallback, ignorable }).filter(
       ([, one]) => isLacking && one !== undefined,
     );
-    return [[name, { ...rest, ...lifetime, ...deprecation(field, first, end), ...Object.fromEntries(forLack) }]];
+    const forms = Object.entries(before).filter(([changed]) => Number(changed) > first);
+    const history = forms.length > 0 && { before: Object.fromEntries(forms) };
+    return [
+      [name, { ...rest, ...history, ...lifetime, ...deprecation(field, first, end), ...Object.fromEntries(forLack) }],
+    ];
   });
   return Object.fromEntries(left);
 }

@@ -52,9 +52,11 @@ function shortened(mapping: Mapping, path: SchemaPath): Mapping {
   switch (path.length === 0 ? "schema" : definitionAt(path)) {
     case "schema":
     case "version":
-    case "value":
     case "case":
       return { ...mapping, doc: "-", examples: undefined };
+    case "value":
+      // It concerns only answers, and earlier releases could not read the schema with it.
+      return { ...mapping, doc: "-", olderAs: undefined };
     case "message":
       return { ...mapping, doc: "-", examples: undefined, ...("from" in mapping && { fields: undefined }) };
     case "type":

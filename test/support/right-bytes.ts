@@ -230,6 +230,22 @@ export const rightBytes: Readonly<Record<string, RightBytes>> = {
       [`04 8301 01 8001 03 7e ${"61".repeat(126)}`, { type: "N", l: [{ type: "B", text: "a".repeat(126) }] }],
     ],
   },
+  "a field has the name of the frame's tag, and counts nothing in one version": {
+    schema: `{ versions: [byte, byte], frame: { version: u8, tag: u8 },
+      messages: { M: { tag: 1, fields: { tag: u8, x: { type: string<tag>, since: 2, default: z } } } } }`,
+    frames: [
+      ["01 01 00", { type: "M", x: "z" }, 1],
+      ["02 01 01 61", { type: "M", x: "a" }, 2],
+    ],
+  },
+  "a version has no message that a list could hold": {
+    schema: `{ versions: [byte, byte], frame: { version: u8, tag: u8 },
+      messages: { A: { tag: 1, since: 2 }, M: { tag: 2, fields: { l: "list<u8, message<u8>>" } } } }`,
+    frames: [
+      ["01 02 00", { type: "M", l: [] }, 1],
+      ["02 02 01 01 01", { type: "M", l: [{ type: "A" }] }, 2],
+    ],
+  },
   "a text in UTF-16 has a length that the program gives": {
     schema: `{ types: { S: { struct: { text: { type: string<n>, encoding: utf-16be, example: a } } } },
       messages: { M: { tag: 1, fields: { n: { type: u8, example: 2 }, s: S } } } }`,

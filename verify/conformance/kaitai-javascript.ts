@@ -57,18 +57,19 @@ function readingOf(value: unknown): Reading {
 function makeRuntimeExact(): void {
   const { prototype } = KaitaiStream;
   const reader = (read: (view: DataView, at: number) => bigint) =>
-    function (this: Int64Stream): bigint {
+    function (this: Int64Stream): number | bigint {
       this.ensureBytesLeft(8);
       const value = read(this._dataView, this.pos);
       this.pos += 8;
-      return value;
+      // Generated readers compare with numbers in `switch`.
+      return Number.isSafeInteger(Number(value)) ? Number(value) : value;
     };
   prototype["readS8be"] = reader((view, at) => view.getBigInt64(at));
   prototype["readU8be"] = reader((view, at) => view.getBigUint64(at));
   prototype["readS8le"] = reader((view, at) => view.getBigInt64(at, true));
   prototype["readU8le"] = reader((view, at) => view.getBigUint64(at, true));
-  const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
-  Reflect.set(KaitaiStream, "bytesToStr", (bytes: Uint8Array) => decoder.decode(bytes));
+  const text = (bytes: Uint8Array, encoding: string) => new TextDecoder(encoding, { ignoreBOM: true }).decode(bytes);
+  Reflect.set(KaitaiStream, "bytesToStr", text);
 }
 
 interface Int64Stream {
@@ -81,5 +82,5 @@ const require = createRequire(import.meta.url);
 /** The package's own types lack the constructor and the methods. */
 const KaitaiStream = runtime.KaitaiStream as unknown as {
   new (bytes: ArrayBufferLike): object;
-  readonly prototype: Record<string, (this: Int64Stream) => bigint>;
+  readonly prototype: Record<string, (this: Int64Stream) => number | bigint>;
 };

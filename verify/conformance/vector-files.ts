@@ -37,12 +37,12 @@ export function withDefaults(model: Model, version: VersionModel, family: string
 type Fields = Readonly<Record<string, unknown>>;
 
 class Defaults {
-  readonly #newest: ExampleValues;
+  readonly #values: ExampleValues;
   readonly #version: VersionModel;
   readonly #family: Family;
 
-  constructor({ versions }: Model, version: VersionModel, family: string) {
-    this.#newest = new ExampleValues(versions.at(-1) ?? version);
+  constructor({ all }: Model, version: VersionModel, family: string) {
+    this.#values = new ExampleValues(all);
     this.#version = version;
     this.#family = familyOf(version, family);
   }
@@ -61,7 +61,7 @@ class Defaults {
   #fields(sequence: SequenceStep, owner: Fields, outer: ReadonlyMap<string, Known>): Fields {
     const known = knownFields(owner as ValueRecord, sequence, outer, this.#version);
     const parts = fieldsOf(sequence).map(({ name = "", step, default: given }) => {
-      if (step.kind === "lacking") return [name, this.#newest.given(step.step, given ?? null)] as const;
+      if (step.kind === "lacking") return [name, this.#values.given(step.step, given ?? null)] as const;
       const value = owner[name];
       return [name, value === undefined ? undefined : this.#value(step, value, known)] as const;
     });

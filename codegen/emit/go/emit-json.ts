@@ -61,6 +61,32 @@ function familyFunctions(
   const decode = isVersioned(model)
     ? `\t\tfunc(frame []byte) (${type}, error) {\n\t\t\tmessage, _, err := ${decoder}(frame)\n\t\t\treturn message, err\n\t\t},`
     : `\t\t${decoder},`;
+  const append = `Append${goName(typeName)}`;
+  const inVersion = () => {
+    const [marshalIn, unmarshalIn] = [free(`${marshal}In`), free(`${unmarshal}In`)];
+    return `
+// ${marshalIn} returns a message with the fields and names of one version, whose encoder must accept it.
+func ${marshalIn}(message ${type}, version ProtocolVersion) ([]byte, error) {
+\tframe, err := ${append}(nil, message, version)
+\tif err == nil {
+\t\tmessage, _, err = ${decoder}(frame)
+\t}
+\tif err != nil {
+\t\treturn nil, err
+\t}
+\treturn wireJSONSchema.get(wireJSONTable).in(int(version)).write("${typeName}", message)
+}
+
+// ${unmarshalIn} returns the message of a JSON text with the fields and names of one version, if its encoder accepts it.
+func ${unmarshalIn}(data []byte, version ProtocolVersion) (${type}, error) {
+\treturn wireJSONRead(wireJSONSchema.get(wireJSONTable).in(int(version)), "${typeName}", data, nil,
+\t\tfunc(message ${type}) ([]byte, error) {
+\t\t\treturn ${append}(nil, message, version)
+\t\t},
+\t)
+}
+`;
+  };
   return `
 // ${marshal} returns a message as one line of JSON.
 func ${marshal}(message ${type}) ([]byte, error) {
@@ -74,5 +100,5 @@ func ${unmarshal}(data []byte) (${type}, error) {
 ${decode}
 ${versions.map((version) => `\t\tfunc(message ${type}) ([]byte, error) {\n\t\t\treturn Append${goName(typeName)}(nil, message${version})\n\t\t},\n`).join("")}\t)
 }
-`;
+${isVersioned(model) ? inVersion() : ""}`;
 }

@@ -64,25 +64,37 @@ export function jsonLiteral(text: string): string {
 
 function familyFunctions(model: Model, { typeName }: Family): string {
   const [name, type] = [snakeCase(typeName), `messages.${className(typeName)}`];
-  const encoders = isVersioned(model)
+  const hasVersion = isVersioned(model);
+  const encoders = hasVersion
     ? model.versions.map(({ number }) => `lambda message: codec.encode_${name}(message, ${number})`).reverse()
     : [`codec.encode_${name}`];
+  const decode = hasVersion ? `lambda frame: codec.decode_${name}(frame)[0]` : `codec.decode_${name}`;
+  const parameter = hasVersion ? ", *, version: messages.ProtocolVersion | None = None" : "";
+  const withVersion = (lines: string) => (hasVersion ? lines : "");
+  const doc = withVersion(
+    "\n\n    With a version the JSON has its fields and names, and its encoder must accept the message.\n    ",
+  );
   return `
 
-def ${name}_to_json(message: ${type}) -> str:
-    """One line of JSON. Raises WireError for a value of the wrong type."""
+def ${name}_to_json(message: ${type}${parameter}) -> str:
+    """One line of JSON. Raises WireError for a value of the wrong type.${doc}"""${withVersion(`
+    if version is not None:
+        decoded = codec.decode_${name}(codec.encode_${name}(message, version))[0]
+        return _SHAPES.in_version(version).to_json(decoded, "${typeName}")`)}
     return _SHAPES.to_json(message, "${typeName}")
 
 
-def ${name}_from_json(text: str | bytes | bytearray | memoryview) -> ${type}:
-    """The message of a JSON text. Raises WireError, whose path names the field, unless an encoder accepts it."""
-    read: ${type} = _SHAPES.from_json(
+def ${name}_from_json(text: str | bytes | bytearray | memoryview${parameter}) -> ${type}:
+    """The message of a JSON text. Raises WireError, whose path names the field, unless an encoder accepts it.${doc}"""
+    read: ${type} = ${hasVersion ? "(_SHAPES if version is None else _SHAPES.in_version(version))" : "_SHAPES"}.from_json(
         text,
         "${typeName}",
-        ${isVersioned(model) ? `lambda frame: codec.decode_${name}(frame)[0]` : `codec.decode_${name}`},
+        ${decode},
         [
 ${encoders.map((encoder) => `            ${encoder},`).join("\n")}
-        ],
+        ]${withVersion(`
+        if version is None
+        else [lambda message: codec.encode_${name}(message, version)]`)},
     )
     return read
 `;

@@ -181,6 +181,7 @@ class Printer {
     this.#dropDefault(one);
     const local = this.#localOf(part);
     const at = this.#values.chunks.offset;
+    this.#requireValue(one, at);
     this.#requireTag(one, at);
     if (presence?.kind === "condition") {
       const isMet = presenceText(presence.by, this.#values.deciding(presence.by));
@@ -241,6 +242,12 @@ class Printer {
     at: string,
   ): void {
     this.#writer.raiseIf(isWrong, `wire.wrong_presence(${value.path}, ${at}, ${this.#localOf(part)}, "${decider}")`);
+  }
+
+  #requireValue({ part, value }: WriteOperationOf<"given">, at: string): void {
+    if (!part.isOptionalLater) return;
+    const error = `wire.not_in_version(${value.path}, ${at}, None, ${this.#context.version.number})`;
+    this.#writer.raiseIf(`${this.#localOf(part)} is None`, error);
   }
 
   #requireTag({ tags, part, value }: WriteOperationOf<"given">, at: string): void {
@@ -394,6 +401,7 @@ class Printer {
         this.#sharedLengths.add(one.value.name);
         return this.#reserve(one.value, at);
       case "given": {
+        this.#requireValue(one, at);
         this.#requireTag(one, at);
         const number = this.#values.number(one.value, step, this.#localOf(one.part), at);
         return step.isSigned ? `(${number} & ${2n ** BigInt(step.bits) - 1n})` : number;

@@ -341,7 +341,12 @@ export class ValueWriter {
       const typed = this.#names.declare(`${value.name}Value`);
       const type = annotation(step, context);
       // A bool and a member of an enum are ints, so mypy knows that a value of such types is one.
-      const isKnown = type === all || (type.split(" | ").includes("int") && all.split(" | ").every(isInt));
+      // In the same way a str is a Sequence[str], and bytes are a Sequence[int].
+      const includes = (one: string, other: string) =>
+        one === other ||
+        (one === "int" ? isInt(other) : one === { str: "Sequence[str]", bytes: "Sequence[int]" }[other]);
+      const isKnown =
+        type === all || all.split(" | ").every((other) => type.split(" | ").some((one) => includes(one, other)));
       writer.line(
         `${typed} = ${isKnown ? local : `${file.imports.use("cast")}("${file.annotation(step, family)}", ${local})`}`,
       );

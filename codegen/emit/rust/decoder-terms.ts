@@ -92,8 +92,9 @@ export class DecoderTerms {
         return { text: `wire::distance(${x(value.from)}, ${x(value.to)})`, type: lengthType };
       case "capacity": {
         const [bytes, { bits }] = [`wire::distance(${x(value.from)}, ${x(value.to)}).max(0)`, value];
+        const divided = bits % 8 === 0 ? `/ ${bits / 8}` : bits === 1 ? "* 8" : `* 8 / ${bits}`;
         return {
-          text: bits === 8 ? bytes : `${bytes} ${bits % 8 === 0 ? `/ ${bits / 8}` : `* 8 / ${bits}`}`,
+          text: bits === 8 ? bytes : `${bytes} ${divided}`,
           type: lengthType,
         };
       }

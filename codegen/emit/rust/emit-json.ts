@@ -1,4 +1,4 @@
-import { type ConditionShape, jsonShapes, type Shape } from "../../json/json-shapes.ts";
+import { type ConditionShape, jsonShapes, type Shape, type VersionSpan } from "../../json/json-shapes.ts";
 import type { Model } from "../../model/model.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
 import { runtimeSource } from "../runtime-source.ts";
@@ -86,25 +86,56 @@ class JsonPrinter {
       : ["message.to_vec()?;"];
     return block(`impl ${type}`, [
       ...documented("The message as one line of JSON.", "If a value has no form in JSON."),
-      ...block("pub fn to_json(&self) -> Result<String>", ["json::write_message(self)"]),
+      ...block("pub fn to_json(&self) -> Result<String>", ["json::write_message(self, None)"]),
       "",
       ...documented("The message of a JSON text.", "If the text is no message, or if no encoder accepts the message."),
       ...block("pub fn from_json(text: impl AsRef<[u8]>) -> Result<Self>", [
-        "let message: Self = json::read_message(text.as_ref())?;",
+        "let message: Self = json::read_message(text.as_ref(), None)?;",
         ...check,
         "Ok(message)",
       ]),
+      ...(isVersioned(this.#model) ? this.#inVersion(type.replace(/<.*/, "")) : []),
     ]);
+  }
+
+  #inVersion(type: string): Lines {
+    const arms = this.#model.versions.map(({ number }) => `m::ProtocolVersion::V${number} => ${number},`);
+    const number = block("let number = match version", arms, "};");
+    const refusal = "the encoder of the version refuses the message.";
+    return [
+      "",
+      ...documented("The message as JSON with the fields and names of one version.", `If ${refusal}`),
+      ...block("pub fn to_json_in(&self, version: m::ProtocolVersion) -> Result<String>", [
+        ...number,
+        "let frame = self.to_vec(version)?;",
+        `let (decoded, _) = ${type}::decode(&frame)?;`,
+        "json::write_message(&decoded, Some(number))",
+      ]),
+      "",
+      ...documented(
+        "The message of a JSON text with the fields and names of one version.",
+        `If the text is no message, or if ${refusal}`,
+      ),
+      ...block("pub fn from_json_in(text: impl AsRef<[u8]>, version: m::ProtocolVersion) -> Result<Self>", [
+        ...number,
+        "let message: Self = json::read_message(text.as_ref(), Some(number))?;",
+        "message.to_vec(version)?;",
+        "Ok(message)",
+      ]),
+    ];
   }
 
   #record(type: string, { members }: ItemOf<"struct">, { fields, constants = {} }: ShapeOf<"record">): Lines {
     const lines = fields.map(
-      ({ name, shape, default: otherwise, conditionalDefault: when, isNullAbsent, decides }, index) => {
+      ({ name, shape, default: otherwise, conditionalDefault: when, isNullAbsent, decides, versions }, index) => {
+        const former = versions?.formerNames?.map(({ before, name }) => `(${before}, ${quoted(name)})`) ?? [];
         const traits = [
           otherwise === undefined ? "" : `.or(${quoted(otherwise)})`,
           when === undefined ? "" : `.or(${quoted(when.text)}).when(${this.#choice(when.choice)}, ${!when.isNot})`,
+          versions?.defaultBefore === undefined ? "" : `.default_before(${versions.defaultBefore})`,
           isNullAbsent ? ".null_is_absent()" : "",
           decides ? ".decides()" : "",
+          versions === undefined ? "" : `.versions(${rangeOf(versions)}, &[${former.join(", ")}])`,
         ];
         return `${members[index]?.name}: field(${quoted(name)}, ${this.#shape(shape)})${traits.join("")},`;
       },
@@ -142,7 +173,7 @@ class JsonPrinter {
     return implementation(type, read, write);
   }
 
-  #enum(type: string, { members }: ItemOf<"enum">, { names, numbers, unknown }: ShapeOf<"enum">): Lines {
+  #enum(type: string, { members }: ItemOf<"enum">, { names, numbers, unknown, lifetimes }: ShapeOf<"enum">): Lines {
     const table = `&[${names.map(quoted).join(", ")}]`;
     if (unknown === undefined) {
       const values = `const VALUES: &[${type}] = &[${members.map(({ name }) => `${type}::${name}`).join(", ")}];`;
@@ -153,7 +184,13 @@ class JsonPrinter {
       );
     }
     const read = `context.read_open(node, ${table}, &[${numbers.join(", ")}], ${this.#shape(unknown)}).map(Self)`;
-    return implementation(type, [read], ["context.write_open(self.name(), self.0)"]);
+    if (lifetimes === undefined) return implementation(type, [read], ["context.write_open(self.name(), self.0)"]);
+    const isIn = Object.entries(lifetimes).map(
+      ([name, one]) => `(*name != ${quoted(name)} || context.has(&(${rangeOf(one)})))`,
+    );
+    const condition = isIn.length === 1 ? isIn.join().slice(1, -1) : isIn.join(" && ");
+    const write = [`let name = self.name().filter(|name| ${condition});`, "context.write_open(name, self.0)"];
+    return implementation(type, [read], write);
   }
 
   #shape(shape: Extended): string {
@@ -231,6 +268,10 @@ function implementation(type: string, read: Lines, write: Lines): Lines {
     "",
     ...block(`fn write(&self, ${parameters(write)}) -> Result<()>`, write),
   ]);
+}
+
+function rangeOf({ since, removed }: VersionSpan): string {
+  return `${since}..${removed ?? "u16::MAX"}`;
 }
 
 function byIndex(index: string, results: Lines): Lines {

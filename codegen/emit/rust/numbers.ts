@@ -44,7 +44,7 @@ export function lengthOf(spelling: Spelling, given: Value, { times, more }: Scal
 }
 
 function wholeType(step: NumberStep | FloatStep): RustType {
-  return step.kind === "float" ? { kind: "float", bits: step.bits } : integerShape(step);
+  return step.kind === "float" ? { kind: "float", bits: step.bits } : integerShape({ ...step, heldAs: undefined });
 }
 
 function isUsual(bits: number): boolean {

@@ -42,6 +42,8 @@ class Printer {
   /** The locals that are absent until something sets them. */
   readonly #optionals: ReadonlySet<number>;
   /** What the blocks around an operation do with its errors, innermost first. */
+  /** The declarations that wait for the `set` after them, by the ids of their locals. */
+  readonly #unbound = new Map<number, string>();
   #wrappers = "";
 
   constructor(file: CodecFile, planned: DecoderFunction) {
@@ -154,6 +156,10 @@ class Printer {
         return [];
       case "declare": {
         const { type } = this.#spelling.opened({ text: "", type: terms.type(one.into.type) });
+        if (one.isSetAtOnce) {
+          this.#unbound.set(one.into.id, terms.declare(one.into, type));
+          return [];
+        }
         const value = this.#optionals.has(one.into.id) ? "None" : one.value && terms.text(one.value);
         return [
           value === undefined
@@ -164,8 +170,9 @@ class Printer {
       case "set": {
         const { text, type } = terms.value(one.into);
         if (one.value.kind === "offset" && one.value.base.id === one.into.id) return [`${text} += ${one.value.delta};`];
+        const target = this.#unbound.has(one.into.id) ? `let ${this.#unbound.get(one.into.id)}` : text;
         return [
-          `${text} = ${one.isOptional && "of" in type ? `Some(${terms.as(one.value, type.of)})` : terms.as(one.value, type)};`,
+          `${target} = ${one.isOptional && "of" in type ? `Some(${terms.as(one.value, type.of)})` : terms.as(one.value, type)};`,
         ];
       }
       case "newList":

@@ -30,5 +30,9 @@ export const ${camelCase(typeName)}Json: wire.JsonCodec<${types.join(", ")}> = /
   shapes,
   "${typeName}",
   () => [${versions.join(", ")}],
+  [${model.versions
+    .map(({ number }) => number)
+    .reverse()
+    .join(", ")}],
 );`;
 }

@@ -61,6 +61,7 @@ type Change = (text: string) => string;
 function withTypeTexts<One extends Definition>(definition: One, change: Change): One {
   const changed = mapped(definition, (value, key) => {
     if (typeof value === "string") return ["type", "enum", "union", "size"].includes(key) ? change(value) : value;
+    if (key === "before") return changedFields(value as FieldDefinitions, change);
     if (key === "longer") return (value as readonly string[]).map(change);
     if (key === "struct" || key === "fields") return changedFields(value as FieldDefinitions, change);
     return key === "cases" ? mapped(value as object, (one) => withTypeTexts(one as Definition, change)) : value;
@@ -73,6 +74,7 @@ function changedFields(fields: FieldDefinitions, change: Change): object {
     if (typeof field === "string") return change(field);
     return mapped(field as object, (value, key) => {
       if (key === "type") return change(String(value));
+      if (key === "before") return changedFields(value as FieldDefinitions, change);
       return key === "cases" ? mapped(value as object, (text) => change(String(text))) : value;
     });
   });

@@ -1,4 +1,5 @@
 import type { DiagnosticSink } from "../diagnostics.ts";
+import { documentIn } from "../earlier-forms.ts";
 import type { SchemaSource } from "../schema-source.ts";
 import type { ShapeResult } from "../shape.ts";
 import { checkBits } from "./bit-rules.ts";
@@ -9,6 +10,7 @@ import { checkExamples } from "./example-rules.ts";
 import { checkFlows } from "./flow-rules.ts";
 import { checkForms } from "./form-rules.ts";
 import { checkFrame } from "./frame-rules.ts";
+import { checkGrowth, checkHistory } from "./history-rules.ts";
 import { checkKeys } from "./key-rules.ts";
 import { checkLayout } from "./layout-rules.ts";
 import { checkNames } from "./name-rules.ts";
@@ -28,9 +30,23 @@ import { checkTypes } from "./type-rules.ts";
 import { checkUnlisted } from "./unlisted-rules.ts";
 import { checkVersions } from "./version-rules.ts";
 
-/** Checks all rules of the language, even if some of them report problems. Only the positions of bits need a valid schema. */
+/** Checks all rules of the language, for today's forms and then for the earlier ones. */
 export function checkRules({ document, damaged }: ShapeResult, source: SchemaSource, sink: DiagnosticSink): void {
   const context = new RuleContext(document, source, sink, damaged);
+  const changes = checkHistory(context);
+  checkDefinitions(context);
+  for (const changed of changes.toReversed()) {
+    if (sink.diagnostics.length > 0) return;
+    const earlier = documentIn(document, changed - 1, { keepsNames: true });
+    checkDefinitions(new RuleContext(earlier, source, sink, damaged, changed));
+  }
+  if (changes.length > 0 && sink.diagnostics.length === 0) checkGrowth(context);
+  // The positions of bits need a valid schema.
+  if (sink.diagnostics.length === 0) checkBits(context);
+}
+
+/** Goes on after a rule has reported problems. */
+function checkDefinitions(context: RuleContext): void {
   checkVersions(context);
   checkTags(context);
   checkUnlisted(context);
@@ -55,5 +71,4 @@ export function checkRules({ document, damaged }: ShapeResult, source: SchemaSou
   checkTables(context);
   checkCallers(context);
   checkNames(context);
-  if (sink.diagnostics.length === 0) checkBits(context);
 }

@@ -95,8 +95,17 @@ export class RuleContext {
   readonly #groupsByType: ReadonlyMap<string | undefined, readonly FieldGroup[]>;
   readonly #sink: DiagnosticSink;
   readonly #damaged: readonly string[];
+  readonly #before: number | undefined;
 
-  constructor(document: SchemaDocument, source: SchemaSource, sink: DiagnosticSink, damaged: readonly string[]) {
+  /** With `before`, the document has the forms that come before this version. */
+  constructor(
+    document: SchemaDocument,
+    source: SchemaSource,
+    sink: DiagnosticSink,
+    damaged: readonly string[],
+    before?: number,
+  ) {
+    this.#before = before;
     this.document = document;
     this.source = source;
     this.#sink = sink;
@@ -107,6 +116,11 @@ export class RuleContext {
     this.aliases = this.#readAliases();
     this.groups = this.#readGroups();
     this.#groupsByType = groupedBy(this.groups, ({ typeName }) => typeName);
+  }
+
+  /** Whether the document has earlier forms in the place of today's. */
+  get isEarlier(): boolean {
+    return this.#before !== undefined;
   }
 
   /** Every type expression of the schema. */
@@ -169,7 +183,14 @@ export class RuleContext {
 
   #report(rule: RuleId, pointer: string, span: Span, message: string, hint: string | undefined): void {
     const inDamaged = this.#damaged.some((damaged) => pointer === damaged || pointer.startsWith(`${damaged}/`));
-    if (!inDamaged) this.#sink.report(rule, span, message, hint);
+    if (inDamaged) return;
+    if (this.#before === undefined) {
+      this.#sink.report(rule, span, message, hint);
+      return;
+    }
+    const earlier = pointer.replace(/\/(type|range|length|count)$/, `/before/${this.#before}/$1`);
+    const at = earlier !== pointer && this.source.has(earlier) ? this.source.value(earlier) : span;
+    this.#sink.report(rule, at, `before version ${this.#before}: ${message}`, hint);
   }
 
   #readAliases(): Map<string, Alias> {

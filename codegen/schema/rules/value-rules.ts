@@ -37,7 +37,7 @@ export function valueProblems(
   around: Surroundings = inExample,
 ): ValueProblem[] {
   const base = context.baseOf(type);
-  if (base === undefined) return [];
+  if (base === undefined || wrapsItself(context, base.type)) return [];
   const at: ValueSite = {
     context,
     pointer,
@@ -76,6 +76,20 @@ export function valueProblems(
     case "named":
       return namedProblems(at, base.type.name, value);
   }
+}
+
+/** An alias like `A: sized<u8, A>` has no values, which A002 reports. */
+function wrapsItself(context: RuleContext, type: TypeExpression): boolean {
+  const seen = new Set<TypeExpression>();
+  for (
+    let at: TypeExpression | undefined = type;
+    at !== undefined && "content" in at;
+    at = context.baseOf(at.content)?.type
+  ) {
+    if (seen.has(at)) return true;
+    seen.add(at);
+  }
+  return false;
 }
 
 /** Like `valueProblems`, for a field, where null means absent. */

@@ -1,4 +1,5 @@
 import { indexesOf, isFiller, type Lifetime } from "../document.ts";
+import { formIn } from "../earlier-forms.ts";
 import { child } from "../schema-source.ts";
 import { rowFamily, rowMessageOf } from "../table-rows.ts";
 import { isRest } from "./rest-rules.ts";
@@ -218,7 +219,9 @@ function checkDefault(context: RuleContext, group: FieldGroup, field: Field): vo
         ];
     context.reportKey("V005", pointer, `"${name}" ${missing} and ${problem}`, hint);
   }
-  if (isLacking && site.optional && definition.default !== undefined) {
+  // A field that was required keeps the default that it had then.
+  const wasRequired = !formIn(definition, lifetime.since).type.trimEnd().endsWith("?");
+  if (isLacking && site.optional && definition.default !== undefined && !wasRequired && !context.isEarlier) {
     const message = `"${name}" is optional, so a version without it reports it as absent`;
     context.reportKey("V006", `${pointer}/default`, message, "remove the default, or the question mark of the type");
   }

@@ -5,18 +5,36 @@ import { JsonWriter } from "./json-writer.ts";
 import { checkOwnValue } from "./own-values.ts";
 import { type JsonLimits, parseJson } from "./parse-json.ts";
 import type { JsonShapes, JsonUnionShape } from "./shapes.ts";
+import type { JsonView, VersionedValue } from "./versions.ts";
 
 /** Turns the messages of a family into JSON, and JSON into messages. Its functions throw WireError, whose `path` names the field. */
 export interface JsonCodec<Message, Read = Message> {
-  /** One line of JSON. */
-  readonly toJson: (message: Message) => string;
-  /** The message of a JSON text. The encoder of some version accepts the result. */
+  /** One line of JSON. With a `version` it has the fields and names of that version, whose encoder must accept the message. */
+  readonly toJson: ((message: Message, options: ToJsonOptions) => string) & ((message: Message) => string);
+  /** The message of a JSON text. The encoder of `options.version`, or else of some version, accepts the result. */
   readonly fromJson: (text: string | Uint8Array, options?: JsonOptions) => Read;
   /** The same for JSON that `parseJson` has parsed, or `JSON.parse`, which does not notice duplicate keys. */
   readonly fromJsonValue: (json: unknown, options?: Omit<JsonOptions, keyof JsonLimits>) => Read;
 }
 
+export interface ToJsonOptions {
+  /** Default: the JSON has the fields of all versions, under today's names. */
+  readonly version?: number | undefined;
+  /**
+   * Shows a message that was decoded before, so no encoder checks it.
+   * @internal
+   */
+  readonly view?: JsonView | undefined;
+}
+
 export interface JsonOptions extends JsonLimits {
+  /** The JSON has only the fields of this version, under the names that they have there. */
+  readonly version?: number | undefined;
+  /**
+   * Gets the values that only some versions have a place for. The JSON may then have the former names of fields.
+   * @internal
+   */
+  readonly versioned?: VersionedValue[] | undefined;
   /** The only message to accept. The JSON may then leave `type` out. */
   readonly type?: string | undefined;
   /**
@@ -34,22 +52,39 @@ export interface JsonCheck<Message> {
   readonly decode: (frame: Uint8Array) => Message;
 }
 
-/** Generated code calls this for each family. `versions` check what was read, and begin with the newest one. */
+/** Generated code calls this for each family. `versions` check what was read, and begin with the newest one, as `numbers` do. */
 export function jsonCodec<Message, Read extends Message = Message>(
   shapes: JsonShapes,
   family: string,
   versions: () => readonly JsonCheck<Message>[],
+  numbers: readonly number[] = [],
 ): JsonCodec<Message, Read> {
   const union = shapes[family] as JsonUnionShape;
   let checks: readonly JsonCheck<Message>[] | undefined;
+  const checksOf = (version: number | undefined): readonly JsonCheck<Message>[] => {
+    checks ??= versions();
+    if (version === undefined) return checks;
+    const check = checks[numbers.indexOf(version)];
+    if (check !== undefined) return [check];
+    const expected =
+      numbers.length === 0
+        ? "but this code has none: generate it again"
+        : `expected ${numbers.toReversed().join(", ")}`;
+    throw new WireError("ERR_WIRE_UNSUPPORTED_VERSION", "version", 0, `is ${version}, ${expected}`);
+  };
+  const toJson = (message: Message, { version, view }: ToJsonOptions = {}): string => {
+    if (version === undefined) return new JsonWriter(shapes, false, view).message(message, union);
+    // The decoder gives a case that the version lacks in the form that its readers know.
+    return new JsonWriter(shapes, false, { version }).message(encoded(message, checksOf(version))(), union);
+  };
   const fromJsonValue: JsonCodec<Message, Read>["fromJsonValue"] = (
     json,
-    { type, bytesAsText = false, missingAsNull = false } = {},
+    { type, bytesAsText = false, missingAsNull = false, version, versioned } = {},
   ) => {
-    const reader = new JsonReader(shapes, bytesAsText, missingAsNull);
+    const accepting = checksOf(version);
+    const reader = new JsonReader(shapes, bytesAsText, missingAsNull, version, versioned);
     const message = reader.message(json, union, type) as Read;
-    checks ??= versions();
-    const decode = encoded<Message>(message, checks);
+    const decode = encoded<Message>(message, accepting);
     const readBack = reader.ownPlaces.length === 0 ? undefined : decode();
     for (const { keys, path, value } of reader.ownPlaces) {
       const found = keys.reduce<unknown>(propertyOf, readBack);
@@ -59,7 +94,7 @@ export function jsonCodec<Message, Read extends Message = Message>(
     return message;
   };
   return {
-    toJson: (message) => new JsonWriter(shapes).message(message, union),
+    toJson,
     fromJson: (text, options) => fromJsonValue(parseJson(text, options), options),
     fromJsonValue,
   };

@@ -1,4 +1,4 @@
-import { hasOwn, isRecord, setEntry } from "../values.ts";
+import { hasOwn, isEqual, isRecord, setEntry } from "../values.ts";
 import { WireError } from "../wire-error.ts";
 import { chosenShape, type Deciders, defaultOf, withConstants } from "./deciders.ts";
 import { jsonDepthMax } from "./limits.ts";
@@ -6,7 +6,8 @@ import { readOwnValue } from "./own-values.ts";
 import { parseJson, propertyPath, RoundedNumber, shortened, tooDeepForJson } from "./parse-json.ts";
 import { readBigint, readFloat, readFormedText, readInteger, readText, unexpected } from "./read-scalars.ts";
 import { hexBytes } from "./scalar-texts.ts";
-import type { JsonRecordShape, JsonShape, JsonShapes, JsonUnionShape } from "./shapes.ts";
+import type { JsonField, JsonRecordShape, JsonShape, JsonShapes, JsonUnionShape } from "./shapes.ts";
+import { type JsonView, keyIn, type VersionedValue } from "./versions.ts";
 
 /** The value of one of the schema's own functions, and the keys that lead to it from the message. */
 export interface OwnPlace {
@@ -24,11 +25,22 @@ export class JsonReader {
   readonly #keys: (string | number)[] = [];
   readonly #missingAsNull: boolean;
   #bytesAsText: boolean;
+  #view: JsonView | undefined;
+  #versioned: VersionedValue[] | undefined;
 
-  constructor(shapes: JsonShapes, bytesAsText: boolean, missingAsNull: boolean) {
+  /** With `versioned` the reader also takes the former names of fields, and lists there what only some versions have. */
+  constructor(
+    shapes: JsonShapes,
+    bytesAsText: boolean,
+    missingAsNull: boolean,
+    version: number | undefined = undefined,
+    versioned: VersionedValue[] | undefined = undefined,
+  ) {
     this.#missingAsNull = missingAsNull;
     this.#bytesAsText = bytesAsText;
     this.#shapes = shapes;
+    this.#view = version === undefined ? undefined : { version };
+    this.#versioned = versioned;
   }
 
   /** With `type` the JSON need not have one. */
@@ -131,29 +143,70 @@ export class JsonReader {
   }
 
   #record(json: JsonObject, record: JsonRecordShape, type: string | undefined, path: string, outer: Deciders): unknown {
+    const keys = this.#keysOf(record, json);
     // A misspelled name explains more than the missing field does, so it comes first.
-    const known = namesOf(record);
     for (const key of Object.keys(json)) {
-      if (known.has(key) || (key === "type" && type !== undefined)) continue;
-      const problem = known.size === 0 ? "is no field, there are none" : `is no field, expected ${listed([...known])}`;
-      throw new WireError("ERR_WIRE_INVALID_VALUE", propertyPath(path, key), 0, problem);
+      if (keys.includes(key) || (key === "type" && type !== undefined)) continue;
+      throw new WireError("ERR_WIRE_INVALID_VALUE", propertyPath(path, key), 0, this.#whyNoField(key, record, keys));
     }
     const values: Record<string, unknown> = type === undefined ? {} : { type };
-    const bytesAsText = this.#bytesAsText;
     let deciders = withConstants(record, outer);
-    for (const field of record.fields) {
-      const { name, shape, isOptional, isNullAbsent, decides } = field;
-      const written = isNullAbsent && json[name] === null ? undefined : json[name];
-      const otherwise = written === undefined ? defaultOf(field, deciders) : undefined;
-      const given = otherwise === undefined ? written : parseJson(otherwise);
-      // The bytes of a default are always hexadecimal digits.
-      this.#bytesAsText = bytesAsText && written !== undefined;
-      if (given !== undefined || !isOptional)
-        values[name] = this.#inner(name, given, shape, `${path}.${name}`, deciders);
-      this.#bytesAsText = bytesAsText;
+    for (const [index, field] of record.fields.entries()) {
+      const { name, shape, isOptional, isNullAbsent, decides, versions } = field;
+      const key = keys[index];
+      const place = `${path}.${key ?? name}`;
+      const written = key === undefined || (isNullAbsent && json[key] === null) ? undefined : json[key];
+      const otherwise =
+        written === undefined || versions !== undefined ? this.#defaultText(field, deciders) : undefined;
+      if (written === undefined && otherwise !== undefined)
+        values[name] = this.#default(otherwise, field, place, deciders);
+      else if (written !== undefined || !isOptional) values[name] = this.#inner(name, written, shape, place, deciders);
+      if (written !== undefined && versions !== undefined && this.#versioned !== undefined) {
+        const isDefault =
+          otherwise !== undefined && isEqual(values[name], this.#default(otherwise, field, place, deciders));
+        if (!isDefault)
+          this.#versioned.push({ path: place, since: versions.since, removed: versions.removed ?? Infinity });
+        const former = versions.formerNames?.findLast((one) => one.name === key);
+        if (former !== undefined && key !== name)
+          this.#versioned.push({ path: place, since: 1, removed: former.before });
+      }
       if (decides) deciders = { name, value: values[name], outer: deciders };
     }
     return values;
+  }
+
+  /** The key of each field; `undefined` for one that the version lacks. */
+  #keysOf(record: JsonRecordShape, json: JsonObject): readonly (string | undefined)[] {
+    const { names, hasVersions } = namesOf(record);
+    if (!hasVersions) return names;
+    if (this.#view !== undefined) return record.fields.map((field) => keyIn(field, this.#view));
+    if (this.#versioned === undefined) return names;
+    return record.fields.map(
+      ({ name, versions }) => versions?.formerNames?.find((former) => hasOwn(json, former.name))?.name ?? name,
+    );
+  }
+
+  #whyNoField(key: string, { fields }: JsonRecordShape, keys: readonly (string | undefined)[]): string {
+    const isOfOthers = fields.some(
+      ({ name, versions }) => name === key || versions?.formerNames?.some((former) => former.name === key),
+    );
+    const known = keys.filter((one) => one !== undefined);
+    const problem = `is no field${isOfOthers && this.#view ? ` in version ${this.#view.version}` : ""}`;
+    return known.length === 0 ? `${problem}, there are none` : `${problem}, expected ${listed(known)}`;
+  }
+
+  #defaultText(field: JsonField, deciders: Deciders): string | undefined {
+    const before = field.versions?.defaultBefore;
+    return before === undefined || (this.#view?.version ?? before) < before ? defaultOf(field, deciders) : undefined;
+  }
+
+  /** The text of a default has today's names and the fields of all versions. Its bytes are hexadecimal digits. */
+  #default(text: string, { name, shape }: JsonField, path: string, deciders: Deciders): unknown {
+    const before = [this.#bytesAsText, this.#view, this.#versioned] as const;
+    [this.#bytesAsText, this.#view, this.#versioned] = [false, undefined, undefined];
+    const value = this.#inner(name, parseJson(text), shape, path, deciders);
+    [this.#bytesAsText, this.#view, this.#versioned] = before;
+    return value;
   }
 }
 
@@ -174,16 +227,22 @@ function listed(names: readonly string[]): string {
   return `one of ${names.slice(0, 20).join(", ")}${names.length > 20 ? ", …" : ""}`;
 }
 
-function namesOf(record: JsonRecordShape): ReadonlySet<string> {
-  let names = namesByRecord.get(record);
-  if (names === undefined) {
-    names = new Set(record.fields.map(({ name }) => name));
-    namesByRecord.set(record, names);
-  }
-  return names;
+interface FieldNames {
+  readonly names: readonly string[];
+  readonly hasVersions: boolean;
 }
 
-const namesByRecord = /* @__PURE__ */ new WeakMap<JsonRecordShape, ReadonlySet<string>>();
+function namesOf(record: JsonRecordShape): FieldNames {
+  let known = namesByRecord.get(record);
+  if (known === undefined) {
+    const { fields } = record;
+    known = { names: fields.map(({ name }) => name), hasVersions: fields.some((one) => one.versions !== undefined) };
+    namesByRecord.set(record, known);
+  }
+  return known;
+}
+
+const namesByRecord = /* @__PURE__ */ new WeakMap<JsonRecordShape, FieldNames>();
 
 function bytesOf(json: unknown, path: string): Uint8Array {
   const bytes = hexBytes(json);

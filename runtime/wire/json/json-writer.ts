@@ -9,14 +9,17 @@ import { shortened, tooDeepForJson } from "./parse-json.ts";
 import { readFormedText, readText } from "./read-scalars.ts";
 import { floatText, hexText, readableText } from "./scalar-texts.ts";
 import type { JsonField, JsonRecordShape, JsonShape, JsonShapes, JsonUnionShape } from "./shapes.ts";
+import { isInVersion, type JsonView, keyIn } from "./versions.ts";
 
 /** Writes one message as JSON. It checks types and no constraints, because decoders give values that encoders refuse. */
 export class JsonWriter {
   readonly #shapes: JsonShapes;
   readonly #bytesAsText: boolean;
+  readonly #view: JsonView | undefined;
   #depth = 0;
 
-  constructor(shapes: JsonShapes, bytesAsText: boolean = false) {
+  constructor(shapes: JsonShapes, bytesAsText: boolean = false, view: JsonView | undefined = undefined) {
+    this.#view = view;
     this.#bytesAsText = bytesAsText;
     this.#shapes = shapes;
   }
@@ -50,11 +53,11 @@ export class JsonWriter {
         if (!isBytes(value)) throw invalidValue(path, 0, value, "a Uint8Array");
         return this.#bytesAsText ? (readableText(value) ?? ownValueText(value, path, 0)) : `"${hexText(value)}"`;
       case "enum": {
-        if (shape.unknown === undefined || !isUnknownTag(value)) return `"${nameAmong(value, shape.names, path)}"`;
+        if (shape.unknown === undefined || !isUnknownTag(value)) return this.#name(value, shape, path);
         const number = this.#value(objectOf(value, path)["unknown"], shape.unknown, `${path}.unknown`, deciders);
         // Another version can have a name for the number, and Python and Go cannot tell the two apart.
         const name = shape.names[shape.numbers.indexOf(Number(number))];
-        return name === undefined ? `{"unknown":${number}}` : `"${name}"`;
+        return name === undefined ? `{"unknown":${number}}` : this.#name(name, shape, path);
       }
       case "nullable":
         return value === null ? "null" : this.#value(value, shape.item, path, deciders);
@@ -74,6 +77,14 @@ export class JsonWriter {
       case "own":
         return ownValueText(value, path, this.#depth, this.#bytesAsText);
     }
+  }
+
+  /** The readers of a version that lacks a name know only its number. */
+  #name(value: unknown, { names, numbers, lifetimes }: JsonShape & { kind: "enum" }, path: string): string {
+    const [name, view] = [nameAmong(value, names, path), this.#view];
+    const lifetime = view?.showsAll ? undefined : view && lifetimes?.[name];
+    if (view === undefined || lifetime === undefined || isInVersion(lifetime, view.version)) return `"${name}"`;
+    return `{"unknown":${numbers[names.indexOf(name)]}}`;
   }
 
   #inner(value: unknown, shape: JsonShape, path: string, deciders: Deciders): string {
@@ -110,8 +121,10 @@ export class JsonWriter {
     for (const one of record.fields) {
       const { name, isOptional, decides } = one;
       const field = values[name];
-      const text = field === undefined && isOptional ? undefined : this.#field(field, one, `${path}.${name}`, deciders);
-      if (text !== undefined) texts.push(`"${name}":${text}`);
+      const key = keyIn(one, this.#view);
+      const isLeftOut = key === undefined || (field === undefined && isOptional);
+      const text = isLeftOut ? undefined : this.#field(field, one, `${path}.${name}`, deciders);
+      if (text !== undefined) texts.push(`"${key}":${text}`);
       if (decides) deciders = { name, value: field, outer: deciders };
     }
     return `{${texts}}`;

@@ -13,6 +13,8 @@ export type JsonShape =
       readonly names: readonly string[];
       readonly numbers: readonly number[];
       readonly unknown?: JsonIntegerShape;
+      /** With `unknown`: the names that some versions lack. Those versions have the number instead. */
+      readonly lifetimes?: Readonly<Record<string, JsonVersions>>;
     }
   | { readonly kind: "nullable" | "list" | "map"; readonly item: JsonShape }
   | JsonRecordShape
@@ -50,6 +52,23 @@ export interface JsonField {
   readonly isNullAbsent?: boolean;
   /** The type or the default of a later value depends on this one. */
   readonly decides?: boolean;
+  /** Absent if all versions of the record have the field, under this name. */
+  readonly versions?: JsonFieldVersions;
+}
+
+/** The versions from `since` on, up to but not including `removed`. */
+export interface JsonVersions {
+  readonly since: number;
+  readonly removed?: number;
+}
+
+export interface JsonFieldVersions extends JsonVersions {
+  /** Encoders drop the value for a version that lacks the field. */
+  readonly isIgnorable?: boolean;
+  /** The field is optional from this version on, so its `default` applies only to the JSON of an older one. */
+  readonly defaultBefore?: number;
+  /** The names in older versions, oldest first. Each holds from the `before` of the one before it. */
+  readonly formerNames?: readonly { readonly before: number; readonly name: string }[];
 }
 
 /** A union or a family. */

@@ -51,7 +51,7 @@ const files: readonly string[] = [
     "text-tags",
     "versions",
   ].map((name) => `test/codegen/emit/${name}.yaml`),
-  ...["align", "bits", "corners", "costly", "growing", "numbers", "odd-tags", "same-choices"].map(
+  ...["align", "bits", "corners", "costly", "earlier-forms", "growing", "numbers", "odd-tags", "same-choices"].map(
     (name) => `verify/conformance/schemas/${name}.yaml`,
   ),
   ...[

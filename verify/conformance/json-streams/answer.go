@@ -13,12 +13,12 @@ import (
 )
 
 // family has the generated functions. Their types differ between packages.
-type family struct{ decode, marshal, unmarshal, newDecoder any }
+type family struct{ decode, marshal, unmarshal, newDecoder, marshalIn, unmarshalIn any }
 
 type task struct {
 	Family, Kind, Hex string
 
-	ChunkSize int
+	ChunkSize, Version int
 }
 
 // chunks gives bytes in pieces, with a timeout before each piece of a short stream.
@@ -40,13 +40,16 @@ func (c *chunks) Read(target []byte) (int, error) {
 func main() {
 	file, _ := os.Open(os.Args[1])
 	tasks, output := json.NewDecoder(file), json.NewEncoder(os.Stdout)
-	for one := (task{}); tasks.Decode(&one) == nil; {
+	for one := (task{}); tasks.Decode(&one) == nil; one = (task{}) {
 		output.Encode(answers(families[one.Family], one))
 	}
 }
 
 func answers(f family, one task) []string {
 	data, _ := hex.DecodeString(one.Hex)
+	if one.Version != 0 {
+		f.marshal, f.unmarshal = withVersion(f.marshal, f.marshalIn, one.Version), withVersion(f.unmarshal, f.unmarshalIn, one.Version)
+	}
 	if one.Kind != "stream" {
 		message, err := call(reflect.ValueOf(map[string]any{"frame": f.decode, "json": f.unmarshal}[one.Kind]), reflect.ValueOf(data))
 		return []string{shown(f, message, err)}
@@ -74,6 +77,14 @@ func answers(f family, one task) []string {
 		lines = append(lines, line())
 	}
 	return lines
+}
+
+// withVersion returns a function of the type of plain, which calls versioned.
+func withVersion(plain, versioned any, version int) any {
+	function := reflect.ValueOf(versioned)
+	return reflect.MakeFunc(reflect.TypeOf(plain), func(arguments []reflect.Value) []reflect.Value {
+		return function.Call(append(arguments, reflect.ValueOf(version).Convert(function.Type().In(1))))
+	}).Interface()
 }
 
 func call(function reflect.Value, arguments ...reflect.Value) (reflect.Value, error) {

@@ -19,14 +19,15 @@ async def read_all(read: Any, data: bytes, found: list[Any]) -> None:
 def answers(package: Any, task: Any) -> Iterator[str]:
     name, data, size = task["python"], bytes.fromhex(task["hex"]), task["chunkSize"]
     to_json = getattr(package, f"{name}_to_json")
+    options = {"version": task["version"]} if "version" in task else {}
 
     def shown(item: Any) -> str:
-        return str(to_json(item[0] if isinstance(item, tuple) else item))
+        return str(to_json(item[0] if isinstance(item, tuple) else item, **options))
 
     if task["kind"] == "frame":
         yield shown(getattr(package, f"decode_{name}")(data))
     elif task["kind"] == "json":
-        yield shown(getattr(package, f"{name}_from_json")(data))
+        yield shown(getattr(package, f"{name}_from_json")(data, **options))
     elif size == 0:
         found: list[Any] = []
         try:

@@ -13,7 +13,11 @@ struct Family {
     frame: fn(&[u8]) -> String,
     json: fn(&[u8]) -> String,
     stream: Option<ReadStream>,
+    in_version: Option<InVersion>,
 }
+
+/// Takes a frame or else a JSON text, and the number of a version.
+type InVersion = fn(bool, &[u8], usize) -> String;
 
 type ReadStream = fn(&[u8], Way) -> Vec<String>;
 
@@ -50,12 +54,33 @@ macro_rules! shown {
 
 /// `$index` leads to the message, if decoders give it with its version.
 macro_rules! family {
-    ($module:ident::$type:ident, $stream:expr $(, $index:tt)?) => {
+    ($module:ident::$type:ident, $stream:expr, $in_version:expr $(, $index:tt)?) => {
         Family {
             frame: |data| shown!($module::$type::decode(data) $(, $index)?),
             json: |data| shown!($module::$type::from_json(data)),
             stream: $stream,
+            in_version: $in_version,
         }
+    };
+}
+
+#[allow(unused_macros)]
+macro_rules! in_version {
+    ($module:ident::$type:ident, $($number:literal => $version:ident),*) => {
+        Some(|is_frame, data, number| {
+            let version = match number {
+                $($number => $module::ProtocolVersion::$version,)*
+                _ => panic!("no version {number}"),
+            };
+            let message = if is_frame {
+                $module::$type::decode(data).map(|decoded| decoded.0)
+            } else {
+                $module::$type::from_json_in(data, version)
+            };
+            message
+                .and_then(|message| message.to_json_in(version))
+                .unwrap_or_else(|error| format!("{} {}", error.code(), error.path()))
+        })
     };
 }
 
@@ -143,6 +168,10 @@ fn main() {
         let lines = match (kind, size.parse().unwrap()) {
             ("frame", _) => vec![(family.frame)(&data)],
             ("json", _) => vec![(family.json)(&data)],
+            ("frame-in" | "json-in", version) => {
+                let answer = family.in_version.unwrap();
+                vec![answer(kind == "frame-in", &data, version)]
+            }
             (_, 0) => family.stream.unwrap()(&data, Way::Iterated),
             (_, 1) => family.stream.unwrap()(&data, Way::Slow),
             (_, size) => family.stream.unwrap()(&data, Way::Pushed(size)),

@@ -31,7 +31,7 @@ const seed = anySeed();
 const tasks: Task[] = [];
 /** Together these schemas have every construct. With more effort all others join them. */
 const varied =
-  /steps\/|every-|(defaults|nothing-in-one-version|growing|text-tags|versions|bits|align|coap|dns|mqtt|postgresql)\.yaml/;
+  /steps\/|every-|(defaults|nothing-in-one-version|growing|earlier-forms|text-tags|versions|bits|align|coap|dns|mqtt|postgresql)\.yaml/;
 
 beforeAll(async () => {
   const random = seededRandom(seed);
@@ -105,21 +105,36 @@ function tasksOf(subject: Subject, random: () => number): readonly Task[] {
       brokenJson(text, random),
     ];
   });
+  const { model } = subject.schema;
+  const inVersions = (model.versions.length === 1 ? [] : frames).flatMap((bytes): readonly Task[] => {
+    const [version, other] = [pick(model.versions, random).number, pick(model.versions, random).number];
+    const text = outcome(() => subject.json.toJson(subject.codec.decode(bytes), { version }));
+    const given = text instanceof WireError ? [] : [text, changedJson(text, random)].map((one) => Buffer.from(one));
+    return [
+      { subject, kind: "frame", bytes, version },
+      ...given.flatMap((one) =>
+        [version, other].map((version): Task => ({ subject, kind: "json", bytes: one, version })),
+      ),
+    ];
+  });
   const sent = frames.map((frame) => inStream(subject, frame));
   const damaged = sent.map((frame) => damagedStream(Uint8Array.from([...frame, ...frame]), random));
   const streams = subject.stream === undefined ? [] : [Buffer.concat(sent), ...damaged];
   return [
+    ...inVersions,
     ...frames.map((bytes): Task => ({ subject, kind: "frame", bytes })),
     ...texts.map((text): Task => ({ subject, kind: "json", bytes: Buffer.from(text) })),
     ...streams.map((bytes): Task => ({ subject, kind: "stream", bytes, chunkSize: pick([0, 1, 1, 7], random) })),
   ];
 }
 
-function answerOf({ subject, kind, bytes, chunkSize }: Task): readonly string[] {
+function answerOf({ subject, kind, bytes, chunkSize, version }: Task): readonly string[] {
   const { json, codec, stream } = subject;
   if (kind === "stream" && stream !== undefined)
     return readChunks(subject, stream, [bytes], ({ code, path }) => `${code} ${path}`, chunkSize === 0 ? 1 : 3);
-  const text = outcome(() => json.toJson(kind === "json" ? json.fromJson(bytes) : codec.decode(bytes)));
+  const text = outcome(() =>
+    json.toJson(kind === "json" ? json.fromJson(bytes, { version }) : codec.decode(bytes), { version }),
+  );
   return [text instanceof WireError ? `${text.code} ${text.path}` : text];
 }
 

@@ -15,6 +15,8 @@ import type { Subject } from "./subjects.ts";
 export interface Task {
   readonly subject: Subject;
   readonly kind: "frame" | "json" | "stream";
+  /** The version of the JSON that a frame or a text gives, and of the text itself. */
+  readonly version?: number;
   readonly bytes: Uint8Array;
   /** 0 gives the stream at once, in Python by asyncio and in Rust by an iterator, and stops at the first error. Otherwise reading goes on up to the third. */
   readonly chunkSize?: number;
@@ -61,12 +63,15 @@ async function answersInRust(folder: string, tasks: readonly Task[]): Promise<re
     const entries = subjects.map(({ family, stream }) => {
       const type = `${module}::${family.typeName}`;
       const index = isVersioned(schema.model) ? ", 0" : "";
-      return `family!(${type}, ${stream === undefined ? "None" : `stream!(${type}${index})`}${index}),\n`;
+      const versions = schema.model.versions.map(({ number }) => `${number} => V${number}`);
+      const inVersion = index === "" ? "None" : `in_version!(${type}, ${versions.join(", ")})`;
+      return `family!(${type}, ${stream === undefined ? "None" : `stream!(${type}${index})`}, ${inVersion}${index}),\n`;
     });
     const table = `const FAMILIES: &[Family] = &[\n${entries.join("")}];`;
     const program = await buildInRust(join(folder, module), "answer.rs", [schema], table, ['--cfg=feature="json"']);
-    const lines = own.map(({ subject, kind, bytes, chunkSize = 0 }) => {
-      return `${subjects.indexOf(subject)} ${kind} ${chunkSize} ${Buffer.from(bytes).toString("hex")}\n`;
+    const lines = own.map(({ subject, kind, bytes, chunkSize = 0, version }) => {
+      const kindAndNumber = version === undefined ? `${kind} ${chunkSize}` : `${kind}-in ${version}`;
+      return `${subjects.indexOf(subject)} ${kindAndNumber} ${Buffer.from(bytes).toString("hex")}\n`;
     });
     writeFileSync(join(folder, "tasks"), lines.join(""));
     const { output, errors, status } = await run(folder, [program, "tasks", String(tries(4))]);
@@ -77,13 +82,13 @@ async function answersInRust(folder: string, tasks: readonly Task[]): Promise<re
   return tasks.map((task) => answers.get(task) ?? ["no answer"]);
 }
 
-function taskLine({ subject, kind, bytes, chunkSize = 0 }: Task): string {
+function taskLine({ subject, kind, bytes, chunkSize = 0, version }: Task): string {
   const { schema, family } = subject;
   const python = {
     package: `${packageFolder(schema)}.${packageName(schema.model.protocol)}`,
     python: snakeCase(family.typeName),
   };
-  return `${JSON.stringify({ ...python, family: keyOf(subject), kind, hex: Buffer.from(bytes).toString("hex"), chunkSize })}\n`;
+  return `${JSON.stringify({ ...python, family: keyOf(subject), kind, hex: Buffer.from(bytes).toString("hex"), chunkSize, version })}\n`;
 }
 
 function goFamilies(subjects: readonly Subject[], paths: ReadonlyMap<CheckedSchema, string>): string {
@@ -91,7 +96,10 @@ function goFamilies(subjects: readonly Subject[], paths: ReadonlyMap<CheckedSche
   const entries = subjects.map((subject) => {
     const [from, type] = [packageFolder(subject.schema), names.get(subject.schema)?.type(subject.family.typeName)];
     const decoder = subject.stream === undefined ? "nil" : `${from}.New${type}Decoder`;
-    return `"${keyOf(subject)}": {${from}.Decode${type}, ${from}.Marshal${type}JSON, ${from}.Unmarshal${type}JSON, ${decoder}},\n`;
+    const inVersion = isVersioned(subject.schema.model)
+      ? `${from}.Marshal${type}JSONIn, ${from}.Unmarshal${type}JSONIn`
+      : "nil, nil";
+    return `"${keyOf(subject)}": {${from}.Decode${type}, ${from}.Marshal${type}JSON, ${from}.Unmarshal${type}JSON, ${decoder}, ${inVersion}},\n`;
   });
   const imports = [...paths].map(([schema, path]) => `import ${packageFolder(schema)} "check/${path}"\n`);
   return `package main\n${imports.join("")}var families = map[string]family{\n${entries.join("")}}\n`;

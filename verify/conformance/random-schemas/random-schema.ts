@@ -1,5 +1,7 @@
+import { seededRandom } from "../../../test/support/seeded-random.ts";
 import { Shapes } from "./composites.ts";
 import { type Definition, Draw, doc, nodesOf, withoutUnused } from "./draw.ts";
+import { addEarlierForms } from "./earlier-forms.ts";
 import { type Earlier, fieldOf, type Shape } from "./scalars.ts";
 import { Sequence } from "./sequence.ts";
 
@@ -16,6 +18,7 @@ export function randomSchema(seed: number, without: readonly string[] = []): Def
     ...new Protocol(draw).content(),
   });
   if (draw.may("mutation", 0.4)) mutate(draw, schema);
+  if (!without.includes("earlier") && seed % 3 !== 0) addEarlierForms(schema, seededRandom(seed));
   return withoutUnused(schema);
 }
 

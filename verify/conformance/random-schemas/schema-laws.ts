@@ -14,6 +14,7 @@ import * as wire from "../../../runtime/wire/index.ts";
 import { type BuiltCodec, codecsOf } from "../../../test/support/build-codec.ts";
 import { outcome, type Subject } from "../json-streams/subjects.ts";
 import { type Definition, doc, nodesOf, withoutUnused } from "./draw.ts";
+import { undoChange } from "./earlier-forms.ts";
 import { Examined, load, textOf } from "./examined.ts";
 import * as functions from "./own-functions.ts";
 import { hexOf, Samples, show } from "./samples.ts";
@@ -113,6 +114,7 @@ function before(schema: Definition, version: number): Definition {
   for (const [node] of nodesOf(copy)) {
     for (const [key, inner] of Object.entries(node) as [string, Definition | null][]) {
       if (inner?.["doc"] !== doc) continue;
+      undoChange(inner, version);
       if (inner["since"] === version) delete node[key];
       if (inner["deprecated"] === version) delete inner["deprecated"];
       if (inner["removed"] !== version) continue;

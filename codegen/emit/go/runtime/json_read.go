@@ -131,33 +131,47 @@ func (s *wireJSONShapes) readRecord(j *wireJSON, record *wireJSONShape, hasType 
 	if j.kind != '{' {
 		return j.unexpected("an object")
 	}
+	known := record
+	if s.version != 0 {
+		known = &wireJSONShape{}
+		for at := range record.fields {
+			if key := s.key(&record.fields[at]); key != "" {
+				known.names = append(known.names, key)
+			}
+		}
+	}
 	// A misspelled name explains more than the missing field does, so it comes first.
 	for _, key := range j.keys {
-		if slices.Contains(record.names, key) || (hasType && key == "type") {
+		if slices.Contains(known.names, key) || (hasType && key == "type") {
 			continue
 		}
-		if len(record.names) == 0 {
+		if len(known.names) == 0 {
 			return fail(CodeInvalidValue, wireJSONProperty(key), 0, "is no field, there are none")
 		}
-		return fail(CodeInvalidValue, wireJSONProperty(key), 0, "is no field, expected %s", record.listed())
+		return fail(CodeInvalidValue, wireJSONProperty(key), 0, "is no field, expected %s", known.listed())
 	}
 	deciders = record.withConstants(deciders)
 	for at, field := range record.fields {
-		if field.isNullAbsent && j.get(field.name).kind == 'n' {
-			null := slices.Index(j.keys, field.name)
+		key := s.key(&field)
+		if key == "" {
+			key = field.name
+		}
+		if field.isNullAbsent && j.get(key).kind == 'n' {
+			null := slices.Index(j.keys, key)
 			j.keys, j.items = slices.Delete(j.keys, null, null+1), slices.Delete(j.items, null, null+1)
 		}
-		given, value := j.get(field.name), target.Field(at)
-		if given.kind == 0 && field.hasDefault(deciders) {
+		given, value, reader := j.get(key), target.Field(at), s
+		if given.kind == 0 && field.hasDefault(deciders, s.version) {
 			given, _ = wireJSONParse([]byte(field.otherwise))
-			j.keys, j.items = append(j.keys, field.name), append(j.items, given)
+			// The text of a default has today's names, and the fields of all versions.
+			j.keys, j.items, reader = append(j.keys, key), append(j.items, given), s.in(0)
 		}
 		if given.kind != 0 && field.isOptional {
 			value = wireJSONPresent(value)
 		}
 		if given.kind != 0 || !field.isOptional {
-			if err := s.read(given, field.shape, value, deciders); err != nil {
-				return within(err, "."+field.name)
+			if err := reader.read(given, field.shape, value, deciders); err != nil {
+				return within(err, "."+key)
 			}
 		}
 		if field.decides {

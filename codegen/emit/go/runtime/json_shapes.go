@@ -14,6 +14,36 @@ type wireJSONShapes struct {
 
 	// types has the structs by the names of their shapes, and the types that a field of the type any can hold.
 	types map[string]reflect.Type
+
+	// version selects the fields and their names. With 0 the JSON has the fields of all versions, under today's names.
+	version int
+}
+
+func (s wireJSONShapes) in(version int) *wireJSONShapes {
+	s.version = version
+	return &s
+}
+
+// has says whether the version is among those of a field or a name. Without a lifetime all versions are.
+func (s *wireJSONShapes) has(lifetime *wireJSON) bool {
+	version, removed := float64(s.version), lifetime.get("removed")
+	return s.version == 0 || (lifetime.get("since").number <= version && (removed.kind == 0 || version < removed.number))
+}
+
+// key returns the name of a field in the version, or the empty string if that lacks the field.
+func (s *wireJSONShapes) key(field *wireJSONField) string {
+	if s.version == 0 || field.versions == nil {
+		return field.name
+	}
+	if !s.has(field.versions) {
+		return ""
+	}
+	for _, former := range field.versions.get("formerNames").items {
+		if float64(s.version) < former.get("before").number {
+			return former.get("name").text
+		}
+	}
+	return field.name
 }
 
 // wireJSONShape has the properties of all kinds of shapes.
@@ -35,7 +65,7 @@ type wireJSONShape struct {
 
 	fields []wireJSONField
 
-	constants *wireJSON
+	constants, lifetimes *wireJSON
 
 	isFamily bool
 
@@ -59,6 +89,8 @@ type wireJSONField struct {
 	when *wireJSONShape
 
 	isNot bool
+
+	versions *wireJSON
 }
 
 type wireJSONCase struct {
@@ -96,7 +128,7 @@ func (j *wireJSON) shape() *wireJSONShape {
 		kind: j.get("kind").text, name: j.get("name").text, goType: j.get("goType").text,
 		min: j.get("min").text, max: j.get("max").text, names: j.get("names").texts(), by: j.get("by").texts(),
 		item: j.get("item").shape(), unknown: j.get("unknown").shape(), otherwise: j.get("otherwise").shape(),
-		constants: j.get("constants"), isFamily: j.get("isFamily").kind == 't',
+		constants: j.get("constants"), lifetimes: j.get("lifetimes"), isFamily: j.get("isFamily").kind == 't',
 	}
 	for _, number := range j.get("numbers").items {
 		shape.numbers = append(shape.numbers, int64(number.number))
@@ -110,7 +142,7 @@ func (j *wireJSON) shape() *wireJSONShape {
 			otherwise: field.get("default").text + conditional.get("text").text,
 			when:      conditional.get("choice").shape(), isNot: conditional.get("isNot").kind == 't',
 			isOptional: field.get("isOptional").kind == 't', decides: field.get("decides").kind == 't',
-			isNullAbsent: field.get("isNullAbsent").kind == 't',
+			isNullAbsent: field.get("isNullAbsent").kind == 't', versions: field.get("versions"),
 		})
 	}
 	if cases := j.get("cases"); shape.kind == "union" {
@@ -204,7 +236,11 @@ func (s *wireJSONShape) deciding(deciders *wireJSONDeciders) *wireJSON {
 }
 
 // hasDefault says whether otherwise stands for the field if it is left out.
-func (f *wireJSONField) hasDefault(deciders *wireJSONDeciders) bool {
+func (f *wireJSONField) hasDefault(deciders *wireJSONDeciders, version int) bool {
+	// A field that has become optional has its default only in the versions before.
+	if f.versions != nil && f.versions.get("defaultBefore").kind != 0 {
+		return version != 0 && float64(version) < f.versions.get("defaultBefore").number
+	}
 	if f.when == nil {
 		return f.otherwise != ""
 	}

@@ -66,7 +66,7 @@ func (w *wireJSONWriter) value(value reflect.Value, shape *wireJSONShape, decide
 		return w.union(value.Elem(), shape, deciders)
 	case "enum":
 		number := value.Convert(reflect.TypeFor[int64]()).Int()
-		if at := slices.Index(shape.numbers, number); at != -1 {
+		if at := slices.Index(shape.numbers, number); at != -1 && w.shapes.has(shape.lifetimes.get(shape.names[at])) {
 			w.add(`"`, shape.names[at], `"`)
 		} else if shape.unknown != nil {
 			w.add(`{"unknown":`, shown(number), "}")
@@ -112,12 +112,12 @@ func (w *wireJSONWriter) record(value reflect.Value, record *wireJSONShape, name
 	}
 	deciders = record.withConstants(deciders)
 	for at, field := range record.fields {
-		given, written := value.Field(at), &wireJSON{}
-		if !field.isOptional || !given.IsNil() {
+		given, written, key := value.Field(at), &wireJSON{}, w.shapes.key(&field)
+		if key != "" && (!field.isOptional || !given.IsNil()) {
 			if field.isOptional {
 				given = reflect.Indirect(given)
 			}
-			w.add(`"`, field.name, `":`)
+			w.add(`"`, key, `":`)
 			start := len(w.text)
 			err := w.value(given, field.shape, deciders)
 			if err == nil && field.decides {

@@ -41,6 +41,14 @@ class JsonShapes:
     def __init__(self, text: str, classes: Mapping[str, Any]) -> None:
         self._text = text
         self._classes = classes
+        self._version: int | None = None
+        self._all_versions = self
+
+    def in_version(self, version: int) -> JsonShapes:
+        """The shapes with only the fields of one version, under the names that they have there."""
+        other = JsonShapes(self._text, self._classes)
+        other._shapes, other._version, other._all_versions = self._shapes, version, self
+        return other
 
     def to_json(self, message: object, family: str) -> str:
         try:
@@ -93,7 +101,6 @@ class JsonShapes:
         for name, shape in shapes.items():
             if shape["kind"] == "record":
                 shape["attributes"] = [field.name for field in fields(self._classes[name])]
-                shape["names"] = dict.fromkeys(field["name"] for field in shape["fields"])
             elif shape["kind"] == "enum":
                 shape["members"] = dict(zip(shape["names"], self._classes[name], strict=True))
                 shape["by_number"] = {int(member): name for name, member in shape["members"].items()}
@@ -114,6 +121,20 @@ class JsonShapes:
                 shape = shape["item"]
             else:
                 return shape
+
+    def _key(self, field: Shape) -> str | None:
+        """None if the version lacks the field."""
+        version, versions = self._version, field.get("versions")
+        if version is None or versions is None:
+            return str(field["name"])
+        if not _is_in(versions, version):
+            return None
+        return str(next((one for one in versions.get("formerNames", []) if version < one["before"]), field)["name"])
+
+    def _takes_default(self, field: Shape) -> bool:
+        """A field that has become optional has its default only in the versions before."""
+        before = field.get("versions", {}).get("defaultBefore")
+        return before is None or bool((self._version or before) < before)
 
     # -------------------------------------------------------------- reading
 
@@ -158,22 +179,25 @@ class JsonShapes:
             raise error.within(f".{name}" if "isFamily" in shape else "") from None
 
     def _record(self, value: dict[str, Any], shape: Shape, has_type: bool, deciders: Deciders) -> Any:
-        _refuse_others(value, shape["names"], has_type)
+        keys = [self._key(field) for field in shape["fields"]]
+        _refuse_others(value, [key for key in keys if key is not None], has_type)
         if "constants" in shape:
             deciders = {**deciders, **shape["constants"]}
         values = {}
-        for field, attribute in zip(shape["fields"], shape["attributes"], strict=True):
-            name = field["name"]
+        for field, attribute, key in zip(shape["fields"], shape["attributes"], keys, strict=True):
+            name = key or field["name"]
             if "isNullAbsent" in field and value.get(name) is None:
                 value.pop(name, None)
-            if name not in value and "default" in field:
+            # The text of a default has today's names, and the fields of all versions.
+            reader = self if name in value else self._all_versions
+            if name not in value and "default" in field and self._takes_default(field):
                 value[name] = parse(field["default"])
             elif name not in value and (when := field.get("conditionalDefault")) and _holds(when, deciders):
                 value[name] = parse(when["text"])
             given = value.get(name, MISSING)
             is_optional = "isOptional" in field
             try:
-                read = None if is_optional and given is MISSING else self._value(given, field["shape"], deciders)
+                read = None if is_optional and given is MISSING else reader._value(given, field["shape"], deciders)
             except WireError as error:
                 raise error.within(f".{name}") from None
             values[attribute] = NULL if is_optional and given is None and "hasNull" in field["shape"] else read
@@ -193,7 +217,7 @@ class JsonShapes:
         if kind == "union":
             return self._union_text(value, shape, deciders)
         if kind not in ("list", "map"):
-            return _scalar_text(value, shape)
+            return _scalar_text(value, shape, self._version)
         texts = []
         entries = enumerate(wire.elements(value, "", 0)) if kind == "list" else wire.entries(value, "", 0).items()
         for key, item in entries:
@@ -225,14 +249,14 @@ class JsonShapes:
         if "constants" in shape:
             deciders = {**deciders, **shape["constants"]}
         for field, attribute in zip(shape["fields"], shape["attributes"], strict=True):
-            name, given = field["name"], getattr(value, attribute)
+            name, key, given = field["name"], self._key(field), getattr(value, attribute)
             text = None
-            if given is not None or "isOptional" not in field:
+            if key is not None and (given is not None or "isOptional" not in field):
                 try:
                     text = self._value_text(given, field["shape"], deciders)
                 except WireError as error:
                     raise error.within(f".{name}") from None
-                texts.append(f'"{name}":{text}')
+                texts.append(f'"{key}":{text}')
             if "decides" in field:
                 deciders = {**deciders, name: MISSING if text is None else json.loads(text)}
         return f"{{{','.join(texts)}}}"
@@ -293,10 +317,10 @@ def _scalar(value: Any, shape: Shape) -> Any:
     if "unknown" not in shape or not isinstance(value, dict):
         return shape["members"][_name_among(value, shape["members"])]
     [number] = _plain_fields(value, [{"name": "unknown", "shape": shape["unknown"]}])
-    return shape["by_number"].get(number, number)
+    return shape["members"].get(shape["by_number"].get(number), number)
 
 
-def _scalar_text(value: Any, shape: Shape) -> str:
+def _scalar_text(value: Any, shape: Shape, version: int | None = None) -> str:
     """Checks types and no constraints, because decoders give values that encoders refuse."""
     kind = shape["kind"]
     if kind == "integer":
@@ -318,7 +342,14 @@ def _scalar_text(value: Any, shape: Shape) -> str:
     number = wire.integer(value, -wire.SAFE_MAX, wire.SAFE_MAX, "", 0)
     if number not in shape["by_number"] and "unknown" not in shape:
         raise unexpected(value, f"a value of {shape['class'].__name__}")
-    return f'"{shape["by_number"][number]}"' if number in shape["by_number"] else f'{{"unknown":{number}}}'
+    name = shape["by_number"].get(number)
+    lifetime = shape.get("lifetimes", {}).get(name)
+    is_named = name is not None and (version is None or lifetime is None or _is_in(lifetime, version))
+    return f'"{name}"' if is_named else f'{{"unknown":{number}}}'
+
+
+def _is_in(lifetime: Shape, version: int) -> bool:
+    return bool(lifetime["since"] <= version < lifetime.get("removed", math.inf))
 
 
 def _is_integer(value: object) -> bool:

@@ -6,6 +6,7 @@
 use super::json_text::{fault, parse, property, too_deep, Node, Result, Text, DEPTH_MAX};
 use super::wire::{UnknownCase, WireError, WireErrorCode as Code};
 use alloc::{format, string::String, vec::Vec};
+use core::ops::Range;
 
 /// A type that has a form in JSON. Call its methods through a [`Context`], which makes the choices.
 pub trait Json: Sized {
@@ -72,6 +73,12 @@ pub struct Field {
     when: Option<(Shape, bool)>,
     is_null_absent: bool,
     decides: bool,
+    /// The first version that has the field, and the first that no longer does.
+    versions: Range<u16>,
+    /// Oldest first, each with the first version that no longer has the name.
+    former_names: &'static [(u16, &'static str)],
+    /// A field that has become optional has its default only in the versions before this one.
+    default_before: Option<u16>,
 }
 
 pub const fn field(name: &'static str, shape: Shape) -> Field {
@@ -82,6 +89,9 @@ pub const fn field(name: &'static str, shape: Shape) -> Field {
         when: None,
         is_null_absent: false,
         decides: false,
+        versions: 0..u16::MAX,
+        former_names: &[],
+        default_before: None,
     }
 }
 
@@ -89,6 +99,13 @@ impl Field {
     pub const fn or(self, default: &'static str) -> Self {
         Self {
             default: Some(default),
+            ..self
+        }
+    }
+
+    pub const fn default_before(self, version: u16) -> Self {
+        Self {
+            default_before: Some(version),
             ..self
         }
     }
@@ -103,6 +120,18 @@ impl Field {
     pub const fn null_is_absent(self) -> Self {
         Self {
             is_null_absent: true,
+            ..self
+        }
+    }
+
+    pub const fn versions(
+        self,
+        versions: Range<u16>,
+        former_names: &'static [(u16, &'static str)],
+    ) -> Self {
+        Self {
+            versions,
+            former_names,
             ..self
         }
     }
@@ -165,9 +194,23 @@ pub struct Context {
     depth: usize,
     /// The earlier fields that decide on the types of later ones, the nearest last.
     deciders: Vec<(&'static str, Node)>,
+    /// Without one the JSON has the fields of all versions, under today's names.
+    version: Option<u16>,
 }
 
 impl Context {
+    pub fn has(&self, versions: &Range<u16>) -> bool {
+        self.version.iter().all(|own| versions.contains(own))
+    }
+
+    /// The name of a field in the version, if that has the field.
+    fn key(&self, field: &Field) -> Option<&'static str> {
+        let is_later = |before: u16| self.version.is_some_and(|own| own < before);
+        let former = field.former_names.iter().find(|(at, _)| is_later(*at));
+        self.has(&field.versions)
+            .then_some(former.map_or(field.name, |(_, name)| name))
+    }
+
     pub fn read<T: Json>(&mut self, node: &Node, shape: &Shape) -> Result<T> {
         T::read(node, self.chosen(shape)?, self)
     }
@@ -205,18 +248,16 @@ impl Context {
         read: impl FnOnce(&mut Fields<'_>) -> Result<T>,
     ) -> Result<T> {
         // A misspelled name explains more than the missing field does, so it comes first.
+        let keys = || fields.iter().filter_map(|field| self.key(field));
         for (Text { text: key, .. }, _) in node.entries()? {
-            if fields.iter().any(|field| *field.name == **key)
+            if keys().any(|known| *known == **key)
                 || (&**key == "type" && matches!(shape, Shape::Case(_)))
             {
                 continue;
             }
-            let problem = match fields {
-                [] => "is no field, there are none".into(),
-                _ => format!(
-                    "is no field, expected {}",
-                    listed(fields.iter().map(|field| field.name))
-                ),
+            let problem = match keys().next() {
+                None => "is no field, there are none".into(),
+                Some(_) => format!("is no field, expected {}", listed(keys())),
             };
             return Err(fault(Code::InvalidValue, &property(key), &problem));
         }
@@ -361,6 +402,9 @@ impl Context {
 
     /// Whether the default stands for a field that is left out.
     fn has_default(&self, field: &Field) -> bool {
+        if let Some(before) = field.default_before {
+            return self.version.is_some_and(|own| own < before);
+        }
         let Some((choice @ Shape::Choice { by, .. }, has_case)) = &field.when else {
             return true;
         };
@@ -377,17 +421,22 @@ pub struct Fields<'a> {
 impl<'a> Fields<'a> {
     pub fn read<T: Json>(&mut self, object: &Node) -> Result<T> {
         let field = self.next();
-        let given = match object.get(field.name) {
+        let key = self.context.key(field).unwrap_or(field.name);
+        let given = match object.get(key) {
             Node::Null if field.is_null_absent => &Node::Missing,
             given => given,
         };
         let value = match (given, field.default) {
             (Node::Missing, Some(default)) if self.context.has_default(field) => {
-                self.context.read(&parse(default.as_bytes())?, &field.shape)
+                // The text of a default has today's names, and the fields of all versions.
+                let version = self.context.version.take();
+                let value = self.context.read(&parse(default.as_bytes())?, &field.shape);
+                self.context.version = version;
+                value
             }
             _ => self.context.read(given, &field.shape),
         };
-        let value = value.map_err(|error| error.within(&format!(".{}", field.name)))?;
+        let value = value.map_err(|error| error.within(&format!(".{key}")))?;
         if field.decides {
             // The written form has the defaults of inner fields, which can decide too.
             self.write_field(field, &value)?;
@@ -403,8 +452,9 @@ impl<'a> Fields<'a> {
 
     fn write_field<T: Json>(&mut self, field: &Field, value: &T) -> Result<()> {
         let (context, mut written) = (&mut *self.context, Node::Missing);
-        if !value.is_absent(&field.shape) {
-            context.text.extend(["\"", field.name, "\":"]);
+        let key = context.key(field);
+        if let Some(key) = key.filter(|_| !value.is_absent(&field.shape)) {
+            context.text.extend(["\"", key, "\":"]);
             let start = context.text.len();
             context
                 .write(value, &field.shape)
@@ -499,16 +549,23 @@ fn listed<'a>(names: impl Iterator<Item = &'a str>) -> String {
 }
 
 /// Checks no constraints, because decoders give values that encoders refuse.
-pub fn write_message<T: Json>(message: &T) -> Result<String> {
-    let mut context = Context::default();
+pub fn write_message<T: Json>(message: &T, version: Option<u16>) -> Result<String> {
+    let mut context = Context {
+        version,
+        ..Context::default()
+    };
     match context.write(message, &Shape::Message) {
         Err(error) if error.code() == Code::TooLarge => Err(too_deep("json")),
         result => result.map(|()| context.text),
     }
 }
 
-pub fn read_message<T: Json>(text: &[u8]) -> Result<T> {
-    Context::default().read(&parse(text)?, &Shape::Message)
+pub fn read_message<T: Json>(text: &[u8], version: Option<u16>) -> Result<T> {
+    let mut context = Context {
+        version,
+        ..Context::default()
+    };
+    context.read(&parse(text)?, &Shape::Message)
 }
 
 /// Looks for a version whose encoder accepts the message. An older one can accept a wrong value by dropping it, so it

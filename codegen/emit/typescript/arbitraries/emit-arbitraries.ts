@@ -194,7 +194,7 @@ class ArbitrariesFile {
     // Calls that were written when the type was the same in all versions go on giving the same values.
     const version = `version: ProtocolVersion${outer.length === 0 ? ` = ${this.#conditions.firstOf(type)}` : ""}`;
     const parameters = [
-      ...(this.#conditions.differ(type.step, type) ? [version] : []),
+      ...(this.#conditions.differ({ kind: "named", name }) ? [version] : []),
       ...outer.map((part) => `${variableOf(part.name)}: ${this.#typeText(part.step)}`),
       ...this.#levels.parameter(name),
     ];
@@ -206,7 +206,7 @@ class ArbitrariesFile {
     if (kind === "enum" && step.kind === "number") return this.#enum(type, step);
     if (kind === "union" && step.kind === "choice") return this.#union(type, step);
     if (kind === "struct" && step.kind === "sequence") return this.#record({ parts: fieldsOf(step) }, type, undefined);
-    return unnamedExpression(step, { ...this.#context(undefined, []), example });
+    return this.#conditions.byForm(type, (one) => unnamedExpression(one, { ...this.#context(undefined, []), example }));
   }
 
   #enum(type: NamedType, step: NumberStep): string {
@@ -321,14 +321,14 @@ class ArbitrariesFile {
   }
 
   #field(part: Part, owner: Lifetime, fitting: DependentParts, context: ValueContext): string {
-    const { step } = part;
-    const isOptional = step.kind === "optional";
-    const present = () => {
+    const formed = (step: Step) => {
+      const isOptional = step.kind === "optional";
       const value = this.#value(part, isOptional ? step.step : step, fitting, { ...context, example: part.example });
       if (!isOptional) return value;
       if (step.by.kind !== "prefix") return this.#levels.guarded(step.step, value, unwritable);
       return this.#levels.guarded(step.step, `fc.option(${value}, { nil: undefined })`, "fc.constant(undefined)");
     };
+    const present = () => this.#conditions.byForm(part, formed);
     const condition = this.#condition(part, owner);
     if (condition === "always") return present();
     const isDependent = fitting.dependents.some((dependent) => dependent.part === part);
@@ -361,8 +361,8 @@ class ArbitrariesFile {
 
   #call(name: string, family: Family | undefined): string {
     const { all } = this.#model;
-    const { step, outer = [], ...type } = typeNamed(name, all);
-    const version = this.#conditions.differ(step, type) ? [this.#versionArgument()] : [];
+    const { step, outer = [] } = typeNamed(name, all);
+    const version = this.#conditions.differ({ kind: "named", name }) ? [this.#versionArgument()] : [];
     const given = outer.map((part) => this.#drawn.get(part.name)?.expression ?? variableOf(part.name));
     const call = `${functionName(name)}(${[...version, ...given, ...this.#levels.argument(name)].join(", ")})`;
     // A struct that is only inlined has no fields around it, so its own arbitrary draws them.
@@ -383,6 +383,11 @@ class ArbitrariesFile {
       levels: this.#levels,
       drawn: new Map([...this.#drawn].map(([name, { expression }]) => [name, expression])),
       callNested: (extent) => this.#callNested(extent, family),
+      canNest: () => {
+        const conditions = ownersOf(family?.held as ChoiceStep).map(({ type }) => this.#condition(type));
+        if (conditions.includes("always")) return undefined;
+        return conditions.filter((condition) => condition !== "never").join(" || ") || "false";
+      },
       record: (step) => this.#record({ parts: fieldsOf(step) }, { since: 1 }, family),
       use: (name) => {
         this.#sharedFunctions.add(name);

@@ -31,6 +31,8 @@ export interface ValueContext {
   readonly drawn: ReadonlyMap<string, string>;
   /** Returns a call of the function for messages that can be in another one, with a length before them. */
   readonly callNested: (extent: Extent) => string;
+  /** The condition that the version has a message which another can hold; `undefined` if every version has one. */
+  readonly canNest: () => string | undefined;
   /** Returns an object without a name of its own. */
   readonly record: (step: Extract<Step, { readonly kind: "sequence" }>) => string;
   /** Marks a shared function as needed, and returns its name. */
@@ -69,16 +71,17 @@ export function unnamedExpression(step: Step, context: ValueContext): string {
     case "list": {
       const list = orNull(listExpression(base, accepted, context), isNullable(base.extent));
       if (!isNullable(base.extent) && accepted.extent?.min !== 0n) return list;
-      return context.levels.guarded(
+      return guarded(
         base.item,
         list,
         `fc.constant(${isNullable(base.extent) ? "null" : base.key ? "{}" : "[]"})`,
+        context,
       );
     }
     case "scope": {
       const content = scopeExpression(base, context);
       return isNullable(base.extent)
-        ? context.levels.guarded(base.step, orNull(content, true), "fc.constant(null)")
+        ? guarded(base.step, orNull(content, true), "fc.constant(null)", context)
         : content;
     }
     case "padding":
@@ -198,6 +201,13 @@ function listExpression(base: ListStep, accepted: Accepted, context: ValueContex
     return `fc.array(${item}${options === "" ? "" : `, ${options}`}).map((all) => all.filter((item) => !(${zero})))`;
   const allowed = zero === undefined ? item : `${item}.filter((item) => !(${zero}))`;
   return `fc.array(${allowed}${options === "" ? "" : `, ${options}`})${inSteps(base.extent)}`;
+}
+
+/** `expression` where `inner` has values, else `otherwise`. */
+function guarded(inner: Step, expression: string, otherwise: string, context: ValueContext): string {
+  const canNest = (inner.kind === "scope" ? inner.step : inner).kind === "held" ? context.canNest() : undefined;
+  if (canNest !== undefined) return `(${canNest} ? ${expression} : ${otherwise})`;
+  return context.levels.guarded(inner, expression, otherwise);
 }
 
 function scopeExpression({ extent, step }: ScopeStep, context: ValueContext): string {

@@ -1,5 +1,5 @@
 import { baseOf } from "../../../model/measure.ts";
-import type { Lifetime, Model, NamedType, SequenceStep, Step } from "../../../model/model.ts";
+import type { Lifetime, Model, NamedType, Part, SequenceStep, Step } from "../../../model/model.ts";
 import { circleOf } from "../../../model/recursion.ts";
 
 /** Writes the versions that have something as a condition on `version`: `version >= 2 && version < 4`. */
@@ -46,6 +46,18 @@ export class VersionConditions {
     return parts.length === 0 ? "always" : parts.join(" && ");
   }
 
+  /** The steps that versions in use have in the place of today's, oldest first. */
+  earlierSteps({ since, earlier = [] }: Part | NamedType): readonly { before: number; step: Step }[] {
+    const first = this.firstOf({ since });
+    return earlier.flatMap(({ before, step }) => (step !== undefined && before > first ? [{ before, step }] : []));
+  }
+
+  /** An expression that chooses between those for the forms of a field or an alias. */
+  byForm(owner: Part | NamedType, expressionOf: (step: Step) => string): string {
+    const older = this.earlierSteps(owner).map(({ before, step }) => `version < ${before} ? ${expressionOf(step)} : `);
+    return older.length === 0 ? expressionOf(owner.step) : `(${older.join("")}${expressionOf(owner.step)})`;
+  }
+
   /** Whether the values of a step differ between versions. `owner` is the type that it belongs to. */
   differ(step: Step, owner?: Lifetime): boolean {
     if (this.#circle.length > 0 && step.kind !== "named") return this.#compare(step, owner);
@@ -64,7 +76,7 @@ export class VersionConditions {
       // Each type of a circle contains all others, so they have one answer.
       const types =
         this.#circle.length > 0 ? this.#circle : this.#model.all.types.filter(({ name }) => name === step.name);
-      const differs = types.some((type) => this.differ(type.step, type));
+      const differs = types.some((type) => this.earlierSteps(type).length > 0 || this.differ(type.step, type));
       this.#circle = around;
       return differs;
     }
@@ -96,7 +108,9 @@ export class VersionConditions {
   }
 
   #partsDiffer({ parts }: SequenceStep, owner: Lifetime | undefined): boolean {
-    return parts.some((part) => this.#comesOrGoes(part, owner) || this.differ(part.step));
+    return parts.some(
+      (part) => this.#comesOrGoes(part, owner) || this.earlierSteps(part).length > 0 || this.differ(part.step),
+    );
   }
 
   #comesOrGoes(lifetime: Lifetime, owner: Lifetime | undefined): boolean {

@@ -71,6 +71,9 @@ export class PythonText {
       const chosen = chosenBy(base, deciding(base.by, known.get(base.by.part), this.#model.all));
       if (chosen === undefined) throw new Error("no case fits");
       if (isRecord(value) && this.#lacksField(value, chosen)) throw new Error("the value is of another case");
+      const number = baseOf(chosen, this.#model.all);
+      if (typeof value === "boolean" && number.kind === "number" && number.value !== "boolean")
+        throw new Error("a bool is an int in Python");
       return this.#value(value, chosen, known);
     }
     if (typeof value === "boolean") return value ? "True" : "False";

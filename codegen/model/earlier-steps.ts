@@ -1,0 +1,39 @@
+import { isDeepStrictEqual } from "node:util";
+import type { History } from "../schema/document.ts";
+import { changesOf, formIn } from "../schema/earlier-forms.ts";
+import { withoutUndefined } from "./lower-step.ts";
+import type { EarlierForm, Step } from "./model.ts";
+
+/** The members of a part or a named type that depend on its `before`. `lower` gives the step for one form of the definition. */
+export function withHistory<Definition extends History>(
+  definition: Definition,
+  version: number,
+  lower: (form: Definition) => Step,
+): { readonly step: Step; readonly earlier?: readonly EarlierForm[]; readonly isOptionalLater?: true } {
+  const today = lower(definition);
+  if (definition.before === undefined) return { step: today };
+  if (version !== 0) {
+    const own = lower(formIn(definition, version));
+    if (today.kind === "optional" && own.kind !== "optional")
+      return { step: heldIn(own, today.step), isOptionalLater: true };
+    return { step: heldIn(own, today) };
+  }
+  const earlier = changesOf(definition).map((before) => {
+    const form = formIn(definition, before - 1);
+    const step = lower(form);
+    return withoutUndefined({ before, name: form.name, step: isDeepStrictEqual(step, today) ? undefined : step });
+  });
+  return { step: today, earlier };
+}
+
+/** Marks the numbers of an earlier step that are wider today. */
+function heldIn(step: Step, today: Step): Step {
+  if (step.kind === "number" && today.kind === "number") {
+    const { bits, isSigned } = today;
+    return step.bits === bits && step.isSigned === isSigned ? step : { ...step, heldAs: { bits, isSigned } };
+  }
+  if (step.kind === "list" && today.kind === "list") return { ...step, item: heldIn(step.item, today.item) };
+  if ((step.kind === "optional" || step.kind === "scope") && today.kind === step.kind)
+    return { ...step, step: heldIn(step.step, today.step) };
+  return step;
+}

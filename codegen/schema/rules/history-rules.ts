@@ -1,0 +1,176 @@
+import { acceptedValues } from "../../model/accepted-values.ts";
+import { lowerVersion } from "../../model/lower.ts";
+import { baseOf, fieldsOf, sequencesOf, typeNamed } from "../../model/measure.ts";
+import type { EarlierForm, Extent, NamedType, Part, Step, VersionModel } from "../../model/model.ts";
+import { didYouMean } from "../../nearest-name.ts";
+import { nullOf } from "../../plan/shapes.ts";
+import type { History } from "../document.ts";
+import { changesOf } from "../earlier-forms.ts";
+import { child } from "../schema-source.ts";
+import type { Field, FieldGroup, RuleContext } from "./rule-context.ts";
+
+/** V011 and V013. Returns the versions in which something has changed. */
+export function checkHistory(context: RuleContext): readonly number[] {
+  checkSubstitutes(context);
+  const changes = new Set<number>();
+  const check = (pointer: string, definition: History, since: number) => {
+    for (const changed of changesOf(definition)) {
+      changes.add(changed);
+      const newest = context.versions.at(-1) ?? 1;
+      if (changed > newest)
+        context.reportKey(
+          "V002",
+          `${pointer}/before/${changed}`,
+          `version ${changed} is not declared`,
+          "declare it under versions",
+        );
+      else if (changed <= since) {
+        const message = `it is there only since version ${since}, so it has no form before version ${changed}`;
+        context.reportKey("V011", `${pointer}/before/${changed}`, message, "write the first version with the new form");
+      }
+    }
+  };
+  for (const { name, pointer } of context.aliases.values()) {
+    const definition = context.typeNamed(name);
+    if (definition !== undefined && "type" in definition) check(pointer, definition, definition.since ?? 1);
+  }
+  for (const group of context.groups) {
+    for (const field of group.fields.filter(({ definition }) => definition.before !== undefined)) {
+      check(field.pointer, field.definition, field.lifetime.since);
+      checkField(context, group, field);
+    }
+  }
+  return [...changes].toSorted((a, b) => a - b);
+}
+
+function checkField(context: RuleContext, group: FieldGroup, field: Field): void {
+  const { name, pointer, definition, site } = field;
+  const isPlain =
+    !["head", "tail"].includes(group.kind) &&
+    !["tag", "length", "check", "align"].includes(site.type.kind) &&
+    [definition.value, definition.by, definition.inline].every((key) => key === undefined);
+  const problem = isPlain ? referenceTo(name, context) : "is no ordinary field of a message, struct or case";
+  if (problem !== undefined) {
+    const hint = "add a new field with since, and write removed on this one";
+    context.reportKey("V011", `${pointer}/before`, `"${name}" ${problem}, so it cannot change`, hint);
+  }
+  const others = group.fields.filter((other) => other !== field).flatMap(namesOf);
+  for (const [changed, form] of Object.entries(definition.before ?? {})) {
+    if (form.name === undefined || ![...others, ...(group.kind === "struct" ? [] : ["type"])].includes(form.name))
+      continue;
+    const message = `"${form.name}" also names another field, so JSON could mean either`;
+    context.reportValue("V011", `${pointer}/before/${changed}/name`, message, "give the other field a new name");
+  }
+}
+
+function namesOf({ name, definition }: Field): readonly string[] {
+  return [name, ...Object.values(definition.before ?? {}).flatMap((form) => form.name ?? [])];
+}
+
+/** A named type can use a field of whatever contains it, so every use of the name counts. */
+function referenceTo(name: string, { groups, aliases, document }: RuleContext): string | undefined {
+  const word = new RegExp(`[<,] *${name}\\b(?! *[<[])`);
+  const decides = (text = "") =>
+    text
+      .replace(/[!<>=].*/, "")
+      .trim()
+      .split(".")
+      .includes(name);
+  const user = groups
+    .flatMap(({ fields }) => fields)
+    .find(
+      ({ definition: { type, when, by, cases = {} } }) =>
+        decides(when) || decides(by) || [type, ...Object.values(cases)].some((text) => word.test(text)),
+    );
+  const alias = [...aliases.keys()].find((one) => word.test(Reflect.get(document.types[one] ?? {}, "type")));
+  const flow = Object.entries(document.flows ?? {}).find(([, { match }]) => match === name)?.[0];
+  const other = user?.name ?? alias ?? flow;
+  return other === undefined ? undefined : `is used by "${other}"`;
+}
+
+/** Each substitute is older than its value, so a chain of them ends. */
+function checkSubstitutes(context: RuleContext): void {
+  for (const [type, definition] of Object.entries(context.document.types)) {
+    if (!("enum" in definition)) continue;
+    const { values, since: first = 1 } = definition;
+    for (const [name, { olderAs, since = first }] of Object.entries(values)) {
+      if (olderAs === undefined) continue;
+      const pointer = `${child(`${child("/types", type)}/values`, name)}/olderAs`;
+      const older = Object.keys(values).filter(
+        (one) => (values[one]?.since ?? first) < since && (values[one]?.removed ?? since) >= since,
+      );
+      if (since === first)
+        context.reportKey("V013", pointer, `every version of ${type} has ${name}`, "remove olderAs, or write since");
+      else if (!older.includes(olderAs)) {
+        const hint = didYouMean(olderAs, older) ?? `write one of ${older.join(", ")}`;
+        context.reportValue("V013", pointer, `${type} has no value ${olderAs} in version ${since - 1}`, hint);
+      }
+    }
+  }
+}
+
+/** V012, for a schema whose forms are all valid. Stored values move on to each next version, so that one must hold them. */
+export function checkGrowth(context: RuleContext): void {
+  const all = lowerVersion(context.document, { number: 0, packing: "byte", doc: "" });
+  const check = (pointer: string, { step, earlier = [] }: Part | NamedType) => {
+    const stepOf = (form: EarlierForm | undefined) => form?.step ?? step;
+    for (const [index, form] of earlier.entries()) {
+      const problem = shrinkage(stepOf(form), stepOf(earlier[index + 1]), all);
+      if (problem === undefined) continue;
+      const hint = "for another change, add a new field with since, and write removed on the old one";
+      context.reportKey("V012", `${pointer}/before/${form.before}`, `version ${form.before} ${problem}`, hint);
+    }
+  };
+  for (const { name, pointer } of context.aliases.values()) check(pointer, typeNamed(name, all));
+  for (const { kind, family, typeName, name, fields } of context.groups) {
+    const step =
+      typeName === undefined ? all.families.find((one) => one.name === family)?.frame : typeNamed(typeName, all).step;
+    const own = kind === "struct" ? step : step && sequencesOf(step).find(({ type }) => type?.name === name);
+    for (const field of fields.filter(({ definition }) => definition.before !== undefined)) {
+      const part = own?.kind === "sequence" ? fieldsOf(own).findLast((one) => one.name === field.name) : undefined;
+      if (part !== undefined) check(field.pointer, part);
+    }
+  }
+}
+
+/** Says why `after` is not just a wider `before`. */
+function shrinkage(before: Step, after: Step, all: VersionModel): string | undefined {
+  const other = `has ${after.notation} in the place of ${before.notation}, which is another type`;
+  if (after.kind === "optional" && before.kind === "optional") return shrinkage(before.step, after.step, all);
+  if (after.kind === "optional")
+    return nullOf(baseOf(before, all)) === undefined
+      ? shrinkage(before, after.step, all)
+      : "makes a field optional that can be null";
+  if (before.kind === "optional") return "requires a field that was optional";
+  if (fixedPartOf(before) !== fixedPartOf(after)) {
+    const isBig =
+      [before, after].every(({ kind }) => kind === "number") &&
+      Reflect.get(before, "value") !== Reflect.get(after, "value");
+    return isBig ? `${other} in TypeScript and JSON; u53 and i53 are the widest that stay numbers` : other;
+  }
+  const [was, is] = [before, after].map((step) => acceptedValues(step, all, () => undefined).extent);
+  if (was !== undefined && is !== undefined && (is.min > was.min || is.max < was.max))
+    return `takes ${is.min}..${is.max}, and the one before it ${was.min}..${was.max}`;
+  if (before.kind === "list" && after.kind === "list")
+    return (
+      shrinkage(before.item, after.item, all) ?? (before.key && after.key && shrinkage(before.key, after.key, all))
+    );
+  return before.kind === "scope" && after.kind === "scope" ? shrinkage(before.step, after.step, all) : undefined;
+}
+
+/** What decides the type of a value in programs, apart from the width of a number. */
+function fixedPartOf(step: Step): string {
+  const extentOf = (extent: Extent) => (extent.kind === "prefix" ? [extent.null, extent.scale] : extent);
+  switch (step.kind) {
+    case "number":
+      return JSON.stringify([step.value, step.null?.toString(), step.longer && step.bits]);
+    case "bytes":
+      return JSON.stringify([step.form, extentOf(step.extent)]);
+    case "list":
+      return JSON.stringify([step.kind, step.key === undefined, extentOf(step.extent)]);
+    case "scope":
+      return JSON.stringify([step.kind, extentOf(step.extent)]);
+    default:
+      return `${step.kind} ${step.notation}`;
+  }
+}

@@ -1,0 +1,29 @@
+import type { JsonField, JsonVersions } from "./shapes.ts";
+
+/** A value in a JSON text that only some versions have a place for. */
+export interface VersionedValue extends JsonVersions {
+  readonly path: string;
+}
+
+/** Which fields a writer shows, and under which names. */
+export interface JsonView {
+  /** The version whose names the JSON has. */
+  readonly version: number;
+  /** Whether it also has the fields that this version lacks. */
+  readonly showsAll?: boolean;
+  /** The version that the message was decoded from. An ignorable field that it lacks may have had another value, so it is left out. */
+  readonly source?: number;
+}
+
+export function isInVersion({ since, removed = Number.POSITIVE_INFINITY }: JsonVersions, version: number): boolean {
+  return since <= version && version < removed;
+}
+
+/** The key of a field in a view; `undefined` if the view lacks the field. Without a view the JSON covers all versions. */
+export function keyIn({ name, versions }: JsonField, view: JsonView | undefined): string | undefined {
+  if (view === undefined || versions === undefined) return name;
+  const { version, showsAll, source } = view;
+  if (!showsAll && !isInVersion(versions, version)) return undefined;
+  if (source !== undefined && versions.isIgnorable && !isInVersion(versions, source)) return undefined;
+  return versions.formerNames?.find(({ before }) => version < before)?.name ?? name;
+}
