@@ -172,6 +172,22 @@ types:
       The client that a gateway acts for, in the place of the session's owner: "user NAME", a public key in Z85, or
       empty for a client that has proven nothing. A server accepts it only from its gateways.
 
+  SchemaVersion: { type: u32, since: 4, example: 2, doc: "A version of the service's schema." }
+
+  ServiceSchema:
+    since: 4
+    doc: The versions of the schema that a service has. A client that is ahead writes its calls in the newest of them.
+    struct:
+      oldest: { type: SchemaVersion, doc: "Older ones are retired." }
+      active: { type: SchemaVersion, doc: "The one in force." }
+      newest: { type: SchemaVersion, doc: "The newest one that the leader's code reads." }
+      layouts:
+        type: list<u16, u32>?
+        example: [2166136261]
+        doc: >-
+          In development, where a version can change: a digest of each call's layout in each version. A client sends no call
+          whose digest is missing here.
+
   Identity:
     since: 4
     doc: Who a server takes a client for.
@@ -217,6 +233,14 @@ types:
     values:
       Handler: { tag: 1, doc: "It has read the job, or no other version of the schema would help." }
       Version: { tag: 2, doc: "It cannot read the version of the schema in which it got the job." }
+
+  RefusalCause:
+    since: 4
+    doc: Why a call was refused, if a client can do something about it.
+    enum: u8
+    unknown: reject
+    values:
+      AnswerTooNew: { tag: 1, doc: "The call's version of the service's schema has no place for the answer." }
 
   JobKey:
     type: string<u8>
@@ -282,7 +306,9 @@ types:
         tag: 3
         since: 2
         doc: The command was refused because of its content. It changed nothing, and would be refused again.
-        fields: { detail: Detail }
+        fields:
+          detail: Detail
+          cause: { type: RefusalCause?, since: 4, ignorable: true }
       Overloaded:
         tag: 4
         since: 2
@@ -317,7 +343,12 @@ types:
         doc: This member does not lead the cluster.
         fields:
           leaderId: { type: MemberId?, doc: "The leader, if known." }
-      InvalidRequest: { tag: 3, doc: "The query was refused because of its content.", fields: { detail: Detail } }
+      InvalidRequest:
+        tag: 3
+        doc: The query was refused because of its content.
+        fields:
+          detail: Detail
+          cause: { type: RefusalCause?, since: 4, ignorable: true }
       Overloaded:
         tag: 4
         doc: >
@@ -503,6 +534,7 @@ messages:
           since: 4
           ignorable: true
           doc: A client that had another identity before must not send the calls that wait, even in a new session.
+        schema: { type: ServiceSchema?, since: 4, ignorable: true, doc: "Absent if the state machine has no schema." }
 
     SessionContinued:
       tag: 2
@@ -524,6 +556,7 @@ messages:
           since: 4
           ignorable: true
           doc: A client that had another identity before must not send the calls that wait, even in a new session.
+        schema: { type: ServiceSchema?, since: 4, ignorable: true, doc: "Absent if the state machine has no schema." }
 
     SessionRejected:
       tag: 3
@@ -625,6 +658,7 @@ messages:
       fields:
         members: Members
         leaderId: { type: MemberId?, doc: "The leader of the cluster, if known." }
+        schema: { type: ServiceSchema?, since: 4, ignorable: true, doc: "Is there if another version is in force." }
 
     Batch:
       tag: 12

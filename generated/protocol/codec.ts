@@ -36,6 +36,7 @@ import type {
   QueryFailureNotLeader,
   QueryFailureOverloaded,
   QueryResponse,
+  RefusalCause,
   RejectionReason,
   RequestError,
   RequestFailure,
@@ -48,6 +49,7 @@ import type {
   ServerMessage,
   ServerRequest,
   ServerRequestAck,
+  ServiceSchema,
   SessionCloseReason,
   SessionClosed,
   SessionContinued,
@@ -2552,7 +2554,7 @@ function sizeMaxServerMessageV2(message: ServerMessage): number {
     case "QueryResponse":
       return 7 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.result);
     case "QueryError":
-      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailure(message.reason);
+      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailureV2(message.reason);
     case "ClusterChanged":
       return (
         4 +
@@ -2596,7 +2598,7 @@ function sizeMaxRequestFailureV2(value: RequestFailure): number {
   }
 }
 
-function sizeMaxQueryFailure(value: QueryFailure): number {
+function sizeMaxQueryFailureV2(value: QueryFailure): number {
   if (!wire.isObject(value)) return 0;
   switch (value.type) {
     case "NotLeader":
@@ -2656,7 +2658,7 @@ function sizeMaxInnerServerMessageV2(message: ServerMessage): number {
     case "QueryResponse":
       return 7 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.result);
     case "QueryError":
-      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailure(message.reason);
+      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailureV2(message.reason);
     case "ClusterChanged":
       return (
         4 +
@@ -2708,7 +2710,7 @@ function sizeMaxServerMessageV3(message: ServerMessage): number {
     case "QueryResponse":
       return 16 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.result);
     case "QueryError":
-      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailure(message.reason);
+      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailureV2(message.reason);
     case "ClusterChanged":
       return (
         4 +
@@ -2722,7 +2724,7 @@ function sizeMaxServerMessageV3(message: ServerMessage): number {
     case "WatchAnswer":
       return 17 + wire.bytesSize(message.result);
     case "WatchError":
-      return 5 + sizeMaxQueryFailure(message.reason);
+      return 5 + sizeMaxQueryFailureV2(message.reason);
     case "WorkRequest":
       return 32 + wire.stringSizeMax(message.capability) + wire.bytesSize(message.payload);
     default:
@@ -2815,7 +2817,7 @@ function sizeMaxInnerServerMessageV3(message: ServerMessage): number {
     case "QueryResponse":
       return 16 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.result);
     case "QueryError":
-      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailure(message.reason);
+      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailureV2(message.reason);
     case "ClusterChanged":
       return (
         4 +
@@ -2827,7 +2829,7 @@ function sizeMaxInnerServerMessageV3(message: ServerMessage): number {
     case "WatchAnswer":
       return 17 + wire.bytesSize(message.result);
     case "WatchError":
-      return 5 + sizeMaxQueryFailure(message.reason);
+      return 5 + sizeMaxQueryFailureV2(message.reason);
     case "WorkRequest":
       return 32 + wire.stringSizeMax(message.capability) + wire.bytesSize(message.payload);
     default:
@@ -2841,20 +2843,22 @@ function sizeMaxServerMessageV4(message: ServerMessage): number {
   switch (message.type) {
     case "SessionCreated":
       return (
-        28 +
+        29 +
         wire.stringSizeMax(message.sessionId) +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
         (message.history === undefined ? 0 : sizeMaxHistory(message.history)) +
-        (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity))
+        (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity)) +
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
       );
     case "SessionContinued":
       return (
-        27 +
+        28 +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
         (message.history === undefined ? 0 : sizeMaxHistory(message.history)) +
-        (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity))
+        (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity)) +
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
       );
     case "SessionRejected":
       return (
@@ -2873,16 +2877,17 @@ function sizeMaxServerMessageV4(message: ServerMessage): number {
     case "ServerRequest":
       return 30 + wire.bytesSize(message.payload);
     case "RequestError":
-      return 9 + sizeMaxRequestFailureV3(message.reason);
+      return 9 + sizeMaxRequestFailureV4(message.reason);
     case "QueryResponse":
       return 16 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.result);
     case "QueryError":
-      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailure(message.reason);
+      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailureV4(message.reason);
     case "ClusterChanged":
       return (
-        4 +
+        5 +
         sizeMaxMembers(message.members) +
-        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId))
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
       );
     case "Batch":
       return 1 + sizeMaxServerBatchV4Items(message.items);
@@ -2891,7 +2896,7 @@ function sizeMaxServerMessageV4(message: ServerMessage): number {
     case "WatchAnswer":
       return 17 + wire.bytesSize(message.result);
     case "WatchError":
-      return 5 + sizeMaxQueryFailure(message.reason);
+      return 5 + sizeMaxQueryFailureV4(message.reason);
     case "WorkRequest":
       return (
         35 +
@@ -2910,6 +2915,58 @@ function sizeMaxIdentity(value: Identity): number {
   return 3 + wire.stringSizeMax(value.owner) + (value.tenant === undefined ? 0 : wire.stringSizeMax(value.tenant));
 }
 
+function sizeMaxServiceSchema(value: ServiceSchema): number {
+  if (!wire.isObject(value)) return 0;
+  return 13 + (value.layouts === undefined ? 0 : sizeMaxServiceSchemaLayouts(value.layouts));
+}
+
+function sizeMaxServiceSchemaLayouts(value: ReadonlyArray<number>): number {
+  if (!wire.isList(value)) return 0;
+  return 2 + value.length * 4;
+}
+
+function sizeMaxRequestFailureV4(value: RequestFailure): number {
+  if (!wire.isObject(value)) return 0;
+  switch (value.type) {
+    case "ResponseEvicted":
+      return 1;
+    case "NotLeader":
+      return 4 + (value.leaderId === undefined ? 0 : wire.stringSizeMax(value.leaderId));
+    case "InvalidRequest":
+      return 5 + wire.stringSizeMax(value.detail);
+    case "Overloaded":
+      return 5;
+    case "SessionExpired":
+      return 1;
+    case "KeyReused":
+      return 1;
+    case "KeysFull":
+      return 1;
+    case "Unsupported":
+      return 3 + wire.stringSizeMax(value.detail);
+    case "AttemptOver":
+      return 1;
+    default:
+      return 0;
+  }
+}
+
+function sizeMaxQueryFailureV4(value: QueryFailure): number {
+  if (!wire.isObject(value)) return 0;
+  switch (value.type) {
+    case "NotLeader":
+      return 4 + (value.leaderId === undefined ? 0 : wire.stringSizeMax(value.leaderId));
+    case "InvalidRequest":
+      return 5 + wire.stringSizeMax(value.detail);
+    case "Overloaded":
+      return 5;
+    case "SessionExpired":
+      return 1;
+    default:
+      return 0;
+  }
+}
+
 function sizeMaxServerBatchV4Items(value: ReadonlyArray<ServerMessage>): number {
   if (!wire.isList(value)) return 0;
   let size = 2 + value.length * 4;
@@ -2923,20 +2980,22 @@ function sizeMaxInnerServerMessageV4(message: ServerMessage): number {
   switch (message.type) {
     case "SessionCreated":
       return (
-        28 +
+        29 +
         wire.stringSizeMax(message.sessionId) +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
         (message.history === undefined ? 0 : sizeMaxHistory(message.history)) +
-        (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity))
+        (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity)) +
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
       );
     case "SessionContinued":
       return (
-        27 +
+        28 +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
         (message.history === undefined ? 0 : sizeMaxHistory(message.history)) +
-        (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity))
+        (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity)) +
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
       );
     case "SessionRejected":
       return (
@@ -2955,23 +3014,24 @@ function sizeMaxInnerServerMessageV4(message: ServerMessage): number {
     case "ServerRequest":
       return 30 + wire.bytesSize(message.payload);
     case "RequestError":
-      return 9 + sizeMaxRequestFailureV3(message.reason);
+      return 9 + sizeMaxRequestFailureV4(message.reason);
     case "QueryResponse":
       return 16 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.result);
     case "QueryError":
-      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailure(message.reason);
+      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailureV4(message.reason);
     case "ClusterChanged":
       return (
-        4 +
+        5 +
         sizeMaxMembers(message.members) +
-        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId))
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
       );
     case "EpochBegan":
       return 1 + sizeMaxPosition(message.first);
     case "WatchAnswer":
       return 17 + wire.bytesSize(message.result);
     case "WatchError":
-      return 5 + sizeMaxQueryFailure(message.reason);
+      return 5 + sizeMaxQueryFailureV4(message.reason);
     case "WorkRequest":
       return (
         35 +
@@ -3312,10 +3372,10 @@ function writeServerMessageV2(target: wire.Target, start: number, message: Serve
       return writeQueryResponseV1(target, start + 1, message);
     case "QueryError":
       wire.setU8(target, start, 10);
-      return writeQueryError(target, start + 1, message);
+      return writeQueryErrorV2(target, start + 1, message);
     case "ClusterChanged":
       wire.setU8(target, start, 11);
-      return writeClusterChanged(target, start + 1, message);
+      return writeClusterChangedV2(target, start + 1, message);
     case "Batch":
       wire.setU8(target, start, 12);
       return writeServerBatchV2(target, start + 1, message);
@@ -3626,7 +3686,7 @@ function writeRequestFailureV2Overloaded(
   return start + 4;
 }
 
-function writeQueryError(target: wire.Target, start: number, message: QueryError): number {
+function writeQueryErrorV2(target: wire.Target, start: number, message: QueryError): number {
   const correlationId = message.correlationId;
   const correlationIdEnd = wire.writeString(target, start + 2, correlationId, "QueryError.correlationId", start);
   const correlationIdLength = correlationIdEnd - (start + 2);
@@ -3638,23 +3698,23 @@ function writeQueryError(target: wire.Target, start: number, message: QueryError
   }
   wire.setU16(target, start, correlationIdLength);
   const reason = message.reason;
-  const reasonEnd = writeQueryFailure(target, correlationIdEnd, reason, "QueryError.reason");
+  const reasonEnd = writeQueryFailureV2(target, correlationIdEnd, reason, "QueryError.reason");
   return reasonEnd;
 }
 
-function writeQueryFailure(target: wire.Target, start: number, value: QueryFailure, path: string): number {
+function writeQueryFailureV2(target: wire.Target, start: number, value: QueryFailure, path: string): number {
   if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a QueryFailure");
   try {
     switch (value.type) {
       case "NotLeader":
         wire.setU8(target, start, 2);
-        return writeQueryFailureNotLeader(target, start + 1, value);
+        return writeQueryFailureV2NotLeader(target, start + 1, value);
       case "InvalidRequest":
         wire.setU8(target, start, 3);
-        return writeQueryFailureInvalidRequest(target, start + 1, value);
+        return writeQueryFailureV2InvalidRequest(target, start + 1, value);
       case "Overloaded":
         wire.setU8(target, start, 4);
-        return writeQueryFailureOverloaded(target, start + 1, value);
+        return writeQueryFailureV2Overloaded(target, start + 1, value);
       case "SessionExpired":
         wire.setU8(target, start, 5);
         return start + 1;
@@ -3666,7 +3726,7 @@ function writeQueryFailure(target: wire.Target, start: number, value: QueryFailu
   }
 }
 
-function writeQueryFailureNotLeader(target: wire.Target, start: number, value: QueryFailureNotLeader): number {
+function writeQueryFailureV2NotLeader(target: wire.Target, start: number, value: QueryFailureNotLeader): number {
   const leaderId = value.leaderId;
   wire.setU8(target, start, leaderId === undefined ? 0 : 1);
   let leaderIdEnd = start + 1;
@@ -3680,7 +3740,7 @@ function writeQueryFailureNotLeader(target: wire.Target, start: number, value: Q
   return leaderIdEnd;
 }
 
-function writeQueryFailureInvalidRequest(
+function writeQueryFailureV2InvalidRequest(
   target: wire.Target,
   start: number,
   value: QueryFailureInvalidRequest,
@@ -3694,13 +3754,13 @@ function writeQueryFailureInvalidRequest(
   return detailEnd;
 }
 
-function writeQueryFailureOverloaded(target: wire.Target, start: number, value: QueryFailureOverloaded): number {
+function writeQueryFailureV2Overloaded(target: wire.Target, start: number, value: QueryFailureOverloaded): number {
   const retryAfter = value.retryAfter;
   wire.writeU32(target, start, retryAfter, ".retryAfter");
   return start + 4;
 }
 
-function writeClusterChanged(target: wire.Target, start: number, message: ClusterChanged): number {
+function writeClusterChangedV2(target: wire.Target, start: number, message: ClusterChanged): number {
   const members = message.members;
   const membersEnd = writeMembers(target, start, members, "ClusterChanged.members");
   const leaderId = message.leaderId;
@@ -3786,10 +3846,10 @@ function writeInnerServerMessageV2(target: wire.Target, start: number, message: 
         return writeQueryResponseV1(target, start + 1, message);
       case "QueryError":
         wire.setU8(target, start, 10);
-        return writeQueryError(target, start + 1, message);
+        return writeQueryErrorV2(target, start + 1, message);
       case "ClusterChanged":
         wire.setU8(target, start, 11);
-        return writeClusterChanged(target, start + 1, message);
+        return writeClusterChangedV2(target, start + 1, message);
       case "EpochBegan":
         throw wire.notInVersion(".type", start, message.type, 2);
       case "WatchAnswer":
@@ -3839,10 +3899,10 @@ function writeServerMessageV3(target: wire.Target, start: number, message: Serve
       return writeQueryResponseV3(target, start + 1, message);
     case "QueryError":
       wire.setU8(target, start, 10);
-      return writeQueryError(target, start + 1, message);
+      return writeQueryErrorV2(target, start + 1, message);
     case "ClusterChanged":
       wire.setU8(target, start, 11);
-      return writeClusterChanged(target, start + 1, message);
+      return writeClusterChangedV2(target, start + 1, message);
     case "Batch":
       wire.setU8(target, start, 12);
       return writeServerBatchV3(target, start + 1, message);
@@ -3854,7 +3914,7 @@ function writeServerMessageV3(target: wire.Target, start: number, message: Serve
       return writeWatchAnswer(target, start + 1, message);
     case "WatchError":
       wire.setU8(target, start, 15);
-      return writeWatchError(target, start + 1, message);
+      return writeWatchErrorV3(target, start + 1, message);
     case "WorkRequest":
       wire.setU8(target, start, 16);
       return writeWorkRequestV3(target, start + 1, message);
@@ -4279,10 +4339,10 @@ function writeInnerServerMessageV3(target: wire.Target, start: number, message: 
         return writeQueryResponseV3(target, start + 1, message);
       case "QueryError":
         wire.setU8(target, start, 10);
-        return writeQueryError(target, start + 1, message);
+        return writeQueryErrorV2(target, start + 1, message);
       case "ClusterChanged":
         wire.setU8(target, start, 11);
-        return writeClusterChanged(target, start + 1, message);
+        return writeClusterChangedV2(target, start + 1, message);
       case "EpochBegan":
         wire.setU8(target, start, 13);
         return writeEpochBegan(target, start + 1, message);
@@ -4291,7 +4351,7 @@ function writeInnerServerMessageV3(target: wire.Target, start: number, message: 
         return writeWatchAnswer(target, start + 1, message);
       case "WatchError":
         wire.setU8(target, start, 15);
-        return writeWatchError(target, start + 1, message);
+        return writeWatchErrorV3(target, start + 1, message);
       case "WorkRequest":
         wire.setU8(target, start, 16);
         return writeWorkRequestV3(target, start + 1, message);
@@ -4324,11 +4384,11 @@ function writeWatchAnswer(target: wire.Target, start: number, message: WatchAnsw
   return resultEnd + 8;
 }
 
-function writeWatchError(target: wire.Target, start: number, message: WatchError): number {
+function writeWatchErrorV3(target: wire.Target, start: number, message: WatchError): number {
   const watchId = message.watchId;
   wire.writeU32(target, start, watchId, "WatchError.watchId");
   const reason = message.reason;
-  const reasonEnd = writeQueryFailure(target, start + 4, reason, "WatchError.reason");
+  const reasonEnd = writeQueryFailureV2(target, start + 4, reason, "WatchError.reason");
   return reasonEnd;
 }
 
@@ -4392,16 +4452,16 @@ function writeServerMessageV4(target: wire.Target, start: number, message: Serve
       return writeServerRequestV3(target, start + 1, message);
     case "RequestError":
       wire.setU8(target, start, 8);
-      return writeRequestErrorV3(target, start + 1, message);
+      return writeRequestErrorV4(target, start + 1, message);
     case "QueryResponse":
       wire.setU8(target, start, 9);
       return writeQueryResponseV3(target, start + 1, message);
     case "QueryError":
       wire.setU8(target, start, 10);
-      return writeQueryError(target, start + 1, message);
+      return writeQueryErrorV4(target, start + 1, message);
     case "ClusterChanged":
       wire.setU8(target, start, 11);
-      return writeClusterChanged(target, start + 1, message);
+      return writeClusterChangedV4(target, start + 1, message);
     case "Batch":
       wire.setU8(target, start, 12);
       return writeServerBatchV4(target, start + 1, message);
@@ -4413,7 +4473,7 @@ function writeServerMessageV4(target: wire.Target, start: number, message: Serve
       return writeWatchAnswer(target, start + 1, message);
     case "WatchError":
       wire.setU8(target, start, 15);
-      return writeWatchError(target, start + 1, message);
+      return writeWatchErrorV4(target, start + 1, message);
     case "WorkRequest":
       wire.setU8(target, start, 16);
       return writeWorkRequestV4(target, start + 1, message);
@@ -4471,7 +4531,14 @@ function writeSessionCreatedV4(target: wire.Target, start: number, message: Sess
     const identityEndField = writeIdentity(target, historyEnd + 1, identity, "SessionCreated.identity");
     identityEnd = identityEndField;
   }
-  return identityEnd;
+  const schema = message.schema;
+  wire.setU8(target, identityEnd, schema === undefined ? 0 : 1);
+  let schemaEnd = identityEnd + 1;
+  if (schema !== undefined) {
+    const schemaEndField = writeServiceSchema(target, identityEnd + 1, schema, "SessionCreated.schema");
+    schemaEnd = schemaEndField;
+  }
+  return schemaEnd;
 }
 
 function writeIdentity(target: wire.Target, start: number, value: Identity, path: string): number {
@@ -4496,6 +4563,52 @@ function writeIdentity(target: wire.Target, start: number, value: Identity, path
   } catch (error) {
     throw wire.within(error, path);
   }
+}
+
+function writeServiceSchema(target: wire.Target, start: number, value: ServiceSchema, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a ServiceSchema");
+  try {
+    const oldest = value.oldest;
+    wire.writeU32(target, start, oldest, ".oldest");
+    const active = value.active;
+    wire.writeU32(target, start + 4, active, ".active");
+    const newest = value.newest;
+    wire.writeU32(target, start + 8, newest, ".newest");
+    const layouts = value.layouts;
+    wire.setU8(target, start + 12, layouts === undefined ? 0 : 1);
+    let layoutsEnd = start + 13;
+    if (layouts !== undefined) {
+      const layoutsEndField = writeServiceSchemaLayouts(target, start + 13, layouts, ".layouts");
+      layoutsEnd = layoutsEndField;
+    }
+    return layoutsEnd;
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeServiceSchemaLayouts(
+  target: wire.Target,
+  start: number,
+  value: ReadonlyArray<number>,
+  path: string,
+): number {
+  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
+  const count = value.length;
+  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+  wire.setU16(target, start, count);
+  let offset = start + 2;
+  let index = 0;
+  try {
+    for (; index < count; index++) {
+      const item = value[index] as number;
+      wire.writeU32(target, offset, item, "");
+      offset += 4;
+    }
+  } catch (error) {
+    throw wire.within(error, `${path}[${index}]`);
+  }
+  return offset;
 }
 
 function writeSessionContinuedV4(target: wire.Target, start: number, message: SessionContinued): number {
@@ -4539,7 +4652,236 @@ function writeSessionContinuedV4(target: wire.Target, start: number, message: Se
     const identityEndField = writeIdentity(target, historyEnd + 1, identity, "SessionContinued.identity");
     identityEnd = identityEndField;
   }
-  return identityEnd;
+  const schema = message.schema;
+  wire.setU8(target, identityEnd, schema === undefined ? 0 : 1);
+  let schemaEnd = identityEnd + 1;
+  if (schema !== undefined) {
+    const schemaEndField = writeServiceSchema(target, identityEnd + 1, schema, "SessionContinued.schema");
+    schemaEnd = schemaEndField;
+  }
+  return schemaEnd;
+}
+
+function writeRequestErrorV4(target: wire.Target, start: number, message: RequestError): number {
+  const requestId = message.requestId;
+  wire.writeI53(target, start, requestId, "RequestError.requestId");
+  if (requestId < 0) throw wire.outOfRange("RequestError.requestId", start, requestId, "the smallest is 0");
+  const reason = message.reason;
+  const reasonEnd = writeRequestFailureV4(target, start + 8, reason, "RequestError.reason");
+  return reasonEnd;
+}
+
+function writeRequestFailureV4(target: wire.Target, start: number, value: RequestFailure, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a RequestFailure");
+  try {
+    switch (value.type) {
+      case "ResponseEvicted":
+        wire.setU8(target, start, 1);
+        return start + 1;
+      case "NotLeader":
+        wire.setU8(target, start, 2);
+        return writeRequestFailureV4NotLeader(target, start + 1, value);
+      case "InvalidRequest":
+        wire.setU8(target, start, 3);
+        return writeRequestFailureV4InvalidRequest(target, start + 1, value);
+      case "Overloaded":
+        wire.setU8(target, start, 4);
+        return writeRequestFailureV4Overloaded(target, start + 1, value);
+      case "SessionExpired":
+        wire.setU8(target, start, 5);
+        return start + 1;
+      case "KeyReused":
+        wire.setU8(target, start, 6);
+        return start + 1;
+      case "KeysFull":
+        wire.setU8(target, start, 7);
+        return start + 1;
+      case "Unsupported":
+        wire.setU8(target, start, 8);
+        return writeRequestFailureV4Unsupported(target, start + 1, value);
+      case "AttemptOver":
+        wire.setU8(target, start, 9);
+        return start + 1;
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of RequestFailure");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeRequestFailureV4NotLeader(target: wire.Target, start: number, value: RequestFailureNotLeader): number {
+  const leaderId = value.leaderId;
+  wire.setU8(target, start, leaderId === undefined ? 0 : 1);
+  let leaderIdEnd = start + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
+    const leaderIdLength = leaderIdEndField - (start + 3);
+    if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
+    wire.setU16(target, start + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  return leaderIdEnd;
+}
+
+function writeRequestFailureV4InvalidRequest(
+  target: wire.Target,
+  start: number,
+  value: RequestFailureInvalidRequest,
+): number {
+  const detail = value.detail;
+  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
+  const detailLength = detailEnd - (start + 2);
+  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  wire.setU16(target, start, detailLength);
+  const cause = value.cause;
+  wire.setU8(target, detailEnd, cause === undefined ? 0 : 1);
+  let causeEnd = detailEnd + 1;
+  if (cause !== undefined) {
+    wire.setU8(target, detailEnd + 1, tagOfRefusalCause(cause, ".cause", detailEnd + 1));
+    causeEnd = detailEnd + 2;
+  }
+  return causeEnd;
+}
+
+function tagOfRefusalCause(value: RefusalCause, path: string, offset: number): number {
+  switch (value) {
+    case "AnswerTooNew":
+      return 1;
+    default:
+      throw wire.invalidValue(path, offset, value, "a value of RefusalCause");
+  }
+}
+
+function writeRequestFailureV4Overloaded(
+  target: wire.Target,
+  start: number,
+  value: RequestFailureOverloaded,
+): number {
+  const retryAfter = value.retryAfter;
+  wire.writeU32(target, start, retryAfter, ".retryAfter");
+  return start + 4;
+}
+
+function writeRequestFailureV4Unsupported(
+  target: wire.Target,
+  start: number,
+  value: RequestFailureUnsupported,
+): number {
+  const detail = value.detail;
+  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
+  const detailLength = detailEnd - (start + 2);
+  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  wire.setU16(target, start, detailLength);
+  return detailEnd;
+}
+
+function writeQueryErrorV4(target: wire.Target, start: number, message: QueryError): number {
+  const correlationId = message.correlationId;
+  const correlationIdEnd = wire.writeString(target, start + 2, correlationId, "QueryError.correlationId", start);
+  const correlationIdLength = correlationIdEnd - (start + 2);
+  if (correlationIdLength > 65535) {
+    throw wire.tooLarge("QueryError.correlationId", start, correlationIdLength, "bytes", 65535);
+  }
+  if (correlationIdLength < 1) {
+    throw wire.lengthOutOfRange("QueryError.correlationId", start, correlationIdLength, "the smallest is 1");
+  }
+  wire.setU16(target, start, correlationIdLength);
+  const reason = message.reason;
+  const reasonEnd = writeQueryFailureV4(target, correlationIdEnd, reason, "QueryError.reason");
+  return reasonEnd;
+}
+
+function writeQueryFailureV4(target: wire.Target, start: number, value: QueryFailure, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a QueryFailure");
+  try {
+    switch (value.type) {
+      case "NotLeader":
+        wire.setU8(target, start, 2);
+        return writeQueryFailureV4NotLeader(target, start + 1, value);
+      case "InvalidRequest":
+        wire.setU8(target, start, 3);
+        return writeQueryFailureV4InvalidRequest(target, start + 1, value);
+      case "Overloaded":
+        wire.setU8(target, start, 4);
+        return writeQueryFailureV4Overloaded(target, start + 1, value);
+      case "SessionExpired":
+        wire.setU8(target, start, 5);
+        return start + 1;
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of QueryFailure");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeQueryFailureV4NotLeader(target: wire.Target, start: number, value: QueryFailureNotLeader): number {
+  const leaderId = value.leaderId;
+  wire.setU8(target, start, leaderId === undefined ? 0 : 1);
+  let leaderIdEnd = start + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
+    const leaderIdLength = leaderIdEndField - (start + 3);
+    if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
+    wire.setU16(target, start + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  return leaderIdEnd;
+}
+
+function writeQueryFailureV4InvalidRequest(
+  target: wire.Target,
+  start: number,
+  value: QueryFailureInvalidRequest,
+): number {
+  const detail = value.detail;
+  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
+  const detailLength = detailEnd - (start + 2);
+  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  wire.setU16(target, start, detailLength);
+  const cause = value.cause;
+  wire.setU8(target, detailEnd, cause === undefined ? 0 : 1);
+  let causeEnd = detailEnd + 1;
+  if (cause !== undefined) {
+    wire.setU8(target, detailEnd + 1, tagOfRefusalCause(cause, ".cause", detailEnd + 1));
+    causeEnd = detailEnd + 2;
+  }
+  return causeEnd;
+}
+
+function writeQueryFailureV4Overloaded(target: wire.Target, start: number, value: QueryFailureOverloaded): number {
+  const retryAfter = value.retryAfter;
+  wire.writeU32(target, start, retryAfter, ".retryAfter");
+  return start + 4;
+}
+
+function writeClusterChangedV4(target: wire.Target, start: number, message: ClusterChanged): number {
+  const members = message.members;
+  const membersEnd = writeMembers(target, start, members, "ClusterChanged.members");
+  const leaderId = message.leaderId;
+  wire.setU8(target, membersEnd, leaderId === undefined ? 0 : 1);
+  let leaderIdEnd = membersEnd + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "ClusterChanged.leaderId", membersEnd + 1);
+    const leaderIdLength = leaderIdEndField - (membersEnd + 3);
+    if (leaderIdLength > 65535) {
+      throw wire.tooLarge("ClusterChanged.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
+    }
+    wire.setU16(target, membersEnd + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  const schema = message.schema;
+  wire.setU8(target, leaderIdEnd, schema === undefined ? 0 : 1);
+  let schemaEnd = leaderIdEnd + 1;
+  if (schema !== undefined) {
+    const schemaEndField = writeServiceSchema(target, leaderIdEnd + 1, schema, "ClusterChanged.schema");
+    schemaEnd = schemaEndField;
+  }
+  return schemaEnd;
 }
 
 function writeServerBatchV4(target: wire.Target, start: number, message: ServerBatch): number {
@@ -4604,16 +4946,16 @@ function writeInnerServerMessageV4(target: wire.Target, start: number, message: 
         return writeServerRequestV3(target, start + 1, message);
       case "RequestError":
         wire.setU8(target, start, 8);
-        return writeRequestErrorV3(target, start + 1, message);
+        return writeRequestErrorV4(target, start + 1, message);
       case "QueryResponse":
         wire.setU8(target, start, 9);
         return writeQueryResponseV3(target, start + 1, message);
       case "QueryError":
         wire.setU8(target, start, 10);
-        return writeQueryError(target, start + 1, message);
+        return writeQueryErrorV4(target, start + 1, message);
       case "ClusterChanged":
         wire.setU8(target, start, 11);
-        return writeClusterChanged(target, start + 1, message);
+        return writeClusterChangedV4(target, start + 1, message);
       case "EpochBegan":
         wire.setU8(target, start, 13);
         return writeEpochBegan(target, start + 1, message);
@@ -4622,7 +4964,7 @@ function writeInnerServerMessageV4(target: wire.Target, start: number, message: 
         return writeWatchAnswer(target, start + 1, message);
       case "WatchError":
         wire.setU8(target, start, 15);
-        return writeWatchError(target, start + 1, message);
+        return writeWatchErrorV4(target, start + 1, message);
       case "WorkRequest":
         wire.setU8(target, start, 16);
         return writeWorkRequestV4(target, start + 1, message);
@@ -4632,6 +4974,14 @@ function writeInnerServerMessageV4(target: wire.Target, start: number, message: 
   } catch (error) {
     throw wire.within(error, path);
   }
+}
+
+function writeWatchErrorV4(target: wire.Target, start: number, message: WatchError): number {
+  const watchId = message.watchId;
+  wire.writeU32(target, start, watchId, "WatchError.watchId");
+  const reason = message.reason;
+  const reasonEnd = writeQueryFailureV4(target, start + 4, reason, "WatchError.reason");
+  return reasonEnd;
 }
 
 function writeWorkRequestV4(target: wire.Target, start: number, message: WorkRequest): number {
@@ -4817,14 +5167,14 @@ function readSessionCreatedV1(bytes: Uint8Array, start: number, end: number): Se
   const sessionId = wire.readString(bytes, start + 1, sessionIdEnd, "SessionCreated.sessionId", start);
   const nonce = wire.readI64(bytes, sessionIdEnd);
   if (nonce === 0n) throw wire.outOfRange("SessionCreated.nonce", sessionIdEnd, nonce, "which is not allowed");
-  return { type: "SessionCreated", sessionId, nonce, sessionTimeout: 0, members: [], leaderId: undefined, serverTime: undefined, history: undefined, identity: undefined };
+  return { type: "SessionCreated", sessionId, nonce, sessionTimeout: 0, members: [], leaderId: undefined, serverTime: undefined, history: undefined, identity: undefined, schema: undefined };
 }
 
 function readSessionContinuedV1(bytes: Uint8Array, start: number, end: number): SessionContinued {
   if (end - start < 8) throw wire.truncatedValue("SessionContinued.nonce", start, end, 8);
   const nonce = wire.readI64(bytes, start);
   if (nonce === 0n) throw wire.outOfRange("SessionContinued.nonce", start, nonce, "which is not allowed");
-  return { type: "SessionContinued", nonce, sessionTimeout: 0, members: [], leaderId: undefined, serverTime: undefined, history: undefined, identity: undefined };
+  return { type: "SessionContinued", nonce, sessionTimeout: 0, members: [], leaderId: undefined, serverTime: undefined, history: undefined, identity: undefined, schema: undefined };
 }
 
 function readSessionRejectedV1(bytes: Uint8Array, start: number, end: number): SessionRejected {
@@ -5001,9 +5351,9 @@ function readServerMessageV2(bytes: Uint8Array, start: number, end: number): Ser
     case 9:
       return readQueryResponseV1(bytes, start + 1, end);
     case 10:
-      return readQueryError(bytes, start + 1, end);
+      return readQueryErrorV2(bytes, start + 1, end);
     case 11:
-      return readClusterChanged(bytes, start + 1, end);
+      return readClusterChangedV2(bytes, start + 1, end);
     case 12:
       return readServerBatchV2(bytes, start + 1, end);
     default:
@@ -5045,7 +5395,7 @@ function readSessionCreatedV2(bytes: Uint8Array, start: number, end: number): Se
     if (end - leaderIdEnd - 1 < 8) throw wire.truncatedValue("SessionCreated.serverTime", leaderIdEnd + 1, end, 8);
     serverTime = wire.readI53(bytes, leaderIdEnd + 1, "SessionCreated.serverTime");
   }
-  return { type: "SessionCreated", sessionId, nonce, sessionTimeout, members, leaderId, serverTime, history: undefined, identity: undefined };
+  return { type: "SessionCreated", sessionId, nonce, sessionTimeout, members, leaderId, serverTime, history: undefined, identity: undefined, schema: undefined };
 }
 
 function readMembers(bytes: Uint8Array, start: number, end: number, path: string): Members {
@@ -5119,7 +5469,7 @@ function readSessionContinuedV2(bytes: Uint8Array, start: number, end: number): 
     if (end - leaderIdEnd - 1 < 8) throw wire.truncatedValue("SessionContinued.serverTime", leaderIdEnd + 1, end, 8);
     serverTime = wire.readI53(bytes, leaderIdEnd + 1, "SessionContinued.serverTime");
   }
-  return { type: "SessionContinued", nonce, sessionTimeout, members, leaderId, serverTime, history: undefined, identity: undefined };
+  return { type: "SessionContinued", nonce, sessionTimeout, members, leaderId, serverTime, history: undefined, identity: undefined, schema: undefined };
 }
 
 function readSessionRejectedV2(bytes: Uint8Array, start: number, end: number): SessionRejected {
@@ -5311,7 +5661,7 @@ function readRequestFailureV2InvalidRequest(
   const detail = wire.readString(bytes, start + 2, detailEnd, ".detail", start);
   if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
   readEnd = detailEnd;
-  return { type: "InvalidRequest", detail };
+  return { type: "InvalidRequest", detail, cause: undefined };
 }
 
 function readRequestFailureV2Overloaded(bytes: Uint8Array, start: number, end: number): RequestFailureOverloaded {
@@ -5321,7 +5671,7 @@ function readRequestFailureV2Overloaded(bytes: Uint8Array, start: number, end: n
   return { type: "Overloaded", retryAfter };
 }
 
-function readQueryError(bytes: Uint8Array, start: number, end: number): QueryError {
+function readQueryErrorV2(bytes: Uint8Array, start: number, end: number): QueryError {
   if (end - start < 2) throw wire.truncatedValue("QueryError.correlationId", start, end, 2);
   const correlationIdLength = wire.readU16(bytes, start);
   const correlationIdEnd = start + 2 + correlationIdLength;
@@ -5332,11 +5682,11 @@ function readQueryError(bytes: Uint8Array, start: number, end: number): QueryErr
   if (correlationIdLength < 1) {
     throw wire.lengthOutOfRange("QueryError.correlationId", start, correlationIdLength, "the smallest is 1");
   }
-  const reason = readQueryFailure(bytes, correlationIdEnd, end, "QueryError.reason");
+  const reason = readQueryFailureV2(bytes, correlationIdEnd, end, "QueryError.reason");
   return { type: "QueryError", correlationId, reason };
 }
 
-function readQueryFailure(bytes: Uint8Array, start: number, end: number, path: string): QueryFailure {
+function readQueryFailureV2(bytes: Uint8Array, start: number, end: number, path: string): QueryFailure {
   try {
     if (end - start < 1) throw wire.truncatedValue("", start, end, 1);
     const tag = wire.readU8(bytes, start);
@@ -5344,21 +5694,21 @@ function readQueryFailure(bytes: Uint8Array, start: number, end: number, path: s
     let valueEnd: number;
     switch (tag) {
       case 2: {
-        const found = readQueryFailureNotLeader(bytes, start + 1, end);
+        const found = readQueryFailureV2NotLeader(bytes, start + 1, end);
         const foundEnd = readEnd;
         value = found;
         valueEnd = foundEnd;
         break;
       }
       case 3: {
-        const foundField = readQueryFailureInvalidRequest(bytes, start + 1, end);
+        const foundField = readQueryFailureV2InvalidRequest(bytes, start + 1, end);
         const foundEndField = readEnd;
         value = foundField;
         valueEnd = foundEndField;
         break;
       }
       case 4: {
-        const foundField3 = readQueryFailureOverloaded(bytes, start + 1, end);
+        const foundField3 = readQueryFailureV2Overloaded(bytes, start + 1, end);
         const foundEndField3 = readEnd;
         value = foundField3;
         valueEnd = foundEndField3;
@@ -5379,7 +5729,7 @@ function readQueryFailure(bytes: Uint8Array, start: number, end: number, path: s
   }
 }
 
-function readQueryFailureNotLeader(bytes: Uint8Array, start: number, end: number): QueryFailureNotLeader {
+function readQueryFailureV2NotLeader(bytes: Uint8Array, start: number, end: number): QueryFailureNotLeader {
   if (end - start < 1) throw wire.truncatedValue(".leaderId", start, end, 1);
   const leaderIdFlag = wire.readBool(bytes, start, ".leaderId");
   let leaderId: MemberId | undefined;
@@ -5396,7 +5746,7 @@ function readQueryFailureNotLeader(bytes: Uint8Array, start: number, end: number
   return { type: "NotLeader", leaderId };
 }
 
-function readQueryFailureInvalidRequest(bytes: Uint8Array, start: number, end: number): QueryFailureInvalidRequest {
+function readQueryFailureV2InvalidRequest(bytes: Uint8Array, start: number, end: number): QueryFailureInvalidRequest {
   if (end - start < 2) throw wire.truncatedValue(".detail", start, end, 2);
   const detailLength = wire.readU16(bytes, start);
   const detailEnd = start + 2 + detailLength;
@@ -5404,17 +5754,17 @@ function readQueryFailureInvalidRequest(bytes: Uint8Array, start: number, end: n
   const detail = wire.readString(bytes, start + 2, detailEnd, ".detail", start);
   if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
   readEnd = detailEnd;
-  return { type: "InvalidRequest", detail };
+  return { type: "InvalidRequest", detail, cause: undefined };
 }
 
-function readQueryFailureOverloaded(bytes: Uint8Array, start: number, end: number): QueryFailureOverloaded {
+function readQueryFailureV2Overloaded(bytes: Uint8Array, start: number, end: number): QueryFailureOverloaded {
   if (end - start < 4) throw wire.truncatedValue(".retryAfter", start, end, 4);
   const retryAfter = wire.readU32(bytes, start);
   readEnd = start + 4;
   return { type: "Overloaded", retryAfter };
 }
 
-function readClusterChanged(bytes: Uint8Array, start: number, end: number): ClusterChanged {
+function readClusterChangedV2(bytes: Uint8Array, start: number, end: number): ClusterChanged {
   const members = readMembers(bytes, start, end, "ClusterChanged.members");
   const membersEnd = readEnd;
   if (end - membersEnd < 1) throw wire.truncatedValue("ClusterChanged.leaderId", membersEnd, end, 1);
@@ -5429,7 +5779,7 @@ function readClusterChanged(bytes: Uint8Array, start: number, end: number): Clus
     }
     leaderId = wire.readString(bytes, membersEnd + 3, leaderIdValueEnd, "ClusterChanged.leaderId", membersEnd + 1);
   }
-  return { type: "ClusterChanged", members, leaderId };
+  return { type: "ClusterChanged", members, leaderId, schema: undefined };
 }
 
 function readServerBatchV2(bytes: Uint8Array, start: number, end: number): ServerBatch {
@@ -5491,9 +5841,9 @@ function readInnerServerMessageV2(bytes: Uint8Array, start: number, end: number,
       case 9:
         return readQueryResponseV1(bytes, start + 1, end);
       case 10:
-        return readQueryError(bytes, start + 1, end);
+        return readQueryErrorV2(bytes, start + 1, end);
       case 11:
-        return readClusterChanged(bytes, start + 1, end);
+        return readClusterChangedV2(bytes, start + 1, end);
       default:
         throw wire.unknownDiscriminator(".tag", start, tag, "ServerMessage that another can hold");
     }
@@ -5525,9 +5875,9 @@ function readServerMessageV3(bytes: Uint8Array, start: number, end: number): Ser
     case 9:
       return readQueryResponseV3(bytes, start + 1, end);
     case 10:
-      return readQueryError(bytes, start + 1, end);
+      return readQueryErrorV2(bytes, start + 1, end);
     case 11:
-      return readClusterChanged(bytes, start + 1, end);
+      return readClusterChangedV2(bytes, start + 1, end);
     case 12:
       return readServerBatchV3(bytes, start + 1, end);
     case 13:
@@ -5535,7 +5885,7 @@ function readServerMessageV3(bytes: Uint8Array, start: number, end: number): Ser
     case 14:
       return readWatchAnswer(bytes, start + 1, end);
     case 15:
-      return readWatchError(bytes, start + 1, end);
+      return readWatchErrorV3(bytes, start + 1, end);
     case 16:
       return readWorkRequestV3(bytes, start + 1, end);
     default:
@@ -5585,7 +5935,7 @@ function readSessionCreatedV3(bytes: Uint8Array, start: number, end: number): Se
   if (historyFlag) {
     history = readHistory(bytes, serverTimeEnd + 1, end, "SessionCreated.history");
   }
-  return { type: "SessionCreated", sessionId, nonce, sessionTimeout, members, leaderId, serverTime, history, identity: undefined };
+  return { type: "SessionCreated", sessionId, nonce, sessionTimeout, members, leaderId, serverTime, history, identity: undefined, schema: undefined };
 }
 
 function readHistory(bytes: Uint8Array, start: number, end: number, path: string): History {
@@ -5661,7 +6011,7 @@ function readSessionContinuedV3(bytes: Uint8Array, start: number, end: number): 
   if (historyFlag) {
     history = readHistory(bytes, serverTimeEnd + 1, end, "SessionContinued.history");
   }
-  return { type: "SessionContinued", nonce, sessionTimeout, members, leaderId, serverTime, history, identity: undefined };
+  return { type: "SessionContinued", nonce, sessionTimeout, members, leaderId, serverTime, history, identity: undefined, schema: undefined };
 }
 
 function readSessionRejectedV3(bytes: Uint8Array, start: number, end: number): SessionRejected {
@@ -5870,7 +6220,7 @@ function readRequestFailureV3InvalidRequest(
   const detail = wire.readString(bytes, start + 2, detailEnd, ".detail", start);
   if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
   readEnd = detailEnd;
-  return { type: "InvalidRequest", detail };
+  return { type: "InvalidRequest", detail, cause: undefined };
 }
 
 function readRequestFailureV3Overloaded(bytes: Uint8Array, start: number, end: number): RequestFailureOverloaded {
@@ -5979,15 +6329,15 @@ function readInnerServerMessageV3(bytes: Uint8Array, start: number, end: number,
       case 9:
         return readQueryResponseV3(bytes, start + 1, end);
       case 10:
-        return readQueryError(bytes, start + 1, end);
+        return readQueryErrorV2(bytes, start + 1, end);
       case 11:
-        return readClusterChanged(bytes, start + 1, end);
+        return readClusterChangedV2(bytes, start + 1, end);
       case 13:
         return readEpochBegan(bytes, start + 1, end);
       case 14:
         return readWatchAnswer(bytes, start + 1, end);
       case 15:
-        return readWatchError(bytes, start + 1, end);
+        return readWatchErrorV3(bytes, start + 1, end);
       case 16:
         return readWorkRequestV3(bytes, start + 1, end);
       default:
@@ -6019,10 +6369,10 @@ function readWatchAnswer(bytes: Uint8Array, start: number, end: number): WatchAn
   return { type: "WatchAnswer", watchId, result, logIndex };
 }
 
-function readWatchError(bytes: Uint8Array, start: number, end: number): WatchError {
+function readWatchErrorV3(bytes: Uint8Array, start: number, end: number): WatchError {
   if (end - start < 4) throw wire.truncatedValue("WatchError.watchId", start, end, 4);
   const watchId = wire.readU32(bytes, start);
-  const reason = readQueryFailure(bytes, start + 4, end, "WatchError.reason");
+  const reason = readQueryFailureV2(bytes, start + 4, end, "WatchError.reason");
   return { type: "WatchError", watchId, reason };
 }
 
@@ -6078,13 +6428,13 @@ function readServerMessageV4(bytes: Uint8Array, start: number, end: number): Ser
     case 7:
       return readServerRequestV3(bytes, start + 1, end);
     case 8:
-      return readRequestErrorV3(bytes, start + 1, end);
+      return readRequestErrorV4(bytes, start + 1, end);
     case 9:
       return readQueryResponseV3(bytes, start + 1, end);
     case 10:
-      return readQueryError(bytes, start + 1, end);
+      return readQueryErrorV4(bytes, start + 1, end);
     case 11:
-      return readClusterChanged(bytes, start + 1, end);
+      return readClusterChangedV4(bytes, start + 1, end);
     case 12:
       return readServerBatchV4(bytes, start + 1, end);
     case 13:
@@ -6092,7 +6442,7 @@ function readServerMessageV4(bytes: Uint8Array, start: number, end: number): Ser
     case 14:
       return readWatchAnswer(bytes, start + 1, end);
     case 15:
-      return readWatchError(bytes, start + 1, end);
+      return readWatchErrorV4(bytes, start + 1, end);
     case 16:
       return readWorkRequestV4(bytes, start + 1, end);
     default:
@@ -6148,10 +6498,19 @@ function readSessionCreatedV4(bytes: Uint8Array, start: number, end: number): Se
   if (end - historyEnd < 1) throw wire.truncatedValue("SessionCreated.identity", historyEnd, end, 1);
   const identityFlag = wire.readBool(bytes, historyEnd, "SessionCreated.identity");
   let identity: Identity | undefined;
+  let identityEnd = historyEnd + 1;
   if (identityFlag) {
     identity = readIdentity(bytes, historyEnd + 1, end, "SessionCreated.identity");
+    const identityValueEnd = readEnd;
+    identityEnd = identityValueEnd;
   }
-  return { type: "SessionCreated", sessionId, nonce, sessionTimeout, members, leaderId, serverTime, history, identity };
+  if (end - identityEnd < 1) throw wire.truncatedValue("SessionCreated.schema", identityEnd, end, 1);
+  const schemaFlag = wire.readBool(bytes, identityEnd, "SessionCreated.schema");
+  let schema: ServiceSchema | undefined;
+  if (schemaFlag) {
+    schema = readServiceSchema(bytes, identityEnd + 1, end, "SessionCreated.schema");
+  }
+  return { type: "SessionCreated", sessionId, nonce, sessionTimeout, members, leaderId, serverTime, history, identity, schema };
 }
 
 function readIdentity(bytes: Uint8Array, start: number, end: number, path: string): Identity {
@@ -6179,6 +6538,52 @@ function readIdentity(bytes: Uint8Array, start: number, end: number, path: strin
   } catch (error) {
     throw wire.within(error, path);
   }
+}
+
+function readServiceSchema(bytes: Uint8Array, start: number, end: number, path: string): ServiceSchema {
+  try {
+    if (end - start < 13) throw wire.truncated("", start, end, { oldest: 4, active: 4, newest: 4, layouts: 1 });
+    const oldest = wire.readU32(bytes, start);
+    const active = wire.readU32(bytes, start + 4);
+    const newest = wire.readU32(bytes, start + 8);
+    const layoutsFlag = wire.readBool(bytes, start + 12, ".layouts");
+    let layouts: ReadonlyArray<number> | undefined;
+    let layoutsEnd = start + 13;
+    if (layoutsFlag) {
+      layouts = readServiceSchemaLayouts(bytes, start + 13, end, ".layouts");
+      const layoutsValueEnd = readEnd;
+      layoutsEnd = layoutsValueEnd;
+    }
+    readEnd = layoutsEnd;
+    return { oldest, active, newest, layouts };
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function readServiceSchemaLayouts(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  path: string,
+): ReadonlyArray<number> {
+  if (end - start < 2) throw wire.truncatedValue(path, start, end, 2);
+  const count = wire.readU16(bytes, start);
+  const countMax = (end - start - 2) / 4;
+  if (count > countMax) throw wire.truncatedEntries(path, start, count, countMax);
+  const items = new Array<number>(Math.min(count, 1024));
+  let offset = start + 2;
+  for (let index = 0; index < count; index++) {
+    try {
+      const item = wire.readU32(bytes, offset);
+      items[index] = item;
+      offset = offset + 4;
+    } catch (error) {
+      throw wire.within(error, `${path}[${index}]`);
+    }
+  }
+  readEnd = offset;
+  return items;
 }
 
 function readSessionContinuedV4(bytes: Uint8Array, start: number, end: number): SessionContinued {
@@ -6223,10 +6628,292 @@ function readSessionContinuedV4(bytes: Uint8Array, start: number, end: number): 
   if (end - historyEnd < 1) throw wire.truncatedValue("SessionContinued.identity", historyEnd, end, 1);
   const identityFlag = wire.readBool(bytes, historyEnd, "SessionContinued.identity");
   let identity: Identity | undefined;
+  let identityEnd = historyEnd + 1;
   if (identityFlag) {
     identity = readIdentity(bytes, historyEnd + 1, end, "SessionContinued.identity");
+    const identityValueEnd = readEnd;
+    identityEnd = identityValueEnd;
   }
-  return { type: "SessionContinued", nonce, sessionTimeout, members, leaderId, serverTime, history, identity };
+  if (end - identityEnd < 1) throw wire.truncatedValue("SessionContinued.schema", identityEnd, end, 1);
+  const schemaFlag = wire.readBool(bytes, identityEnd, "SessionContinued.schema");
+  let schema: ServiceSchema | undefined;
+  if (schemaFlag) {
+    schema = readServiceSchema(bytes, identityEnd + 1, end, "SessionContinued.schema");
+  }
+  return { type: "SessionContinued", nonce, sessionTimeout, members, leaderId, serverTime, history, identity, schema };
+}
+
+function readRequestErrorV4(bytes: Uint8Array, start: number, end: number): RequestError {
+  if (end - start < 8) throw wire.truncatedValue("RequestError.requestId", start, end, 8);
+  const requestId = wire.readI53(bytes, start, "RequestError.requestId");
+  const reason = readRequestFailureV4(bytes, start + 8, end, "RequestError.reason");
+  return { type: "RequestError", requestId, reason };
+}
+
+function readRequestFailureV4(bytes: Uint8Array, start: number, end: number, path: string): RequestFailure {
+  try {
+    if (end - start < 1) throw wire.truncatedValue("", start, end, 1);
+    const tag = wire.readU8(bytes, start);
+    let value: RequestFailure;
+    let valueEnd: number;
+    switch (tag) {
+      case 1: {
+        value = { type: "ResponseEvicted" };
+        valueEnd = start + 1;
+        break;
+      }
+      case 2: {
+        const found = readRequestFailureV4NotLeader(bytes, start + 1, end);
+        const foundEnd = readEnd;
+        value = found;
+        valueEnd = foundEnd;
+        break;
+      }
+      case 3: {
+        const foundField = readRequestFailureV4InvalidRequest(bytes, start + 1, end);
+        const foundEndField = readEnd;
+        value = foundField;
+        valueEnd = foundEndField;
+        break;
+      }
+      case 4: {
+        const foundField3 = readRequestFailureV4Overloaded(bytes, start + 1, end);
+        const foundEndField3 = readEnd;
+        value = foundField3;
+        valueEnd = foundEndField3;
+        break;
+      }
+      case 5: {
+        value = { type: "SessionExpired" };
+        valueEnd = start + 1;
+        break;
+      }
+      case 6: {
+        value = { type: "KeyReused" };
+        valueEnd = start + 1;
+        break;
+      }
+      case 7: {
+        value = { type: "KeysFull" };
+        valueEnd = start + 1;
+        break;
+      }
+      case 8: {
+        const foundField4 = readRequestFailureV4Unsupported(bytes, start + 1, end);
+        const foundEndField4 = readEnd;
+        value = foundField4;
+        valueEnd = foundEndField4;
+        break;
+      }
+      case 9: {
+        value = { type: "AttemptOver" };
+        valueEnd = start + 1;
+        break;
+      }
+      default:
+        throw wire.unknownDiscriminator("", start, tag, "RequestFailure");
+    }
+    readEnd = valueEnd;
+    return value;
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function readRequestFailureV4NotLeader(bytes: Uint8Array, start: number, end: number): RequestFailureNotLeader {
+  if (end - start < 1) throw wire.truncatedValue(".leaderId", start, end, 1);
+  const leaderIdFlag = wire.readBool(bytes, start, ".leaderId");
+  let leaderId: MemberId | undefined;
+  let leaderIdEnd = start + 1;
+  if (leaderIdFlag) {
+    if (end - start - 1 < 2) throw wire.truncatedValue(".leaderId", start + 1, end, 2);
+    const leaderIdValueLength = wire.readU16(bytes, start + 1);
+    const leaderIdValueEnd = start + 3 + leaderIdValueLength;
+    if (leaderIdValueEnd > end) throw wire.truncatedValue(".leaderId", start + 1, end, leaderIdValueEnd - start - 1);
+    leaderId = wire.readString(bytes, start + 3, leaderIdValueEnd, ".leaderId", start + 1);
+    leaderIdEnd = leaderIdValueEnd;
+  }
+  readEnd = leaderIdEnd;
+  return { type: "NotLeader", leaderId };
+}
+
+function readRequestFailureV4InvalidRequest(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+): RequestFailureInvalidRequest {
+  if (end - start < 2) throw wire.truncatedValue(".detail", start, end, 2);
+  const detailLength = wire.readU16(bytes, start);
+  const detailEnd = start + 2 + detailLength;
+  if (end - detailEnd < 1) throw wire.truncated("", start, end, { detail: detailEnd - start, cause: 1 });
+  const detail = wire.readString(bytes, start + 2, detailEnd, ".detail", start);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  const causeFlag = wire.readBool(bytes, detailEnd, ".cause");
+  let cause: RefusalCause | undefined;
+  let causeEnd = detailEnd + 1;
+  if (causeFlag) {
+    if (end - detailEnd - 1 < 1) throw wire.truncatedValue(".cause", detailEnd + 1, end, 1);
+    const causeValueNumber = wire.readU8(bytes, detailEnd + 1);
+    cause = readRefusalCause(causeValueNumber, ".cause", detailEnd + 1);
+    causeEnd = detailEnd + 2;
+  }
+  readEnd = causeEnd;
+  return { type: "InvalidRequest", detail, cause };
+}
+
+function readRefusalCause(tag: number, path: string, offset: number): RefusalCause {
+  switch (tag) {
+    case 1:
+      return "AnswerTooNew";
+    default:
+      throw wire.unknownDiscriminator(path, offset, tag, "RefusalCause");
+  }
+}
+
+function readRequestFailureV4Overloaded(bytes: Uint8Array, start: number, end: number): RequestFailureOverloaded {
+  if (end - start < 4) throw wire.truncatedValue(".retryAfter", start, end, 4);
+  const retryAfter = wire.readU32(bytes, start);
+  readEnd = start + 4;
+  return { type: "Overloaded", retryAfter };
+}
+
+function readRequestFailureV4Unsupported(bytes: Uint8Array, start: number, end: number): RequestFailureUnsupported {
+  if (end - start < 2) throw wire.truncatedValue(".detail", start, end, 2);
+  const detailLength = wire.readU16(bytes, start);
+  const detailEnd = start + 2 + detailLength;
+  if (detailEnd > end) throw wire.truncatedValue(".detail", start, end, detailEnd - start);
+  const detail = wire.readString(bytes, start + 2, detailEnd, ".detail", start);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  readEnd = detailEnd;
+  return { type: "Unsupported", detail };
+}
+
+function readQueryErrorV4(bytes: Uint8Array, start: number, end: number): QueryError {
+  if (end - start < 2) throw wire.truncatedValue("QueryError.correlationId", start, end, 2);
+  const correlationIdLength = wire.readU16(bytes, start);
+  const correlationIdEnd = start + 2 + correlationIdLength;
+  if (correlationIdEnd > end) {
+    throw wire.truncatedValue("QueryError.correlationId", start, end, correlationIdEnd - start);
+  }
+  const correlationId = wire.readString(bytes, start + 2, correlationIdEnd, "QueryError.correlationId", start);
+  if (correlationIdLength < 1) {
+    throw wire.lengthOutOfRange("QueryError.correlationId", start, correlationIdLength, "the smallest is 1");
+  }
+  const reason = readQueryFailureV4(bytes, correlationIdEnd, end, "QueryError.reason");
+  return { type: "QueryError", correlationId, reason };
+}
+
+function readQueryFailureV4(bytes: Uint8Array, start: number, end: number, path: string): QueryFailure {
+  try {
+    if (end - start < 1) throw wire.truncatedValue("", start, end, 1);
+    const tag = wire.readU8(bytes, start);
+    let value: QueryFailure;
+    let valueEnd: number;
+    switch (tag) {
+      case 2: {
+        const found = readQueryFailureV4NotLeader(bytes, start + 1, end);
+        const foundEnd = readEnd;
+        value = found;
+        valueEnd = foundEnd;
+        break;
+      }
+      case 3: {
+        const foundField = readQueryFailureV4InvalidRequest(bytes, start + 1, end);
+        const foundEndField = readEnd;
+        value = foundField;
+        valueEnd = foundEndField;
+        break;
+      }
+      case 4: {
+        const foundField3 = readQueryFailureV4Overloaded(bytes, start + 1, end);
+        const foundEndField3 = readEnd;
+        value = foundField3;
+        valueEnd = foundEndField3;
+        break;
+      }
+      case 5: {
+        value = { type: "SessionExpired" };
+        valueEnd = start + 1;
+        break;
+      }
+      default:
+        throw wire.unknownDiscriminator("", start, tag, "QueryFailure");
+    }
+    readEnd = valueEnd;
+    return value;
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function readQueryFailureV4NotLeader(bytes: Uint8Array, start: number, end: number): QueryFailureNotLeader {
+  if (end - start < 1) throw wire.truncatedValue(".leaderId", start, end, 1);
+  const leaderIdFlag = wire.readBool(bytes, start, ".leaderId");
+  let leaderId: MemberId | undefined;
+  let leaderIdEnd = start + 1;
+  if (leaderIdFlag) {
+    if (end - start - 1 < 2) throw wire.truncatedValue(".leaderId", start + 1, end, 2);
+    const leaderIdValueLength = wire.readU16(bytes, start + 1);
+    const leaderIdValueEnd = start + 3 + leaderIdValueLength;
+    if (leaderIdValueEnd > end) throw wire.truncatedValue(".leaderId", start + 1, end, leaderIdValueEnd - start - 1);
+    leaderId = wire.readString(bytes, start + 3, leaderIdValueEnd, ".leaderId", start + 1);
+    leaderIdEnd = leaderIdValueEnd;
+  }
+  readEnd = leaderIdEnd;
+  return { type: "NotLeader", leaderId };
+}
+
+function readQueryFailureV4InvalidRequest(bytes: Uint8Array, start: number, end: number): QueryFailureInvalidRequest {
+  if (end - start < 2) throw wire.truncatedValue(".detail", start, end, 2);
+  const detailLength = wire.readU16(bytes, start);
+  const detailEnd = start + 2 + detailLength;
+  if (end - detailEnd < 1) throw wire.truncated("", start, end, { detail: detailEnd - start, cause: 1 });
+  const detail = wire.readString(bytes, start + 2, detailEnd, ".detail", start);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  const causeFlag = wire.readBool(bytes, detailEnd, ".cause");
+  let cause: RefusalCause | undefined;
+  let causeEnd = detailEnd + 1;
+  if (causeFlag) {
+    if (end - detailEnd - 1 < 1) throw wire.truncatedValue(".cause", detailEnd + 1, end, 1);
+    const causeValueNumber = wire.readU8(bytes, detailEnd + 1);
+    cause = readRefusalCause(causeValueNumber, ".cause", detailEnd + 1);
+    causeEnd = detailEnd + 2;
+  }
+  readEnd = causeEnd;
+  return { type: "InvalidRequest", detail, cause };
+}
+
+function readQueryFailureV4Overloaded(bytes: Uint8Array, start: number, end: number): QueryFailureOverloaded {
+  if (end - start < 4) throw wire.truncatedValue(".retryAfter", start, end, 4);
+  const retryAfter = wire.readU32(bytes, start);
+  readEnd = start + 4;
+  return { type: "Overloaded", retryAfter };
+}
+
+function readClusterChangedV4(bytes: Uint8Array, start: number, end: number): ClusterChanged {
+  const members = readMembers(bytes, start, end, "ClusterChanged.members");
+  const membersEnd = readEnd;
+  if (end - membersEnd < 1) throw wire.truncatedValue("ClusterChanged.leaderId", membersEnd, end, 1);
+  const leaderIdFlag = wire.readBool(bytes, membersEnd, "ClusterChanged.leaderId");
+  let leaderId: MemberId | undefined;
+  let leaderIdEnd = membersEnd + 1;
+  if (leaderIdFlag) {
+    if (end - membersEnd - 1 < 2) throw wire.truncatedValue("ClusterChanged.leaderId", membersEnd + 1, end, 2);
+    const leaderIdValueLength = wire.readU16(bytes, membersEnd + 1);
+    const leaderIdValueEnd = membersEnd + 3 + leaderIdValueLength;
+    if (leaderIdValueEnd > end) {
+      throw wire.truncatedValue("ClusterChanged.leaderId", membersEnd + 1, end, leaderIdValueEnd - membersEnd - 1);
+    }
+    leaderId = wire.readString(bytes, membersEnd + 3, leaderIdValueEnd, "ClusterChanged.leaderId", membersEnd + 1);
+    leaderIdEnd = leaderIdValueEnd;
+  }
+  if (end - leaderIdEnd < 1) throw wire.truncatedValue("ClusterChanged.schema", leaderIdEnd, end, 1);
+  const schemaFlag = wire.readBool(bytes, leaderIdEnd, "ClusterChanged.schema");
+  let schema: ServiceSchema | undefined;
+  if (schemaFlag) {
+    schema = readServiceSchema(bytes, leaderIdEnd + 1, end, "ClusterChanged.schema");
+  }
+  return { type: "ClusterChanged", members, leaderId, schema };
 }
 
 function readServerBatchV4(bytes: Uint8Array, start: number, end: number): ServerBatch {
@@ -6284,19 +6971,19 @@ function readInnerServerMessageV4(bytes: Uint8Array, start: number, end: number,
       case 7:
         return readServerRequestV3(bytes, start + 1, end);
       case 8:
-        return readRequestErrorV3(bytes, start + 1, end);
+        return readRequestErrorV4(bytes, start + 1, end);
       case 9:
         return readQueryResponseV3(bytes, start + 1, end);
       case 10:
-        return readQueryError(bytes, start + 1, end);
+        return readQueryErrorV4(bytes, start + 1, end);
       case 11:
-        return readClusterChanged(bytes, start + 1, end);
+        return readClusterChangedV4(bytes, start + 1, end);
       case 13:
         return readEpochBegan(bytes, start + 1, end);
       case 14:
         return readWatchAnswer(bytes, start + 1, end);
       case 15:
-        return readWatchError(bytes, start + 1, end);
+        return readWatchErrorV4(bytes, start + 1, end);
       case 16:
         return readWorkRequestV4(bytes, start + 1, end);
       default:
@@ -6305,6 +6992,13 @@ function readInnerServerMessageV4(bytes: Uint8Array, start: number, end: number,
   } catch (error) {
     throw wire.within(error, path);
   }
+}
+
+function readWatchErrorV4(bytes: Uint8Array, start: number, end: number): WatchError {
+  if (end - start < 4) throw wire.truncatedValue("WatchError.watchId", start, end, 4);
+  const watchId = wire.readU32(bytes, start);
+  const reason = readQueryFailureV4(bytes, start + 4, end, "WatchError.reason");
+  return { type: "WatchError", watchId, reason };
 }
 
 function readWorkRequestV4(bytes: Uint8Array, start: number, end: number): WorkRequest {

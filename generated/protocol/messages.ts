@@ -122,6 +122,28 @@ export type IdempotencyKey = string;
  */
 export type Caller = string;
 
+/**
+ * A version of the service's schema.
+ * Wire: u32.
+ */
+export type SchemaVersion = number;
+
+/** The versions of the schema that a service has. A client that is ahead writes its calls in the newest of them. */
+export interface ServiceSchema {
+  /** Older ones are retired. */
+  readonly oldest: SchemaVersion;
+  /** The one in force. */
+  readonly active: SchemaVersion;
+  /** The newest one that the leader's code reads. */
+  readonly newest: SchemaVersion;
+  /**
+   * In development, where a version can change: a digest of each call's layout in each version. A client sends no
+   * call whose digest is missing here.
+   * Wire: list<u16, u32>.
+   */
+  readonly layouts?: ReadonlyArray<number> | undefined;
+}
+
 /** Who a server takes a client for. */
 export interface Identity {
   /**
@@ -222,6 +244,21 @@ export type FailureCause =
 export const failureCauseTags: Readonly<Record<FailureCause, number>> = {
   Handler: 1,
   Version: 2,
+};
+
+/**
+ * Why a call was refused, if a client can do something about it.
+ *
+ * - `AnswerTooNew`: The call's version of the service's schema has no place for the answer. Wire: tag 1, since
+ * version 4.
+ *
+ * Wire: u8.
+ */
+export type RefusalCause = "AnswerTooNew";
+
+/** The number on the wire of each RefusalCause. */
+export const refusalCauseTags: Readonly<Record<RefusalCause, number>> = {
+  AnswerTooNew: 1,
 };
 
 /**
@@ -358,6 +395,8 @@ export interface RequestFailureNotLeader {
 export interface RequestFailureInvalidRequest {
   readonly type: "InvalidRequest";
   readonly detail: Detail;
+  /** Wire: since version 4. */
+  readonly cause?: RefusalCause | undefined;
 }
 
 /**
@@ -439,6 +478,8 @@ export interface QueryFailureNotLeader {
 export interface QueryFailureInvalidRequest {
   readonly type: "InvalidRequest";
   readonly detail: Detail;
+  /** Wire: since version 4. */
+  readonly cause?: RefusalCause | undefined;
 }
 
 /**
@@ -719,6 +760,11 @@ export interface SessionCreated {
    * Wire: since version 4.
    */
   readonly identity?: Identity | undefined;
+  /**
+   * Absent if the state machine has no schema.
+   * Wire: since version 4.
+   */
+  readonly schema?: ServiceSchema | undefined;
 }
 
 /**
@@ -755,6 +801,11 @@ export interface SessionContinued {
    * Wire: since version 4.
    */
   readonly identity?: Identity | undefined;
+  /**
+   * Absent if the state machine has no schema.
+   * Wire: since version 4.
+   */
+  readonly schema?: ServiceSchema | undefined;
 }
 
 /**
@@ -888,6 +939,11 @@ export interface ClusterChanged {
   readonly members: Members;
   /** The leader of the cluster, if known. */
   readonly leaderId?: MemberId | undefined;
+  /**
+   * Is there if another version is in force.
+   * Wire: since version 4.
+   */
+  readonly schema?: ServiceSchema | undefined;
 }
 
 /**

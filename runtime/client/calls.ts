@@ -6,7 +6,7 @@ import { duration } from "../shell/check-options.ts";
 import { atEndOfTurn, inNextTurn } from "../shell/next-turn.ts";
 import { rejectedFor } from "./caller-stack.ts";
 import type { CallOutcome, WatchedCall } from "./client-telemetry.ts";
-import { decodedAnswer, encoded } from "./codec.ts";
+import { decodedAnswer, encoded, nameOf } from "./codec.ts";
 import { type CheckedConnectOptions, type SubmitOptions, shortText } from "./options.ts";
 import { onAbort } from "./signals.ts";
 
@@ -74,6 +74,7 @@ export class Calls {
       promise = new Promise(keepSettler);
       call = new Call(type, this.#lastCallId + 1, payload, timeoutMs, settleNewest);
       call.extras = extras;
+      call.name = nameOf(value);
       call.trace = extras?.trace;
       if (options?.signal !== undefined || this.#handlers.watch !== undefined) this.#attach(call, options?.signal);
     } catch (error) {

@@ -17,6 +17,7 @@ import {
 import { type ClientObservation, observations } from "../protocol/client/client-observation.ts";
 import { ClientSession } from "../protocol/client/client-session.ts";
 import type { SavedSession } from "../protocol/client/request-id-reserve.ts";
+import type { VersionedParts } from "../protocol/client/schema-fit.ts";
 import { RequestError, SessionError } from "../protocol/shared/errors.ts";
 import { givenBytes } from "../protocol/shared/own-bytes.ts";
 import { Alarm, afterAwake } from "../shell/alarm.ts";
@@ -64,7 +65,7 @@ import { Worker, type WorkerOptions } from "./worker.ts";
  *
  * @example
  * ```ts
- * const client = await connect({ members: { "node-1": "tcp://127.0.0.1:7000" }, codec: clientCodec(1) });
+ * const client = await connect({ members: { "node-1": "tcp://127.0.0.1:7000" }, codec: clientCodec() });
  * await client.submit({ type: "Add", item: "apples", count: 5 });
  * await client.close();
  * ```
@@ -102,6 +103,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   #claim: SessionClaim | undefined;
   #sessionId: SessionId = "";
   #isSaved = false;
+  #isOutdated = false;
   #closed: Promise<void> | undefined;
 
   /** For hawser's own use. Use `connect` instead. */
@@ -126,6 +128,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     this.#options = options;
     this.#session = new ClientSession({
       ...options,
+      codec: options.codec as VersionedParts,
       openingVersion,
       savesSession: options.saveSession !== undefined,
       firstFreeId: SessionClaim.firstFreeId,
@@ -164,6 +167,14 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
    */
   get commitIndex(): number {
     return this.#session.commitIndex;
+  }
+
+  /**
+   * Whether the service runs a newer version of its schema than this client's codec, so that a newer release of the client should
+   * exist. Calls go on as long as their answers fit. The option `onOutdated` tells of changes.
+   */
+  get isOutdated(): boolean {
+    return this.#isOutdated;
   }
 
   /**
@@ -455,6 +466,11 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
         return;
       case "stopWork":
         this.#worker.stop(effect.request, effect.error);
+        return;
+      case "outdated":
+        this.#isOutdated = effect.isOutdated;
+        // The application must not interrupt the effects of this step.
+        queueMicrotask(() => this.#options.onOutdated?.(effect.isOutdated));
         return;
       case "report":
         this.#report(effect.status);

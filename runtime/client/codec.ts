@@ -118,6 +118,12 @@ export function encoded(encoder: PayloadEncoder<never> | undefined, value: unkno
   throw new InvalidArgumentError(`${is} ${problem}`, { cause });
 }
 
+/** The `type` of a message of a generated codec. */
+export function nameOf(value: unknown): string | undefined {
+  const name = (value as { readonly type?: unknown } | undefined)?.type;
+  return typeof name === "string" ? name : undefined;
+}
+
 function encodedBy(encoder: PayloadEncoder<never>, value: unknown, what: string): unknown {
   try {
     // The types of `submit` and `query` ensure that this encoder takes the value.

@@ -66,6 +66,8 @@ export interface ConnectOptions<Codec extends ClientCodec = BytesCodec> extends 
    * its session.
    */
   readonly renewSession?: boolean | undefined;
+  /** Is called when `client.isOutdated` changes: with true after an upgrade of the service, and with false after a rollback. */
+  readonly onOutdated?: ((isOutdated: boolean) => void) | undefined;
   /**
    * When a server request counts as received. `"taken"` (default): when the application takes it from `serverRequests`.
    * `"explicit"`: when the application calls `ack()`. With `"explicit"`, a request whose handling was cut short is
@@ -164,6 +166,7 @@ export interface CheckedConnectOptions extends CheckedObservation {
   /** Gets the jobs of a gateway. */
   readonly takeWork?: (arrival: ClientEffect & { readonly type: "startWork" }) => void;
   readonly renewSession: boolean;
+  readonly onOutdated?: ConnectOptions["onOutdated"];
   readonly acknowledge: "taken" | "explicit";
   readonly sessionTimeoutMs: number | undefined;
   readonly keepAliveIntervalMs: number | undefined;
@@ -199,6 +202,9 @@ export function checkConnectOptions(
   if (workMax !== undefined && !hasServices(protocolVersionMax)) {
     throw wrongOption("protocolVersionMax", `is ${protocolVersionMax}, but the option work needs 3`);
   }
+  const { onOutdated = () => {} } = options;
+  if (typeof onOutdated !== "function")
+    throw wrongOption("onOutdated", `is ${describe(onOutdated)}, it must be a function`);
   const codec = checkCodec(options.codec);
   const workVersions = workMax === undefined ? undefined : codec.work?.versions;
   const announced = { ...Object.fromEntries([...handlers.keys()].map((name) => [name, 1])), ...options.capabilities };
@@ -211,6 +217,7 @@ export function checkConnectOptions(
     codec,
     ...savedSession(options, protocolVersionMax),
     renewSession: flag("renewSession", options.renewSession),
+    onOutdated,
     acknowledge,
     sessionTimeoutMs,
     keepAliveIntervalMs: optionalDuration("keepAliveIntervalMs", options.keepAliveIntervalMs),
@@ -305,6 +312,7 @@ const KEYS: readonly (keyof ConnectOptions | keyof WorkerOptions)[] = [
   "session",
   "saveSession",
   "renewSession",
+  "onOutdated",
   "acknowledge",
   "work",
   "workConcurrency",

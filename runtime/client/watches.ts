@@ -2,7 +2,7 @@ import type { WatchId } from "../../generated/protocol/messages.ts";
 import type { ClientEvent, Staleness } from "../protocol/client/client-events.ts";
 import { InvalidArgumentError, RequestError } from "../protocol/shared/errors.ts";
 import { givenBytes } from "../protocol/shared/own-bytes.ts";
-import { type ClientCodec, decodedAnswer, encoded } from "./codec.ts";
+import { type ClientCodec, decodedAnswer, encoded, nameOf } from "./codec.ts";
 import { shortText, type WatchOptions } from "./options.ts";
 import { onAbort } from "./signals.ts";
 import { Stream } from "./stream.ts";
@@ -31,7 +31,8 @@ export class Watches {
     const payload = encoded(this.#codec.query, query, "query");
     shortText("caller", caller, 0);
     if (typeof onStale !== "function") throw new InvalidArgumentError("onStale must be a function");
-    return { [Symbol.asyncIterator]: () => this.#iterator(payload, { caller, signal, onStale }) };
+    const name = nameOf(query);
+    return { [Symbol.asyncIterator]: () => this.#iterator(payload, name, { caller, signal, onStale }) };
   }
 
   /** Answers and notices share one queue, so that a loop gets them in their order. */
@@ -48,7 +49,11 @@ export class Watches {
   }
 
   /** Not a generator, because `return()` of a generator would wait for the next answer. */
-  #iterator(payload: Uint8Array, { caller, signal, onStale }: WatchOptions): AsyncIterator<unknown> {
+  #iterator(
+    payload: Uint8Array,
+    name: string | undefined,
+    { caller, signal, onStale }: WatchOptions,
+  ): AsyncIterator<unknown> {
     do this.#lastWatchId = (this.#lastWatchId + 1) >>> 0;
     while (this.#readers.has(this.#lastWatchId));
     const watchId = this.#lastWatchId;
@@ -62,7 +67,7 @@ export class Watches {
     const reader: Reader = { answers: new Stream({ itemsMax: 1 }), release: signal && onAbort(signal, abort) };
     this.#readers.set(watchId, reader);
     if (signal?.aborted) abort();
-    else this.#step({ type: "watch", watchId, payload, caller });
+    else this.#step({ type: "watch", watchId, payload, name, caller });
     const answers = reader.answers[Symbol.asyncIterator]();
     const next = async (): Promise<IteratorResult<unknown>> => {
       const answer = answers.next();

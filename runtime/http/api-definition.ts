@@ -1,4 +1,5 @@
 import type { Message, ServiceDefinition, ServiceFamily } from "../service/definition.ts";
+import type { JsonView, VersionedValue } from "../wire/json/versions.ts";
 
 /** Describes the HTTP API of a service as data. `hawser generate` writes it as `api` in `http.ts`. */
 export interface ApiDefinition {
@@ -11,6 +12,17 @@ export interface ApiDefinition {
   readonly listFields?: Readonly<Record<string, readonly ListField[]>>;
   /** The document in OpenAPI 3.1, as JSON. */
   readonly openApi: string;
+  /** What is different in each version of the schema. Code from older generators has none. */
+  readonly versions?: Readonly<Record<number, ApiVersion>>;
+  /** The changes between versions that go wrong for callers who name no version, in plain words. */
+  readonly unversionedRisks?: readonly string[];
+}
+
+export interface ApiVersion {
+  /** Turns `openApi` into the version's document. It is JSON: a list of paths, each with its new value, or with none to delete it. */
+  readonly openApiPatch: string;
+  readonly textFields?: ApiDefinition["textFields"];
+  readonly listFields?: Readonly<Record<string, readonly ListField[]>>;
 }
 
 /** A field of a query that is a list. */
@@ -25,12 +37,18 @@ export interface ListField {
 /** Writes and reads the JSON of one family's messages. */
 export interface FamilyJson {
   toJson(message: never): string;
+  /** @internal */
+  toJson(message: never, options: { readonly view: JsonView | undefined }): string;
   fromJsonValue(
     json: unknown,
     options: {
       readonly type: string | undefined;
       /** @internal */
       readonly missingAsNull?: boolean;
+      /** @internal */
+      readonly version?: number | undefined;
+      /** @internal */
+      readonly versioned?: VersionedValue[] | undefined;
     },
   ): Message;
 }

@@ -17,7 +17,6 @@ import type { WorkRoutes } from "./work-routes.ts";
 /** The parts that answer single requests. */
 export interface BatchParts {
   readonly flows: readonly FlowDefinition[];
-  readonly messages: Messages;
   readonly version: VersionInForce;
   readonly allowances: Allowances;
   readonly observer: RequestObserver;
@@ -31,6 +30,7 @@ export interface Batch {
   readonly body: Body;
   readonly caller: Caller;
   readonly request: ObservedRequest;
+  readonly messages: Messages;
 }
 
 /** An item that has been read. */
@@ -57,7 +57,8 @@ export class Batches {
   }
 
   async commands(batch: Batch): Promise<Reply> {
-    const { messages, version, commands } = this.#parts;
+    const { version, commands } = this.#parts;
+    const { messages } = batch;
     const items = itemsOf(batch.body, "commands");
     // No item waits for anything on its way to the session, so the commands keep their order.
     const inForce = version.known ?? (await version.learn());
@@ -69,7 +70,7 @@ export class Batches {
       const answer = async (caller: Caller) => {
         try {
           const sent = messages.read(content, "command", [flow.ask], inForce);
-          return await commands.answer({ flow, sent, key }, caller, content.format);
+          return await commands.answer({ flow, sent, key, messages }, caller, content.format);
         } catch (error) {
           // A second try would come after the later commands of the batch.
           throw (await version.explains(error, caller, inForce)) ? versionChanged() : error;
@@ -90,7 +91,7 @@ export class Batches {
     const [done, failed] = [`/work/${flow.ask}/{workId}/{attempt}/done`, `/work/${flow.ask}/{workId}/{attempt}/failed`];
     return this.#answer(batch, itemsOf(batch.body, "reports"), (json) => {
       const { attempt, report } = reportItemOf(json);
-      const answer = (caller: Caller) => this.#parts.work.report(flow, attempt, report, caller);
+      const answer = (caller: Caller) => this.#parts.work.report(flow, attempt, report, caller, batch.messages);
       return { route: "result" in report ? done : failed, answer };
     });
   }

@@ -15,36 +15,39 @@ export interface Command {
   readonly flow: FlowDefinition;
   readonly sent: Sent;
   readonly key: string | undefined;
+  /** Those of the caller's version. */
+  readonly messages: Messages;
 }
 
 /** Passes commands on to the cluster, in the order of the calls of `answer`. */
 export class Commands {
   readonly #link: ClusterLink;
-  readonly #messages: Messages;
   readonly #allowances: Allowances;
   readonly #sortsMaps: boolean;
   readonly #late = new LateCommands();
 
-  constructor(link: ClusterLink, messages: Messages, allowances: Allowances, sortsMaps: boolean) {
+  constructor(link: ClusterLink, allowances: Allowances, sortsMaps: boolean) {
     this.#sortsMaps = sortsMaps;
     this.#link = link;
-    this.#messages = messages;
     this.#allowances = allowances;
   }
 
-  async answer({ flow, sent, key }: Command, caller: Caller, format: Format): Promise<Reply> {
+  async answer(command: Command, caller: Caller, format: Format): Promise<Reply> {
+    const { flow, sent, key, messages } = command;
     if (key !== undefined) this.#late.check(key);
     let submitted: Submitted;
     try {
-      submitted = await this.#allowances.counted(sent.frame, caller, () => this.#submit(sent, key, caller));
+      submitted = await this.#allowances.counted(sent.frame, caller, () => this.#submit(command, caller));
     } catch (error) {
       // The cluster knows better than this member which version is in force.
       const version = isRequestError(error) && sent.format === "json" ? versionInRefusal(error.message) : undefined;
-      if (version === undefined) throw error;
-      const older = { ...sent, frame: this.#messages.commandUpTo(sent.frame, version) };
-      submitted = await this.#allowances.counted(older.frame, caller, () => this.#submit(older, key, caller));
+      if (version === undefined) throw messages.explained(error);
+      const older = { ...sent, frame: messages.commandUpTo(sent.frame, version) };
+      submitted = await this.#allowances.counted(older.frame, caller, () =>
+        this.#submit({ ...command, sent: older }, caller),
+      );
     }
-    return this.#messages.answer(submitted.result, flow, format, submitted.isRepeated ? REPLAYED : undefined);
+    return messages.answer(submitted.result, flow, format, submitted.isRepeated ? REPLAYED : undefined);
   }
 
   stop(): void {
@@ -55,14 +58,14 @@ export class Commands {
    * A leader of an earlier release, or with a state machine that is no `service()`, compares only the bytes of two commands. So
    * all frames that say the same are tried before the key counts as misused.
    */
-  async #submit(sent: Sent, key: string | undefined, caller: Caller): Promise<Submitted> {
+  async #submit({ sent, key, messages }: Command, caller: Caller): Promise<Submitted> {
     const gateway = this.#link.connected ?? (await this.#link.gateway());
-    const first = key === undefined || !this.#sortsMaps ? sent.frame : this.#messages.frameForKey(sent);
+    const first = key === undefined || !this.#sortsMaps ? sent.frame : messages.frameForKey(sent);
     try {
       return await this.#once(gateway, first, key, caller);
     } catch (misuse) {
       if (!isMisuse(misuse)) throw misuse;
-      for (const frame of this.#messages.otherFramesForKey(sent, first)) {
+      for (const frame of messages.otherFramesForKey(sent, first)) {
         try {
           return await this.#once(gateway, frame, key, caller);
         } catch (error) {

@@ -38,6 +38,11 @@ export interface HttpApiOptions {
   /** The path below which the routes are: `/api`. Default: none. */
   readonly basePath?: string | undefined;
   /**
+   * The version of the schema for JSON callers whose path names none. Set it to the version that they were written for. Default: each
+   * call gets a version that holds its fields, if possible the one in force.
+   */
+  readonly jsonVersion?: number | undefined;
+  /**
    * The greatest rate of one caller's requests. Ten seconds' worth of them may come at once. `Infinity` removes the limit.
    * Default: 10,000.
    */
@@ -75,10 +80,11 @@ export function checkLegacy(names: readonly string[] = []): readonly LegacyBehav
 
 /** The options, with every default filled in. */
 export type CheckedHttpApiOptions = {
-  readonly [Key in Exclude<keyof HttpApiOptions, "requestLogger" | "legacy" | "nameOption">]: Key extends "user"
-    ? FindUser | undefined
-    : NonNullable<HttpApiOptions[Key]>;
-} & Pick<HttpApiOptions, "requestLogger"> & {
+  readonly [Key in Exclude<
+    keyof HttpApiOptions,
+    "requestLogger" | "jsonVersion" | "legacy" | "nameOption"
+  >]: Key extends "user" ? FindUser | undefined : NonNullable<HttpApiOptions[Key]>;
+} & Pick<HttpApiOptions, "requestLogger" | "jsonVersion"> & {
     /** @internal */
     readonly legacy: readonly LegacyBehaviour[];
     /** @internal */
@@ -100,6 +106,13 @@ export function checkHttpApiOptions(options: HttpApiOptions): CheckedHttpApiOpti
   if (typeof requestsPerSecond !== "number" || !(requestsPerSecond > 0)) {
     throw wrongOption("requestsPerSecond", `is ${describe(requestsPerSecond)}, it must be a number above 0`);
   }
+  const { jsonVersion } = options;
+  if (jsonVersion !== undefined && api.versions === undefined)
+    throw wrongOption("jsonVersion", "needs newer generated code: run hawser generate");
+  if (jsonVersion !== undefined && !api.definition.versions.includes(jsonVersion)) {
+    const versions = api.definition.versions.join(", ");
+    throw wrongOption("jsonVersion", `is ${describe(jsonVersion)}, it must be a version of the schema: ${versions}`);
+  }
   const access = { ...checkAdmissionRules(options), insecure: flag("insecure", options.insecure) };
   if (workers.length > 0 && access.user === undefined) {
     throw wrongOption("workers", (name, the) => `${name} has names of users, but there are no users (${the("user")})`);
@@ -111,6 +124,7 @@ export function checkHttpApiOptions(options: HttpApiOptions): CheckedHttpApiOpti
   return {
     server,
     api,
+    jsonVersion,
     requestLogger,
     legacy,
     nameOption: options.nameOption,
@@ -129,6 +143,7 @@ const KEYS: readonly (keyof HttpApiOptions)[] = [
   "origins",
   "proxies",
   "basePath",
+  "jsonVersion",
   "requestsPerSecond",
   "requestLogger",
   "insecure",

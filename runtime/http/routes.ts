@@ -1,6 +1,6 @@
 import { requestPath } from "../network/request-path.ts";
 import type { FlowDefinition } from "../service/definition.ts";
-import { Problem } from "./problem.ts";
+import { Problem, tooNew, tooOld } from "./problem.ts";
 
 /** One try of a worker at a job. */
 export interface Attempt {
@@ -21,9 +21,12 @@ export type Route =
 export class Routes {
   readonly #basePath: string;
   readonly #flows: readonly FlowDefinition[];
+  readonly #versions: readonly number[];
   readonly #fixed = new Map<string, Route>([["/openapi.json", { type: "openApi" }]]);
 
-  constructor(flows: readonly FlowDefinition[], basePath: string, hasBatches: boolean) {
+  /** `versions`: those that a path may name. */
+  constructor(flows: readonly FlowDefinition[], basePath: string, hasBatches: boolean, versions: readonly number[]) {
+    this.#versions = versions;
     this.#basePath = basePath;
     this.#flows = flows;
     for (const flow of flows) {
@@ -40,6 +43,19 @@ export class Routes {
   /** Whether a target belongs to the API, even if no flow has its name. */
   owns(target: string): boolean {
     return /^\/(?:(?:commands|queries|watch|work)\/|openapi\.json$)/.test(this.#pathOf(target));
+  }
+
+  /** The version of the schema that a target names. Throws a `Problem` if this code lacks it. */
+  versionOf(target: string): number | undefined {
+    const [, inFolder, inFile] = VERSION.exec(this.#wholePathOf(target)) ?? [];
+    if ((inFolder ?? inFile) === undefined) return undefined;
+    const version = Number(inFolder ?? inFile);
+    if (this.#versions.length === 0)
+      throw new Problem(404, "ERR_NO_ROUTE", "paths with a version need newer generated code");
+    if (this.#versions.includes(version)) return version;
+    const served = `this server has ${this.#versions.join(", ")}`;
+    if (version < (this.#versions.at(-1) ?? 1)) throw tooOld(`version ${version} is retired; ${served}`);
+    throw tooNew(`version ${version} is not deployed; ${served}`);
   }
 
   /** Throws a `Problem` if there is no such route, or if it takes another method. */
@@ -62,7 +78,12 @@ export class Routes {
     return this.#aboutAttempt(path) && path.replace(/\/\d+\/\d+\//, "/{workId}/{attempt}/");
   }
 
+  /** Without the version. */
   #pathOf(target: string): string {
+    return this.#wholePathOf(target).replace(VERSION, "");
+  }
+
+  #wholePathOf(target: string): string {
     const path = requestPath(target.startsWith("/") ? target : target.replace(wholeUrl, ""));
     return path.startsWith(this.#basePath) ? path.slice(this.#basePath.length) : "";
   }
@@ -87,6 +108,10 @@ export class Routes {
 
 /** The beginning of a target that is a whole URL, with its host. */
 export const wholeUrl: RegExp = /^https?:\/\/([^/?]*)/i;
+
+/** The version in `/commands/v2/Put` and in `/openapi.v2.json`. Names of messages begin with a capital, so none looks like it. */
+const VERSION =
+  /(?<=^\/(?:commands|queries|watch|work))\/v([1-9]\d{0,9})(?=\/)|(?<=^\/openapi)\.v([1-9]\d{0,9})(?=\.json$)/;
 
 const METHODS: Readonly<Partial<Record<Route["type"], readonly string[]>>> = {
   openApi: ["GET", "HEAD"],

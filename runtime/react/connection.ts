@@ -23,6 +23,8 @@ export interface ConnectionState<Codec extends ClientCodec = BytesCodec> {
   readonly status: ConnectionStatus;
   /** Why the connection has failed, or why it is still `connecting` after `connectTimeoutMs`. */
   readonly error: Error | undefined;
+  /** Is true while the service runs a newer version of its schema than this page, so that a reload should bring a newer page. */
+  readonly isOutdated?: boolean | undefined;
   /** Connects again with the newest token, and repeats the watches that have failed. Calls that wait go on. */
   readonly reconnect: () => void;
 }
@@ -77,7 +79,7 @@ export class Connection {
     this.#run = undefined;
     this.watches.reset();
     void this.state.client?.close();
-    this.#show(this.initial);
+    this.#show({ ...this.initial, isOutdated: undefined });
   }
 
   #reconnect(): void {
@@ -116,11 +118,14 @@ export class Connection {
     };
     const transport = droppable(webSocket({ token }));
     this.#transport = transport;
+    const onOutdated = (isOutdated: boolean): void => {
+      if (!signal.aborted) this.#show({ isOutdated });
+    };
     for (;;) {
       // A page without https or storage has no session of its tab. It begins a new session at each load.
       const tab = await tabSession(name).catch(() => ({}));
       try {
-        return await connect({ ...this.#options, ...tab, transport, renewSession: true, signal });
+        return await connect({ ...this.#options, ...tab, transport, renewSession: true, onOutdated, signal });
       } catch (error) {
         if (signal.aborted || !isSessionError(error) || error.code !== "ERR_CONNECT_TIMEOUT") throw error;
         this.#show({ error });

@@ -24,7 +24,7 @@ export type OptionsFromSettings =
 /** Options of `runService`: what belongs to the program, and not to the place where it runs. */
 export interface RunOptions
   extends Omit<ServerOptions, OptionsFromSettings>,
-    Pick<HttpApiOptions, "basePath" | "requestsPerSecond"> {
+    Pick<HttpApiOptions, "basePath" | "requestsPerSecond" | "jsonVersion"> {
   /** The export `api` of the generated `http.ts`, to serve the service as an HTTP API. */
   readonly api?: HttpApiOptions["api"] | undefined;
   /** Whether pages and programs can connect by WebSocket, at `/hawser` of the HTTP address. */

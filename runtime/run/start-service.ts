@@ -3,6 +3,7 @@ import { type AdminEndpoint, startAdminEndpoint } from "../admin/endpoint.ts";
 import type { AdminOptions } from "../admin/options.ts";
 import { Probes } from "../admin/probes.ts";
 import { versionsOf } from "../protocol/replicated/machine-versions.ts";
+import { migratorOf } from "../protocol/replicated/migrator.ts";
 import type { ContinuousBackupOptions } from "../server/archive/options.ts";
 import type { ServerOptions } from "../server/options.ts";
 import { createServer, type Server } from "../server/server.ts";
@@ -80,7 +81,8 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
     const delayMs = shutdownDelayOf(settings);
     const membership = await membershipOf(settings, credentials.certificates);
     const web = await WebFront.listen(options, settings, credentials, log);
-    const { api, basePath, requestsPerSecond, webSocket, user, devClaims, onRequest, ...own } = options;
+    const { api, basePath, requestsPerSecond, jsonVersion, webSocket, user, devClaims, onRequest, ...own } = options;
+    if (isDev) migratorOf(options.stateMachine)?.callVersions.announceLayouts();
     let server: Server;
     let probes: Probes;
     let admin: AdminEndpoint | undefined;

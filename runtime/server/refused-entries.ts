@@ -58,9 +58,11 @@ export function refusingEntries(stateMachine: StateMachine, indexes: readonly nu
 function servicePartsOf(machine: StateMachine): object {
   const migrator = migratorOf(machine);
   if (migrator === undefined) return {};
-  const parts = ["definition", "schemaVersionOf", "tableMemory", "tableSizes", "reworded"].map((name) => {
-    const part: unknown = Reflect.get(machine, name);
-    return [name, typeof part === "function" ? part.bind(machine) : part];
-  });
+  const parts = ["definition", "schemaVersionOf", "tableMemory", "tableSizes", "reworded", "isVersionedField"].map(
+    (name) => {
+      const part: unknown = Reflect.get(machine, name);
+      return [name, typeof part === "function" ? part.bind(machine) : part];
+    },
+  );
   return { ...Object.fromEntries(parts), [MIGRATOR]: migrator };
 }

@@ -15,14 +15,15 @@ export interface Reading {
  * getters. They are the object's own, so that a spread copies them. All contexts share the two functions, because V8 makes a slow
  * dictionary of a literal with getters.
  */
-export function readingContext(tables: Context["tables"], reading: Reading): ReadingContext {
-  const own = { tables, [READING]: reading };
+export function readingContext(tables: Context["tables"], callVersion: number, reading: Reading): ReadingContext {
+  const own = { tables, callVersion, [READING]: reading };
   Object.defineProperty(own, "caller", CALLER);
   return Object.defineProperty(own, "session", SESSION) as typeof own & ReadingContext;
 }
 
 export interface ReadingContext {
   readonly tables: Context["tables"];
+  readonly callVersion: number;
   readonly caller: unknown;
   readonly session: SessionInfo;
 }

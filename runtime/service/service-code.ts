@@ -8,6 +8,7 @@ import type {
   QueryHandlers,
   ServiceContext,
   TimerHandlers,
+  WithCallVersion,
   WorkHandlers,
 } from "./handlers.ts";
 import type { ServiceGuard } from "./service-guard.ts";
@@ -18,13 +19,13 @@ export type AnyTypes = ServiceTypes & { readonly systemTables: true };
 
 export type Context = ServiceContext<AnyTypes>;
 
-export type AnyJobHandler = WorkHandlers<AnyTypes>[string];
+export type AnyJobHandler = WorkHandlers<AnyTypes, WithCallVersion>[string];
 
 export interface AnyHandlers extends EventHandlers<AnyTypes> {
-  readonly commands?: CommandHandlers<AnyTypes>;
-  readonly queries?: QueryHandlers<AnyTypes>;
+  readonly commands?: CommandHandlers<AnyTypes, WithCallVersion>;
+  readonly queries?: QueryHandlers<AnyTypes, WithCallVersion>;
   readonly timers?: TimerHandlers<AnyTypes>;
-  readonly work?: WorkHandlers<AnyTypes>;
+  readonly work?: WorkHandlers<AnyTypes, WithCallVersion>;
   readonly changed?: ChangeHandlers<AnyTypes>;
   readonly migrations?: Migrations<AnyTypes>;
 }

@@ -1,6 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { ownError } from "../protocol/shared/own-errors.ts";
+import { WireError } from "../wire/wire-error.ts";
 import type { FamilyCodec, FlowDefinition, Message, ServiceDefinition, ServiceFamily } from "./definition.ts";
+import { withSubstitutes } from "./substitutes.ts";
 
 /** Reads and writes the messages of a service, and checks them against its flows. */
 export class ServiceMessages {
@@ -40,14 +42,30 @@ export class ServiceMessages {
   /** An answer that does not fit the schema is a bug of its handler, unless only the caller's version lacks a place for it. */
   encodeAnswer(family: ServiceFamily, answer: Message, version: number): Uint8Array {
     try {
-      return this.codec(family).encode(answer, version);
+      return this.#encode(family, answer, version);
     } catch (cause) {
       if (Reflect.get(Object(cause), "code") === "ERR_WIRE_NOT_IN_VERSION" || !(cause instanceof Error)) throw cause;
+      const fitsNewer = (other: number) => other > version && attempt(() => this.#encode(family, answer, other));
+      // A limit may have grown since the caller's version.
+      if (this.#definition.hasGrown && this.#definition.versions.some(fitsNewer))
+        throw tooNew(cause as WireError, version);
       throw ownError(
         new TypeError(cause.message, { cause }),
         `the answer does not fit the schema at ${Reflect.get(cause, "path")}`,
       );
     }
+  }
+
+  /** Whether a refusal with this text says that an answer has no place in the caller's version. */
+  saysAnswerTooNew(text: string): boolean {
+    const [, type = ""] = /^(\w+)\b.*, version \d+ has no place for it$/s.exec(text) ?? [];
+    return this.#definition.flows.some(({ kind, ask }) => kind !== "work" && this.belongsTo({ type: ask }, type));
+  }
+
+  #encode(family: ServiceFamily, message: Message, version: number): Uint8Array {
+    const isAnswer = family === "result" || family === "queryResult";
+    const shown = isAnswer ? withSubstitutes(this.#definition, family, message, version) : message;
+    return this.codec(family).encode(shown, version);
   }
 
   /** `undefined` if the frame cannot be read. */
@@ -64,11 +82,11 @@ export class ServiceMessages {
     return other && saysAll(codec, other, given) ? other : undefined;
   }
 
-  /** The frame, or for a newer one its message in this version, which may drop ignorable fields. */
+  /** The frame, or for a newer one its message in this version, which may drop ignorable fields and substitute values. */
   atMost(family: ServiceFamily, frame: Uint8Array, version: number): Uint8Array | undefined {
     const given = this.tryDecode(family, frame);
     if (given === undefined || given.version <= version) return given && frame;
-    return attempt(() => this.codec(family).encode(given.message, version));
+    return attempt(() => this.#encode(family, given.message, version));
   }
 
   /** The message in this version if that can say all of it, and otherwise in no newer one, if that is possible. */
@@ -135,6 +153,10 @@ export class ServiceMessages {
   answers(ask: Message, type: string): boolean {
     return this.#flows.get(ask.type)?.answers.includes(type) === true;
   }
+}
+
+function tooNew({ path, offset, problem }: WireError, version: number): WireError {
+  return new WireError("ERR_WIRE_NOT_IN_VERSION", path, offset, `${problem}, version ${version} has no place for it`);
 }
 
 /** The version that is in force according to a refusal of `decodeLogged`; `undefined` for any other text. */

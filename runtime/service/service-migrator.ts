@@ -10,6 +10,7 @@ import type {
 } from "../protocol/replicated/migrator.ts";
 import type { ApplyContext } from "../protocol/replicated/state-machine.ts";
 import type { Inspection, ScheduledState, SystemPort } from "../protocol/replicated/system-port.ts";
+import { ServiceCallVersions } from "./call-versions.ts";
 import { Database } from "./database.ts";
 import { existsIn, type FamilyCodec } from "./definition.ts";
 import { Findings } from "./findings.ts";
@@ -40,6 +41,7 @@ export interface PresentState {
 export class ServiceMigrator implements Migrator {
   readonly system: SystemPort | undefined;
   readonly guard: Migrator["guard"];
+  readonly callVersions: Migrator["callVersions"];
   readonly #code: ServiceCode;
   readonly #messages: ServiceMessages;
   readonly #present: PresentState;
@@ -48,6 +50,7 @@ export class ServiceMigrator implements Migrator {
     const { code, system } = present.calls;
     this.#code = code;
     this.guard = code.guard;
+    this.callVersions = new ServiceCallVersions(code);
     this.#messages = code.messages;
     this.#present = present;
     this.system = system && new ServiceSystem(() => present.calls);

@@ -230,6 +230,8 @@ function formatEffect(effect: ClientEffect): string {
   switch (effect.type) {
     case "dial":
       return `dial ${effect.member.memberId}`;
+    case "outdated":
+      return effect.isOutdated ? "outdated" : "no longer outdated";
     case "hangUp":
       return "hang up";
     case "send":

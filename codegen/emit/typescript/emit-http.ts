@@ -1,14 +1,18 @@
+import { isDeepStrictEqual } from "node:util";
 import { commentText } from "../../model/documentation.ts";
 import type { Model } from "../../model/model.ts";
-import { answeringFamilies, familyNamed, serviceOf } from "../../model/service-model.ts";
+import { answeringFamilies, callsOf, familyNamed, serviceOf } from "../../model/service-model.ts";
 import { openApiDocument } from "../../openapi/document.ts";
 import { MessageSchemas } from "../../openapi/message-schemas.ts";
+import { unversionedRisks } from "../../openapi/unversioned-risks.ts";
 import { type UrlField, urlFieldsOf } from "../../openapi/url-parameters.ts";
+import { modelOfVersion, openApiOfVersion, patchBetween } from "../../openapi/versions.ts";
+import type { SchemaDocument } from "../../schema/document.ts";
 import type { GeneratedFile, GenerateOptions } from "../generated-file.ts";
 import { printSourceFile } from "./source-file.ts";
 
 /** Emits `http.ts` for a schema that describes a service: the `api` for `runService` and `httpApi`. */
-export function emitHttp(model: Model, options: GenerateOptions): readonly GeneratedFile[] {
+export function emitHttp(model: Model, options: GenerateOptions, schema: SchemaDocument): readonly GeneratedFile[] {
   const calls = serviceOf(model) ?? [];
   if (calls.length === 0) return [];
   const families = [...new Set(calls.flatMap(({ kind }) => [kind, answeringFamilies[kind]]))];
@@ -16,16 +20,18 @@ export function emitHttp(model: Model, options: GenerateOptions): readonly Gener
     const typeName = familyNamed(model, name)?.typeName ?? "";
     return { name, value: `json.${typeName.charAt(0).toLowerCase()}${typeName.slice(1)}Json` };
   });
-  const schemas = new MessageSchemas(model, calls);
-  const queries = calls
-    .filter(({ kind }) => kind === "query")
-    .map(({ ask }) => ({ name: ask.name, fields: urlFieldsOf(schemas, ask) }));
-  const byQuery = (of: (fields: readonly UrlField[]) => unknown) =>
-    queries.map(({ name, fields }) => `    ${name}: ${JSON.stringify(of(fields))},`);
-  const textFields = byQuery((fields) => fields.filter(({ isText, list }) => isText && !list).map(({ name }) => name));
-  const listFields = byQuery((fields) =>
-    fields.filter(({ list }) => list).map(({ name, isText, isRequired }) => ({ name, hasTexts: isText, isRequired })),
-  );
+  const usual = urlFields(model);
+  const openApi = JSON.stringify(openApiDocument(model, calls));
+  const versions = model.versions.map(({ number }) => {
+    const own = modelOfVersion(model, schema, number);
+    const patch = patchBetween(JSON.parse(openApi), openApiOfVersion(own));
+    const other = Object.entries(urlFields(own)).filter(
+      ([key, fields]) => !isDeepStrictEqual(fields, Reflect.get(usual, key)),
+    );
+    return `    ${number}: ${JSON.stringify({ openApiPatch: JSON.stringify(patch), ...Object.fromEntries(other) })},`;
+  });
+  const byQuery = (fields: object) =>
+    Object.entries(fields).map(([name, own]) => `    ${name}: ${JSON.stringify(own)},`);
   const statements = [
     `import * as json from "./json${options.importExtension}";`,
     `import { definition } from "./service${options.importExtension}";`,
@@ -39,19 +45,43 @@ export function emitHttp(model: Model, options: GenerateOptions): readonly Gener
     "  readonly textFields: Readonly<Record<string, readonly string[]>>;",
     "  readonly listFields: Readonly<Record<string, readonly { name: string; hasTexts: boolean; isRequired: boolean }[]>>;",
     "  readonly openApi: string;",
+    "  readonly versions?: Readonly<",
+    '    Record<number, { openApiPatch: string } & Partial<Pick<typeof api, "textFields" | "listFields">>>',
+    "  >;",
+    "  readonly unversionedRisks?: readonly string[];",
     "} = {",
     "  definition,",
     "  json: {",
     ...codecs.map(({ name, value }) => `    ${name}: ${value},`),
     "  },",
     "  textFields: {",
-    ...textFields,
+    ...byQuery(usual.textFields),
     "  },",
     "  listFields: {",
-    ...listFields,
+    ...byQuery(usual.listFields),
     "  },",
-    `  openApi: ${JSON.stringify(JSON.stringify(openApiDocument(model, calls)))},`,
+    `  openApi: ${JSON.stringify(openApi)},`,
+    "  versions: {",
+    ...versions,
+    "  },",
+    `  unversionedRisks: ${JSON.stringify(unversionedRisks(model, calls))},`,
     "};",
   ];
   return [{ name: "http.ts", text: printSourceFile(statements, options) }];
+}
+
+/** For each query, the fields whose values a URL writes in a special way. */
+function urlFields(model: Model): { readonly textFields: object; readonly listFields: object } {
+  const calls = callsOf(model);
+  const schemas = new MessageSchemas(model, calls);
+  const byQuery = (of: (fields: readonly UrlField[]) => unknown) =>
+    Object.fromEntries(
+      calls.filter(({ kind }) => kind === "query").map(({ ask }) => [ask.name, of(urlFieldsOf(schemas, ask))]),
+    );
+  return {
+    textFields: byQuery((fields) => fields.filter(({ isText, list }) => isText && !list).map(({ name }) => name)),
+    listFields: byQuery((fields) =>
+      fields.filter(({ list }) => list).map(({ name, isText, isRequired }) => ({ name, hasTexts: isText, isRequired })),
+    ),
+  };
 }

@@ -1,8 +1,9 @@
 import { commentText } from "../../model/documentation.ts";
 import type { Family, Model } from "../../model/model.ts";
 import { camelCase } from "../../model/naming.ts";
-import { answeringFamilies, type Call, callsOf } from "../../model/service-model.ts";
+import { answeringFamilies, type Call, callsOf, serviceOf } from "../../model/service-model.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
+import { layoutDigests } from "./service/changed-in.ts";
 
 /**
  * Codecs as objects, for `connect` of hawser/client and `typed` of hawser/server: `commandMessageCodec` for each
@@ -22,18 +23,18 @@ export function payloadCodecs(model: Model): readonly string[] {
     ),
   );
   const calls = callsOf(model);
+  const newest = model.versions.at(-1)?.number;
   const sessions = sides.flatMap(({ name, doc, parts }) => {
     const members = model.all.families.flatMap((family) => {
       const part = parts[family.name];
       if (part === undefined) return [];
-      const isOfWorker = name === "clientCodec" && family.name === "work" && hasVersion;
-      return [
-        isOfWorker
-          ? workMember(family, model)
-          : partMember(family, part, hasVersion, name === "clientCodec" ? calls : []),
-      ];
+      if (name === "serverCodec") return [partMember(family, part, hasVersion)];
+      const extras = [...versionMembers(family, model), ...workMembers(family, model)];
+      return [partMember(family, part, hasVersion, extras, answerTypes(family, calls))];
     });
-    return members.length === 0 ? [] : [declaration(name, doc, members, hasVersion)];
+    return members.length === 0
+      ? []
+      : [declaration(name, doc, members, hasVersion, name === "clientCodec" ? newest : undefined)];
   });
   return [...families, ...sessions];
 }
@@ -62,32 +63,72 @@ function decodeMember({ typeName }: Family, hasVersion: boolean): CodecMember {
   return { name: "decode", type: `(frame: Uint8Array) => ${typeName}`, value };
 }
 
-/** A member that is a codec itself. */
-function partMember(family: Family, part: Part, hasVersion: boolean, calls: readonly Call[]): CodecMember {
+/** A member that is a codec itself. `extras` are optional in its type, because programs may write such objects themselves. */
+function partMember(
+  family: Family,
+  part: Part,
+  hasVersion: boolean,
+  extras: readonly CodecMember[] = [],
+  answers: readonly string[] = [],
+): CodecMember {
   if (part === "both") {
     const name = codecName(family);
     const type = hasVersion ? `ReturnType<typeof ${name}>` : `typeof ${name}`;
     return { name: family.name, type, value: hasVersion ? `${name}(version)` : name };
   }
-  const { name, type, value } = (part === "encode" ? encodeMember : decodeMember)(family, hasVersion);
-  const answers = answerTypes(family, calls);
-  const objectType =
-    answers.length === 0
-      ? `{ readonly ${name}: ${type} }`
-      : `{\n${indented([`readonly ${name}: ${type};`, ...answers], "    ")}\n  }`;
-  return { name: family.name, type: objectType, value: `{ ${name}: ${value} }` };
+  const main = (part === "encode" ? encodeMember : decodeMember)(family, hasVersion);
+  const types = [
+    `readonly ${main.name}: ${main.type};`,
+    ...extras.map((one) => `readonly ${one.name}?: ${one.type};`),
+    ...answers,
+  ];
+  const values = [main, ...extras].map(({ name, value }) => (name === value ? name : `${name}: ${value}`));
+  return {
+    name: family.name,
+    type: types.length === 1 ? `{ readonly ${main.name}: ${main.type} }` : `{\n${indented(types, "    ")}\n  }`,
+    value:
+      values.length === 1
+        ? `{ ${values[0]} }`
+        : `{\n${indented(
+            values.map((one) => `${one},`),
+            "      ",
+          )}\n    }`,
+  };
+}
+
+/** What lets the client of a service meet a server with another version of the schema, or with another state of a draft. */
+function versionMembers({ name, typeName }: Family, model: Model): readonly CodecMember[] {
+  const isCall = name === "command" || name === "query";
+  if (serviceOf(model) === undefined || !(isCall || name === "work" || name === "serverRequest")) return [];
+  const hasVersion = isVersioned(model);
+  // The newest version keeps its digests when it is frozen, so that freezing changes no code.
+  const changing = model.versions.filter((version) => version.isDraft || version === model.versions.at(-1));
+  const layouts = changing.map((version) => {
+    const digests = Object.entries(layoutDigests(model, version, name)).map((entry) => entry.join(": "));
+    return `${model.versions.length > 1 ? `version === ${version.number} ? ` : ""}{ ${digests.join(", ")} }`;
+  });
+  const reword = {
+    name: "reword",
+    type: "(frame: Uint8Array, version: number) => Uint8Array",
+    value: `(frame, other) => encode${typeName}(decode${typeName}(frame).message, other as ProtocolVersion)`,
+  };
+  return [
+    { name: "version", type: "number", value: hasVersion ? "version" : "1" },
+    {
+      name: "layouts",
+      type: "Readonly<Record<string, number>>",
+      value: [...layouts, ...(model.versions.length > 1 ? ["{}"] : [])].join(" : "),
+    },
+    ...(isCall && model.versions.length > 1 ? [reword] : []),
+  ];
 }
 
 /** A worker names the versions that it reads, so that the leader writes its jobs in one of them. */
-function workMember(family: Family, model: Model): CodecMember {
-  const { name, type, value } = decodeMember(family, true);
+function workMembers(family: Family, model: Model): readonly CodecMember[] {
+  if (family.name !== "work" || !isVersioned(model)) return [];
   const reword = rewordMember(family, model);
-  const versions = model.versions.map(({ number }) => number).join(", ");
-  return {
-    name: family.name,
-    type: `{ readonly ${name}: ${type}; readonly versions?: readonly number[]${reword ? `; readonly ${reword.name}?: ${reword.type}` : ""} }`,
-    value: `{ ${name}: ${value}, versions: [${versions}]${reword ? `, ${reword.name}: ${reword.value}` : ""} }`,
-  };
+  const value = `[${model.versions.map(({ number }) => number).join(", ")}]`;
+  return [{ name: "versions", type: "readonly number[]", value }, ...(reword === undefined ? [] : [reword])];
 }
 
 /** Lets a worker answer in the version of its job, which a server with older code reads. One version leaves no choice. */
@@ -104,7 +145,7 @@ function rewordMember(work: Family, { versions, all }: Model): CodecMember | und
   return {
     name: "answerInVersionOf",
     type: "(piece: Uint8Array, result: Uint8Array) => { readonly frame: Uint8Array; readonly readBack: Uint8Array } | undefined",
-    value: `(piece, result) => {\n${indented(lines, "      ")}\n    }`,
+    value: `(piece, result) => {\n${indented(lines, "        ")}\n      }`,
   };
 }
 
@@ -120,15 +161,24 @@ function answerTypes(family: Family, calls: readonly Call[]): readonly string[] 
 }
 
 /** Declares a constant. If frames carry their version, declares a function whose argument is the version to write. */
-function declaration(name: string, doc: string, members: readonly CodecMember[], hasVersion: boolean): string {
+function declaration(
+  name: string,
+  doc: string,
+  members: readonly CodecMember[],
+  hasVersion: boolean,
+  usual?: number,
+): string {
   const type = ["{", ...members.map((member) => `  readonly ${member.name}: ${member.type};`), "}"].join("\n");
   const values = members.map((member) => `${member.name}: ${member.value},`);
   if (!hasVersion) {
     return `\n${commentText(doc)}\nexport const ${name}: ${type} = {\n${indented(values, "  ")}\n};`;
   }
-  const docs = commentText(doc, "Writes them in the given version, and reads them in every one.");
+  const docs = commentText(
+    doc,
+    `Writes them in the given version${usual ? ", by default the newest" : ""}, and reads them in every one.`,
+  );
   const body = `  return {\n${indented(values, "    ")}\n  };`;
-  return `\n${docs}\nexport function ${name}(version: ProtocolVersion): ${type} {\n${body}\n}`;
+  return `\n${docs}\nexport function ${name}(version: ProtocolVersion${usual ? ` = ${usual}` : ""}): ${type} {\n${body}\n}`;
 }
 
 function indented(lines: readonly string[], indentation: string): string {

@@ -54,6 +54,8 @@ export class Call {
   trace: TraceContext | undefined = undefined;
   /** The shell sets this before the step. Few calls have it. */
   extras: CallExtras | undefined = undefined;
+  /** The name of the message, if a codec has encoded it. The shell sets it before the step. */
+  name: string | undefined = undefined;
   /** Number of times the call was sent without being refused. While it is 0, no server can have applied the call. */
   inDoubt = 0;
   /** Number of times the call was sent over this connection since the server last refused it. */

@@ -13,13 +13,14 @@ import { limits as sharedLimits } from "../shared/limits.ts";
 import type { AnswerHead, FrameLengths } from "../shared/message-head.ts";
 import { hasServices } from "../shared/versions.ts";
 import { type Call, outcomeOf, ownCallId } from "./call.ts";
-import { refusedError, tooLargeError, tooOldText } from "./call-errors.ts";
+import { tooLargeError, tooOldText } from "./call-errors.ts";
 import type { ClientOutput } from "./client-output.ts";
 import { earliest } from "./client-state.ts";
 import { CommandOrder } from "./command-order.ts";
 import type { ClientSessionLimits } from "./limits.ts";
 import { PendingCalls } from "./pending-calls.ts";
 import { RequestIdReserve } from "./request-id-reserve.ts";
+import type { SchemaFit } from "./schema-fit.ts";
 
 /** Options of `ClientCalls`. All durations are milliseconds. */
 export interface ClientCallsOptions {
@@ -38,6 +39,7 @@ export interface ClientCallsOptions {
 export class ClientCalls {
   readonly #options: ClientCallsOptions;
   readonly #output: ClientOutput;
+  readonly #fit: SchemaFit;
   readonly #pending: PendingCalls;
   readonly #order: CommandOrder;
   readonly #reserve: RequestIdReserve;
@@ -52,7 +54,8 @@ export class ClientCalls {
   /** When the youngest of the answered calls was made, in milliseconds since the Unix epoch. */
   #answeredUpTo = Number.NEGATIVE_INFINITY;
 
-  constructor(options: ClientCallsOptions, output: ClientOutput) {
+  constructor(options: ClientCallsOptions, output: ClientOutput, fit: SchemaFit) {
+    this.#fit = fit;
     this.#options = options;
     this.#output = output;
     this.#pending = new PendingCalls(options.firstRequestId, options.limits);
@@ -135,9 +138,15 @@ export class ClientCalls {
       this.#fail(call, "ERR_UNSUPPORTED", tooOldText(feature, version));
       return;
     }
+    const mismatch = this.#fit.mismatch(call.kind, call.name);
+    if (mismatch !== undefined) {
+      this.#fail(call, "ERR_INVALID_REQUEST", mismatch, { cause: "Outdated" });
+      return;
+    }
     if (call.inDoubt > 0) this.#output.tally.resent += 1;
     if (call.trace !== undefined) this.#output.trace(call.requestId, call.trace);
-    this.#output.send(this.#pending.send(call, now, this.#options.resendAfterMs));
+    const payload = this.#fit.payloadOf(call.kind, call.payload);
+    this.#output.send(this.#pending.send(call, now, this.#options.resendAfterMs, payload));
   }
 
   /**
@@ -269,7 +278,10 @@ export class ClientCalls {
         // This refusal is not in the log, so another copy of the command may meet a store that is upgraded.
         const isInDoubt = reason.type === "Unsupported" && call.inDoubt > 1;
         this.#settle(call);
-        this.#output.reject(call, refusedError(call.kind, reason, isInDoubt ? "unknown" : "not-applied"));
+        this.#output.reject(
+          call,
+          this.#fit.refusal(call.kind, call.payload, reason, isInDoubt ? "unknown" : "not-applied"),
+        );
       }
     }
   }

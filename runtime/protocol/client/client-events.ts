@@ -21,6 +21,7 @@ import type { Extension } from "./extension-calls.ts";
 import type { Arrival, GatewayWork } from "./gateway-work.ts";
 import type { ClientSessionLimits } from "./limits.ts";
 import type { SavedSession } from "./request-id-reserve.ts";
+import type { VersionedParts } from "./schema-fit.ts";
 
 /** Options of `ClientSession`. All durations are milliseconds. */
 export interface ClientSessionOptions {
@@ -28,6 +29,7 @@ export interface ClientSessionOptions {
   readonly members: readonly Member[];
   /** The application's capabilities. */
   readonly capabilities: Capabilities;
+  readonly codec?: VersionedParts | undefined;
   /** The newest version of the protocol that this client speaks. */
   readonly protocolVersionMax: ProtocolVersion;
   /**
@@ -110,6 +112,8 @@ export type ClientEvent =
       readonly type: "watch";
       readonly watchId: WatchId;
       readonly payload: Uint8Array;
+      /** The name of the query, if a codec has encoded it. */
+      readonly name?: string | undefined;
       readonly caller?: string | undefined;
     }
   /** The application waits for one answer of a watch. */
@@ -208,6 +212,8 @@ export type ClientEffect =
   /** Tell the handler of a job that its attempt is over. */
   | { readonly type: "stopWork"; readonly request: WorkRequest; readonly error: RequestError | SessionError }
   /** Report a change of the connection or the session. */
+  /** Whether a newer version of the schema than the client's is in force has changed. */
+  | { readonly type: "outdated"; readonly isOutdated: boolean }
   | { readonly type: "report"; readonly status: ClientStatus };
 
 /** Why a watch gets no answers for now. */

@@ -7,6 +7,7 @@ import type {
   MemberId,
   Position,
   ServerMessage,
+  ServiceSchema,
   SessionClosed,
   SessionContinued,
   SessionCreated,
@@ -46,6 +47,7 @@ import type { Arrival, GatewayWork } from "./gateway-work.ts";
 import { LeaderSearch } from "./leader-search.ts";
 import { type ClientSessionLimits, limits } from "./limits.ts";
 import type { SavedSession } from "./request-id-reserve.ts";
+import { SchemaFit } from "./schema-fit.ts";
 import { ServerRequestInbox } from "./server-request-inbox.ts";
 
 /**
@@ -69,6 +71,7 @@ export class ClientSession {
   readonly #options: ClientSessionOptions;
   readonly #limits: ClientSessionLimits;
   readonly #output: ClientOutput;
+  readonly #fit: SchemaFit;
   readonly #calls: ClientCalls;
   readonly #route: ClientRoute;
   readonly #search: LeaderSearch;
@@ -109,10 +112,15 @@ export class ClientSession {
     this.#sessionTimeoutMs = resumed?.sessionTimeoutMs ?? options.sessionTimeoutMs ?? 0;
     this.#handshakes = new ClientHandshakes(options);
     const firstRequestId = resumed?.nextRequestId ?? 1;
-    this.#calls = new ClientCalls({ ...options, firstRequestId, savesSession, limits: this.#limits }, this.#output);
+    this.#fit = new SchemaFit(options.codec);
+    this.#calls = new ClientCalls(
+      { ...options, firstRequestId, savesSession, limits: this.#limits },
+      this.#output,
+      this.#fit,
+    );
     this.#route = new ClientRoute({ ...options, limits: this.#limits }, this.#output);
     this.#search = new LeaderSearch(options, this.#limits, this.#route, this.#output);
-    this.#watches = new ClientWatches(this.#output, this.#limits);
+    this.#watches = new ClientWatches(this.#output, this.#limits, this.#fit);
     this.#work = workMax === undefined ? undefined : new ClientWork(workMax, this.#calls, this.#output, this.#limits);
     const start = (job: Arrival) => this.#output.add({ type: "startWork", ...job, storeId: this.#storeId });
     this.#gatewayWork = options.gatewayWork?.(start);
@@ -416,6 +424,7 @@ export class ClientSession {
         return;
       case "ClusterChanged":
         this.#route.clusterChanged(message);
+        if (message.schema !== undefined) this.#schemaChanged(message.schema);
         return;
       case "SessionClosed":
         this.#closed(message);
@@ -509,6 +518,15 @@ export class ClientSession {
       this.#refuseSession(version, new SessionError("ERR_UNAUTHORIZED", "unknown", OTHER_CALLER));
       return;
     }
+    this.#schemaChanged(answer.schema);
+    const mismatch = this.#fit.mismatchOfIncoming(this.#work === undefined ? {} : this.#options.capabilities);
+    if (mismatch !== undefined) {
+      this.#refuseSession(
+        version,
+        new SessionError("ERR_UNSUPPORTED", continued ? "unknown" : "not-applied", mismatch),
+      );
+      return;
+    }
     // A leader without tenants, as during a rolling deploy, must not make the client forget its own.
     if (this.#identity?.tenant === undefined) this.#identity = identity ?? this.#identity;
     this.#sessionId = sessionId;
@@ -530,6 +548,12 @@ export class ClientSession {
     this.#calls.sendAll(this.#now);
     this.#watches.connected(version);
     this.#save();
+  }
+
+  #schemaChanged(schema: ServiceSchema | undefined): void {
+    const wasOutdated = this.#fit.isOutdated;
+    this.#fit.server = schema;
+    if (this.#fit.isOutdated !== wasOutdated) this.#output.add({ type: "outdated", isOutdated: !wasOutdated });
   }
 
   /** Ends a client that cannot use the session that it has got. The session ends too, because it would collect jobs. */

@@ -1,10 +1,11 @@
 import type { WatchAnswer, WatchError, WatchId } from "../../../generated/protocol/messages.ts";
 import { RequestError, type SessionError } from "../shared/errors.ts";
 import { hasServices } from "../shared/versions.ts";
-import { refusedError, tooLargeError, tooOldText } from "./call-errors.ts";
+import { tooLargeError, tooOldText } from "./call-errors.ts";
 import type { ClientEvent, Staleness } from "./client-events.ts";
 import type { ClientOutput } from "./client-output.ts";
 import type { ClientSessionLimits } from "./limits.ts";
+import type { SchemaFit } from "./schema-fit.ts";
 
 /** An event from the application about a watch. */
 type WatchEvent = ClientEvent & { readonly type: "watch" | "nextAnswer" | "unwatch" };
@@ -12,6 +13,7 @@ type WatchEvent = ClientEvent & { readonly type: "watch" | "nextAnswer" | "unwat
 interface OpenWatch {
   readonly watchId: WatchId;
   readonly payload: Uint8Array;
+  readonly name: string | undefined;
   readonly caller: string | undefined;
   /** The number of answers that the server may still send over this connection. */
   credit: number;
@@ -41,6 +43,7 @@ interface OpenWatch {
 export class ClientWatches {
   readonly #output: ClientOutput;
   readonly #limits: ClientSessionLimits;
+  readonly #fit: SchemaFit;
   readonly #open = new Map<WatchId, OpenWatch>();
   /** Watches that an overloaded server has refused. They are sent again at `#retryAt`. */
   readonly #refused = new Set<OpenWatch>();
@@ -54,7 +57,8 @@ export class ClientWatches {
   /** The error for every later watch, set when the client has ended. */
   #end: RequestError | SessionError | undefined;
 
-  constructor(output: ClientOutput, limits: ClientSessionLimits) {
+  constructor(output: ClientOutput, limits: ClientSessionLimits, fit: SchemaFit) {
+    this.#fit = fit;
     this.#output = output;
     this.#limits = limits;
   }
@@ -113,7 +117,7 @@ export class ClientWatches {
   failed({ watchId, reason }: WatchError, now: number): void {
     const watch = this.#open.get(watchId);
     if (watch === undefined) return;
-    if (reason.type === "InvalidRequest") this.#fail(watch, refusedError("query", reason));
+    if (reason.type === "InvalidRequest") this.#fail(watch, this.#fit.refusal("query", watch.payload, reason));
     if (reason.type !== "Overloaded") return;
     if (this.#refused.size === 0) this.#retryAt = now + Math.max(reason.retryAfter, this.#limits.backoffMinMs);
     this.#refused.add(watch);
@@ -132,10 +136,11 @@ export class ClientWatches {
     for (const watch of this.#open.values()) this.#fail(watch, error);
   }
 
-  #add({ watchId, payload, caller }: WatchEvent & { type: "watch" }): void {
+  #add({ watchId, payload, name, caller }: WatchEvent & { type: "watch" }): void {
     const watch: OpenWatch = {
       watchId,
       payload,
+      name,
       caller,
       credit: 0,
       newest: undefined,
@@ -160,7 +165,13 @@ export class ClientWatches {
       this.#fail(watch, new RequestError("ERR_UNSUPPORTED", "not-applied", tooOldText("watch()", version)));
       return;
     }
-    const { watchId, payload, caller } = watch;
+    const { watchId, name, caller } = watch;
+    const mismatch = this.#fit.mismatch("query", name);
+    if (mismatch !== undefined) {
+      this.#fail(watch, new RequestError("ERR_INVALID_REQUEST", "not-applied", mismatch, { cause: "Outdated" }));
+      return;
+    }
+    const payload = this.#fit.payloadOf("query", watch.payload);
     const credit = this.#limits.watchCredit;
     watch.credit = credit;
     // The first answer of this watch will be at least as new.

@@ -104,12 +104,12 @@ export class PendingCalls {
    * time doubles with each repetition over the same connection, so that a slow server does not receive everything again
    * and again.
    */
-  send(call: Call, now: number, resendAfterMs: number): ClientMessage {
+  send(call: Call, now: number, resendAfterMs: number, payload: Uint8Array = call.payload): ClientMessage {
     call.inDoubt += 1;
     const isFirst = call.sent === 0; // Most calls are sent once, and a power takes long to compute.
     this.#look(call, now + (isFirst ? resendAfterMs : resendAfterMs * 2 ** call.sent));
     call.sent += 1;
-    const { requestId, payload, createdAt, extras } = call;
+    const { requestId, createdAt, extras } = call;
     const caller = extras?.caller;
     if (call.type === "query") return { type: "Query", correlationId: String(requestId), payload, createdAt, caller };
     const { lowestPendingRequestId } = this;

@@ -241,7 +241,9 @@ export class GroupCommit {
           if (roles !== this.#roles) break;
           // The entries that were applied during the barrier may have given jobs to a session that expires in this one.
           entry = (this.#unsent.shift() as readonly LogRecord[]).map((record) =>
-            record.type === "ExpireSession" ? this.#revised(record) : this.#postponed.marked(record),
+            record.type === "ExpireSession"
+              ? this.#revised(record)
+              : this.#postponed.marked(this.#inActiveVersion(record)),
           );
           this.#lastIndex = Number.POSITIVE_INFINITY;
           const request = this.#entries.nextWithDecisions(entry, first === undefined ? WAKE : undefined);
@@ -259,6 +261,14 @@ export class GroupCommit {
       }
     }
     this.#inFlight = false;
+  }
+
+  /** A client may be ahead of the version in force, before an upgrade or after a rollback. The log would refuse its commands. */
+  #inActiveVersion(record: LogRecord): LogRecord {
+    if (record.type !== "Commands") return record;
+    const { callVersions, service } = this.#member.replicated;
+    const payloads = callVersions?.commandsIn(service.version, record.payloads) ?? record.payloads;
+    return payloads === record.payloads ? record : { ...record, payloads };
   }
 
   #failOvertaken(): void {

@@ -1,4 +1,5 @@
 import type { MigrationMode } from "../../../generated/log/messages.ts";
+import type { ServiceSchema } from "../../../generated/protocol/messages.ts";
 import type { KeyRecord } from "./key-records.ts";
 import type { ApplyContext, Guard, StateMachine, WorkId } from "./state-machine.ts";
 import type { Inspection, MigrationStep, ScheduledState, SystemPort } from "./system-port.ts";
@@ -14,6 +15,7 @@ export interface Migrator {
   readonly system?: SystemPort | undefined;
   /** `undefined` unless the schema has `caller`. */
   readonly guard?: Guard | undefined;
+  readonly callVersions: CallVersions;
   inspect(scheduled: ScheduledState): Inspection;
   /** Tells the watcher of each later command and query, and returns the flows of the schema. */
   watchCalls(watcher: CallWatcher): readonly { readonly kind: "command" | "query" | "work"; readonly ask: string }[];
@@ -34,6 +36,18 @@ export interface Migrator {
   forgetRows(): void;
   /** The state machine's snapshot for rows of a version, by the names of their tables. */
   snapshotOf(rows: Readonly<Record<string, readonly object[]>>, version: number): Iterable<Uint8Array>;
+}
+
+/** Serves clients that have another version of the schema. `version` is that of the service which is in force. */
+export interface CallVersions {
+  /** What clients are told. */
+  schemaIn(version: number): ServiceSchema;
+  /** Adds the digests of the layouts to that, for `hawser dev`. */
+  announceLayouts(): void;
+  /** Returns the commands in the active version, each one if that can say all of it. */
+  commandsIn(version: number, commands: readonly Uint8Array[]): readonly Uint8Array[];
+  /** Whether a refusal says that an answer has no place in the caller's version. The log keeps only the text of a refusal. */
+  saysAnswerTooNew(detail: string): boolean;
 }
 
 /** Learns of the calls of a service's handlers. Calls never overlap, and the watcher cannot affect them. */

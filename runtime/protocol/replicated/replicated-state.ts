@@ -20,7 +20,14 @@ import { limits, type ReplicatedLimits, withDefaults } from "./limits.ts";
 import { LoggedLimits, type LoggedValues } from "./limits-in-force.ts";
 import { MachineCalls } from "./machine-calls.ts";
 import { MachineEvents } from "./machine-events.ts";
-import { guardOf, hasSystemTables, type KeptMessages, migratorOf, REWRITE_TIMER } from "./migrator.ts";
+import {
+  type CallVersions,
+  guardOf,
+  hasSystemTables,
+  type KeptMessages,
+  migratorOf,
+  REWRITE_TIMER,
+} from "./migrator.ts";
 import { NumberedRequests } from "./numbered-requests.ts";
 import { type Crc32, OutcomeDigest } from "./outcome-digest.ts";
 import { PresentEntry } from "./present-entry.ts";
@@ -298,6 +305,14 @@ export class ReplicatedState {
   /** @internal */
   get guard(): Guard | undefined {
     return guardOf(this.#stateMachine);
+  }
+
+  /** `undefined` unless `service()` has made the state machine, and it has the version that is in force. */
+  get callVersions(): CallVersions | undefined {
+    const machine = this.#stateMachine;
+    const { version } = this.service;
+    const isKnown = (machine.oldestVersion ?? 1) <= version && version <= (machine.version ?? 1);
+    return isKnown ? migratorOf(machine)?.callVersions : undefined;
   }
 
   /** @internal */

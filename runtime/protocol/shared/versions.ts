@@ -44,6 +44,11 @@ export function hasIdentities(version: number): boolean {
   return version > 3;
 }
 
+/** Whether a server says which versions of the service's schema it has. */
+export function hasSchemas(version: number): boolean {
+  return version > 3;
+}
+
 /** Whether a worker gets the own keys of jobs, and says whether it could read a job instead of leaving that to a text. */
 export function hasJobKeys(version: number): boolean {
   return version > 3;

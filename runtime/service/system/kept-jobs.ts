@@ -215,10 +215,10 @@ export class KeptJobs {
     const { workId, attempts: attempt } = job;
     // Decoders return views, which a handler may change before it throws.
     const piece = messages.codec("work").decode(job.piece.slice()).message;
-    const answer = messages.codec("workResult").decode(result.slice()).message;
+    const { version: callVersion, message: answer } = messages.codec("workResult").decode(result.slice());
     const session = sessionInfoOf(worker);
     const caller = this.#callerOf(piece, claims === undefined ? session : { ...session, claims: textOfClaims(claims) });
-    const context = Object.assign(own, { workId, attempt, session, reject, caller });
+    const context = Object.assign(own, { workId, attempt, session, reject, caller, callVersion });
     this.#forget(workId);
     refusePromise(handlers.work?.[piece.type]?.done?.(piece, answer, context), "a handler");
     this.#lines.release(workId, this.#isLeaving(job));

@@ -15,6 +15,8 @@ export type JsonShape =
       readonly unknown?: JsonIntegerShape;
       /** With `unknown`: the names that some versions lack. Those versions have the number instead. */
       readonly lifetimes?: Readonly<Record<string, JsonVersions>>;
+      /** Only in a service's `substitutes`: the name that answers have in place of each of these, before the version `since`. */
+      readonly olderAs?: Readonly<Record<string, { readonly since: number; readonly name: string }>>;
     }
   | { readonly kind: "nullable" | "list" | "map"; readonly item: JsonShape }
   | JsonRecordShape

@@ -34,11 +34,13 @@ const mediaTypes: Parser<typeof headers> = {
 const target: Parser<typeof routes> = {
   name: "http.target",
   module: "runtime/http/routes.ts",
-  seeds: ["/api/work/Job?waitMs=5&a=%C3%A9+b", "/api/work/Job/12/3/done"],
+  seeds: ["/api/work/Job?waitMs=5&a=%C3%A9+b", "/api/work/Job/12/3/done", "/api/work/v2/Job"],
   dictionary: ["/", "?", "&", "=", "%", "0", "9007199254740993", "failed", "openapi.json"],
   run({ Routes, parametersOf }, input) {
     const flows = [{ name: "job", kind: "work", ask: "Job", answers: [], refusals: [] }] as const;
-    const route = new Routes(flows, "/api", true).find("POST", textOf(input));
+    const routes = new Routes(flows, "/api", true, [2, 3]);
+    assert.ok([undefined, 2, 3].includes(routes.versionOf(textOf(input))), "the server lacks this version");
+    const route = routes.find("POST", textOf(input));
     parametersOf(textOf(input));
     if (!("attempt" in route)) return;
     const { workId, attempt } = route.attempt;

@@ -1,0 +1,85 @@
+import type { ServiceSchema } from "../../../generated/protocol/messages.ts";
+import type { Outcome, RequestError } from "../shared/errors.ts";
+import { type FinalFailure, refusedError, versionError } from "./call-errors.ts";
+
+/** What `hawser generate` adds to the parts of a service's `clientCodec`. */
+export interface VersionedPart {
+  /** The version of the schema that the client has chosen. */
+  readonly version?: number | undefined;
+  /** The digest of each message's layout in that version. */
+  readonly layouts?: Readonly<Record<string, number>> | undefined;
+  /** Writes the message of a frame in another version, which may drop fields or throw. */
+  readonly reword?: ((frame: Uint8Array, version: number) => Uint8Array) | undefined;
+}
+
+export type VersionedParts = { readonly [Part in Kind | "work" | "serverRequest"]?: VersionedPart | undefined };
+
+type Kind = "command" | "query";
+
+/**
+ * Fits a client's calls to the schema of its server. It writes them in the newest version that the server reads, because only the
+ * leader knows which one is in force when a command enters the log.
+ */
+export class SchemaFit {
+  /** What the present server has said. */
+  server: ServiceSchema | undefined;
+  readonly #parts: VersionedParts;
+
+  constructor(parts: VersionedParts = {}) {
+    this.#parts = parts;
+  }
+
+  /** Whether a newer version than the client's is in force. */
+  get isOutdated(): boolean {
+    return Object.values(this.#parts).some((part) => (part?.version ?? Infinity) < (this.server?.active ?? 0));
+  }
+
+  /** A call that does not fit is sent as it is, because the server may have its answer from an earlier attempt. */
+  payloadOf(kind: Kind, payload: Uint8Array): Uint8Array {
+    return (this.server && this.#upTo(this.server.newest, kind, payload)) ?? payload;
+  }
+
+  /** Says why a message must not be exchanged with a server in development; `undefined` if it may. */
+  mismatch(part: keyof VersionedParts, name: string | undefined): string | undefined {
+    const { server } = this;
+    if (server?.layouts === undefined || name === undefined) return undefined;
+    const { version = 1, layouts } = this.#parts[part] ?? {};
+    const digest = layouts?.[name];
+    if (typeof digest !== "number" || version > server.newest || server.layouts.includes(digest)) return undefined;
+    return `${name} is not the same in the server's version ${version} of the schema: reload or restart this client with the new code`;
+  }
+
+  /** The same for what the server sends by itself: server requests, and jobs for these capabilities. */
+  mismatchOfIncoming(capabilities: object): string | undefined {
+    const requests = Object.keys(this.#parts.serverRequest?.layouts ?? {});
+    return [
+      ...Object.keys(capabilities).map((name) => this.mismatch("work", name)),
+      ...requests.map((name) => this.mismatch("serverRequest", name)),
+    ].find(Boolean);
+  }
+
+  /** The error for a call that the server has refused for good. */
+  refusal(kind: Kind, payload: Uint8Array, reason: FinalFailure, outcome?: Outcome): RequestError {
+    const error = refusedError(kind, reason, outcome);
+    const { server } = this;
+    const version = this.#parts[kind]?.version;
+    if (error.code !== "ERR_INVALID_REQUEST" || server === undefined || version === undefined) return error;
+    if (version < server.oldest) return versionError(error, "Outdated", `version ${version} of the schema is retired`);
+    const served = kind === "command" ? server.active : server.newest;
+    if (this.#upTo(served, kind, payload) !== undefined) return error;
+    return versionError(error, "Ahead", `it needs a newer version of the schema than the server's ${served}`);
+  }
+
+  /** The payload in this version or an older one; `undefined` if something would be lost. */
+  #upTo(newest: number, kind: Kind, payload: Uint8Array): Uint8Array | undefined {
+    const { version = 0, reword } = this.#parts[kind] ?? {};
+    if (version <= newest) return payload;
+    try {
+      const older = reword?.(payload, newest);
+      const back = older && reword?.(older, version);
+      return back?.length === payload.length && back.every((byte, at) => byte === payload[at]) ? older : undefined;
+    } catch {
+      return undefined;
+    }
+  }
+}

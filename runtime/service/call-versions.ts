@@ -1,0 +1,36 @@
+import type { ServiceSchema } from "../../generated/protocol/messages.ts";
+import type { CallVersions } from "../protocol/replicated/migrator.ts";
+import type { ServiceCode } from "./service-code.ts";
+
+export class ServiceCallVersions implements CallVersions {
+  readonly #code: ServiceCode;
+  #layouts: readonly number[] | undefined;
+
+  constructor(code: ServiceCode) {
+    this.#code = code;
+  }
+
+  schemaIn(version: number): ServiceSchema {
+    const { versions } = this.#code.definition;
+    const [oldest = 1, newest = oldest] = [versions[0], versions.at(-1)];
+    return { oldest, active: this.#code.schemaVersionOf(version), newest, layouts: this.#layouts };
+  }
+
+  announceLayouts(): void {
+    this.#layouts = this.#code.definition.layoutDigests;
+  }
+
+  commandsIn(version: number, commands: readonly Uint8Array[]): readonly Uint8Array[] {
+    const { messages, definition, schemaVersionOf } = this.#code;
+    const active = schemaVersionOf(version);
+    if (active === definition.versions.at(-1)) return commands;
+    return commands.map((frame) => {
+      const isAhead = (messages.tryDecode("command", frame)?.version ?? 0) > active;
+      return (isAhead && messages.reworded("command", frame, active)) || frame;
+    });
+  }
+
+  saysAnswerTooNew(detail: string): boolean {
+    return this.#code.messages.saysAnswerTooNew(detail);
+  }
+}
