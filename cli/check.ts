@@ -15,6 +15,7 @@ export const checkCommand: Command = {
 
 The command compares the schema with the lock beside it (orders.lock.json for orders.yaml), which contains every frozen
 version, and with another state of the schema if you give one. Rules whose ids begin with C are about these changes.
+If the newest version of a service is a draft, it also says what that version does to each call of older clients.
 
 Usage:
   hawser check SCHEMA [OLD-SCHEMA] [--against git:REF|FILE] [--allow RULE --because TEXT] [--allow-source]
@@ -60,6 +61,8 @@ interface CheckTask {
   /** Other states of the schema to compare with, besides its lock: files, or `git:REF`. */
   readonly older: readonly string[];
   readonly permissions: Permissions;
+  /** Leaves out the report on old clients, for a check at each save. */
+  readonly isBrief?: boolean;
 }
 
 /** Checks a schema against the rules of the language, its lock and its older states, and prints the problems. */
@@ -84,8 +87,13 @@ export async function checkSchema(task: CheckTask, output: CommandOutput): Promi
   const { settle } = await import("../codegen/evolution/permissions.ts");
   const settled = settle([...locked, ...others], permissions, lock);
   const { schemaWarnings } = await import("../codegen/schema-warnings.ts");
-  const exitCode = await printFindings(settled, loaded, output, [...schemaWarnings(loaded), ...(await prove(loaded))]);
+  const { releaseReport, rowWarnings } = await import("../codegen/evolution/release-report.ts");
+  const further = [...schemaWarnings(loaded), ...rowWarnings(loaded), ...(await prove(loaded))];
+  const exitCode = await printFindings(settled, loaded, output, further);
   if (exitCode !== 0) return exitCode;
+  const [newest, { status } = { status: "" }] = Object.entries(loaded.document.versions).at(-1) ?? [];
+  const report = status === "draft" && !task.isBrief ? releaseReport(loaded.document, Number(newest)) : undefined;
+  if (report !== undefined) output.print(report);
   if (!settled.some(({ isAllowedNow }) => isAllowedNow)) {
     const version = locked.every(({ verdict }) => verdict === "note") ? locked.at(-1)?.version : undefined;
     if (version !== undefined)

@@ -103,6 +103,9 @@ async function lockVersion(number: number, schema: LoadedSchema, output: Command
     output.print(`version ${number} is locked in ${path} already`);
     return 0;
   }
+  const { releaseReport } = await import("../codegen/evolution/release-report.ts");
+  const report = lock?.versions[number] === undefined ? releaseReport(schema.document, number) : undefined;
+  if (report !== undefined) output.print(report);
   await writeTextFile(path, next);
   output.print(`version ${number} is locked in ${path}`);
   return 0;

@@ -38,7 +38,7 @@ export class Generator {
     }
     const permissions = { rules: [], source: false, because: undefined };
     for (const schema of schemas)
-      if ((await checkSchema({ schema, older: [], permissions }, this.#output)) !== 0) return false;
+      if ((await checkSchema({ schema, older: [], permissions, isBrief: true }, this.#output)) !== 0) return false;
     for (const task of this.tasks)
       if ((await generateFiles({ ...task, isChecked: true }, this.#output)) !== 0) return false;
     this.#done = this.#state([...stamps.values()]);

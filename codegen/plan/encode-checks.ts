@@ -92,8 +92,9 @@ export function addNumberChecks(body: EncoderBody, step: NumberStep, value: Term
 /** The bounds of a number that a value of its shape can pass. */
 function passableBounds(step: NumberStep): { readonly min: bigint | undefined; readonly max: bigint | undefined } {
   const { min, max } = integerBounds(step);
-  const count = 2n ** BigInt(integerShape(step).bits);
-  const [least, most] = step.isSigned ? [-count / 2n, count / 2n - 1n] : [0n, count - 1n];
+  const { bits, isSigned } = integerShape(step);
+  const count = 2n ** BigInt(bits);
+  const [least, most] = isSigned ? [-count / 2n, count / 2n - 1n] : [0n, count - 1n];
   return { min: min > least ? min : undefined, max: max < most ? max : undefined };
 }
 

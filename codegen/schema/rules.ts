@@ -88,6 +88,7 @@ export type RuleId =
   | "D009"
   | "D010"
   | "D011"
+  | "D012"
   | "N001"
   | "N002"
   | "N003"
@@ -330,6 +331,10 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   D009: { topic: "caller", summary: "A schema with `caller` has no family `callerClaims`, no header and no trailer." },
   D010: { topic: "status", summary: "`statuses` names refusals of commands and queries." },
   D011: { topic: "system tables", summary: "A service has `systemTables`. Otherwise `check` warns." },
+  D012: {
+    topic: "old clients",
+    summary: "Each frozen version can hold the answers that stored rows make. Otherwise `check` warns.",
+  },
 
   N001: { topic: "name clash", summary: "All generated TypeScript types have different names." },
   N002: {

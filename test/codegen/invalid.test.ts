@@ -26,7 +26,8 @@ describe("bad schemas", () => {
         .flatMap((name) => diagnosticsOf(readFileSync(new URL(name, directory), "utf8"), name))
         .map(({ rule }) => rule),
     );
-    // D011 and E007 are warnings about valid schemas: see *-warnings.test.ts. I002 to I004 need several files: see imports.test.ts.
+    // D011, D012 and E007 are warnings about valid schemas: see *-warnings.test.ts and old-clients.test.ts.
+    // I002 to I004 need several files: see imports.test.ts.
     // V010, G001 and G002 come from running the codec: see proof.test.ts.
     expect(Object.keys(rules).filter((rule) => !broken.has(rule as keyof typeof rules))).toEqual([
       "I002",
@@ -35,6 +36,7 @@ describe("bad schemas", () => {
       "V010",
       "E007",
       "D011",
+      "D012",
       "G001",
       "G002",
     ]);

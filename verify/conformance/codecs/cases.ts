@@ -200,7 +200,8 @@ function randomCases(
         const spoiled = [spoil(read, random), ...(index < overfilledMax ? overfilled(read) : [])];
         for (const message of spoiled.map(inKeyOrder) as ValueRecord[]) {
           const refusal = outcome(() => codec.encode(message, version.number));
-          if (refusal instanceof WireError)
+          // A spoiled number can choose another type for a later field. Typed languages have no value that lacks its fields.
+          if (refusal instanceof WireError && !refusal.problem.startsWith("is undefined"))
             cases.push({ ...common, id: `spoiled ${index}`, columns: ["unwritable"], message, refusal });
         }
       }

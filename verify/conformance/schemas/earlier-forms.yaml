@@ -82,3 +82,8 @@ messages:
         tree: Node
         old: { type: u8, removed: 2, default: 0, ignorable: true, example: 1, doc: "Gone." }
         origin: { type: Point, since: 2, default: { across: 1, down: 2, depth: 9 }, doc: "Where it begins." }
+    Signed:
+      tag: 5
+      doc: Older versions refuse a negative number.
+      fields:
+        number: { type: i53, before: { 3: { type: u32 } }, example: 1, doc: "Has got a sign." }

@@ -1,0 +1,179 @@
+/** What the newer versions of a service's schema mean for the clients of an older one. */
+import { answeringFamilies, type CallKind, callKinds } from "../model/service-model.ts";
+import {
+  type FieldDefinitions,
+  type FlowDefinition,
+  fieldDefinition,
+  type Lifetime,
+  type SchemaDocument,
+} from "../schema/document.ts";
+import { changesOf, formIn } from "../schema/earlier-forms.ts";
+import { child } from "../schema/schema-source.ts";
+
+/** One difference between the client's version and a newer one. */
+export interface Change {
+  /** The version that has brought it. */
+  readonly version: number;
+  readonly kind: "added" | "removed" | "renamed" | "grown" | "optional" | "value";
+  /** The type or message, and its field, value or case. */
+  readonly owner: string;
+  readonly member?: string | undefined;
+  readonly pointer: string;
+  /** For a field: whether encoders drop it. For a value: what an older client sees; `undefined` if it cannot be shown. */
+  readonly isIgnorable?: boolean | undefined;
+  readonly shownAs?: string | undefined;
+}
+
+/** A command, query or job that the client's version has. */
+export interface OldCall {
+  readonly kind: CallKind;
+  readonly name: string;
+  /** The changes in what the client sends, and in what it gets. A worker sends results. */
+  readonly sent: readonly Change[];
+  readonly received: readonly Change[];
+  /** Answers that the client's version lacks. */
+  readonly newAnswers: readonly { readonly name: string; readonly version: number }[];
+}
+
+export class OldClient {
+  readonly #document: SchemaDocument;
+  readonly #version: number;
+
+  constructor(document: SchemaDocument, version: number) {
+    this.#document = document;
+    this.#version = version;
+  }
+
+  calls(): readonly OldCall[] {
+    const { messages, flows = {} } = this.#document;
+    return callKinds.flatMap((kind) =>
+      Object.values(flows)
+        .filter(({ ask }) => Object.hasOwn(messages[kind] ?? {}, ask) && this.#has(messages[kind]?.[ask]))
+        .map((flow) => this.#call(kind, flow)),
+    );
+  }
+
+  /** The changes in the rows of all tables, also of those that the client's version lacks. */
+  rowChanges(): readonly Change[] {
+    const rows = Object.values(this.#document.tables ?? {}).map(({ row }) => row);
+    return this.#inTypes(rows, () => true);
+  }
+
+  #call(kind: CallKind, { ask, answer, refusal = [] }: FlowDefinition): OldCall {
+    const family = answeringFamilies[kind];
+    const answers = [...answer, ...refusal].map((name) => ({ name, ...this.#document.messages[family]?.[name] }));
+    const known = answers.filter((one) => this.#has(one)).map(({ name }) => name);
+    const [asked, answered] = [this.#inMessages(kind, [ask]), this.#inMessages(family, known)];
+    const newAnswers = answers.flatMap(({ name, since = 1 }) =>
+      since > this.#version ? { name, version: since } : [],
+    );
+    return kind === "work"
+      ? { kind, name: ask, sent: answered, received: asked, newAnswers: [] }
+      : { kind, name: ask, sent: asked, received: answered, newAnswers };
+  }
+
+  #inMessages(family: string, names: readonly string[]): readonly Change[] {
+    const has = (member: Lifetime) => this.#has(member);
+    const all = names.map((name) => ({ name, fields: this.#document.messages[family]?.[name]?.fields ?? {} }));
+    return [
+      ...all.flatMap(({ name, fields }) =>
+        this.#inFields(name, `${child(child("/messages", family), name)}/fields`, fields),
+      ),
+      ...this.#inTypes(
+        all.flatMap(({ fields }) => typesIn(fields, has)),
+        has,
+      ),
+    ];
+  }
+
+  /** The changes in these types, and in those that their members use if they are `followed`. */
+  #inTypes(first: readonly string[], isFollowed: (member: Lifetime) => boolean): readonly Change[] {
+    const names = new Set(first);
+    const changes: Change[] = [];
+    const visit = (owner: string, pointer: string, fields: FieldDefinitions = {}) => {
+      changes.push(...this.#inFields(owner, pointer, fields));
+      for (const name of typesIn(fields, isFollowed)) names.add(name);
+    };
+    for (const owner of names) {
+      const [type, pointer] = [this.#document.types[owner], child("/types", owner)];
+      if (type === undefined) continue;
+      if ("struct" in type) visit(owner, `${pointer}/struct`, type.struct);
+      else if ("type" in type) {
+        changes.push(...this.#inForms({ owner, pointer }, type));
+        for (const name of namesIn(type.type)) names.add(name);
+      } else {
+        const [key, members] = "enum" in type ? ["values", type.values] : ["cases", type.cases];
+        for (const [member, one] of Object.entries<Lifetime & { olderAs?: string; fields?: FieldDefinitions }>(
+          members,
+        )) {
+          const at = child(`${pointer}/${key}`, member);
+          if (isFollowed(one)) visit(`${owner}.${member}`, `${at}/fields`, one.fields);
+          const { since = 1 } = one;
+          if (since <= Math.max(this.#version, type.since ?? 1)) continue;
+          const shownAs = this.#substitute(members, member) ?? (type.unknown === "keep" ? "an unknown one" : undefined);
+          changes.push({ version: since, kind: "value", owner, member, pointer: at, shownAs });
+        }
+      }
+    }
+    return changes;
+  }
+
+  #substitute(values: Readonly<Record<string, Lifetime & { olderAs?: string }>>, name: string): string | undefined {
+    const { olderAs } = values[name] ?? {};
+    return olderAs === undefined || this.#has(values[olderAs]) ? olderAs : this.#substitute(values, olderAs);
+  }
+
+  #inFields(owner: string, parent: string, fields: FieldDefinitions): readonly Change[] {
+    return Object.entries(fields).flatMap(([member, written]): readonly Change[] => {
+      const field = fieldDefinition(written);
+      const { since = 1, removed = 0, ignorable: isIgnorable, value } = field;
+      const place = { owner, member, pointer: child(parent, member), isIgnorable };
+      if (value !== undefined) return [];
+      if (since > this.#version) return [{ ...place, version: since, kind: "added" }];
+      if (!this.#has(field)) return [];
+      const removal = removed > this.#version ? [{ ...place, version: removed, kind: "removed" as const }] : [];
+      return [...this.#inForms(place, field), ...removal];
+    });
+  }
+
+  #inForms(
+    place: Omit<Change, "version" | "kind">,
+    definition: Parameters<typeof changesOf>[0] & { type: string },
+  ): readonly Change[] {
+    return changesOf(definition)
+      .filter((version) => version > this.#version)
+      .flatMap((version) => {
+        const [was, is] = [formIn(definition, version - 1), formIn(definition, version)];
+        const limits = ({ type, range, length, count }: typeof was) =>
+          [type.replace(/\?$/, ""), range, length, count].join();
+        const kinds = [
+          was.name !== is.name && ("renamed" as const),
+          limits(was) !== limits(is) && ("grown" as const),
+          was.type.endsWith("?") !== is.type.endsWith("?") && ("optional" as const),
+        ];
+        return kinds.flatMap((kind) => (kind ? { ...place, version, kind } : []));
+      });
+  }
+
+  #has({ since = 1, removed = Number.POSITIVE_INFINITY }: Lifetime = {}): boolean {
+    return since <= this.#version && this.#version < removed;
+  }
+}
+
+/** When an answer has no place in the client's version because of a change; `undefined` if it always has. */
+export function whenTooNew({ kind, owner, member, isIgnorable, shownAs }: Change): string | undefined {
+  const subject = member === undefined ? owner : `${owner}.${member}`;
+  if (kind === "added") return isIgnorable ? undefined : `${subject} has a value other than its default`;
+  if (kind === "value") return shownAs === undefined ? `a ${owner} is ${member}` : undefined;
+  if (kind === "grown") return `${subject} is beyond its old limit`;
+  return kind === "optional" ? `${subject} is absent` : undefined;
+}
+
+function typesIn(fields: FieldDefinitions, isFollowed: (member: Lifetime) => boolean): readonly string[] {
+  const followed = Object.values(fields).map(fieldDefinition).filter(isFollowed);
+  return followed.flatMap(({ type = "", cases = {} }) => [type, ...Object.values(cases)].flatMap(namesIn));
+}
+
+function namesIn(type: string): readonly string[] {
+  return type.match(/\b[A-Z]\w*/g) ?? [];
+}
