@@ -61,6 +61,7 @@ function answerText(change: Change, isOfRow: boolean): string | readonly [] {
 /** A job loses nothing, so neither `ignorable` nor `olderAs` helps. */
 function jobText(change: Change): string | readonly [] {
   if (change.kind === "renamed") return renamedText(change);
+  if (change.kind === "removed") return `gets only the default of ${subjectOf(change)}`;
   const condition = whenTooNew({ ...change, isIgnorable: false, shownAs: undefined });
   return condition === undefined ? [] : `WAITS for a newer worker if ${condition}`;
 }

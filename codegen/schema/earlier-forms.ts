@@ -32,7 +32,11 @@ export function formIn<Definition extends History>(definition: Definition, versi
  * The schema with the types, limits and names of one version, and without `before`. It still has the fields, values and messages of
  * all versions.
  */
-export function documentIn(document: SchemaDocument, version: number, { keepsNames = false } = {}): SchemaDocument {
+export function documentIn(
+  document: SchemaDocument,
+  version: number,
+  { keepsNames = false }: { readonly keepsNames?: boolean } = {},
+): SchemaDocument {
   return new Rewriter(document, version, keepsNames).document();
 }
 

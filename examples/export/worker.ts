@@ -25,7 +25,7 @@ const database = new PostgresClient({
 
 const worker = await connect({
   members: { "node-1": address },
-  codec: clientCodec(2),
+  codec: clientCodec(),
   renewSession: true,
   work: {
     async Export({ changes }) {

@@ -10,7 +10,7 @@ const [address = "tcp://127.0.0.1:7000", provider = "http://127.0.0.1:8081"] = p
 
 const client = await connect({
   members: { "node-1": address },
-  codec: clientCodec(1),
+  codec: clientCodec(),
   renewSession: true,
   workConcurrency: 8,
   work: {

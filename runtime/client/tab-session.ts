@@ -21,7 +21,7 @@ export type TabSession = Required<Pick<ConnectOptions, "session" | "saveSession"
  *
  * @example
  * ```ts
- * const client = await connect({ ...(await tabSession()), members, codec: clientCodec(1), renewSession: true });
+ * const client = await connect({ ...(await tabSession()), members, codec: clientCodec(), renewSession: true });
  * ```
  */
 export async function tabSession(name = "hawser"): Promise<TabSession> {

@@ -81,7 +81,7 @@ export interface WorkAttempt {
  * ```ts
  * await connect({
  *   members,
- *   codec: clientCodec(1),
+ *   codec: clientCodec(),
  *   work: {
  *     async Fetch({ count }, attempt) {
  *       await extendAttempt(attempt, 60_000);

@@ -59,7 +59,7 @@ export interface HttpApiOptions {
    * - `map-order`: a command with an idempotency key keeps the order of its maps.
    * - `rates`: the server's `admission.perClient` and the `limits` of `authorize` do not count HTTP requests.
    * - `workers`: the list `workers` does not hold for WebSocket.
-   * - `no-batches`: there is no route `/commands/batch`.
+   * - `no-batches`: each call has one path, so there is no `/commands/batch`, and no path with a version.
    */
   readonly legacy?: readonly string[] | undefined;
   /** @internal What the status 403 calls the options `user`, `tls` and `proxies`. */

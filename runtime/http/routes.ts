@@ -51,7 +51,11 @@ export class Routes {
     if ((inFolder ?? inFile) === undefined) return undefined;
     const version = Number(inFolder ?? inFile);
     if (this.#versions.length === 0)
-      throw new Problem(404, "ERR_NO_ROUTE", "paths with a version need newer generated code");
+      throw new Problem(
+        404,
+        "ERR_NO_ROUTE",
+        "paths with a version need newer generated code, and are off with no-batches",
+      );
     if (this.#versions.includes(version)) return version;
     const served = `this server has ${this.#versions.join(", ")}`;
     if (version < (this.#versions.at(-1) ?? 1)) throw tooOld(`version ${version} is retired; ${served}`);

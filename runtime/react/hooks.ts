@@ -106,7 +106,7 @@ export interface Hooks<Codec extends ClientCodec = BytesCodec> {
  * import { createHooks } from "hawser/react";
  * import { clientCodec } from "./generated/codec.ts";
  *
- * export const { ClientProvider, useClient, useWatch } = createHooks({ codec: clientCodec(1) });
+ * export const { ClientProvider, useClient, useWatch } = createHooks({ codec: clientCodec() });
  * ```
  */
 export function createHooks<Codec extends ClientCodec = BytesCodec>(options: HooksOptions<Codec> = {}): Hooks<Codec> {

@@ -73,7 +73,7 @@ export interface TestOperator<Types extends ServiceTypes> {
  *
  * @example
  * ```ts
- * const machine = await testService(() => service(definition, handlers), { codec: clientCodec(1) });
+ * const machine = await testService(() => service(definition, handlers), { codec: clientCodec() });
  * const admin = await machine.session();
  * await admin.submit({ type: "Add", item: "apples", count: 5 });
  * await machine.advance(60_000);

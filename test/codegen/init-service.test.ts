@@ -315,7 +315,6 @@ test("a release as its README describes it keeps all data, and serves old and ne
   const stop = await start();
   const add = (count: string) => npm(service, "run", "--silent", "client", "--", "apples", count).stdout;
   expect(add("1")).toBe("apples: 11\n");
-  edit("src/client.ts", "clientCodec(1)", "clientCodec(2)");
   edit("src/client.ts", "count: Number(count)", "count: Number(count), boxes: 3");
   expect(add("2")).toBe("apples: 17\n");
   expect(await stop()).toEqual([0, null]);

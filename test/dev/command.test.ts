@@ -64,6 +64,9 @@ test("a client and its watch go on while handlers and rows change, and errors le
   await client.submit({ type: "Add", item: "plums", count: 1 });
   await expect.poll(() => seen.at(-1)).toBe(108);
   expect(client.sessionId).toBe(sessionId);
+  const work = { Fetch: () => ({ type: "Fetched" }) };
+  const worker = connect({ members: { "node-1": project.settings.ADDRESS }, codec, work });
+  await expect(worker).rejects.toThrow("Fetch is not the same in the server's version 1 of the schema");
   expect(await add(project, "apples", 5, { "Idempotency-Key": "first" })).toEqual({ type: "Done", count: 5 });
   expect(await read(project, "apples")).toBe(105);
   const inPython = readdirSync(project.path("python/generated"), { recursive: true, encoding: "utf8" });

@@ -101,7 +101,10 @@ test("the lock guards it in each family", async () => {
   expect(stderr).toMatch(/:14:\d+ C0.* queryResult\.Forbidden/);
   expect(
     await run(second.replace("{ owner: Id }", "{ owner: Id, door: { type: Id?, since: 2 } }"), "check"),
-  ).toMatchObject(silent);
+  ).toMatchObject({
+    ...silent,
+    printed: expect.stringContaining("query Look\n    FAILS if Forbidden.door has a value"),
+  });
 });
 
 test("a new query can use an old refusal, with the fields that the query's first version has", async () => {
@@ -129,7 +132,10 @@ test("a frozen query gets an old refusal by the way that the advice names", asyn
   });
   const declared = inQueryResult(refusing, "Locked: { tag: 7, since: 2, from: result, doc: It takes a key. }");
   expect(load(declared).messages["queryResult"]?.["Locked"]).toMatchObject({ tag: 7, fields: { key: "Id" } });
-  expect(await run(declared, "check")).toMatchObject(silent);
+  expect(await run(declared, "check")).toMatchObject({
+    ...silent,
+    printed: expect.stringContaining("FAILS if the handler answers Locked"),
+  });
 });
 
 test.each([

@@ -38,7 +38,7 @@ export interface AnyCodec extends ClientCodec {
 export interface BuiltService<Types extends AnyTypes<never>> {
   readonly definition: ServiceDefinition<Types>;
   readonly api: ApiDefinition;
-  clientCodec(version: number): AnyCodec;
+  clientCodec(version?: number): AnyCodec;
 }
 
 /** Generates the files of a schema whose frames have versions, and loads them. */

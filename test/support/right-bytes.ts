@@ -246,6 +246,19 @@ export const rightBytes: Readonly<Record<string, RightBytes>> = {
       ["02 02 01 01 01", { type: "M", l: [{ type: "A" }] }, 2],
     ],
   },
+  "a constant of one bit is in bits of the other order": {
+    schema: `{ frame: { tag: u8, bitOrder: little }, messages: { M: { tag: 1, fields: { spare: { type: u1, value: 0 }, n: u7 } } } }`,
+    frames: [["01 02", { type: "M", n: 1 }]],
+  },
+  "a type contains itself in a field that was required": {
+    schema: `{ versions: [byte, byte], frame: { version: u8, tag: u8 },
+      types: { T: { depth: 3, union: u8, cases: { End: { tag: 0 }, More: { tag: 1, fields: { next: { type: "T?", before: { 2: { type: T } } } } } } } },
+      messages: { M: { tag: 1, fields: { t: T } } } }`,
+    frames: [
+      ["01 01 01 00", { type: "M", t: { type: "More", next: { type: "End" } } }, 1],
+      ["02 01 01 01 00", { type: "M", t: { type: "More", next: { type: "End" } } }, 2],
+    ],
+  },
   "a text in UTF-16 has a length that the program gives": {
     schema: `{ types: { S: { struct: { text: { type: string<n>, encoding: utf-16be, example: a } } } },
       messages: { M: { tag: 1, fields: { n: { type: u8, example: 2 }, s: S } } } }`,

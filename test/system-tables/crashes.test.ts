@@ -58,7 +58,9 @@ describe("a draft whose command has changed", async () => {
 });
 
 describe("a stalled migration", async () => {
-  const built = await build(schemaOf(2));
+  const built = await build(
+    schemaOf(2).replace("fields: { n: N } } }", "fields: { n: N, more: { type: N?, since: 2 } } } }"),
+  );
   const copy: Step = (row, { tables }) => tables.people.put(row);
   const handlers = (users: Step): Own => ({
     migrations: { 2: { up: { users }, down: {} } },
@@ -98,7 +100,7 @@ describe("a stalled migration", async () => {
     ]);
     // The log then has a command that only the newer code can read, and that both refuse.
     await using newer = await connect({ members: { a: club.server.address }, codec: built.clientCodec(2) });
-    await expect(newer.submit({ type: "Run", n: 0 })).rejects.toThrow("up to version 1");
+    await expect(newer.submit({ type: "Run", n: 0, more: 1 })).rejects.toThrow("up to version 1");
     const former = await serve(await build(schemaOf(1)), {}, {}, crashed(club));
     expect(await former.run(({ tables }) => tables.users.size)).toBe(3);
     vi.unstubAllEnvs();

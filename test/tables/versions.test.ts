@@ -111,7 +111,7 @@ test("during an upgrade without a stop, old and new code store the same bytes an
     codec.command = first.clientCodec(1).command;
     const { session } = await started(member, codec);
     codec.command = second.clientCodec(2).command;
-    refusals.push(await session.submit({ type: "Add", user: { id: 4, level: 1 } }).catch(({ message }) => message));
+    refusals.push(await session.submit({ type: "Add", user: { id: 4, level: 2 } }).catch(({ message }) => message));
   }
   const [old, fresh] = members.map(chunksOf);
   expect(fresh).toEqual(old);

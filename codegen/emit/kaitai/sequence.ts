@@ -169,7 +169,8 @@ export class Sequence {
     const number = step.names?.[named]?.number ?? Number(role.value);
     if (isOwnNumber(step) && Number.isSafeInteger(number))
       return { ...attribute, valid: { expr: `_.value == ${number}` } };
-    if (attribute.type === "b1") return { ...attribute, valid: number === 1 };
+    if (attribute.type === "b1" || attribute.type === "b1le" || attribute.type === "b1be")
+      return { ...attribute, valid: number === 1 };
     return Number.isSafeInteger(number) ? { ...attribute, valid: number } : attribute;
   }
 

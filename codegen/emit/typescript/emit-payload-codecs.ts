@@ -3,7 +3,7 @@ import type { Family, Model } from "../../model/model.ts";
 import { camelCase } from "../../model/naming.ts";
 import { answeringFamilies, type Call, callsOf, serviceOf } from "../../model/service-model.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
-import { layoutDigests } from "./service/changed-in.ts";
+import { layoutDigests } from "./service/layout-digests.ts";
 
 /**
  * Codecs as objects, for `connect` of hawser/client and `typed` of hawser/server: `commandMessageCodec` for each
@@ -103,8 +103,9 @@ function versionMembers({ name, typeName }: Family, model: Model): readonly Code
   const hasVersion = isVersioned(model);
   // The newest version keeps its digests when it is frozen, so that freezing changes no code.
   const changing = model.versions.filter((version) => version.isDraft || version === model.versions.at(-1));
+  const all = layoutDigests(model, name);
   const layouts = changing.map((version) => {
-    const digests = Object.entries(layoutDigests(model, version, name)).map((entry) => entry.join(": "));
+    const digests = all.filter((one) => one.version === version.number).map((one) => `${one.name}: ${one.digest}`);
     return `${model.versions.length > 1 ? `version === ${version.number} ? ` : ""}{ ${digests.join(", ")} }`;
   });
   const reword = {

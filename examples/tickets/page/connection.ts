@@ -1,7 +1,7 @@
 import { type Client, connect, tabSession, webSocket } from "hawser";
 import { clientCodec } from "../generated/codec.ts";
 
-const codec: ReturnType<typeof clientCodec> = clientCodec(1);
+const codec: ReturnType<typeof clientCodec> = clientCodec();
 
 export type ShopClient = Client<typeof codec>;
 

@@ -10,7 +10,7 @@ import { clientCodec } from "./generated/codec.ts";
 const [item = "apples", count = "1", how] = process.argv.slice(2);
 
 try {
-  await using client = await connect({ ...connection(), codec: clientCodec(1), connectTimeoutMs: 5_000 });
+  await using client = await connect({ ...connection(), codec: clientCodec(), connectTimeoutMs: 5_000 });
   if (count === "watch") {
     for await (const stock of client.watch({ type: "Read", item })) console.log(`${item}: ${stock.count}`);
   } else {

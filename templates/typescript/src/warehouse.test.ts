@@ -8,7 +8,7 @@ import { warehouse } from "./warehouse.ts";
 const admin = { user: "ann", claims: { role: "Admin" } } as const;
 
 test("what is added is in stock", async () => {
-  const machine = await testService(warehouse, { codec: clientCodec(1) });
+  const machine = await testService(warehouse, { codec: clientCodec() });
   const client = await machine.session(admin);
 
   assert.deepEqual(await client.submit({ type: "Add", item: "apples", count: 5 }), { type: "Done", count: 5 });
@@ -18,7 +18,7 @@ test("what is added is in stock", async () => {
 });
 
 test("a customer reserves items but adds none, and a caller without claims can do nothing", async () => {
-  const machine = await testService(warehouse, { codec: clientCodec(1) });
+  const machine = await testService(warehouse, { codec: clientCodec() });
   const ann = await machine.session(admin);
   const bob = await machine.session({ user: "bob", claims: { role: "Customer" } });
   const eve = await machine.session({ user: "eve" });
@@ -33,7 +33,7 @@ test("a customer reserves items but adds none, and a caller without claims can d
 });
 
 test("reserved items come back after a minute", async () => {
-  const machine = await testService(warehouse, { codec: clientCodec(1) });
+  const machine = await testService(warehouse, { codec: clientCodec() });
   const client = await machine.session(admin);
   await client.submit({ type: "Add", item: "apples", count: 5 });
   const apples = await client.watch({ type: "Read", item: "apples" });
@@ -47,7 +47,7 @@ test("reserved items come back after a minute", async () => {
 });
 
 test("ordered items arrive, also if the first worker hangs", async () => {
-  const machine = await testService(warehouse, { codec: clientCodec(1) });
+  const machine = await testService(warehouse, { codec: clientCodec() });
   const client = await machine.session(admin);
   await client.submit({ type: "Order", item: "apples", count: 5 });
 
@@ -58,7 +58,7 @@ test("ordered items arrive, also if the first worker hangs", async () => {
 });
 
 test("an order that has failed ten times waits for an operator", async () => {
-  const machine = await testService(warehouse, { codec: clientCodec(1) });
+  const machine = await testService(warehouse, { codec: clientCodec() });
   const client = await machine.session(admin);
   await client.submit({ type: "Order", item: "apples", count: 5 });
   for (let attempt = 1; attempt <= 10; attempt++) {

@@ -5,7 +5,7 @@ import { clientCodec } from "./generated/codec.ts";
 
 const worker = await connect({
   ...connection(),
-  codec: clientCodec(1),
+  codec: clientCodec(),
   renewSession: true,
   work: {
     async Fetch({ item, count }, { workKey }) {

@@ -200,8 +200,7 @@ function randomCases(
         const spoiled = [spoil(read, random), ...(index < overfilledMax ? overfilled(read) : [])];
         for (const message of spoiled.map(inKeyOrder) as ValueRecord[]) {
           const refusal = outcome(() => codec.encode(message, version.number));
-          // A spoiled number can choose another type for a later field. Typed languages have no value that lacks its fields.
-          if (refusal instanceof WireError && !refusal.problem.startsWith("is undefined"))
+          if (refusal instanceof WireError && !hasOtherType(refusal))
             cases.push({ ...common, id: `spoiled ${index}`, columns: ["unwritable"], message, refusal });
         }
       }
@@ -289,6 +288,11 @@ function overfilled(message: ValueRecord): readonly Value[] {
     const long = name === "type" ? undefined : longer(value);
     return long === undefined ? [] : [{ ...message, [name]: long }];
   });
+}
+
+/** A spoiled number can choose another type for a later field, whose value then lacks fields or is no scalar. Typed languages have no such values. */
+function hasOtherType({ problem }: WireError): boolean {
+  return /^is (?:missing|an object|an array)\b.*, expected /.test(problem) && !problem.endsWith(" says");
 }
 
 /** Replaces one value, at any depth, by another one of its type, which the schema may not allow. */

@@ -20,10 +20,10 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-function projectWith(name: string, openApi: string): string {
+function projectWith(name: string, openApi: string, file = "openapi.json"): string {
   const project = join(folder, name);
   mkdirSync(project);
-  writeFileSync(join(project, "openapi.json"), openApi);
+  writeFileSync(join(project, file), openApi);
   return project;
 }
 
@@ -63,7 +63,11 @@ test.each(["hey-api", "openapi-typescript"])("the manual's example for %s works"
   onTestFinished(() => http.stop().then(() => server.stop()));
   const url = await http.listen({ address: "http://127.0.0.1:0" });
 
-  const project = projectWith(`manual-${name}`, stockApi.openApi);
+  const project = projectWith(
+    `manual-${name}`,
+    await (await fetch(`${url}/openapi.v1.json`, { headers: { authorization: "Bearer secret" } })).text(),
+    "openapi.v1.json",
+  );
   await generate(project, command.split(" "));
   writeFileSync(join(project, "main.ts"), program.replace("http://127.0.0.1:8080", url));
   const ending = await run(project, await compile(project, "main.ts"), { TOKEN: "secret" });

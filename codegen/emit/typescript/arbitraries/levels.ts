@@ -60,6 +60,13 @@ export class Levels {
         return 0;
       case "list":
         return acceptedValues(step, this.#all, () => undefined).extent?.min === 0n ? 0 : Math.max(...inner());
+      case "sequence":
+        // An older version may require what is optional today.
+        return Math.max(
+          0,
+          ...inner(),
+          ...step.parts.flatMap(({ earlier = [] }) => earlier.map((form) => (form.step ? this.#needed(form.step) : 0))),
+        );
       case "choice":
         return Math.min(...inner());
       default:

@@ -1,4 +1,5 @@
-import { typeNamed } from "../../../model/measure.ts";
+import { recordsOf } from "../../../json/records.ts";
+import { fieldsOf, typeNamed } from "../../../model/measure.ts";
 import type { Case, Family, Model, Part, SequenceStep, Step, VersionModel } from "../../../model/model.ts";
 import { type KeyType, timerKeyOf } from "../../../model/service-model.ts";
 import { type FormedStep, formOf, type Refer, roleForm, valuesForm } from "./forms.ts";
@@ -27,8 +28,16 @@ export function layoutsOf(model: Model): readonly Layout[] {
   return [...frameLayoutsOf(model, storedFamilies), ...timers];
 }
 
-/** The layouts of the messages of these families, in all versions. */
-export function frameLayoutsOf<Kind extends string>(model: Model, families: readonly Kind[]): readonly Layout<Kind>[] {
+/** The layouts of the messages of these families, in all versions. With `hasFormerNames` paths have the names of each version. */
+export function frameLayoutsOf<Kind extends string>(
+  model: Model,
+  families: readonly Kind[],
+  { hasFormerNames = false }: { readonly hasFormerNames?: boolean } = {},
+): readonly Layout<Kind>[] {
+  const records = hasFormerNames ? recordsOf(model.all) : [];
+  const earlier = new Map(
+    records.flatMap(({ typeName, step }) => fieldsOf(step).map((part) => [`${typeName}.${part.name}`, part.earlier])),
+  );
   const tables = new Map(Object.entries(model.tables ?? {}).map(([name, { message }]) => [message, name]));
   return model.versions.flatMap((version) =>
     families.flatMap((kind) => {
@@ -39,7 +48,7 @@ export function frameLayoutsOf<Kind extends string>(model: Model, families: read
         const table = kind === "row" ? tables.get(name) : undefined;
         // The paths of a row begin at its struct, not at the message that holds it.
         const parts = message.parts.map((part) => (table && part.name === "row" ? { ...part, name: undefined } : part));
-        const values = new LayoutWriter(version, family).frame(head, parts);
+        const values = new LayoutWriter(version, family, earlier).frame(head, { ...message, parts });
         return ids.map((id) => ({ kind, id, name: table ?? name, version: version.number, values }));
       });
     }),
@@ -74,26 +83,31 @@ interface Place {
   readonly path: string;
   /** The path of the struct, case or message whose fields the step can name. */
   readonly owner: string;
+  /** The named type that the step is. */
+  readonly typeName?: string;
 }
 
 /** Lists the values of one frame. */
 class LayoutWriter {
   readonly #version: VersionModel;
   readonly #family: Family;
+  /** The earlier forms of fields, by `Type.field`. */
+  readonly #forms: ReadonlyMap<string, Part["earlier"]>;
   readonly #values: Value[] = [];
   /** The values that come before the next one, without the contents of those that have ended. */
   readonly #earlier: string[] = [];
   /** Contents are listed once, because a type can contain itself, or use another type many times. */
   readonly #firstPaths = new Map<Step, string>();
 
-  constructor(version: VersionModel, family: Family) {
+  constructor(version: VersionModel, family: Family, forms: ReadonlyMap<string, Part["earlier"]>) {
+    this.#forms = forms;
     this.#version = version;
     this.#family = family;
   }
 
-  frame(head: readonly Part[], parts: readonly Part[]): readonly Value[] {
+  frame(head: readonly Part[], message: SequenceStep): readonly Value[] {
     for (const { name, step, role } of head) this.#step(step, { path: `(${name ?? "head"})`, owner: "" }, role);
-    this.#step({ kind: "sequence", parts }, { path: "", owner: "" });
+    this.#step(message, { path: "", owner: "" });
     return this.#values;
   }
 
@@ -108,14 +122,20 @@ class LayoutWriter {
         return;
       case "sequence":
         for (const part of step.parts) {
-          const name = part.name ?? (part.step.kind === "sequence" || part.step.kind === "named" ? "" : "(fields)");
+          const forms = this.#forms.get(`${step.type?.typeName ?? place.typeName}.${part.name}`);
+          const former = forms?.find(({ before }) => this.#version.number < before);
+          const name =
+            former?.name ??
+            part.name ??
+            (part.step.kind === "sequence" || part.step.kind === "named" ? "" : "(fields)");
           this.#step(part.step, { path: joined(path, name), owner: path }, part.role);
         }
         return;
       case "named":
         // The type then has the same forms wherever it is used.
         for (const part of step.outer ?? []) this.#add(joined(path, `(${part})`), `outer ${refer({ part })}`);
-        if (role === undefined) this.#step(typeNamed(step.name, this.#version).step, { path, owner: path });
+        if (role === undefined)
+          this.#step(typeNamed(step.name, this.#version).step, { path, owner: path, typeName: step.name });
         else this.#step(typeNamed(step.name, this.#version).step, place, role);
         return;
       default:

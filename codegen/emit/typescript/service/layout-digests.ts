@@ -1,0 +1,28 @@
+import { digestOf } from "../../../evolution/canonical-json.ts";
+import type { Model } from "../../../model/model.ts";
+import { answeringFamilies, type CallKind, callsOf } from "../../../model/service-model.ts";
+import { frameLayoutsOf } from "./layouts.ts";
+
+/** A number that changes with the layout of a call or a server request in one version, and with those of the call's answers. */
+export interface LayoutDigest {
+  readonly name: string;
+  readonly version: number;
+  readonly digest: number;
+}
+
+/** Later versions change none of them, so the client of an earlier release has the same digests. */
+export function layoutDigests(model: Model, kind: CallKind | "serverRequest"): readonly LayoutDigest[] {
+  const layoutsOf = (family: string) => frameLayoutsOf(model, [family], { hasFormerNames: true });
+  const answering = kind === "serverRequest" ? [] : layoutsOf(answeringFamilies[kind]);
+  const calls = new Map(callsOf(model).flatMap((call) => (call.kind === kind ? [[call.ask.name, call]] : [])));
+  const asking = layoutsOf(kind);
+  const digests = asking.map(({ name, version }) => {
+    const { answers = [], refusals = [] } = calls.get(name) ?? {};
+    const names = [...answers, ...refusals].map((answer) => answer.name);
+    const own = asking.filter((one) => one.version === version && one.name === name);
+    const digest = digestOf([own, answering.filter((one) => one.version === version && names.includes(one.name))]);
+    return [`${version} ${name}`, { name, version, digest: Number.parseInt(digest.slice(-8), 16) }] as const;
+  });
+  // A message with several tags has a layout for each.
+  return [...new Map(digests).values()];
+}

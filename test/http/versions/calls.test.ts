@@ -1,0 +1,168 @@
+import { connect } from "hawser/client";
+import { type Handlers, service, type WithCallVersion } from "hawser/service";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { type Migrator, migratorOf } from "../../../runtime/protocol/replicated/migrator.ts";
+import { type AnyTypes, type BuiltService, buildService } from "../../support/build-service.ts";
+import { outcomes, post, watch } from "../stage.ts";
+import { Deployment } from "./deployment.ts";
+
+type Types = AnyTypes<"items">;
+
+/** Version 2 renames `label`, and adds a note, a state and a command. */
+function schema(release: 1 | 2, first = "frozen"): string {
+  const second = (text: string) => (release === 2 ? text : "");
+  const name = release === 1 ? "label: Text" : "name: { type: Text, before: { 2: { name: label } } }";
+  return `
+protocol: shop
+doc: A shop.
+versions: { 1: { status: ${first}, packing: byte, doc: First. }${second(", 2: { status: draft, packing: byte, doc: Second. }")} }
+frame: { version: u8, tag: u8 }
+systemTables: { since: 1 }
+types:
+  Text: { type: string<u8>, example: a, doc: A text. }
+  State:
+    doc: A state.
+    enum: u8
+    values: { Open: { tag: 1, doc: On sale. }${second(", Held: { tag: 2, since: 2, olderAs: Open, doc: Reserved. }, Lost: { tag: 3, since: 2, doc: Gone. }")} }
+  Item: { doc: An item., struct: { id: Text, ${name}, state: State${second(", note: { type: Text?, since: 2, ignorable: true }")} } }
+tables: { items: { tag: 1, row: Item, key: [id] } }
+messages:
+  command: { Put: { tag: 1, doc: Stores., fields: { item: Item } }${second(", Wipe: { tag: 2, since: 2, doc: Deletes. }")} }
+  result: { Done: { tag: 1, doc: Done. } }
+  query: { Find: { tag: 1, doc: Searches., fields: { ${name} } } }
+  queryResult: { Found: { tag: 1, doc: Matches., fields: { items: { type: "list<u8, Item>", doc: All. } } } }
+  work: { Ship: { tag: 1, doc: Ships., fields: { item: Item } } }
+  workResult: { Shipped: { tag: 1, doc: Shipped. } }
+flows:
+  put: { ask: Put, answer: [Done] }
+  ${second("wipe: { ask: Wipe, answer: [Done] }")}
+  find: { ask: Find, answer: [Found] }
+  ship: { ask: Ship, answer: [Shipped] }
+`;
+}
+
+const [old, fresh] = await Promise.all([buildService<Types>(schema(1)), buildService<Types>(schema(2))]);
+
+const handlers: Handlers<Types, WithCallVersion> = {
+  commands: {
+    Put({ item }, { tables: { items }, work, callVersion }) {
+      const given = item as Record<string, unknown>;
+      items.put(callVersion < 2 ? { ...given, note: items.get(given["id"])?.["note"] } : given);
+      work.add({ type: "Ship", item });
+      return { type: "Done" };
+    },
+    Wipe: () => ({ type: "Done" }),
+  },
+  queries: {
+    Find: ({ name }, { tables }) => ({
+      type: "Found",
+      items: tables.items.range().filter((one) => one["name"] === name),
+    }),
+  },
+  work: { Ship: { done() {}, failed() {} } },
+};
+
+async function start({ api, definition }: BuiltService<Types> = fresh, options: { jsonVersion?: number } = {}) {
+  const warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => warnings.mockRestore());
+  const deployment = new Deployment();
+  await deployment.deploy(service(definition, handlers), { api, ...options });
+  const call = (path: string, body?: unknown) => post(`${deployment.url}/${path}`, body);
+  return { deployment, url: deployment.url, call, warnings: warnings.mock.calls.map(([text]) => text) };
+}
+
+const held = { id: "x", name: "12", state: "Held", note: "fragile" };
+const asOld = { id: "x", label: "12", state: "Open" };
+
+test("an old caller has the old names and the substitutes, and its handler keeps the field that it lacks", async () => {
+  const { url, call } = await start();
+  await call("commands/v2/Put", { item: held });
+  const found = await call("queries/v1/Find", { label: "12" });
+  expect(found.body).toEqual({ type: "Found", items: [asOld] });
+  expect(found.headers.get("newer-version")).toBe("2");
+  const watching = await watch(`${url}/watch/v1/Find?label=12`);
+  expect(await watching.next()).toEqual(found.body);
+  const batch = [asOld, held].map((item) => ({ command: { type: "Put", item } }));
+  expect(await outcomes(`${url}/commands/v1/batch`, { commands: batch })).toMatchObject([
+    { status: 200 },
+    { status: 400 },
+  ]);
+  const again = await call("queries/v2/Find", { name: "12" });
+  expect(again.body?.["items"]).toEqual([{ ...held, state: "Open" }]);
+  expect(again.headers.has("newer-version")).toBe(false);
+  await call("commands/v2/Put", { item: { ...held, state: "Lost" } });
+  await expect.poll(watching.next).toMatchObject({ status: 410, code: "ERR_VERSION_TOO_OLD" });
+});
+
+test("a worker gets only the jobs that its version holds, and never a substitute", async () => {
+  const { call } = await start();
+  await call("commands/v2/Put", { item: { ...held, note: null } });
+  await call("commands/v2/Put", { item: { id: "y", name: "b", state: "Open" } });
+  expect((await call("work/v1/Ship")).body).toEqual({ type: "Ship", item: { id: "y", label: "b", state: "Open" } });
+  expect((await call("work/v2/Ship")).body).toMatchObject({ item: { id: "x", state: "Held" } });
+});
+
+test("the option jsonVersion serves paths without a version, and the start asks for it", async () => {
+  expect((await start()).warnings).toEqual([expect.stringMatching(/Item\.label has another name.*option jsonVersion/)]);
+  vi.restoreAllMocks();
+  const { url, call, warnings } = await start(fresh, { jsonVersion: 1 });
+  expect(warnings).toEqual([]);
+  await call("commands/v2/Put", { item: held });
+  expect((await call("queries/Find", { label: "12" })).body?.["items"]).toEqual([asOld]);
+  const document = await (await fetch(`${url}/openapi.json`)).text();
+  expect([document.includes('"/commands/Put"'), document.includes("note")]).toEqual([true, false]);
+  await expect(start(fresh, { jsonVersion: 3 })).rejects.toThrow("it must be a version of the schema: 1, 2");
+});
+
+test("a version has the same document in each release", async () => {
+  const documentOf = async (url: string, version: number) =>
+    (await fetch(`${url}/openapi.v${version}.json`)).json() as Promise<{ paths: object }>;
+  const { url } = await start();
+  const { Wipe: _, ...commands } = handlers.commands as Record<string, never>;
+  const earlier = new Deployment();
+  await earlier.deploy(service(old.definition, { ...handlers, commands }), { api: old.api });
+  expect(await documentOf(url, 1)).toEqual(await documentOf(earlier.url, 1));
+  expect(Object.keys((await documentOf(url, 2)).paths)).toContain("/commands/v2/Wipe");
+  expect(await documentOf(earlier.url, 2)).toMatchObject({ status: 400, code: "ERR_VERSION_TOO_NEW" });
+});
+
+test("callers of a retired version are told so", async () => {
+  const { deployment, call } = await start(await buildService<Types>(schema(2, "retired")));
+  expect(await call("queries/v1/Find", { label: "a" })).toMatchObject({
+    status: 410,
+    body: { code: "ERR_VERSION_TOO_OLD" },
+  });
+  const onOutdated = vi.fn();
+  await using client = await connect({ members: deployment.members, codec: old.clientCodec(), onOutdated });
+  await expect(client.submit({ type: "Put", item: asOld })).rejects.toMatchObject({
+    cause: "Outdated",
+    outcome: "not-applied",
+  });
+  await expect(client.query({ type: "Find", label: "a" })).rejects.toMatchObject({ cause: "Outdated" });
+  expect(onOutdated.mock.calls).toEqual([[true]]);
+});
+
+test("in development a call fails if its layout has changed under its version, and others go on", async () => {
+  const deployment = new Deployment();
+  const deploy = async ({ api, definition }: BuiltService<Types>) => {
+    const machine = service(definition, handlers);
+    (migratorOf(machine) as Migrator).callVersions.announceLayouts();
+    await deployment.deploy(machine, { api, jsonVersion: 1 });
+  };
+  await deploy(fresh);
+  await using older = await connect({ members: deployment.members, codec: old.clientCodec() });
+  await using client = await connect({ members: deployment.members, codec: fresh.clientCodec() });
+  const answers = client.watch({ type: "Find", name: "a" })[Symbol.asyncIterator]();
+  await answers.next();
+  await deploy(
+    await buildService<Types>(schema(2).replace("doc: All. }", "doc: All. }, more: { type: Text?, since: 2 }")),
+  );
+  const failure = {
+    cause: "Outdated",
+    message: expect.stringContaining("Find is not the same in the server's version 2"),
+  };
+  await expect(answers.next()).rejects.toMatchObject(failure);
+  await expect(client.query({ type: "Find", name: "a" })).rejects.toMatchObject(failure);
+  await client.submit({ type: "Put", item: held });
+  expect(await older.query({ type: "Find", label: "12" })).toEqual({ type: "Found", items: [asOld] });
+});
