@@ -1,5 +1,5 @@
 import { endOfText, unitSize } from "../model/encodings.ts";
-import { paddedMessages, shortestFormMax } from "../model/held-padding.ts";
+import { paddedMessages, shortestFormMax, unionFor } from "../model/held-padding.ts";
 import { baseOf, caseNamed, caseTagged, endsAtZero, keepsTag, keptBytes } from "../model/measure.ts";
 import type {
   BytesStep,
@@ -296,7 +296,7 @@ export class FrameWriter {
   // ----------------------------------------------------------------- choices
 
   #choice(choice: ChoiceStep, step: Step, value: Value | undefined, sources: Sources): void {
-    const { by, size } = choice;
+    const { by } = choice;
     if (by.kind === "part") {
       const chosen = chosenBy(choice, this.#deciding(by, sources));
       if (chosen === undefined) throw new NotEncodable(`${this.#out.id} has no case for ${by.part}`);
@@ -322,6 +322,7 @@ export class FrameWriter {
         });
       }
     };
+    const { size } = found === undefined ? choice : unionFor(found.step, choice, this.#version);
     if (size === undefined) write();
     else this.#sized(size, write, sources);
   }

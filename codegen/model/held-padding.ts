@@ -5,7 +5,7 @@
  */
 import { frameOf } from "./frame.ts";
 import { numberRange } from "./measure.ts";
-import type { Family, NumberStep, SequenceType, Step, VersionModel } from "./model.ts";
+import type { ChoiceStep, Family, NumberStep, SequenceType, Step, VersionModel } from "./model.ts";
 import { hasPadding, holdsMessages } from "./step-search.ts";
 
 /** The greatest number that a length has in its shortest form; `undefined` if it has no other form. */
@@ -34,4 +34,11 @@ export function paddedMessages(
   if (own?.held === undefined) return [];
   const steps = Array.from(frameOf(own, true).messages.values(), ({ step }) => step);
   return steps.filter((step) => hasPadding(step, version)).map(({ type }) => type);
+}
+
+/** The union as encoders write one of its cases. The size of a case with padding stays in one byte, because P002 has never covered it. */
+export function unionFor(own: Step, union: ChoiceStep, version: VersionModel): ChoiceStep {
+  const { size } = union;
+  if (size?.kind !== "prefix" || size.number.coding === "fixed" || !hasPadding(own, version)) return union;
+  return { ...union, size: { ...size, number: { ...size.number, bytesMax: 1 } } };
 }

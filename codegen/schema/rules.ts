@@ -216,7 +216,7 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   P002: {
     topic: "earlier field",
     summary:
-      "An earlier field is always there, and can say what a length, `when` or `by` needs. `check` warns of a text that it never has. A length of varying size counts no padding; over a held message with padding, encoders keep it to its shortest form.",
+      "An earlier field is always there, and can say what a length, `when` or `by` needs. `check` warns of a text that it never has. A length of varying size counts no padding; over a held message or a union's case with padding, encoders keep it to its shortest form.",
   },
   P003: {
     topic: "part of a frame",

@@ -71,6 +71,13 @@ test("a length does not grow where it would move the padding of a held message",
   expect(() => codec.encode({ type: "N", l: [long, holding(1).m] }, 1)).toThrow(/N\.size has \d+ bytes.* 127/);
 });
 
+test("the size of a case does not grow where it would move padding", () => {
+  const { codec } = subjectOf("a varint is the size of a case with padding");
+  expect(() => codec.encode({ type: "M", u: { type: "A", text: "a".repeat(128) } }, 1)).toThrow(
+    /M\.u has \d+ bytes.* 127/,
+  );
+});
+
 test("with `trailing: ignore` decoders pass over bytes before the trailer", () => {
   const { codec } = subjectOf("bytes before a trailer are ignored");
   expect(codec.decode(Uint8Array.of(1, 0, 0xff, 5))).toEqual({ type: "M", f: 5 });

@@ -259,6 +259,14 @@ export const rightBytes: Readonly<Record<string, RightBytes>> = {
       ["02 01 01 01 00", { type: "M", t: { type: "More", next: { type: "End" } } }, 2],
     ],
   },
+  "a varint is the size of a case with padding": {
+    schema: `{ types: { U: { union: u8, size: v32, cases: { A: { tag: 1, fields: { text: string<u8>, fill: align<4> } }, B: { tag: 2, fields: { text: string<u8> } } } } },
+      messages: { M: { tag: 1, fields: { u: U } } } }`,
+    frames: [
+      ["01 01 05 01 61 000000", { type: "M", u: { type: "A", text: "a" } }],
+      [`01 02 8101 80 ${"61".repeat(128)}`, { type: "M", u: { type: "B", text: "a".repeat(128) } }],
+    ],
+  },
   "a text in UTF-16 has a length that the program gives": {
     schema: `{ types: { S: { struct: { text: { type: string<n>, encoding: utf-16be, example: a } } } },
       messages: { M: { tag: 1, fields: { n: { type: u8, example: 2 }, s: S } } } }`,
