@@ -1,0 +1,135 @@
+import type { FamilyCodec, Message, ServiceDefinition, ServiceFamily } from "../service/definition.ts";
+import { attempt, saysAll } from "../service/service-messages.ts";
+import { WireError } from "../wire/index.ts";
+import { isInVersion, type VersionedValue } from "../wire/json/versions.ts";
+import { Problem, tooNew, unknownVersion } from "./problem.ts";
+
+export type Decoded = ReturnType<FamilyCodec["decode"]>;
+
+/** Chooses the version of the frame for a caller's JSON, so that none of its values is lost. */
+export class FrameVersions {
+  readonly #codec: FamilyCodec;
+  readonly #versions: readonly number[];
+  readonly #isResult: boolean;
+  readonly #isNamed: boolean;
+
+  /** `isNamed`: whether the caller's JSON has a version. */
+  constructor({ codecs, versions }: ServiceDefinition, family: ServiceFamily, isNamed: boolean) {
+    this.#codec = codecs[family] as FamilyCodec;
+    this.#versions = versions;
+    this.#isResult = family === "workResult";
+    this.#isNamed = isNamed;
+  }
+
+  /** A caller that is ahead falls back to the version in force, if that can say all of its message. */
+  named(message: Message, version: number, inForce: number): Uint8Array {
+    const codec = this.#codec;
+    const frame = codec.encode(message, version);
+    if (version <= inForce) return frame;
+    const older = () => this.upTo(codec.decode(frame), inForce);
+    return this.#isResult ? older() : (attempt(older) ?? frame);
+  }
+
+  /**
+   * The frame for JSON without a version. Only versions count that have a place for all of the `versioned` values. What only a newer one
+   * can say is passed on too, because this member may not have heard yet that it has begun.
+   */
+  guessed(message: Message, versioned: readonly VersionedValue[], inForce: number): Uint8Array {
+    const all = this.#versions;
+    const versions =
+      versioned.length === 0 ? all : all.filter((one) => versioned.every((value) => isInVersion(value, one)));
+    const [first] = versions;
+    if (first === undefined) {
+      const paths = [...new Set(versioned.map(({ path }) => path))].slice(0, PATHS_MAX).join(", ");
+      throw new Problem(400, "ERR_BAD_REQUEST", `no version of the schema has all of these fields: ${paths}`, {
+        field: fieldOf(versioned.find((value) => !isInVersion(value, inForce))?.path),
+      });
+    }
+    const older = versions.filter((version) => version <= inForce).reverse();
+    // A result that the cluster refuses would cost its job an attempt.
+    if (this.#isResult && older.length === 0) return this.named(message, first, inForce);
+    const newer = this.#isResult ? [] : versions.filter((version) => version > inForce);
+    return this.#firstFrame(message, older.concat(newer));
+  }
+
+  /** Throws a `Problem` unless the version in force, or an older one, can say all of a message. */
+  upTo(given: Decoded, inForce: number): Uint8Array {
+    const codec = this.#codec;
+    let refusal: { readonly path: string | undefined; readonly message: string } | undefined;
+    for (const version of this.#versions.filter((one) => one <= inForce).reverse()) {
+      const frame = inVersion(codec, given.message, version);
+      if (frame instanceof WireError) refusal ??= frame;
+      else if (saysAll(codec, frame, given)) return frame;
+      else {
+        const path = firstLost(codec.decode(frame).message, given.message, given.message.type);
+        refusal ??= { path, message: `version ${version} has no place for ${path}` };
+      }
+      // An older version would tell the handler that the caller lacks fields which it knows.
+      if (this.#isNamed) break;
+    }
+    if (refusal === undefined) throw unknownVersion();
+    const detail = `${refusal.message}; version ${inForce} is in force until the operator runs hawser upgrade`;
+    const field = fieldOf(refusal.path);
+    throw this.#isNamed ? tooNew(detail, field) : new Problem(400, "ERR_BAD_REQUEST", detail, { field });
+  }
+
+  /**
+   * Throws the `WireError` of the first version if none can say the message. If a version finds it invalid, another one must keep
+   * all of it, because a caller who has only forgotten a field would lose the `ignorable` ones.
+   */
+  #firstFrame(message: Message, versions: readonly number[]): Uint8Array {
+    let error: WireError | undefined;
+    let isInvalid = false;
+    const codec = this.#codec;
+    for (const version of versions) {
+      const frame = inVersion(codec, message, version);
+      if (frame instanceof WireError) {
+        error ??= frame;
+        isInvalid ||= frame.code !== "ERR_WIRE_NOT_IN_VERSION";
+      } else if (!isInvalid || firstLost(codec.decode(frame).message, message, "") === undefined) return frame;
+    }
+    throw error ?? unknownVersion();
+  }
+
+  /** The frames that say the same in other versions. What the caller has left out may be absent in one frame and a default in another. */
+  others(frame: Uint8Array, message: Message, isJson: boolean): readonly Uint8Array[] {
+    const codec = this.#codec;
+    const given = codec.decode(frame);
+    return this.#versions.toReversed().flatMap((version) => {
+      const other = version === given.version ? undefined : attempt(() => codec.encode(message, version));
+      if (other === undefined) return [];
+      const hasAll = isJson && firstLost(codec.decode(other).message, message, "") === undefined;
+      return hasAll || saysAll(codec, other, given) ? [other] : [];
+    });
+  }
+}
+
+function inVersion(codec: FamilyCodec, message: Message, version: number): Uint8Array | WireError {
+  try {
+    return codec.encode(message, version);
+  } catch (error) {
+    if (error instanceof WireError) return error;
+    throw error;
+  }
+}
+
+/** The path of the first part of a given value that a decoded one lacks. It may have defaults besides. */
+function firstLost(read: unknown, given: unknown, path: string): string | undefined {
+  if (given instanceof Uint8Array)
+    return read instanceof Uint8Array && Buffer.compare(read, given) === 0 ? undefined : path;
+  if (typeof given !== "object" || given === null)
+    return given === undefined || Object.is(read, given) ? undefined : path;
+  if (typeof read !== "object" || read === null) return path;
+  for (const [key, value] of Object.entries(given)) {
+    const lost = firstLost(Reflect.get(read, key), value, Array.isArray(given) ? `${path}[${key}]` : `${path}.${key}`);
+    if (lost !== undefined) return lost;
+  }
+  return undefined;
+}
+
+/** A path begins with the name of the message, which the caller's JSON does not have. */
+export function fieldOf(path: string | undefined): string | undefined {
+  return path?.replace(/^\w*\.?/, "") || undefined;
+}
+
+const PATHS_MAX = 5;
