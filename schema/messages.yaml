@@ -179,7 +179,7 @@ types:
     doc: The versions of the schema that a service has. A client that is ahead writes its calls in the newest of them.
     struct:
       oldest: { type: SchemaVersion, doc: "Older ones are retired." }
-      active: { type: SchemaVersion, doc: "The one in force." }
+      active: { type: SchemaVersion, doc: "The active one." }
       newest: { type: SchemaVersion, doc: "The newest one that the leader's code reads." }
       layouts:
         type: list<u16, u32>?
@@ -658,7 +658,7 @@ messages:
       fields:
         members: Members
         leaderId: { type: MemberId?, doc: "The leader of the cluster, if known." }
-        schema: { type: ServiceSchema?, since: 4, ignorable: true, doc: "Is there if another version is in force." }
+        schema: { type: ServiceSchema?, since: 4, ignorable: true, doc: "Is there if another version is active." }
 
     Batch:
       tag: 12

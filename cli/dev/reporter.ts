@@ -106,7 +106,7 @@ function list(head: string, items: readonly string[], tail: string): string {
 
 const ADVICE =
   "Change the schema, for example by making a new field optional. Or start hawser dev again with --accept-loss, which leaves this data out, or with --reset.";
-const RESTART = "Start those programs again. Until then their calls and watches can be misread without an error.";
+const RESTART = "Start those programs again. Until then such calls fail, or are misread if they are frames over HTTP.";
 
 const TEXTS: Readonly<Record<News, string>> = {
   keepsOld: "The last good server keeps running.",

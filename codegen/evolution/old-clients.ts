@@ -14,7 +14,7 @@ import { child } from "../schema/schema-source.ts";
 export interface Change {
   /** The version that has brought it. */
   readonly version: number;
-  readonly kind: "added" | "removed" | "renamed" | "grown" | "optional" | "value";
+  readonly kind: "added" | "removed" | "renamed" | "grown" | "optional" | "value" | "removedValue";
   /** The type or message, and its field, value or case. */
   readonly owner: string;
   readonly member?: string | undefined;
@@ -28,6 +28,8 @@ export interface Change {
 export interface OldCall {
   readonly kind: CallKind;
   readonly name: string;
+  /** The first version without the call. */
+  readonly removed: number | undefined;
   /** The changes in what the client sends, and in what it gets. A worker sends results. */
   readonly sent: readonly Change[];
   readonly received: readonly Change[];
@@ -61,6 +63,7 @@ export class OldClient {
 
   #call(kind: CallKind, { ask, answer, refusal = [] }: FlowDefinition): OldCall {
     const family = answeringFamilies[kind];
+    const { removed } = this.#document.messages[kind]?.[ask] ?? {};
     const answers = [...answer, ...refusal].map((name) => ({ name, ...this.#document.messages[family]?.[name] }));
     const known = answers.filter((one) => this.#has(one)).map(({ name }) => name);
     const [asked, answered] = [this.#inMessages(kind, [ask]), this.#inMessages(family, known)];
@@ -68,8 +71,8 @@ export class OldClient {
       since > this.#version ? { name, version: since } : [],
     );
     return kind === "work"
-      ? { kind, name: ask, sent: answered, received: asked, newAnswers: [] }
-      : { kind, name: ask, sent: asked, received: answered, newAnswers };
+      ? { kind, name: ask, removed, sent: answered, received: asked, newAnswers: [] }
+      : { kind, name: ask, removed, sent: asked, received: answered, newAnswers };
   }
 
   #inMessages(family: string, names: readonly string[]): readonly Change[] {
@@ -108,7 +111,9 @@ export class OldClient {
         )) {
           const at = child(`${pointer}/${key}`, member);
           if (isFollowed(one)) visit(`${owner}.${member}`, `${at}/fields`, one.fields);
-          const { since = 1 } = one;
+          const { since = 1, removed } = one;
+          if (removed !== undefined && this.#has(one) && type.unknown !== "keep")
+            changes.push({ version: removed, kind: "removedValue", owner, member, pointer: at });
           if (since <= Math.max(this.#version, type.since ?? 1)) continue;
           const shownAs = this.#substitute(members, member) ?? (type.unknown === "keep" ? "an unknown one" : undefined);
           changes.push({ version: since, kind: "value", owner, member, pointer: at, shownAs });
@@ -164,7 +169,7 @@ export class OldClient {
 export function whenTooNew({ kind, owner, member, isIgnorable, shownAs }: Change): string | undefined {
   const subject = member === undefined ? owner : `${owner}.${member}`;
   if (kind === "added") return isIgnorable ? undefined : `${subject} has a value other than its default`;
-  if (kind === "value") return shownAs === undefined ? `a ${owner} is ${member}` : undefined;
+  if (kind === "value") return shownAs === undefined ? `${owner} is ${member}` : undefined;
   if (kind === "grown") return `${subject} is beyond its old limit`;
   return kind === "optional" ? `${subject} is absent` : undefined;
 }

@@ -15,7 +15,7 @@ export function releaseReport(document: SchemaDocument, release: number): string
   const unchanged = calls.filter(({ lines }) => lines.length === 0).map(({ call }) => call.name);
   const requests = Object.keys(document.messages["serverRequest"] ?? {});
   return [
-    `Once version ${release} is in force, for clients of version ${old}:`,
+    `Once version ${release} is active, for clients of version ${old}:`,
     ...calls.flatMap(({ call: { kind, name }, lines }) =>
       lines.length === 0 ? [] : [`  ${kind === "work" ? "job" : kind} ${name}`, ...lines.map((line) => `    ${line}`)],
     ),
@@ -29,6 +29,7 @@ export function releaseReport(document: SchemaDocument, release: number): string
 function linesOf(call: OldCall, release: number, rows: ReadonlySet<string>): readonly string[] {
   const isNew = ({ version }: { readonly version: number }) => version <= release;
   return [
+    ...((call.removed ?? Infinity) <= release ? ["is removed, and served until their version is retired"] : []),
     ...call.sent.filter(isNew).flatMap((change) => sentText(change, rows.has(change.pointer))),
     ...call.received
       .filter(isNew)
@@ -42,6 +43,10 @@ function sentText(change: Change, isOfRow: boolean): string | readonly [] {
   if (kind === "added") {
     const erases = isOfRow ? ", so a handler that stores the row as it is erases the value: look at callVersion" : "";
     return `does not send ${subjectOf(change)}${erases}`;
+  }
+  if (kind === "removedValue") {
+    const value = `the ${change.owner} ${change.member}`;
+    return isOfRow ? `FAILS if it sends ${value} and the handler stores that` : `may still send ${value}`;
   }
   if (kind === "removed") return `still sends ${subjectOf(change)}${isOfRow ? ", which rows no longer store" : ""}`;
   return kind === "renamed" ? renamedText(change) : [];
@@ -61,7 +66,8 @@ function answerText(change: Change, isOfRow: boolean): string | readonly [] {
 /** A job loses nothing, so neither `ignorable` nor `olderAs` helps. */
 function jobText(change: Change): string | readonly [] {
   if (change.kind === "renamed") return renamedText(change);
-  if (change.kind === "removed") return `gets only the default of ${subjectOf(change)}`;
+  if (change.kind === "removed")
+    return `gets only the default of ${subjectOf(change)}, but keep such a worker for the jobs that wait with a value in it`;
   const condition = whenTooNew({ ...change, isIgnorable: false, shownAs: undefined });
   return condition === undefined ? [] : `WAITS for a newer worker if ${condition}`;
 }

@@ -97,6 +97,7 @@ export interface VersionSpan {
 interface FieldVersions extends VersionSpan {
   readonly isIgnorable?: boolean;
   readonly defaultBefore?: number;
+  readonly isRequired?: boolean;
   readonly formerNames?: readonly { readonly before: number; readonly name: string }[];
 }
 
@@ -179,7 +180,19 @@ function versionsOf(part: Part, record: JsonRecord): { readonly versions?: Field
   const formerNames = earlier.map((form) => ({ before: form.before, name: form.name ?? name }));
   const required = part.default === undefined ? undefined : requiredForm(part);
   const more = { ...(isRenamed && { formerNames }), ...(required && { defaultBefore: required.before }) };
-  return { versions: { ...spanOf(part), ...(isIgnorable && { isIgnorable }), ...more } };
+  return {
+    versions: {
+      ...spanOf(part),
+      ...(isIgnorable && { isIgnorable }),
+      ...(isRequiredUntilRemoved(part, record) && { isRequired: true }),
+      ...more,
+    },
+  };
+}
+
+/** Whether a field has its default only because later versions lack it. */
+export function isRequiredUntilRemoved({ since, removed, step, default: given }: Part, record: JsonRecord): boolean {
+  return removed !== undefined && since <= record.since && given !== undefined && step.kind !== "optional";
 }
 
 /** The last form in which a field was required that is now optional. */

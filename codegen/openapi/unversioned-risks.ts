@@ -29,7 +29,7 @@ export function unversionedRisks(model: Model, calls: readonly Call[]): readonly
       if (removed !== undefined && removed > oldest && isIgnorable)
         return [`answers lack ${record}.${name} from version ${removed} on`];
       return since > oldest && sent.has(record)
-        ? [`an older caller who writes a ${record} back erases its ${name}`]
+        ? [`an older caller who writes a row back erases ${record}.${name}`]
         : [];
     });
   });

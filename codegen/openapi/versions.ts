@@ -1,6 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
+import { isRequiredUntilRemoved } from "../json/json-shapes.ts";
+import { recordsOf } from "../json/records.ts";
 import { lowerVersion } from "../model/lower.ts";
-import { sequencesOf } from "../model/measure.ts";
+import { fieldsOf, sequencesOf } from "../model/measure.ts";
 import type { Lifetime, Model } from "../model/model.ts";
 import { callsOf, familyNamed } from "../model/service-model.ts";
 import type { SchemaDocument } from "../schema/document.ts";
@@ -13,6 +15,10 @@ export function modelOfVersion(model: Model, today: SchemaDocument, number: numb
   const document = documentIn(today, number);
   const { packing = "byte", doc = "" } = document.versions[number] ?? {};
   const all = onlyIn(number, lowerVersion(document, { number: 0, packing: "byte", doc }));
+  // `all` is a copy.
+  for (const record of recordsOf(all))
+    for (const part of fieldsOf(record.step))
+      if (isRequiredUntilRemoved(part, record)) Object.assign(part, { default: undefined });
   const own = { ...model, all, versions: [onlyIn(number, lowerVersion(document, { number, packing, doc }))] };
   const frames = ["result", "queryResult", "workResult"].flatMap((name) => familyNamed(own, name)?.frame ?? []);
   const answers = frames.flatMap((frame) => sequencesOf(frame)).map(({ type }) => type?.name);

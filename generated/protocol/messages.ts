@@ -132,7 +132,7 @@ export type SchemaVersion = number;
 export interface ServiceSchema {
   /** Older ones are retired. */
   readonly oldest: SchemaVersion;
-  /** The one in force. */
+  /** The active one. */
   readonly active: SchemaVersion;
   /** The newest one that the leader's code reads. */
   readonly newest: SchemaVersion;
@@ -940,7 +940,7 @@ export interface ClusterChanged {
   /** The leader of the cluster, if known. */
   readonly leaderId?: MemberId | undefined;
   /**
-   * Is there if another version is in force.
+   * Is there if another version is active.
    * Wire: since version 4.
    */
   readonly schema?: ServiceSchema | undefined;

@@ -41,7 +41,7 @@ export class Commands {
     } catch (error) {
       // The cluster knows better than this member which version is in force.
       const version = isRequestError(error) && sent.format === "json" ? versionInRefusal(error.message) : undefined;
-      if (version === undefined) throw messages.explained(error);
+      if (version === undefined) throw messages.explained(error, "command", sent.frame);
       const older = { ...sent, frame: messages.commandUpTo(sent.frame, version) };
       submitted = await this.#allowances.counted(older.frame, caller, () =>
         this.#submit({ ...command, sent: older }, caller),

@@ -21,7 +21,7 @@ export class FrameVersions {
     this.#isNamed = isNamed;
   }
 
-  /** A caller that is ahead falls back to the version in force, if that can say all of its message. */
+  /** A caller that is ahead falls back to the active version, if that can say all of its message. */
   named(message: Message, version: number, inForce: number): Uint8Array {
     const codec = this.#codec;
     const frame = codec.encode(message, version);
@@ -52,7 +52,7 @@ export class FrameVersions {
     return this.#firstFrame(message, older.concat(newer));
   }
 
-  /** Throws a `Problem` unless the version in force, or an older one, can say all of a message. */
+  /** Throws a `Problem` unless the active version, or an older one, can say all of a message. */
   upTo(given: Decoded, inForce: number): Uint8Array {
     const codec = this.#codec;
     let refusal: { readonly path: string | undefined; readonly message: string } | undefined;

@@ -39,7 +39,7 @@ export interface HttpApiOptions {
   readonly basePath?: string | undefined;
   /**
    * The version of the schema for JSON callers whose path names none. Set it to the version that they were written for. Default: each
-   * call gets a version that holds its fields, if possible the one in force.
+   * call gets a version that holds its fields, if possible the active one.
    */
   readonly jsonVersion?: number | undefined;
   /**

@@ -67,7 +67,7 @@ export function keptProblems(
     if (!name.startsWith('["') || (trial?.wayBack?.isUndo && system?.undoTimers.get(name))) continue;
     const kind = name.slice(2, name.indexOf('"', 2));
     const problem =
-      timerProblem(sinces.get(kind), trial?.wayBack) ?? misread(storedCatalog?.problemOf("timer", kind, 0));
+      timerProblem(sinces.get(kind), trial?.wayBack) ?? misread(storedCatalog?.problemOfTimer(kind, name));
     if (problem === undefined || (!waitingNames.has(name) && trial?.context.timers.cancel(name) === false)) continue;
     findings.add(`timer ${kind}`, () => `the timer ${name} ${problem}`);
   }

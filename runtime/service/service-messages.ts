@@ -58,7 +58,7 @@ export class ServiceMessages {
 
   /** Whether a refusal with this text says that an answer has no place in the caller's version. */
   saysAnswerTooNew(text: string): boolean {
-    const [, type = ""] = /^(\w+)\b.*, version \d+ has no place for it$/s.exec(text) ?? [];
+    const [, type = ""] = /^(?:message\.type is ")?(\w+)\b.*, version \d+ has no place for it$/s.exec(text) ?? [];
     return this.#definition.flows.some(({ kind, ask }) => kind !== "work" && this.belongsTo({ type: ask }, type));
   }
 

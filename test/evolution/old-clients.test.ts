@@ -26,6 +26,7 @@ types:
     enum: u8
     values:
       Open: { tag: 1, doc: Open. }
+      Stale: { tag: 4${second(", removed: 2")}, doc: Forgotten. }
       ${second("Held: { tag: 2, since: 2, olderAs: Open, doc: Held. }")}
       ${second("Blocked: { tag: 3, since: 2, doc: Blocked. }")}
   Issue:
@@ -40,7 +41,7 @@ types:
       ${second("reporter: { type: N, since: 2, default: 0 }")}
 tables: { issues: { tag: 1, row: Issue, key: [id] } }
 messages:
-  command: { Put: { tag: 1, doc: Stores., fields: { issue: Issue } }, Ping: { tag: 2, doc: Nothing. } }
+  command: { Put: { tag: 1, doc: Stores., fields: { issue: Issue } }, Ping: { tag: 2, doc: Nothing. }, Poke: { tag: 3${second(", removed: 2")}, doc: Nothing. } }
   result: { Done: { tag: 1, doc: Done. }${second(", Full: { tag: 2, since: 2, doc: No room. }")} }
   query: { List: { tag: 1, doc: Lists. } }
   queryResult: { Page: { tag: 1, doc: All., fields: { issues: { type: "list<u8, Issue>", doc: All. } } } }
@@ -50,6 +51,7 @@ messages:
 flows:
   put: { ask: Put, answer: [Done]${second(", refusal: [Full]")} }
   ping: { ask: Ping, answer: [Done] }
+  poke: { ask: Poke, answer: [Done] }
   list: { ask: List, answer: [Page] }
   mail: { ask: Mail, answer: [Sent] }
 `;
@@ -64,13 +66,16 @@ test("check and freeze say what a release does to each call, and check warns of 
   const { exitCode, stdout, stderr } = await runHawser(["check", file]);
   expect(exitCode).toBe(0);
   expect(stdout).toMatchInlineSnapshot(`
-    "Once version 2 is in force, for clients of version 1:
+    "Once version 2 is active, for clients of version 1:
       command Put
         has the old name for Issue.weight; in JSON that needs a version in the path, or the option jsonVersion
         still sends Issue.rank, which rows no longer store
         does not send Issue.note, so a handler that stores the row as it is erases the value: look at callVersion
         does not send Issue.reporter, so a handler that stores the row as it is erases the value: look at callVersion
+        FAILS if it sends the Status Stale and the handler stores that
         FAILS if the handler answers Full
+      command Poke
+        is removed, and served until their version is retired
       query List
         FAILS if Issue.votes is beyond its old limit
         FAILS if Issue.votes is absent
@@ -79,17 +84,17 @@ test("check and freeze say what a release does to each call, and check warns of 
         does not see Issue.note
         FAILS if Issue.reporter has a value other than its default
         sees Open in place of the Status Held
-        FAILS if a Status is Blocked
+        FAILS if Status is Blocked
       job Mail
-        WAITS for a newer worker if a Status is Held
-        WAITS for a newer worker if a Status is Blocked
+        WAITS for a newer worker if Status is Held
+        WAITS for a newer worker if Status is Blocked
       server requests cannot be read, so upgrade their receivers first: Moved
       unchanged: Ping
     "
   `);
   expect(stderr.match(/warning D012.*|(?<=\^ ).*/g)).toMatchInlineSnapshot(`
     [
-      "warning D012 old clients: one row in which a Status is Blocked makes List fail for clients of version 1",
+      "warning D012 old clients: one row in which Status is Blocked makes List fail for clients of version 1",
       "name what they see instead by olderAs, let the handlers look at callVersion, or retire version 1",
       "warning D012 old clients: one row in which Issue.votes is beyond its old limit makes List fail for clients of version 1",
       "let the handlers look at callVersion, or retire version 1",

@@ -133,6 +133,7 @@ class JsonPrinter {
           otherwise === undefined ? "" : `.or(${quoted(otherwise)})`,
           when === undefined ? "" : `.or(${quoted(when.text)}).when(${this.#choice(when.choice)}, ${!when.isNot})`,
           versions?.defaultBefore === undefined ? "" : `.default_before(${versions.defaultBefore})`,
+          versions?.isRequired ? `.required_before(${versions.removed})` : "",
           isNullAbsent ? ".null_is_absent()" : "",
           decides ? ".decides()" : "",
           versions === undefined ? "" : `.versions(${rangeOf(versions)}, &[${former.join(", ")}])`,

@@ -56,6 +56,15 @@ function checkField(context: RuleContext, group: FieldGroup, field: Field): void
   }
   const others = group.fields.filter((other) => other !== field).flatMap(namesOf);
   for (const [changed, form] of Object.entries(definition.before ?? {})) {
+    if (form.name !== undefined && group.typeName !== undefined && group.typeName === context.document.caller) {
+      const hint = "add a new claim with since, and write removed and ignorable on this one";
+      context.reportValue(
+        "V011",
+        `${pointer}/before/${changed}/name`,
+        "tokens have a claim's name, so it cannot change",
+        hint,
+      );
+    }
     if (form.name === undefined || ![...others, ...(group.kind === "struct" ? [] : ["type"])].includes(form.name))
       continue;
     const message = `"${form.name}" also names another field, so JSON could mean either`;

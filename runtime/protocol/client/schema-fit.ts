@@ -18,7 +18,7 @@ type Kind = "command" | "query";
 
 /**
  * Fits a client's calls to the schema of its server. It writes them in the newest version that the server reads, because only the
- * leader knows which one is in force when a command enters the log.
+ * leader knows which one is active when a command enters the log.
  */
 export class SchemaFit {
   /** What the present server has said. */
@@ -29,7 +29,7 @@ export class SchemaFit {
     this.#parts = parts;
   }
 
-  /** Whether a newer version than the client's is in force. */
+  /** Whether a newer version than the client's is active. */
   get isOutdated(): boolean {
     return Object.values(this.#parts).some((part) => (part?.version ?? Infinity) < (this.server?.active ?? 0));
   }
@@ -60,14 +60,25 @@ export class SchemaFit {
 
   /** The error for a call that the server has refused for good. */
   refusal(kind: Kind, payload: Uint8Array, reason: FinalFailure, outcome?: Outcome): RequestError {
-    const error = refusedError(kind, reason, outcome);
+    return this.explained(refusedError(kind, reason, outcome), kind, payload);
+  }
+
+  /** Adds to a refusal whether the client is too old or too new. */
+  explained(error: RequestError, kind: Kind, payload: Uint8Array): RequestError {
     const { server } = this;
     const version = this.#parts[kind]?.version;
     if (error.code !== "ERR_INVALID_REQUEST" || server === undefined || version === undefined) return error;
     if (version < server.oldest) return versionError(error, "Outdated", `version ${version} of the schema is retired`);
     const served = kind === "command" ? server.active : server.newest;
-    if (this.#upTo(served, kind, payload) !== undefined) return error;
-    return versionError(error, "Ahead", `it needs a newer version of the schema than the server's ${served}`);
+    const isAboutAnswer = error.cause === "Outdated";
+    if (isAboutAnswer && version <= server.active)
+      return versionError(error, "Outdated", "the answer needs a newer client");
+    if (!isAboutAnswer && this.#upTo(served, kind, payload) !== undefined) return error;
+    return versionError(
+      error,
+      "Ahead",
+      `this client has version ${version} of the schema, and the server runs version ${server.active}`,
+    );
   }
 
   /** The payload in this version or an older one; `undefined` if something would be lost. */

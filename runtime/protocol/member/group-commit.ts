@@ -263,7 +263,7 @@ export class GroupCommit {
     this.#inFlight = false;
   }
 
-  /** A client may be ahead of the version in force, before an upgrade or after a rollback. The log would refuse its commands. */
+  /** A client may be ahead of the active version, before an upgrade or after a rollback. The log would refuse its commands. */
   #inActiveVersion(record: LogRecord): LogRecord {
     if (record.type !== "Commands") return record;
     const { callVersions, service } = this.#member.replicated;

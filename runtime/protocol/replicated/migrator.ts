@@ -38,7 +38,7 @@ export interface Migrator {
   snapshotOf(rows: Readonly<Record<string, readonly object[]>>, version: number): Iterable<Uint8Array>;
 }
 
-/** Serves clients that have another version of the schema. `version` is that of the service which is in force. */
+/** Serves clients that have another version of the schema. `version` is that of the service which is active. */
 export interface CallVersions {
   /** What clients are told. */
   schemaIn(version: number): ServiceSchema;

@@ -307,7 +307,7 @@ export class ReplicatedState {
     return guardOf(this.#stateMachine);
   }
 
-  /** `undefined` unless `service()` has made the state machine, and it has the version that is in force. */
+  /** `undefined` unless `service()` has made the state machine, and it has the version that is active. */
   get callVersions(): CallVersions | undefined {
     const machine = this.#stateMachine;
     const { version } = this.service;

@@ -65,14 +65,31 @@ export class StoredCatalog {
     return this.#problems.get(key);
   }
 
-  #compare(kind: AnyLayout["kind"], name: string, version: number): string | undefined {
+  /** The layout of a timer has the enum values of all versions, so only those count that this timer's key has. */
+  problemOfTimer(kind: string, timer: string): string | undefined {
+    if (this.problemOf("timer", kind, 0) === undefined) return undefined;
+    const parts: readonly unknown[] = JSON.parse(timer);
+    let position = 0;
+    return this.#compare("timer", kind, 0, ([, form]) => {
+      if (form.startsWith("case ")) return form === `case ${parts[position]}`;
+      position += 1;
+      return true;
+    });
+  }
+
+  #compare(
+    kind: AnyLayout["kind"],
+    name: string,
+    version: number,
+    isStored = (_: AnyLayout["values"][number]) => true,
+  ): string | undefined {
     const alike = (layout: AnyLayout) => layout.kind === kind && layout.version === version;
     const own = this.#own.find((layout) => alike(layout) && layout.name === name);
     const stored = this.#stored.find((layout) => alike(layout) && layout.id === own?.id);
     if (own === undefined || stored === undefined) return undefined;
     if (stored.name !== name && this.#own.some((layout) => alike(layout) && layout.name === stored.name))
       return `${stored.name} is stored with the tag ${stored.id}, which this code gives to ${name}`;
-    return misreading(stored, own);
+    return misreading({ values: stored.values.filter(isStored) }, own);
   }
 }
 

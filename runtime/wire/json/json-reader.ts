@@ -196,7 +196,8 @@ export class JsonReader {
   }
 
   #defaultText(field: JsonField, deciders: Deciders): string | undefined {
-    const before = field.versions?.defaultBefore;
+    const { defaultBefore: before, isRequired, removed = 0 } = field.versions ?? {};
+    if (isRequired && (this.#view?.version ?? removed) < removed) return undefined;
     return before === undefined || (this.#view?.version ?? before) < before ? defaultOf(field, deciders) : undefined;
   }
 

@@ -69,6 +69,8 @@ export interface JsonFieldVersions extends JsonVersions {
   readonly isIgnorable?: boolean;
   /** The field is optional from this version on, so its `default` applies only to the JSON of an older one. */
   readonly defaultBefore?: number;
+  /** The field has got its `default` for its removal, so the JSON of a version with the field must have it. */
+  readonly isRequired?: boolean;
   /** The names in older versions, oldest first. Each holds from the `before` of the one before it. */
   readonly formerNames?: readonly { readonly before: number; readonly name: string }[];
 }

@@ -1,14 +1,15 @@
 import { connect } from "hawser/client";
 import { type Handlers, service, type WithCallVersion } from "hawser/service";
+import { testService } from "hawser/testing";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { type Migrator, migratorOf } from "../../../runtime/protocol/replicated/migrator.ts";
-import { type AnyTypes, type BuiltService, buildService } from "../../support/build-service.ts";
+import { type AnyMessage, type AnyTypes, type BuiltService, buildService } from "../../support/build-service.ts";
 import { outcomes, post, watch } from "../stage.ts";
 import { Deployment } from "./deployment.ts";
 
-type Types = AnyTypes<"items">;
+type Types = AnyTypes<"items", never, "expire">;
 
-/** Version 2 renames `label`, and adds a note, a state and a command. */
+/** Version 2 renames `label`, and removes `shelf`, and adds a note, two states, a refusal and a command. */
 function schema(release: 1 | 2, first = "frozen"): string {
   const second = (text: string) => (release === 2 ? text : "");
   const name = release === 1 ? "label: Text" : "name: { type: Text, before: { 2: { name: label } } }";
@@ -24,17 +25,18 @@ types:
     doc: A state.
     enum: u8
     values: { Open: { tag: 1, doc: On sale. }${second(", Held: { tag: 2, since: 2, olderAs: Open, doc: Reserved. }, Lost: { tag: 3, since: 2, doc: Gone. }")} }
-  Item: { doc: An item., struct: { id: Text, ${name}, state: State${second(", note: { type: Text?, since: 2, ignorable: true }")} } }
+  Item: { doc: An item., struct: { id: Text, ${name}, shelf: { type: Text${second(", removed: 2, default: none, ignorable: true")} }, state: State${second(", note: { type: Text?, since: 2, ignorable: true }")} } }
+timers: { expire: State }
 tables: { items: { tag: 1, row: Item, key: [id] } }
 messages:
   command: { Put: { tag: 1, doc: Stores., fields: { item: Item } }${second(", Wipe: { tag: 2, since: 2, doc: Deletes. }")} }
-  result: { Done: { tag: 1, doc: Done. } }
+  result: { Done: { tag: 1, doc: Done. }${second(", Full: { tag: 2, since: 2, doc: No room. }")} }
   query: { Find: { tag: 1, doc: Searches., fields: { ${name} } } }
   queryResult: { Found: { tag: 1, doc: Matches., fields: { items: { type: "list<u8, Item>", doc: All. } } } }
   work: { Ship: { tag: 1, doc: Ships., fields: { item: Item } } }
   workResult: { Shipped: { tag: 1, doc: Shipped. } }
 flows:
-  put: { ask: Put, answer: [Done] }
+  put: { ask: Put, answer: [Done]${second(", refusal: [Full]")} }
   ${second("wipe: { ask: Wipe, answer: [Done] }")}
   find: { ask: Find, answer: [Found] }
   ship: { ask: Ship, answer: [Shipped] }
@@ -45,8 +47,10 @@ const [old, fresh] = await Promise.all([buildService<Types>(schema(1)), buildSer
 
 const handlers: Handlers<Types, WithCallVersion> = {
   commands: {
-    Put({ item }, { tables: { items }, work, callVersion }) {
+    Put({ item }, { tables: { items }, timers, work, callVersion }) {
       const given = item as Record<string, unknown>;
+      if (given["id"] === "full") return { type: "Full" };
+      timers.expire.set(given["state"], Number.MAX_SAFE_INTEGER);
       items.put(callVersion < 2 ? { ...given, note: items.get(given["id"])?.["note"] } : given);
       work.add({ type: "Ship", item });
       return { type: "Done" };
@@ -59,8 +63,14 @@ const handlers: Handlers<Types, WithCallVersion> = {
       items: tables.items.range().filter((one) => one["name"] === name),
     }),
   },
+  timers: { expire() {} },
   work: { Ship: { done() {}, failed() {} } },
 };
+
+function oldService() {
+  const { Wipe: _, ...commands } = handlers.commands as Record<string, never>;
+  return service(old.definition, { ...handlers, commands });
+}
 
 async function start({ api, definition }: BuiltService<Types> = fresh, options: { jsonVersion?: number } = {}) {
   const warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
@@ -72,7 +82,7 @@ async function start({ api, definition }: BuiltService<Types> = fresh, options: 
 }
 
 const held = { id: "x", name: "12", state: "Held", note: "fragile" };
-const asOld = { id: "x", label: "12", state: "Open" };
+const asOld = { id: "x", label: "12", shelf: "none", state: "Open" };
 
 test("an old caller has the old names and the substitutes, and its handler keeps the field that it lacks", async () => {
   const { url, call } = await start();
@@ -98,7 +108,10 @@ test("a worker gets only the jobs that its version holds, and never a substitute
   const { call } = await start();
   await call("commands/v2/Put", { item: { ...held, note: null } });
   await call("commands/v2/Put", { item: { id: "y", name: "b", state: "Open" } });
-  expect((await call("work/v1/Ship")).body).toEqual({ type: "Ship", item: { id: "y", label: "b", state: "Open" } });
+  expect((await call("work/v1/Ship")).body).toEqual({
+    type: "Ship",
+    item: { id: "y", label: "b", shelf: "none", state: "Open" },
+  });
   expect((await call("work/v2/Ship")).body).toMatchObject({ item: { id: "x", state: "Held" } });
 });
 
@@ -118,12 +131,62 @@ test("a version has the same document in each release", async () => {
   const documentOf = async (url: string, version: number) =>
     (await fetch(`${url}/openapi.v${version}.json`)).json() as Promise<{ paths: object }>;
   const { url } = await start();
-  const { Wipe: _, ...commands } = handlers.commands as Record<string, never>;
   const earlier = new Deployment();
-  await earlier.deploy(service(old.definition, { ...handlers, commands }), { api: old.api });
+  await earlier.deploy(oldService(), { api: old.api });
   expect(await documentOf(url, 1)).toEqual(await documentOf(earlier.url, 1));
   expect(Object.keys((await documentOf(url, 2)).paths)).toContain("/commands/v2/Wipe");
   expect(await documentOf(earlier.url, 2)).toMatchObject({ status: 400, code: "ERR_VERSION_TOO_NEW" });
+});
+
+test("a removed field stays required in the JSON of its versions", async () => {
+  const { call } = await start();
+  const refused = await call("commands/v1/Put", { item: { ...asOld, shelf: undefined } });
+  expect(refused).toMatchObject({ status: 400, body: { field: "item.shelf" } });
+});
+
+test("a new refusal tells an old caller that it is too old, and one that has fallen back that it is ahead", async () => {
+  const { deployment, call } = await start();
+  const [put, newer] = [asOld, { id: "x", name: "a", state: "Open" }].map((item) => ({
+    type: "Put",
+    item: { ...item, id: "full" },
+  })) as [AnyMessage, AnyMessage];
+  const refused = await call("commands/v1/Put", put);
+  expect([refused.body?.["code"], refused.headers.get("newer-version")]).toEqual(["ERR_VERSION_TOO_OLD", "2"]);
+  await using client = await connect({ members: deployment.members, codec: old.clientCodec() });
+  await expect(client.submit(put)).rejects.toMatchObject({ cause: "Outdated" });
+  const machine = await testService(() => service(fresh.definition, handlers), { codec: old.clientCodec() });
+  await expect((await machine.session()).submit(put)).rejects.toMatchObject({ cause: "Outdated" });
+
+  await deployment.deploy(service(fresh.definition, handlers, { oldestVersion: 1 }), { api: fresh.api });
+  await deployment.server.upgrade({ version: 1 });
+  expect((await call("commands/v2/Put", newer)).body).toMatchObject({ code: "ERR_VERSION_TOO_NEW" });
+  await using ahead = await connect({ members: deployment.members, codec: fresh.clientCodec() });
+  await expect(
+    ahead.submit({ type: "Put", item: { ...(newer["item"] as object), shelf: "none" } }),
+  ).rejects.toMatchObject({ cause: "Ahead" });
+});
+
+test("in a test a newer codec falls back to older code", async () => {
+  const machine = await testService(oldService, { codec: fresh.clientCodec() });
+  const session = await machine.session();
+  const item = { id: "x", name: "a", shelf: "none", state: "Open" };
+  expect(await session.submit({ type: "Put", item })).toEqual({ type: "Done" });
+  await expect(session.submit({ type: "Wipe" })).rejects.toMatchObject({ cause: "Ahead" });
+});
+
+test("before the upgrade a newer worker gets jobs, and the old code starts again with timers whose enum has grown", async () => {
+  const deployment = new Deployment();
+  const call = (path: string, body?: unknown) => post(`${deployment.url}/${path}`, body);
+  await deployment.deploy(oldService(), { api: old.api });
+  await call("commands/v1/Put", { item: asOld });
+  await deployment.deploy(service(fresh.definition, handlers, { oldestVersion: 1 }), {
+    api: fresh.api,
+    jsonVersion: 1,
+  });
+  expect((await call("work/v2/Ship")).body).toEqual({ type: "Ship", item: { id: "x", name: "12", state: "Open" } });
+  expect((await call("work/v2/Ship/1/1/done")).status).toBe(204);
+  await deployment.deploy(oldService(), { api: old.api });
+  expect((await call("queries/v1/Find", { label: "" })).status).toBe(200);
 });
 
 test("callers of a retired version are told so", async () => {
@@ -163,6 +226,6 @@ test("in development a call fails if its layout has changed under its version, a
   };
   await expect(answers.next()).rejects.toMatchObject(failure);
   await expect(client.query({ type: "Find", name: "a" })).rejects.toMatchObject(failure);
-  await client.submit({ type: "Put", item: held });
+  await client.submit({ type: "Put", item: { ...held, shelf: "none" } });
   expect(await older.query({ type: "Find", label: "12" })).toEqual({ type: "Found", items: [asOld] });
 });

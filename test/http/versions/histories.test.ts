@@ -23,7 +23,7 @@ test.each(seeds)("no value is dropped or invented in history %i", { timeout: 120
   onTestFinished(() => void vi.restoreAllMocks());
   const world = new World(seed);
   await world.begin();
-  // Up and down through all versions, with the code of the version in force or a newer one.
+  // Up and down through all versions, with the code of the active version or a newer one.
   for (const [release, active] of [
     [1, 1],
     [2, 1],
@@ -112,7 +112,7 @@ class World {
     const item = { id: this.#pick([1, 2]), ...Object.fromEntries(known.map((field) => [field.name, draw(field)])) };
     this.#last = undefined;
     const outcome = await this.#send(kind, item, version, way);
-    const state = `release ${this.#release}, version ${this.#active} in force`;
+    const state = `release ${this.#release}, version ${this.#active} active`;
     const label = `${kind} ${JSON.stringify(item)} of version ${version} as ${way}, ${state}: ${JSON.stringify([outcome, this.#last])}`;
     this.#check({ kind, item, version, way, outcome, label });
   }

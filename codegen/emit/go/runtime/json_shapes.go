@@ -237,6 +237,10 @@ func (s *wireJSONShape) deciding(deciders *wireJSONDeciders) *wireJSON {
 
 // hasDefault says whether otherwise stands for the field if it is left out.
 func (f *wireJSONField) hasDefault(deciders *wireJSONDeciders, version int) bool {
+	// A field that has got its default for its removal is required in the versions that have it.
+	if f.versions != nil && f.versions.get("isRequired").kind != 0 && version != 0 {
+		return float64(version) >= f.versions.get("removed").number
+	}
 	// A field that has become optional has its default only in the versions before.
 	if f.versions != nil && f.versions.get("defaultBefore").kind != 0 {
 		return version != 0 && float64(version) < f.versions.get("defaultBefore").number

@@ -132,8 +132,11 @@ class JsonShapes:
         return str(next((one for one in versions.get("formerNames", []) if version < one["before"]), field)["name"])
 
     def _takes_default(self, field: Shape) -> bool:
-        """A field that has become optional has its default only in the versions before."""
-        before = field.get("versions", {}).get("defaultBefore")
+        """A field that has become optional has its default only in the versions before, and a removed one after."""
+        versions = field.get("versions", {})
+        if versions.get("isRequired") and self._version:
+            return bool(self._version >= versions["removed"])
+        before = versions.get("defaultBefore")
         return before is None or bool((self._version or before) < before)
 
     # -------------------------------------------------------------- reading

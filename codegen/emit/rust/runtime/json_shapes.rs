@@ -79,6 +79,7 @@ pub struct Field {
     former_names: &'static [(u16, &'static str)],
     /// A field that has become optional has its default only in the versions before this one.
     default_before: Option<u16>,
+    required_before: u16,
 }
 
 pub const fn field(name: &'static str, shape: Shape) -> Field {
@@ -92,6 +93,7 @@ pub const fn field(name: &'static str, shape: Shape) -> Field {
         versions: 0..u16::MAX,
         former_names: &[],
         default_before: None,
+        required_before: 0,
     }
 }
 
@@ -106,6 +108,14 @@ impl Field {
     pub const fn default_before(self, version: u16) -> Self {
         Self {
             default_before: Some(version),
+            ..self
+        }
+    }
+
+    /// The field has got its default for its removal in this version.
+    pub const fn required_before(self, version: u16) -> Self {
+        Self {
+            required_before: version,
             ..self
         }
     }
@@ -402,6 +412,9 @@ impl Context {
 
     /// Whether the default stands for a field that is left out.
     fn has_default(&self, field: &Field) -> bool {
+        if self.version.is_some_and(|own| own < field.required_before) {
+            return false;
+        }
         if let Some(before) = field.default_before {
             return self.version.is_some_and(|own| own < before);
         }

@@ -67,6 +67,10 @@ export class WorkWording {
     const known = this.knownVersions(session, attempt);
     const named = inForce.filter((version) => known?.includes(version)).reverse();
     if (!session.isGateway) return this.#first(attempt, known === undefined ? inForce : named);
+    // JSON has one version, so a worker that is ahead reads no other. Its result falls back.
+    named.push(
+      ...this.#schema.definition.versions.filter((version) => !inForce.includes(version) && known?.includes(version)),
+    );
     if (this.#polls.get(session.sessionId)?.get(attempt.capability)?.hasUnnamed === false) {
       return this.#first(attempt, named);
     }
