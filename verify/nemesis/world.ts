@@ -10,13 +10,14 @@ import {
 } from "hawser/client";
 import type { Chance } from "../shared/chance.ts";
 import { type Arena, local, ROLES, tokenOf, type User } from "./arena.ts";
+import { isRelease020 } from "./code-under-test.ts";
 import { clientCodec } from "./generated/new/codec.ts";
 import type { Done, Refused } from "./generated/new/messages.ts";
 import { type Call, type Command, type Failure, type History, type NewCommand, now } from "./history.ts";
 import type { MemoryUse } from "./memory-use.ts";
 import type { Server } from "./server.ts";
 
-/** Clients speak version 1, which every release of the service has. */
+/** Every second client speaks version 2, so it falls back while version 1 is active or the old code runs. */
 export type Codec = ReturnType<typeof clientCodec>;
 export type WorldClient = Client<Codec>;
 
@@ -111,7 +112,7 @@ export class World {
     const { patienceMs } = this.profile;
     const client = await connect({
       members: this.arena.members(this.#clients++),
-      codec: clientCodec(1),
+      codec: clientCodec(this.#clients % 2 === 0 && !isRelease020() ? 2 : 1),
       renewSession: true,
       connectTimeoutMs: patienceMs,
       requestTimeoutMs: patienceMs,
