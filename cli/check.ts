@@ -93,7 +93,8 @@ export async function checkSchema(task: CheckTask, output: CommandOutput): Promi
   if (exitCode !== 0) return exitCode;
   const [newest, { status } = { status: "" }] = Object.entries(loaded.document.versions).at(-1) ?? [];
   const report = status === "draft" && !task.isBrief ? releaseReport(loaded.document, Number(newest)) : undefined;
-  if (report !== undefined) output.print(report);
+  // Scripts run `check` before programs whose output is piped.
+  if (report !== undefined) output.printError(report);
   if (!settled.some(({ isAllowedNow }) => isAllowedNow)) {
     const version = locked.every(({ verdict }) => verdict === "note") ? locked.at(-1)?.version : undefined;
     if (version !== undefined)

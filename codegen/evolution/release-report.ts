@@ -5,7 +5,7 @@ import type { SchemaDocument } from "../schema/document.ts";
 import type { SchemaSource } from "../schema/schema-source.ts";
 import { type Change, type OldCall, OldClient, whenTooNew } from "./old-clients.ts";
 
-/** What a version does to the clients of the frozen one before it, call by call. `undefined` if there is none, or no service. */
+/** What a version does to the clients of the frozen one before it, call by call. `undefined` if it changes nothing for any. */
 export function releaseReport(document: SchemaDocument, release: number): string | undefined {
   const old = frozenVersions(document).findLast((version) => version < release);
   if (old === undefined || !describesService(document)) return undefined;
@@ -14,6 +14,7 @@ export function releaseReport(document: SchemaDocument, release: number): string
   const calls = client.calls().map((call) => ({ call, lines: [...new Set(linesOf(call, release, rows))] }));
   const unchanged = calls.filter(({ lines }) => lines.length === 0).map(({ call }) => call.name);
   const requests = Object.keys(document.messages["serverRequest"] ?? {});
+  if (unchanged.length === calls.length && requests.length === 0) return undefined;
   return [
     `Once version ${release} is active, for clients of version ${old}:`,
     ...calls.flatMap(({ call: { kind, name }, lines }) =>

@@ -192,7 +192,7 @@ export class FrameReader {
       return this.#cursor.bit < this.#cursor.end * 8 ? this.#read(step, place, names) : known(undefined);
     if (by.kind === "part") {
       const earlier = names.get(by.part);
-      if (typeof earlier?.value === "boolean") names.unused?.use(by.part);
+      names.unused?.use(by.part);
       const isPresent = isAnnounced(by, deciding(by, earlier, this.#version));
       return isPresent ? this.#read(step, place, names) : known(undefined);
     }

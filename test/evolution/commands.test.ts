@@ -392,7 +392,7 @@ From \`old.yaml\` to \`shop.yaml\`.
 
 ### Warnings
 
-- **C003** wider, line 8: version 1: Id took 1..100 and takes 1..200. Older programs refuse more; with check: encode beside the old constraint, decoders alone get wider.
+- **C003** wider, line 8: version 1: Id took 1..100 and takes 1..200. Older programs refuse more, also in stored rows; keep the old form by before: { 2: { range: 1..100 } }.
 
 ### Release notes
 

@@ -64,8 +64,9 @@ test("check and freeze say what a release does to each call, and check warns of 
   expect((await runHawser(["check", file])).printed).toBe("");
   writeFileSync(file, schema(2));
   const { exitCode, stdout, stderr } = await runHawser(["check", file]);
-  expect(exitCode).toBe(0);
-  expect(stdout).toMatchInlineSnapshot(`
+  const report = stderr.slice(stderr.indexOf("Once version"));
+  expect([exitCode, stdout]).toEqual([0, ""]);
+  expect(report).toMatchInlineSnapshot(`
     "Once version 2 is active, for clients of version 1:
       command Put
         has the old name for Issue.weight; in JSON that needs a version in the path, or the option jsonVersion
@@ -102,8 +103,8 @@ test("check and freeze say what a release does to each call, and check warns of 
       "add ignorable: true, let the handlers look at callVersion, or retire version 1",
     ]
   `);
-  expect((await runHawser(["freeze", "2", file, "--write"])).stdout).toContain(stdout);
-  expect(await runHawser(["check", file])).toMatchObject({ stdout: "", stderr: expect.stringContaining("D012") });
+  expect((await runHawser(["freeze", "2", file, "--write"])).stdout).toContain(report);
+  expect(await runHawser(["check", file])).toMatchObject({ stderr: expect.stringMatching(/D012.*warnings\n$/s) });
   writeFileSync(file, schema(2).replace("frozen", "retired").replace("draft", "frozen"));
   expect((await runHawser(["check", file])).printed).not.toContain("D012");
 });

@@ -267,6 +267,14 @@ export const rightBytes: Readonly<Record<string, RightBytes>> = {
       [`01 02 8101 80 ${"61".repeat(128)}`, { type: "M", u: { type: "B", text: "a".repeat(128) } }],
     ],
   },
+  "a number of the header counts in one message, and announces in another": {
+    schema: `{ frame: { header: { n: u8, more: u8, kind: tag<u8> } },
+      messages: { A: { tag: 1, fields: { l: { type: "list<n, u8>", when: more } } }, B: { tag: 2, fields: { l: "list<more, u8>" } } } }`,
+    frames: [
+      ["00 00 01", { type: "A", l: undefined }],
+      ["00 01 02 07", { type: "B", l: [7] }],
+    ],
+  },
   "a text in UTF-16 has a length that the program gives": {
     schema: `{ types: { S: { struct: { text: { type: string<n>, encoding: utf-16be, example: a } } } },
       messages: { M: { tag: 1, fields: { n: { type: u8, example: 2 }, s: S } } } }`,

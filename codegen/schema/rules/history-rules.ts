@@ -4,7 +4,7 @@ import { baseOf, fieldsOf, sequencesOf, typeNamed } from "../../model/measure.ts
 import type { EarlierForm, Extent, NamedType, Part, Step, VersionModel } from "../../model/model.ts";
 import { didYouMean } from "../../nearest-name.ts";
 import { nullOf } from "../../plan/shapes.ts";
-import type { History } from "../document.ts";
+import type { History, Lifetime } from "../document.ts";
 import { changesOf } from "../earlier-forms.ts";
 import { child } from "../schema-source.ts";
 import type { Field, FieldGroup, RuleContext } from "./rule-context.ts";
@@ -13,7 +13,7 @@ import type { Field, FieldGroup, RuleContext } from "./rule-context.ts";
 export function checkHistory(context: RuleContext): readonly number[] {
   checkSubstitutes(context);
   const changes = new Set<number>();
-  const check = (pointer: string, definition: History, since: number) => {
+  const check = (pointer: string, definition: History, { since = 1, removed = Infinity }: Lifetime) => {
     for (const changed of changesOf(definition)) {
       changes.add(changed);
       const newest = context.versions.at(-1) ?? 1;
@@ -27,16 +27,19 @@ export function checkHistory(context: RuleContext): readonly number[] {
       else if (changed <= since) {
         const message = `it is there only since version ${since}, so it has no form before version ${changed}`;
         context.reportKey("V011", `${pointer}/before/${changed}`, message, "write the first version with the new form");
+      } else if (changed >= removed) {
+        const message = `it is removed in version ${removed}, so no version has the new form`;
+        context.reportKey("V011", `${pointer}/before/${changed}`, message, "write its last form, without before");
       }
     }
   };
   for (const { name, pointer } of context.aliases.values()) {
     const definition = context.typeNamed(name);
-    if (definition !== undefined && "type" in definition) check(pointer, definition, definition.since ?? 1);
+    if (definition !== undefined && "type" in definition) check(pointer, definition, definition);
   }
   for (const group of context.groups) {
     for (const field of group.fields.filter(({ definition }) => definition.before !== undefined)) {
-      check(field.pointer, field.definition, field.lifetime.since);
+      check(field.pointer, field.definition, field.lifetime);
       checkField(context, group, field);
     }
   }

@@ -1,46 +1,51 @@
-# earlier-forms.yaml:56:22 V013 substitute: every version of Colour has Red
+# earlier-forms.yaml:61:22 V013 substitute: every version of Colour has Red
 #    |
-# 56 |       Red: { tag: 1, olderAs: Green, doc: "Old." }
+# 61 |       Red: { tag: 1, olderAs: Green, doc: "Old." }
 #    |                      ^^^^^^^ remove olderAs, or write since
 #
-# earlier-forms.yaml:58:42 V013 substitute: Colour has no value Gren in version 1
+# earlier-forms.yaml:63:42 V013 substitute: Colour has no value Gren in version 1
 #    |
-# 58 |       Blue: { tag: 3, since: 2, olderAs: Gren, doc: "New." }
+# 63 |       Blue: { tag: 3, since: 2, olderAs: Gren, doc: "New." }
 #    |                                          ^^^^ did you mean "Green"?
 #
-# earlier-forms.yaml:59:80 V011 earlier form: tokens have a claim's name, so it cannot change
+# earlier-forms.yaml:64:80 V011 earlier form: tokens have a claim's name, so it cannot change
 #    |
-# 59 |   Claims: { doc: "A caller.", struct: { team: { type: u8, before: { 2: { name: org } }, example: 1, doc: "Renamed." } } }
+# 64 |   Claims: { doc: "A caller.", struct: { team: { type: u8, before: { 2: { name: org } }, example: 1, doc: "Renamed." } } }
 #    |                                                                                ^^^ add a new claim with since, and write removed and ignorable on this one
 #
-# earlier-forms.yaml:60:1 D008 caller: caller is for services, and this schema has no commands, queries or work
+# earlier-forms.yaml:65:1 D008 caller: caller is for services, and this schema has no commands, queries or work
 #    |
-# 60 | caller: Claims
+# 65 | caller: Claims
 #    | ^^^^^^ remove it
 #
-# earlier-forms.yaml:68:60 V011 earlier form: it is there only since version 2, so it has no form before version 2
+# earlier-forms.yaml:73:60 V011 earlier form: it is there only since version 2, so it has no form before version 2
 #    |
-# 68 |         late: { type: u16, since: 2, default: 0, before: { 2: { type: u8 } }, example: 1, doc: "New." }
+# 73 |         late: { type: u16, since: 2, default: 0, before: { 2: { type: u8 } }, example: 1, doc: "New." }
 #    |                                                            ^ write the first version with the new form
 #
-# earlier-forms.yaml:69:9 V004 field order: "ahead" (since 1) comes after "late" (since 2)
+# earlier-forms.yaml:74:9 V004 field order: "ahead" (since 1) comes after "late" (since 2)
 #    |
-# 69 |         ahead: { type: u16, before: { 3: { type: u8 } }, example: 1, doc: "No such version." }
+# 74 |         ahead: { type: u16, before: { 3: { type: u8 } }, example: 1, doc: "No such version." }
 #    |         ^^^^^ new fields go last; to use reserved bits, keep their constant beside "late" with removed: 2
 #
-# earlier-forms.yaml:69:39 V002 version: version 3 is not declared
+# earlier-forms.yaml:74:39 V002 version: version 3 is not declared
 #    |
-# 69 |         ahead: { type: u16, before: { 3: { type: u8 } }, example: 1, doc: "No such version." }
+# 74 |         ahead: { type: u16, before: { 3: { type: u8 } }, example: 1, doc: "No such version." }
 #    |                                       ^ declare it under versions
 #
-# earlier-forms.yaml:70:28 V011 earlier form: "size" is used by "text", so it cannot change
+# earlier-forms.yaml:75:51 V011 earlier form: it is removed in version 2, so no version has the new form
 #    |
-# 70 |         size: { type: u16, before: { 2: { type: u8 } }, doc: "Counts." }
+# 75 |         gone: { type: u16?, removed: 2, before: { 2: { type: u8? } }, example: 1, doc: "Never wider." }
+#    |                                                   ^ write its last form, without before
+#
+# earlier-forms.yaml:76:28 V011 earlier form: "size" is used by "text", so it cannot change
+#    |
+# 76 |         size: { type: u16, before: { 2: { type: u8 } }, doc: "Counts." }
 #    |                            ^^^^^^ add a new field with since, and write removed on this one
 #
-# earlier-forms.yaml:71:58 V011 earlier form: "colour" also names another field, so JSON could mean either
+# earlier-forms.yaml:77:58 V011 earlier form: "colour" also names another field, so JSON could mean either
 #    |
-# 71 |         text: { type: string<size>, before: { 2: { name: colour } }, example: a, doc: "Had the name of another." }
+# 77 |         text: { type: string<size>, before: { 2: { name: colour } }, example: a, doc: "Had the name of another." }
 #    |                                                          ^^^^^^ give the other field a new name
 protocol: bad
 doc: A protocol.
@@ -67,5 +72,6 @@ messages:
         colour: Colour
         late: { type: u16, since: 2, default: 0, before: { 2: { type: u8 } }, example: 1, doc: "New." }
         ahead: { type: u16, before: { 3: { type: u8 } }, example: 1, doc: "No such version." }
+        gone: { type: u16?, removed: 2, before: { 2: { type: u8? } }, example: 1, doc: "Never wider." }
         size: { type: u16, before: { 2: { type: u8 } }, doc: "Counts." }
         text: { type: string<size>, before: { 2: { name: colour } }, example: a, doc: "Had the name of another." }
