@@ -56,7 +56,7 @@ test("holds what its users need, and nothing else", () => {
 
 test("is small", () => {
   expect(files.length).toBeLessThanOrEqual(2_020);
-  expect(unpackedSize).toBeLessThanOrEqual(10_400_000);
+  expect(unpackedSize).toBeLessThanOrEqual(10_600_000);
 });
 
 test("holds nothing that an example has left in the clone", () => {

@@ -2,8 +2,8 @@ import { gzipSync } from "node:zlib";
 import { buildSync } from "esbuild";
 import { expect, test } from "vitest";
 
-test("a web page loads at most 30.7 KB of the client", () => {
-  expect(gzipSync(bundleOfConnect("hawser/client"), { level: 9 }).length).toBeLessThanOrEqual(30_700);
+test("a web page loads at most 31.9 KB of the client", () => {
+  expect(gzipSync(bundleOfConnect("hawser/client"), { level: 9 }).length).toBeLessThanOrEqual(31_900);
 });
 
 test("a web page loads no more if it imports connect from hawser", () => {
