@@ -501,7 +501,8 @@ types:
           uncertainUpTo:
             type: WorkId?
             since: 3
-            doc: Jobs up to this id may have run without a trace in this log, such as after the backup that was restored.
+            doc: >-
+              Jobs up to this id may have run without a trace in this log, such as after the backup that was restored.
       JobRate:
         tag: 15
         since: 3

@@ -13,6 +13,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { clientCodec } from "../../templates/typescript/src/generated/codec.ts";
 import { definition } from "../../templates/typescript/src/generated/service.ts";
 import { describeWithBrowser, launchBrowser } from "../support/browser.ts";
+import { buildService } from "../support/build-service.ts";
 import { freePort } from "../support/child-server.ts";
 import { installPackages } from "../support/npm-packages.ts";
 import { root } from "../support/run-program.ts";
@@ -52,8 +53,8 @@ async function startWarehouse() {
   const tokens: string[] = [];
   const no = (): never => expect.unreachable();
   let running: StartedService | undefined;
-  async function start(): Promise<void> {
-    const stateMachine = service(definition, {
+  async function start(release: typeof definition = definition): Promise<void> {
+    const stateMachine = service(release, {
       allow: {
         Add: () => true,
         Read: ({ role }, { item }) => item !== "gold" || role === "Admin",
@@ -297,6 +298,23 @@ function tokenTests(): void {
 }
 
 function connectionTests(): void {
+  test("a page learns of a newer release, and goes on", async () => {
+    const warehouse = await startWarehouse();
+    const { show, shows, run } = await openPage(warehouse.members);
+    await show({ ...ann, items: ["apples"] });
+    await shows("connected", "ann apples 0");
+    expect(await run("seen.connection.isOutdated")).toBeFalsy();
+    const schema = readFileSync(join(root, "templates/typescript/schema.yaml"), "utf8");
+    const newer = await buildService(
+      schema.replace("\n\nframe:", "\n  2: { status: draft, packing: byte, doc: Next. }$&"),
+    );
+    await warehouse.stop();
+    await warehouse.start(newer.definition as never);
+    await warehouse.add("apples", 5);
+    await shows("connected", "ann apples 5");
+    expect(await run("seen.connection.isOutdated")).toBe(true);
+  });
+
   test("a page waits for a server that is away, at first and later", async () => {
     const warehouse = await startWarehouse();
     await warehouse.stop();

@@ -134,7 +134,7 @@ export function format1Tests(newerLogError: RegExp, packages: () => Packages): v
     ["a snapshot", true],
   ])("it refuses a data directory with %s in format 2, which stays whole", async (_what, snapshotAtStop) => {
     const directory = mkdtempSync(join(packages().today, "data-"));
-    const server = await serve({ directory, snapshotAtStop });
+    const server = await serve({ directory, snapshotAtStop, logFormatMax: 2 });
     await converse({ members: { a: server.address } });
     await server.stop();
     await expect(startReleased({ directory })).rejects.toThrow(newerLogError);
