@@ -33,7 +33,7 @@ export async function startBanks(
   await expect.poll(() => a.server.leadership.role).toBe("leader");
   const [b, c] = [await start("b"), await start("c")];
   await a.server.upgrade();
-  await expect.poll(() => [a, b, c].map(({ server }) => server.status().logFormat)).toEqual([2, 2, 2]);
+  await expect.poll(() => [a, b, c].map(({ server }) => server.status().logFormat)).toEqual([3, 3, 3]);
   return { a, b, c };
 }
 
