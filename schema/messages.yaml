@@ -179,7 +179,7 @@ types:
     doc: The versions of the schema that a service has. A client that is ahead writes its calls in the newest of them.
     struct:
       oldest: { type: SchemaVersion, doc: "Older ones are retired." }
-      active: { type: SchemaVersion, doc: "The active one." }
+      active: { type: SchemaVersion, doc: "Rows are stored in it, and no command may be newer." }
       newest: { type: SchemaVersion, doc: "The newest one that the leader's code reads." }
       layouts:
         type: list<u16, u32>?

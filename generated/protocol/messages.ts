@@ -132,7 +132,7 @@ export type SchemaVersion = number;
 export interface ServiceSchema {
   /** Older ones are retired. */
   readonly oldest: SchemaVersion;
-  /** The active one. */
+  /** Rows are stored in it, and no command may be newer. */
   readonly active: SchemaVersion;
   /** The newest one that the leader's code reads. */
   readonly newest: SchemaVersion;

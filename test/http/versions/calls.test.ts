@@ -3,7 +3,7 @@ import { type Handlers, service, type WithCallVersion } from "hawser/service";
 import { testService } from "hawser/testing";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { type Migrator, migratorOf } from "../../../runtime/protocol/replicated/migrator.ts";
-import { type AnyMessage, type AnyTypes, type BuiltService, buildService } from "../../support/build-service.ts";
+import { type AnyTypes, type BuiltService, buildService } from "../../support/build-service.ts";
 import { outcomes, post, watch } from "../stage.ts";
 import { Deployment } from "./deployment.ts";
 
@@ -146,10 +146,8 @@ test("a removed field stays required in the JSON of its versions", async () => {
 
 test("a new refusal tells an old caller that it is too old, and one that has fallen back that it is ahead", async () => {
   const { deployment, call } = await start();
-  const [put, newer] = [asOld, { id: "x", name: "a", state: "Open" }].map((item) => ({
-    type: "Put",
-    item: { ...item, id: "full" },
-  })) as [AnyMessage, AnyMessage];
+  const put = { type: "Put", item: { ...asOld, id: "full" } };
+  const newer = { type: "Put", item: { id: "full", name: "a", state: "Open" } };
   const refused = await call("commands/v1/Put", put);
   expect([refused.body?.["code"], refused.headers.get("newer-version")]).toEqual(["ERR_VERSION_TOO_OLD", "2"]);
   await using client = await connect({ members: deployment.members, codec: old.clientCodec() });
@@ -161,9 +159,9 @@ test("a new refusal tells an old caller that it is too old, and one that has fal
   await deployment.server.upgrade({ version: 1 });
   expect((await call("commands/v2/Put", newer)).body).toMatchObject({ code: "ERR_VERSION_TOO_NEW" });
   await using ahead = await connect({ members: deployment.members, codec: fresh.clientCodec() });
-  await expect(
-    ahead.submit({ type: "Put", item: { ...(newer["item"] as object), shelf: "none" } }),
-  ).rejects.toMatchObject({ cause: "Ahead" });
+  await expect(ahead.submit({ type: "Put", item: { ...newer.item, shelf: "none" } })).rejects.toMatchObject({
+    cause: "Ahead",
+  });
 });
 
 test("in a test a newer codec falls back to older code", async () => {
