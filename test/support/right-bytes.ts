@@ -275,6 +275,11 @@ export const rightBytes: Readonly<Record<string, RightBytes>> = {
       ["00 01 02 07", { type: "B", l: [7] }],
     ],
   },
+  "a text in a struct decides on a type": {
+    schema: `{ types: { S: { struct: { code: "string[2]" } } },
+      messages: { M: { tag: 1, fields: { s: S, x: { by: s.code, cases: { ab: u8 }, example: 1 } } } } }`,
+    frames: [["01 6162 07", { type: "M", s: { code: "ab" }, x: 7 }]],
+  },
   "a text in UTF-16 has a length that the program gives": {
     schema: `{ types: { S: { struct: { text: { type: string<n>, encoding: utf-16be, example: a } } } },
       messages: { M: { tag: 1, fields: { n: { type: u8, example: 2 }, s: S } } } }`,

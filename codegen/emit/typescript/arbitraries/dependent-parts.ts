@@ -67,6 +67,23 @@ export class DependentParts {
     return [...(this.#decisive.get(name) ?? [])];
   }
 
+  /** Sets the text in a struct that a later field's `by` needs, because random texts never have a case. */
+  withDecisiveTexts(name: string | undefined, arbitrary: string): string {
+    return this.#parts.reduce((inner, { step }) => {
+      const choice = withoutOptional(step);
+      if (choice.kind !== "choice" || choice.by.kind !== "part" || choice.otherwise !== undefined) return inner;
+      const { part, path = [], decider } = choice.by;
+      const base = decider && baseOf(decider, this.#all);
+      if (part !== name || path.length === 0 || base?.kind !== "bytes" || base.form === "bytes") return inner;
+      const texts = choice.cases.flatMap(({ is }) => is.map((text) => JSON.stringify(text)));
+      const changed = path.reduceRight(
+        (value, key, depth) => `{ ...${["struct", ...path.slice(0, depth)].join(".")}, ${key}: ${value} }`,
+        "text",
+      );
+      return `fc.tuple(${inner}, fc.constantFrom(${texts.join(", ")})).map(([struct, text]) => (${changed}))`;
+    }, arbitrary);
+  }
+
   #noteDecisive({ step }: Part): void {
     const note = (name: string, plains: readonly Plain[]) =>
       this.#decisive.set(name, new Set([...(this.#decisive.get(name) ?? []), ...plains]));

@@ -353,7 +353,7 @@ class ArbitrariesFile {
       const steps = [...step.cases.map((one) => one.step), ...(step.otherwise === undefined ? [] : [step.otherwise])];
       return `fc.tuple(${steps.map((one) => this.#levels.guarded(one, valueExpression(one, context), unwritable)).join(", ")})`;
     }
-    const expression = valueExpression(step, context);
+    const expression = fitting.withDecisiveTexts(part.name, valueExpression(step, context));
     const decisive = fitting.decisive(part.name).filter((plain) => isAccepted(plain, step, context));
     if (decisive.length === 0) return expression;
     return `fc.oneof(fc.constantFrom(${decisive.map(plainText).join(", ")}), ${expression})`;
