@@ -85,8 +85,8 @@ export type PresenceCheck = Readonly<
   | { kind: "condition"; decider: string; by: Extract<Presence, { readonly kind: "part" }> }
   /** The value is present if and only if `other` is, because they share a flag. */
   | { kind: "together"; decider: string; other: Part }
-  /** The value is absent if `other` is, because the bytes end there. */
-  | { kind: "after"; decider: string; other: Part }
+  /** The value is absent if `other` is, because the bytes end there. With `mayBeEmpty` it is present if `other` is empty, which would else read as absent. */
+  | { kind: "after"; decider: string; other: Part; mayBeEmpty: boolean }
 >;
 
 export type WriteOperation =

@@ -367,7 +367,11 @@ class EncoderPlanner {
       const other = this.#lastOfRest;
       // A function can read no bytes as an empty value, which says the same as an absent one.
       if (baseOf(part.step.step, this.#version).kind !== "function") this.#lastOfRest = part;
-      return other && { kind: "after", decider: other.name ?? "", other };
+      if (other?.step.kind !== "optional") return undefined;
+      const base = baseOf(other.step.step, this.#version);
+      const hasSize = base.kind === "bytes" || (base.kind === "list" && base.key === undefined);
+      const mayBeEmpty = hasSize && leastBits(base, this.#version) === 0;
+      return { kind: "after", decider: other.name ?? "", other, mayBeEmpty };
     }
     const decider = this.#fields.findLast(({ name }) => name === by.part);
     if (decider?.role?.kind !== "used") return { kind: "condition", decider: deciderName(by), by };

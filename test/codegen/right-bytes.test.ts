@@ -78,6 +78,11 @@ test("the size of a case does not grow where it would move padding", () => {
   );
 });
 
+test("an empty value is refused where it would read as absent", () => {
+  const { codec } = subjectOf("an empty text comes before another field at the end");
+  expect(() => codec.encode({ type: "M", text: "" }, 1)).toThrow("M.last is missing, expected a value, as text says");
+});
+
 test("with `trailing: ignore` decoders pass over bytes before the trailer", () => {
   const { codec } = subjectOf("bytes before a trailer are ignored");
   expect(codec.decode(Uint8Array.of(1, 0, 0xff, 5))).toEqual({ type: "M", f: 5 });

@@ -280,6 +280,13 @@ export const rightBytes: Readonly<Record<string, RightBytes>> = {
       messages: { M: { tag: 1, fields: { s: S, x: { by: s.code, cases: { ab: u8 }, example: 1 } } } } }`,
     frames: [["01 6162 07", { type: "M", s: { code: "ab" }, x: 7 }]],
   },
+  "an empty text comes before another field at the end": {
+    schema: `messages: { M: { tag: 1, fields: { n: u8, text: { type: string<n>, when: rest }, last: { type: u8, when: rest } } } }`,
+    frames: [
+      ["01 00 07", { type: "M", text: "", last: 7 }],
+      ["01 01 61", { type: "M", text: "a", last: undefined }],
+    ],
+  },
   "a text in UTF-16 has a length that the program gives": {
     schema: `{ types: { S: { struct: { text: { type: string<n>, encoding: utf-16be, example: a } } } },
       messages: { M: { tag: 1, fields: { n: { type: u8, example: 2 }, s: S } } } }`,

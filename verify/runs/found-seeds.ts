@@ -40,4 +40,6 @@ export const foundSeeds: readonly Step[] = [
   "npm run verify -- simulate --system --seed 55 --seeds 1",
   // The check of leases took the default lease for that of the leader's own session.
   "npm run verify -- simulate --seed 611145215 --seeds 1",
+  // An empty text with `when: rest` read back as absent if the field after it was absent too.
+  "npm run verify -- schemas --seed 730067179 --count 1",
 ];

@@ -190,7 +190,7 @@ class Printer {
       const other = this.#localOf(presence.other);
       const isWrong =
         presence.kind === "after"
-          ? `${local} is not None and ${other} is None`
+          ? `${local} is not None and ${other} is None${presence.mayBeEmpty ? ` or ${local} is None and ${other} is not None and len(${other}) == 0` : ""}`
           : `(${local} is None) != (${other} is None)`;
       this.#requirePresence(one, isWrong, presence.decider, at);
     }
