@@ -12,7 +12,7 @@ export interface ApiDefinition {
   readonly listFields?: Readonly<Record<string, readonly ListField[]>>;
   /** The document in OpenAPI 3.1, as JSON. */
   readonly openApi: string;
-  /** What is different in each version of the schema. Code from older generators has none. */
+  /** The API serves each version of the schema by these differences. Older generators do not write them. */
   readonly versions?: Readonly<Record<number, ApiVersion>>;
   /** The changes between versions that go wrong for callers who name no version, in plain words. */
   readonly unversionedRisks?: readonly string[];

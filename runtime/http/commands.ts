@@ -15,7 +15,7 @@ export interface Command {
   readonly flow: FlowDefinition;
   readonly sent: Sent;
   readonly key: string | undefined;
-  /** Those of the caller's version. */
+  /** Reads the command and writes its answer in the caller's version of the schema. */
   readonly messages: Messages;
 }
 

@@ -1,7 +1,9 @@
 import type { ServiceSchema } from "../../generated/protocol/messages.ts";
 import type { CallVersions } from "../protocol/replicated/migrator.ts";
+import { limits } from "../protocol/shared/limits.ts";
 import type { ServiceCode } from "./service-code.ts";
 
+/** Lets a service meet clients that have another version of its schema. */
 export class ServiceCallVersions implements CallVersions {
   readonly #code: ServiceCode;
   #layouts: readonly number[] | undefined;
@@ -26,7 +28,9 @@ export class ServiceCallVersions implements CallVersions {
     if (active === definition.versions.at(-1)) return commands;
     return commands.map((frame) => {
       const isAhead = (messages.tryDecode("command", frame)?.version ?? 0) > active;
-      return (isAhead && messages.reworded("command", frame, active)) || frame;
+      const older = isAhead ? messages.reworded("command", frame, active) : undefined;
+      // The older version adds the defaults of removed fields, which can make a command too long for the log.
+      return older !== undefined && older.length <= limits.payloadBytesMax ? older : frame;
     });
   }
 

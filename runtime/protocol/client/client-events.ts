@@ -212,7 +212,7 @@ export type ClientEffect =
   /** Tell the handler of a job that its attempt is over. */
   | { readonly type: "stopWork"; readonly request: WorkRequest; readonly error: RequestError | SessionError }
   /** Report a change of the connection or the session. */
-  /** Whether a newer version of the schema than the client's is active has changed. */
+  /** The service has moved past the client's version of the schema, or back to it. */
   | { readonly type: "outdated"; readonly isOutdated: boolean }
   | { readonly type: "report"; readonly status: ClientStatus };
 

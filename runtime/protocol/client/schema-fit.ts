@@ -21,7 +21,7 @@ type Kind = "command" | "query";
  * leader knows which one is active when a command enters the log.
  */
 export class SchemaFit {
-  /** What the present server has said. */
+  /** The present server has named these versions. */
   server: ServiceSchema | undefined;
   readonly #parts: VersionedParts;
 

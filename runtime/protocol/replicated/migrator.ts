@@ -40,9 +40,9 @@ export interface Migrator {
 
 /** Serves clients that have another version of the schema. `version` is that of the service which is active. */
 export interface CallVersions {
-  /** What clients are told. */
+  /** The leader tells clients these versions of the schema, so that they can fall back. */
   schemaIn(version: number): ServiceSchema;
-  /** Adds the digests of the layouts to that, for `hawser dev`. */
+  /** Makes `schemaIn` add the digests of the layouts, because a version can change under `hawser dev`. */
   announceLayouts(): void;
   /** Returns the commands in the active version, each one if that can say all of it. */
   commandsIn(version: number, commands: readonly Uint8Array[]): readonly Uint8Array[];

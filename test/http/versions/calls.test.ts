@@ -1,4 +1,5 @@
 import { connect } from "hawser/client";
+import { limits } from "hawser/server";
 import { type Handlers, service, type WithCallVersion } from "hawser/service";
 import { testService } from "hawser/testing";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -185,6 +186,29 @@ test("before the upgrade a newer worker gets jobs, and the old code starts again
   expect((await call("work/v2/Ship/1/1/done")).status).toBe(204);
   await deployment.deploy(oldService(), { api: old.api });
   expect((await call("queries/v1/Find", { label: "" })).status).toBe(200);
+});
+
+test("a command does not fall back if it would then be too long", async () => {
+  const built = await buildService<Types>(
+    schema(2).replace("string<u8>", "string<u32>").replace("tag: u8 }", "tag: u8, maxSize: 4MiB }"),
+  );
+  const deployment = new Deployment();
+  const Put = () => ({ type: "Done" });
+  const machine = service(built.definition, { ...handlers, commands: { Put, Wipe: Put } }, { oldestVersion: 1 });
+  await deployment.deploy(machine, { api: built.api, jsonVersion: 1 });
+  await deployment.server.upgrade({ version: 1 });
+  const codec = built.clientCodec();
+  await using client = await connect({ members: deployment.members, codec });
+  const put = (length: number) => ({
+    type: "Put",
+    item: { id: "x".repeat(length), name: "", shelf: "none", state: "Open" },
+  });
+  const longest = limits.payloadBytesMax - codec.command.encode(put(0)).length;
+  await expect(client.submit(put(longest))).rejects.toMatchObject({
+    code: "ERR_INVALID_REQUEST",
+    outcome: "not-applied",
+  });
+  expect(await client.submit(put(longest - 100))).toEqual({ type: "Done" });
 });
 
 test("callers of a retired version are told so", async () => {
