@@ -18,8 +18,12 @@ import { leaderCommand } from "./leader.ts";
 import { lintCommand } from "./lint.ts";
 import { logCommand } from "./log.ts";
 import { restoreCommand } from "./restore.ts";
+import { adoptCommand } from "./short-form/adopt.ts";
+import { expandCommand } from "./short-form/expand.ts";
+import { recoverCommand } from "./short-form/recover.ts";
+import { releaseCommand } from "./short-form/release.ts";
 import { rowsCommand } from "./state/rows.ts";
-import { timersCommand, workCommand } from "./state/work-and-timers.ts";
+import { jobsCommand, timersCommand } from "./state/work-and-timers.ts";
 import { statusCommand } from "./status/status.ts";
 import { tryCommand } from "./try.ts";
 import { upgradeCommand } from "./upgrade.ts";
@@ -32,6 +36,10 @@ export const allCommands: readonly Command[] = [
   generateCommand,
   watchCommand,
   checkCommand,
+  releaseCommand,
+  expandCommand,
+  adoptCommand,
+  recoverCommand,
   freezeCommand,
   diffCommand,
   lintCommand,
@@ -44,7 +52,7 @@ export const allCommands: readonly Command[] = [
   doctorCommand,
   statusCommand,
   rowsCommand,
-  workCommand,
+  jobsCommand,
   timersCommand,
   logCommand,
   upgradeCommand,
@@ -54,3 +62,8 @@ export const allCommands: readonly Command[] = [
   restoreCommand,
   compactCommand,
 ];
+
+/** `work` is the former name of `jobs`. */
+export function commandNamed(name: string | undefined): Command | undefined {
+  return allCommands.find((command) => command.name === (name === "work" ? "jobs" : name));
+}

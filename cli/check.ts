@@ -15,10 +15,12 @@ export const checkCommand: Command = {
 
 The command compares the schema with the lock beside it (orders.lock.json for orders.yaml), which contains every frozen
 version, and with another state of the schema if you give one. Rules whose ids begin with C are about these changes.
-If the newest version of a service is a draft, it also says what that version does to each call of older clients.
+If the newest version of a service is a draft, it also says what that version does to each call of older clients. For the
+short form it asks the open questions of the next release, and says what that release would change.
 
 Usage:
   hawser check SCHEMA [OLD-SCHEMA] [--against git:REF|FILE] [--allow RULE --because TEXT] [--allow-source]
+  hawser check SCHEMA --released
 
 Options:
   --against git:REF     also compare with the schema at a commit; use git:REF:PATH if it had another path
@@ -26,6 +28,7 @@ Options:
   --allow RULE          allow a change that this rule refuses or warns of, if possible; can be repeated
   --because TEXT        the reason, which is stored in the lock with the change
   --allow-source        allow changes that only break programs with the generated TypeScript
+  --released            fail if a service in the short form has changes that no release has; use it before you deploy
 
 An allowed change is stored in the lock, so it remains allowed.
 
@@ -42,6 +45,7 @@ Examples:
       allow: { type: "string", multiple: true },
       because: { type: "string" },
       "allow-source": { type: "boolean" },
+      released: { type: "boolean" },
     });
     const [schema, old, ...more] = positionals;
     if (schema === undefined) throw usageError("check", "check needs the path of a schema");
@@ -50,7 +54,7 @@ Examples:
     }
     const permissions = await parsePermissions(values.allow ?? [], values.because, values["allow-source"] ?? false);
     const older = [old, values.against].filter((operand) => operand !== undefined);
-    return checkSchema({ schema, older, permissions }, output);
+    return checkSchema({ schema, older, permissions, mustBeReleased: values.released }, output);
   },
 };
 
@@ -63,13 +67,22 @@ interface CheckTask {
   readonly permissions: Permissions;
   /** Leaves out the report on old clients, for a check at each save. */
   readonly isBrief?: boolean;
+  readonly mustBeReleased?: boolean | undefined;
 }
 
 /** Checks a schema against the rules of the language, its lock and its older states, and prints the problems. */
 export async function checkSchema(task: CheckTask, output: CommandOutput): Promise<ExitCode> {
-  const { schema, older, permissions } = task;
-  const loaded = await loadSchemaText(await readTextFile(schema), schema, output);
-  if (loaded === undefined) return 1;
+  const loaded = await loadSchemaText(await readTextFile(task.schema), task.schema, output);
+  return loaded === undefined ? 1 : checkLoaded(loaded, task, output);
+}
+
+export async function checkLoaded(
+  loaded: LoadedSchema,
+  task: Omit<CheckTask, "schema">,
+  output: CommandOutput,
+): Promise<ExitCode> {
+  const { older, permissions } = task;
+  const schema = loaded.file;
   if (isLibrary(loaded.document)) {
     output.print(`${schema} has valid types; the locks of the schemas that import them protect their bytes`);
     return 0;
@@ -85,18 +98,28 @@ export async function checkSchema(task: CheckTask, output: CommandOutput): Promi
     others.push(...findings);
   }
   const { settle } = await import("../codegen/evolution/permissions.ts");
-  const settled = settle([...locked, ...others], permissions, lock);
+  const { forShortForm } = await import("../codegen/evolution/short-form-findings.ts");
+  const settled = settle(
+    loaded.short ? forShortForm([...locked, ...others]) : [...locked, ...others],
+    permissions,
+    lock,
+  );
   const { schemaWarnings } = await import("../codegen/schema-warnings.ts");
-  const { releaseReport, rowWarnings } = await import("../codegen/evolution/release-report.ts");
-  const further = [...schemaWarnings(loaded), ...rowWarnings(loaded), ...(await prove(loaded))];
+  const { rowWarnings } = await import("../codegen/evolution/release-report.ts");
+  // `hawser release` has named the rows that old clients cannot read, and the author has accepted them.
+  const further = [...schemaWarnings(loaded), ...(loaded.short ? [] : rowWarnings(loaded)), ...(await prove(loaded))];
   const exitCode = await printFindings(settled, loaded, output, further);
   if (exitCode !== 0) return exitCode;
-  const [newest, { status } = { status: "" }] = Object.entries(loaded.document.versions).at(-1) ?? [];
-  const report = status === "draft" && !task.isBrief ? releaseReport(loaded.document, Number(newest)) : undefined;
+  const report = task.isBrief ? undefined : await draftReport(loaded);
   // Scripts run `check` before programs whose output is piped.
-  if (report !== undefined) output.printError(report);
+  if (report) output.printError(report);
+  if (task.mustBeReleased && Object.values(loaded.document.versions).some(({ status }) => status === "draft")) {
+    output.printError(`${schema} has changes that no release has: run hawser ${loaded.short ? "release" : "freeze"}`);
+    return 1;
+  }
   if (!settled.some(({ isAllowedNow }) => isAllowedNow)) {
-    const version = locked.every(({ verdict }) => verdict === "note") ? locked.at(-1)?.version : undefined;
+    const version =
+      !loaded.short && locked.every(({ verdict }) => verdict === "note") ? locked.at(-1)?.version : undefined;
     if (version !== undefined)
       output.print(`hawser freeze ${version} ${schema} records these changes, and ends the notes`);
     return 0;
@@ -111,6 +134,16 @@ export async function checkSchema(task: CheckTask, output: CommandOutput): Promi
   const { lockText } = await import("../codegen/evolution/lock.ts");
   await writeTextFile(state.path, lockText(next));
   return 0;
+}
+
+/** What the newest version does to old clients, if it is a draft. */
+async function draftReport({ document, short }: LoadedSchema): Promise<string | undefined> {
+  const [newest, { status } = { status: "" }] = Object.entries(document.versions).at(-1) ?? [];
+  if (status !== "draft") return undefined;
+  const { releaseReport } = await import("../codegen/evolution/release-report.ts");
+  if (short === undefined) return releaseReport(document, Number(newest));
+  const { notesText, releaseNotes } = await import("../codegen/evolution/release-notes.ts");
+  return short.history && `Not released yet:\n${notesText(releaseNotes(short.history, document))}`;
 }
 
 /** What goes wrong when the codec of a schema is generated and run. */

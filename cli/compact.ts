@@ -99,19 +99,19 @@ function placeOf({ record, count, expiresAt }: Finding & { readonly type: "inSna
     case "Work":
       return countText(count, "job");
     case "Queued":
-      return `${countText(count, "queued job")}: let the line go on, or end a job with hawser work --cancel`;
+      return `${countText(count, "queued job")}: let the line go on, or end a job with hawser jobs --cancel`;
     case "Head":
       return `the name of ${countText(count, "line")} of jobs: it ends with its last job`;
     case "FailedJob":
-      return `${countText(count, "failed job")}: find them with hawser work --failed, and use --retry or --drop`;
+      return `${countText(count, "failed job")}: find them with hawser jobs --failed, and use --retry or --drop`;
     case "HandledJob":
-      return `${countText(count, "handled job")}, listed for a week: find them with hawser work --failed, and use --drop`;
+      return `${countText(count, "handled job")}, listed for a week: find them with hawser jobs --failed, and use --drop`;
     case "FailedTimer":
       return `${countText(count, "failed timer")}: find them with hawser timers --failed, and use --retry or --cancel`;
     case "Schedule":
       return `the key of ${countText(count, "repeating timer")}: hawser timers --cancel ends one`;
     case "Problem":
-      return `${countText(count, "error")} of handlers: each ends with its failure, which hawser timers --failed or hawser work --failed lists`;
+      return `${countText(count, "error")} of handlers: each ends with its failure, which hawser timers --failed or hawser jobs --failed lists`;
     case "Migration":
       return "the row that a migration has last looked at: let the migration end";
     case "Waiting":

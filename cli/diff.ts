@@ -5,7 +5,7 @@ export const diffCommand: Command = {
   name: "diff",
   summary: "describe the changes between two states of a schema, as Markdown",
   usage: `Describes the changes between two states of a schema, as Markdown for a pull request: a table of versions, refused
-changes with reasons, warnings, and release notes.
+changes with reasons, warnings, and release notes. For the short form it lists the changes as hawser release does.
 
 Usage:
   hawser diff OLD NEW
@@ -29,6 +29,15 @@ Examples:
     const before = await loadSchemaState(old, fileOf(current), output);
     const after = await loadSchemaState(current, fileOf(old), output);
     if (before === undefined || after === undefined) return 1;
+    if (before.short !== undefined && after.short !== undefined) {
+      const { releaseNotes } = await import("../codegen/evolution/release-notes.ts");
+      const notes = releaseNotes(before.document, after.document);
+      const lines = notes.flatMap(({ title, effects }) => [`- \`${title}\``, ...effects.map((one) => `  - ${one}`)]);
+      output.print(
+        [`## Changes of ${after.document.protocol}`, "", ...(lines.length > 0 ? lines : ["None."])].join("\n"),
+      );
+      return 0;
+    }
     const { markdownReport } = await import("../codegen/evolution/markdown-report.ts");
     output.print(markdownReport(before, after));
     return 0;

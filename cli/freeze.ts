@@ -45,6 +45,7 @@ async function freezeVersion(number: number, schema: string, write: boolean, out
   const text = await readTextFile(schema);
   const loaded = await loadSchemaText(text, schema, output);
   if (loaded === undefined) return 1;
+  if (loaded.short !== undefined) throw new CommandError(`${schema} is in the short form: use hawser release`);
   if (isLibrary(loaded.document))
     throw new CommandError(`${schema} has only types; freeze the schemas that import them`);
   const status = loaded.document.versions[String(number)]?.status;

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 import { createRequire } from "node:module";
 import { nearestName } from "../codegen/nearest-name.ts";
-import { allCommands } from "./all-commands.ts";
+import { allCommands, commandNamed } from "./all-commands.ts";
 import { CommandError, type CommandOutput, type ExitCode, runCommand } from "./command.ts";
 import { processOutput } from "./process-output.ts";
 
@@ -21,7 +21,7 @@ async function run(args: readonly string[], output: CommandOutput): Promise<Exit
       output.print(packageVersion());
       return 0;
   }
-  const command = allCommands.find((candidate) => candidate.name === name);
+  const command = commandNamed(name);
   if (command === undefined) throw new CommandError(unknownCommand(name));
   const options = rest.includes("--") ? rest.slice(0, rest.indexOf("--")) : rest;
   if (options.includes("--help") || options.includes("-h")) {

@@ -16,8 +16,9 @@ export async function loadSchemaFile(
   const { loadSchema } = await import("../codegen/schema/load.ts");
   const { readImportedFile } = await import("../codegen/schema/imports/import-source.ts");
   const read = (file: string) => {
+    const imported = readImportedFile(file);
     onImport?.(file);
-    return readImportedFile(file);
+    return imported;
   };
   const result = loadSchema(text, path, { path, read });
   if (result.ok && !isLibrary(result.document)) return result.document;

@@ -6,11 +6,12 @@ import { GitError, readGitFile, readGitFileNow } from "../codegen/git-file.ts";
 import { reasonOf, replaceFile } from "../codegen/output.ts";
 import { realPath } from "../codegen/schema/imports/import-paths.ts";
 import type { ImportSource } from "../codegen/schema/imports/import-source.ts";
+import type { LoadResult } from "../codegen/schema/load.ts";
 import { CommandError, type CommandOutput } from "./command.ts";
 import { countText, printDiagnostics, readTextFile } from "./schema-file.ts";
 
 /** A schema without problems, and its text. */
-export type LoadedSchema = SchemaState & SchemaText;
+export type LoadedSchema = SchemaState & SchemaText & Pick<LoadResult & { readonly ok: true }, "short">;
 
 /** Parses and checks a schema's text. Prints its problems to standard error and then returns `undefined`. */
 export async function loadSchemaText(
@@ -18,10 +19,11 @@ export async function loadSchemaText(
   file: string,
   output: CommandOutput,
   imports?: ImportSource,
+  options?: { readonly needsVersion?: boolean },
 ): Promise<LoadedSchema | undefined> {
   const { loadSchema } = await import("../codegen/schema/load.ts");
-  const result = loadSchema(text, file, imports);
-  if (result.ok) return { document: result.document, source: result.source, text, file };
+  const result = loadSchema(text, file, imports, options);
+  if (result.ok) return { document: result.document, source: result.source, short: result.short, text, file };
   const { diagnostics } = result;
   await printDiagnostics(diagnostics, output);
   output.printError(`${file} has ${countText(diagnostics.length, "error")}`);
@@ -73,7 +75,7 @@ export type LockState =
   | { readonly kind: "unusable" };
 
 /** Reads the lock beside a schema, and prints its problems to standard error. */
-export async function readLockOf({ file, document }: LoadedSchema, output: CommandOutput): Promise<LockState> {
+export async function readLockOf({ file, document, short }: LoadedSchema, output: CommandOutput): Promise<LockState> {
   const { LockError, lockPathOf, parseLock } = await import("../codegen/evolution/lock.ts");
   const path = lockPathOf(file);
   const text = await readIfThere(path);
@@ -82,7 +84,10 @@ export async function readLockOf({ file, document }: LoadedSchema, output: Comma
     return { kind: "present", path, lock: parseLock(text, document.protocol, document) };
   } catch (error) {
     if (!(error instanceof LockError)) throw error;
-    output.printError(`${path} cannot be used: ${error.message}`);
+    const problem = short
+      ? `${error.message.split("; ")[0]}; take it from version control, or run hawser recover ${file}`
+      : error.message;
+    output.printError(`${path} cannot be used: ${problem}`);
     return { kind: "unusable" };
   }
 }

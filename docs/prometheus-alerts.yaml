@@ -225,14 +225,14 @@ groups:
         labels:
           severity: warning
         annotations:
-          description: Failed jobs wait for an operator, and hold up their lines. hawser work --failed shows why. Retry or drop them.
+          description: Failed jobs wait for an operator, and hold up their lines. hawser jobs --failed shows why. Retry or drop them.
       - alert: LinesOnlyGrow
         expr: max by (job) (hawser_server_system_tables_rows{table="queued_jobs"} > hawser_server_system_tables_rows{table="queued_jobs"} offset 10m unless resets(hawser_server_system_tables_rows{table="queued_jobs"}[10m]) > 0)
         for: 20m
         labels:
           severity: warning
         annotations:
-          description: "The number of jobs that wait in lines has only grown for 20 minutes: the head of a line has failed, or the workers are too slow. hawser work shows the lines."
+          description: "The number of jobs that wait in lines has only grown for 20 minutes: the head of a line has failed, or the workers are too slow. hawser jobs shows the lines."
       - alert: MigrationStalls
         expr: max by (job) (hawser_server_problems{problem="migration_stalls"}) == 1
         for: 1m

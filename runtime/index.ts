@@ -22,6 +22,7 @@ export {
   type Service,
   type ServiceCommandContext,
   type ServiceContext,
+  type ServiceHandlers,
   type ServiceOptions,
   type ServiceQueryContext,
   service,

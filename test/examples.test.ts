@@ -17,9 +17,23 @@ function npm(script: string, ...args: string[]): SpawnSyncReturns<string> {
   return spawnSync("npm", ["run", "--silent", script, "--", ...args], { cwd: root, encoding: "utf8" });
 }
 
-test("npm start -- --once shows that everything it says is so", async () => {
+test("npm start runs the README's service through a kill, and ends by itself without a terminal", () => {
+  const result = npm("start");
+  expect(result.stdout).toMatch(/kill -9.*✓ no command was applied twice.*✓ no command was lost.*✓ nobody else/s);
+  expect(result).toMatchObject({ status: 0, stderr: "" });
+});
+
+test("the key-value demo shows that everything it says is so", async () => {
   const address = `tcp://127.0.0.1:${await freePort()}`;
-  const result = npm("start", "--once", "--address", address, "--data", join(directory, "demo"));
+  const result = npm(
+    "example",
+    "examples/key-value/demo.ts",
+    "--once",
+    "--address",
+    address,
+    "--data",
+    join(directory, "demo"),
+  );
   expect(result.stdout).toContain("kill -9");
   expect(result.stdout).toContain("✓ no command was applied twice");
   expect(result.stdout).toContain("✓ no command was lost");
@@ -117,7 +131,7 @@ describe("bad input is one clear line and exit code 2", () => {
     expect(result.status).toBe(2);
   });
 
-  test("npm start when the port is in use", async () => {
+  test("the key-value demo when the port is in use", async () => {
     const blocker = createServer().listen(0, "127.0.0.1");
     await once(blocker, "listening");
     const address = blocker.address();
@@ -127,8 +141,9 @@ describe("bad input is one clear line and exit code 2", () => {
       [
         "run",
         "--silent",
-        "start",
+        "example",
         "--",
+        "examples/key-value/demo.ts",
         "--once",
         "--address",
         `tcp://127.0.0.1:${port}`,

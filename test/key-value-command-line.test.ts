@@ -44,7 +44,7 @@ test("keys and values may begin with a dash", () => {
 
 test("where nobody listens, it says how to start a server", async () => {
   const { status, said } = kv("--address", `tcp://127.0.0.1:${await freePort()}`, "get", "x");
-  expect(said).toMatch(/ECONNREFUSED.*\nnpm start starts a server\n$/);
+  expect(said).toMatch(/ECONNREFUSED.*\nnpm run example \S+server.ts starts a server\n$/);
   expect(status).toBe(1);
 });
 
@@ -58,6 +58,6 @@ test("where a server listens that wants keys, it does not", async () => {
   await guarded.end("SIGTERM");
   expect(said).toContain('"CURVE"');
   expect(said).toContain(`npm run hawser -- doctor ${where} says what is in the way`);
-  expect(said).not.toContain("npm start");
+  expect(said).not.toContain("starts a server");
   expect(status).toBe(1);
 });

@@ -3,13 +3,15 @@ import { type Layout, misreading } from "../../runtime/service/layouts.ts";
 import { timerName, timerNamed } from "../../runtime/service/timer-names.ts";
 import { type JsonShape, type JsonShapes, type JsonUnionShape, jsonCodec } from "../../runtime/wire/index.ts";
 import { type FitField, fitted } from "./fit-json.ts";
-import { fitShapes } from "./schema-changes.ts";
+import { fitShapes, shortFormWords } from "./schema-changes.ts";
+import type { ShortFormWords } from "./short-form-words.ts";
 
 /** The families whose layouts and JSON a catalog has. */
 export type StoredFamily = "row" | "work" | "workResult";
 
 /** Writes what one state of a schema has stored as another state of that schema stores it. Its methods throw if that cannot be done. */
 export class FrameCarrier {
+  readonly words: ShortFormWords | undefined;
   readonly #from: ServiceDefinition;
   readonly #to: ServiceDefinition;
   readonly #shapes: readonly [from: JsonShapes, to: JsonShapes];
@@ -20,6 +22,7 @@ export class FrameCarrier {
 
   /** `note` gets each change of a value, once for each frame. */
   constructor(from: ServiceDefinition, to: ServiceDefinition, note: (text: string) => void) {
+    this.words = shortFormWords(from, to);
     this.#from = from;
     this.#to = to;
     this.#shapes = [JSON.parse(from.catalog?.json ?? "{}"), fitShapes(from, to)];
@@ -29,7 +32,14 @@ export class FrameCarrier {
   /** The new name of a table or message: the same one, or else the one that has taken its tag. `undefined` if it is removed. */
   successorOf(family: StoredFamily, name: string): string | undefined {
     const [before, after] = [layoutsOf(this.#from, family), layoutsOf(this.#to, family)];
-    if (after.some((layout) => layout.name === name)) return name;
+    const isThere = after.some((layout) => layout.name === name);
+    if (this.words !== undefined) {
+      // A later release than the store's may remove the table, and its migration needs the rows.
+      const { removed = Infinity } = this.#to.tables.find((table) => family === "row" && table.name === name) ?? {};
+      const isKept = isThere && removed > (this.#from.versions.at(-1) ?? 1);
+      return isKept ? name : this.words.successorOf(family === "row" ? "tables" : "types", name);
+    }
+    if (isThere) return name;
     const id = before.find((layout) => layout.name === name)?.id;
     return after.find((layout) => layout.id === id && !before.some((old) => old.name === layout.name))?.name;
   }
@@ -42,13 +52,14 @@ export class FrameCarrier {
 
   /** Carries a frame of the table or message `name` to its successor. */
   stored(family: StoredFamily, frame: Uint8Array, name: string, successor: string): Uint8Array {
-    const { message, version } = codecOf(this.#from, family).decode(frame);
+    const { message, version } = this.#decoded(family, frame);
     const type = family === "row" ? this.#to.tables.find((table) => table.name === successor)?.message : successor;
     const subject = `${SUBJECTS[family]} of ${name}`;
     const layout = (definition: ServiceDefinition, own: string) =>
       layoutsOf(definition, family).find((one) => one.name === own && one.version === version);
     const renames = this.#renamesBetween(layout(this.#from, name), layout(this.#to, successor));
-    const isSame = renames !== undefined && this.#readsAs(family, frame, type);
+    // In the short form only `was` makes a rename.
+    const isSame = renames !== undefined && !(this.words && renames.length > 0) && this.#readsAs(family, frame, type);
     const notes = isSame ? [...renames] : [];
     const carried = isSame ? frame : this.#rewritten(family, message, type ?? successor, version, notes);
     if (successor !== name) notes.push(`now belong to ${successor}`);
@@ -58,14 +69,21 @@ export class FrameCarrier {
 
   /** Carries a frame of a family that the catalog does not describe, so a new field must be optional or have a default. */
   plain(family: ServiceFamily, frame: Uint8Array): Uint8Array {
-    const { message, version } = codecOf(this.#from, family).decode(frame);
+    const { message, version } = this.#decoded(family, frame);
     return codecOf(this.#to, family).encode(message, version);
+  }
+
+  /** A draft of the short form ends when its last change is taken back, so its frames go into the release before. */
+  #decoded(family: ServiceFamily, frame: Uint8Array): { readonly message: Message; readonly version: number } {
+    const { message, version } = codecOf(this.#from, family).decode(frame);
+    return { message, version: this.words ? Math.min(version, this.#to.versions.at(-1) ?? 1) : version };
   }
 
   /** The new name of one of the schema's timers; `undefined` if its kind is removed. */
   timer(name: string): string | undefined {
     const { kind, key } = timerNamed(name, this.#from.timers);
-    const timer = this.#to.timers.find((one) => one.name === kind);
+    const named = (own: string | undefined) => this.#to.timers.find((one) => one.name === own);
+    const timer = named(kind) ?? named(this.words?.successorOf("timers", kind));
     if (timer === undefined) return undefined;
     if (!Array.isArray(timer.key)) return timerName(timer, partOf(timer.key as KeyType, key));
     const fields: readonly KeyField[] = timer.key;
@@ -109,6 +127,7 @@ export class FrameCarrier {
       const json = fitted(fields, shape, after, {
         dropped: (path) => notes.push(`lose the field ${field(path)}`),
         renamed: (former, path) => notes.push(`keep the values of ${field(former)} as ${field(path)}`),
+        replaced: (path, former, value) => notes.push(`get ${value} in place of ${former} in the field ${field(path)}`),
         filled(path, value, own) {
           filled.add(own);
           notes.push(`get ${JSON.stringify(value)} in the field ${field(path)}`);

@@ -8,6 +8,7 @@ import type { StoredTable } from "../../runtime/service/stored-table.ts";
 import { restored, viewOf } from "../../runtime/service/table-snapshots.ts";
 import { FrameCarrier } from "./carry-frames.ts";
 import { changedMessages } from "./schema-changes.ts";
+import { OpenQuestion } from "./short-form-words.ts";
 import { jobOfTimer, versionIn } from "./snapshot-facts.ts";
 
 /** A snapshot for the new schema, and how it differs from the old one. */
@@ -36,7 +37,7 @@ export async function carrySnapshot(
     for (const record of records) if (record.type === "State") yield record.chunk;
   }
   const old = await restored(from, chunks(), undefined);
-  const version = versionIn(records);
+  const version = Math.min(versionIn(records), to.version);
   return new Carry(old, to.definition, to.schemaVersionOf(version)).run(records, version);
 }
 
@@ -74,13 +75,18 @@ class Carry {
   run(records: readonly SnapshotRecord[], version: number): Carried {
     if (this.#old.rewrittenUpTo !== undefined || this.#old.system?.migration.size)
       this.#misfits.add("a migration is under way, and cannot go on in another schema");
-    for (const table of this.#old.stored) this.#carryTable(table);
+    for (const name of this.#frames.words?.missedMigrations(version) ?? [])
+      this.#changes.add(`the migration ${name} does not run, because the store has its release already: use --reset`);
+    for (const table of this.#old.stored) if (table.rows.tree.size > 0) this.#carryTable(table);
     // Jobs come first, because their timers and errors are dropped with them.
     const withJobs = records.flatMap((record) => (record.type === "Work" ? this.#work(record) : record));
     for (const table of this.#old.system?.stored ?? []) this.#carrySystemTable(table);
     const chunks = viewOf(this.#new, { service: version, schema: this.#schemaVersion });
     const state = [...chunks].map((chunk): SnapshotRecord => ({ type: "State", chunk }));
-    const body = [...withJobs.flatMap((record) => this.#other(record)), ...state];
+    const others = withJobs.flatMap((record) =>
+      record.type === "Service" ? { ...record, version } : this.#other(record),
+    );
+    const body = [...others, ...state];
     const end: SnapshotRecord = { type: "End", recordCount: body.length - 1 };
     return { records: [...body, end], changes: this.#changes.texts, misfits: this.#misfits.texts };
   }
@@ -283,6 +289,7 @@ class Carry {
     try {
       return carry();
     } catch (error) {
+      if (error instanceof OpenQuestion) throw error;
       const problem = error instanceof Error ? error.message.replace(/^\w+\.row\./, "") : String(error);
       this.#misfits.add(misfit, () => `${subject()}: ${problem}`);
       return undefined;

@@ -18,12 +18,15 @@ import { loaderOf } from "./load-program.ts";
 import { keepAsPrevious, type Previous } from "./previous-stores.ts";
 import { type Program, storedProgram, storeProgram } from "./program.ts";
 import { type ChangedMessage, changedMessages } from "./schema-changes.ts";
+import { OpenQuestion } from "./short-form-words.ts";
 import { type Stalled, stalledIn, versionIn } from "./snapshot-facts.ts";
 
 /** What a store needs before a program can start on it. */
 export type Preparation =
   | { readonly type: "needsReplay" }
   | { readonly type: "refused"; readonly misfits: readonly string[] }
+  /** The short form must say whether a change is a rename. */
+  | { readonly type: "question"; readonly text: string }
   /** The store has run `version` of the service, and the program has only an older one. */
   | { readonly type: "tooNew"; readonly version: number }
   | Ready;
@@ -51,7 +54,8 @@ export async function prepareStore(
   // The same program needs the replay too, because the last entry may be the one that has ended it.
   if (stored?.lastChange !== undefined) return { type: "needsReplay" };
   const version = versionIn(stored?.records ?? []);
-  if (service !== undefined && version > service.version) return { type: "tooNew", version };
+  const isDraftGone = from?.shortForm?.isReleased === false && version === (service?.version ?? 0) + 1;
+  if (service !== undefined && version > service.version && !isDraftGone) return { type: "tooNew", version };
   const ready = {
     type: "ready",
     changedMessages: from && service ? changedMessages(from, service.definition) : [],
@@ -61,7 +65,15 @@ export async function prepareStore(
     if (!isDeepStrictEqual(former, program)) storeProgram(data, program);
     return { ...ready, changes: [], misfits: [], stalled: stalledIn(stored?.records ?? []) };
   }
-  const { records, changes, misfits } = await carrySnapshot(stored.records, from, service);
+  const carried = await carrySnapshot(stored.records, from, service).catch((error: unknown) => {
+    if (error instanceof OpenQuestion) return error;
+    throw error;
+  });
+  if (carried instanceof OpenQuestion) return { type: "question", text: carried.message };
+  const { records, misfits } = carried;
+  // The upgrade may delete values, so the store from before it stays too.
+  const isUpgrade = service.definition.shortForm !== undefined && version < service.version;
+  const changes = [...carried.changes, ...(isUpgrade ? [`the store is upgraded to release ${service.version}`] : [])];
   if (misfits.length > 0 && !acceptsLoss) return { type: "refused", misfits };
   await writeStore(copy, records, stored.tail);
   storeProgram(copy, program);

@@ -4,12 +4,17 @@ import type { JsonRecordShape, JsonShape, JsonShapes } from "../../runtime/wire/
 export type FitField = JsonRecordShape["fields"][number] & {
   readonly formerName?: string | undefined;
   example?(): unknown;
+  /** The value that the schema names for old rows. */
+  readonly fallback?: unknown;
+  /** An error if this field may be the one that is gone, and the schema does not say so. */
+  question?(gone: string): Error | undefined;
 };
 
 /** What `fitted` has done to a value. A path names a field, such as `address.zip`. */
 export interface FitListener {
   dropped(path: string): void;
   renamed(formerPath: string, path: string): void;
+  replaced(path: string, former: string, value: string): void;
   filled(path: string, value: unknown, field: FitField): void;
   /** Whether the constraints of a new field refuse the empty value of its type. */
   needsExample(field: FitField): boolean;
@@ -42,6 +47,12 @@ export function fitted(json: unknown, shape: JsonShape, shapes: JsonShapes, list
       const name = Object.hasOwn(shape.cases, String(type)) ? shape.cases[String(type)] : undefined;
       return name === undefined ? json : { type, ...(inner(fields, shapes[name]) as object) };
     }
+    case "enum": {
+      const { successors } = shape as { readonly successors?: ReadonlyMap<unknown, string> };
+      const name = successors?.get(json) ?? json;
+      if (name !== json) listener.replaced(path, String(json), String(name));
+      return name;
+    }
     case "integer":
       // JSON has the integers of 64 bits as texts.
       return typeof json === "string" && /^-?\d+$/.test(json) && Number.isSafeInteger(Number(json))
@@ -60,8 +71,11 @@ function fittedRecord(
   path: string,
 ): object {
   const pathOf = (name: string) => (path === "" ? name : `${path}.${name}`);
-  for (const name of Object.keys(json))
+  for (const name of Object.keys(json)) {
+    const question = fields.map((field) => field.question?.(name)).find(Boolean);
+    if (question) throw question;
     if (!fields.some((field) => field.name === name || field.formerName === name)) listener.dropped(pathOf(name));
+  }
   return Object.fromEntries(
     fields.flatMap((field) => {
       const { name, formerName = name, shape, isOptional, default: usual } = field;
@@ -70,7 +84,7 @@ function fittedRecord(
         return [[name, fitted(json[formerName], shape, shapes, listener, pathOf(name))]];
       }
       if (isOptional || usual !== undefined) return [];
-      const empty = listener.needsExample(field) ? undefined : emptyOf(shape, shapes);
+      const empty = field.fallback ?? (listener.needsExample(field) ? undefined : emptyOf(shape, shapes));
       const value = empty === undefined ? field.example?.() : empty;
       if (value === undefined) return [];
       listener.filled(pathOf(name), value, field);

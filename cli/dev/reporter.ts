@@ -42,6 +42,7 @@ export class Reporter {
       printError(`Entry ${news.index} of the log ends that code, and is left out.`);
     else if (news.type === "refused")
       printError(list("The stored data does not fit the schema:", news.misfits, ADVICE));
+    else if (news.type === "question") printError(`The stored data waits for an answer: ${news.text}.`);
     else if (news.type === "tooNew")
       printError(
         `The store has run version ${news.version}, which this code lacks. Put that version back, or start hawser dev with --reset.`,

@@ -6,11 +6,13 @@ import { lowerSchema } from "../../codegen/model/lower.ts";
 import type { Model, Part } from "../../codegen/model/model.ts";
 import { propertiesOf } from "../../codegen/plan/fields.ts";
 import { renderDiagnostics } from "../../codegen/schema/diagnostics.ts";
+import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadStoredSchema } from "../../codegen/schema/stored-schema.ts";
 import type { ServiceDefinition } from "../../runtime/service/definition.ts";
 import { misreading } from "../../runtime/service/layouts.ts";
 import type { JsonShapes } from "../../runtime/wire/index.ts";
 import type { FitField } from "./fit-json.ts";
+import { ShortFormWords } from "./short-form-words.ts";
 
 /** A message whose bytes a client of the former schema and the new server no longer agree on. */
 export interface ChangedMessage {
@@ -45,19 +47,34 @@ export function fitShapes(from: ServiceDefinition, to: ServiceDefinition): JsonS
     new Map(recordsOf(modelOf(definition).all).map((record) => [record.typeName, record]));
   const [before, after] = [byName(from), byName(to)];
   const shapes: JsonShapes = JSON.parse(to.catalog?.json ?? "{}");
+  const words = shortFormWords(from, to);
   return Object.fromEntries(
     Object.entries(shapes).map(([name, shape]) => {
       const [old, own] = [before.get(name), after.get(name)];
+      if (shape.kind === "enum" && words) return [name, { ...shape, successors: words.successorsIn(name) }];
       if (shape.kind !== "record" || own === undefined) return [name, shape];
       const parts = propertiesOf(own.step);
-      const formerNames = renamesBetween(old === undefined ? [] : propertiesOf(old.step), parts);
+      const formerNames =
+        words?.formerNamesIn(name) ?? renamesBetween(old === undefined ? [] : propertiesOf(old.step), parts);
       const fields = shape.fields.map((field): FitField => {
         const part = parts.find((one) => one.name === field.name);
-        return { ...field, formerName: formerNames.get(field.name), example: () => part && exampleOf(part, own) };
+        const fallback = words?.fallbackOf(name, field.name);
+        return {
+          ...field,
+          formerName: formerNames.get(field.name),
+          example: () => part && exampleOf(part, own),
+          fallback: part && fallback !== undefined ? exampleOf({ ...part, example: fallback }, own) : undefined,
+          question: (gone) => words?.questionAbout(name, gone, field.name),
+        };
       });
       return [name, { ...shape, fields }];
     }),
   );
+}
+
+/** `undefined` unless the new schema is in the short form. */
+export function shortFormWords(from: ServiceDefinition, to: ServiceDefinition): ShortFormWords | undefined {
+  return to.shortForm && new ShortFormWords(documentOf(from), documentOf(to));
 }
 
 /** The former name of each new field that is the only new one of its type, if exactly one field of that type is gone. */
@@ -88,16 +105,29 @@ function exampleOf({ step, example }: Part, { all, family }: JsonRecord): unknow
 }
 
 function modelOf(definition: ServiceDefinition): Model {
-  const known = models.get(definition);
-  if (known !== undefined) return known;
-  const loaded = loadStoredSchema(definition.catalog?.schema ?? "");
-  if (!loaded.ok) throw new Error(renderDiagnostics(loaded.diagnostics));
-  const model = lowerSchema(loaded.document);
-  models.set(definition, model);
-  return model;
+  return loaded(definition).model;
 }
 
-const models = new WeakMap<ServiceDefinition, Model>();
+function documentOf(definition: ServiceDefinition): SchemaDocument {
+  return loaded(definition).document;
+}
+
+function loaded(definition: ServiceDefinition): Loaded {
+  const known = schemas.get(definition);
+  if (known !== undefined) return known;
+  const result = loadStoredSchema(definition.catalog?.schema ?? "");
+  if (!result.ok) throw new Error(renderDiagnostics(result.diagnostics));
+  const schema = { document: result.document, model: lowerSchema(result.document) };
+  schemas.set(definition, schema);
+  return schema;
+}
+
+interface Loaded {
+  readonly document: SchemaDocument;
+  readonly model: Model;
+}
+
+const schemas = new WeakMap<ServiceDefinition, Loaded>();
 
 /** The families that clients send, and those that they receive. */
 const SENT = ["command", "query", "workResult"] as const;

@@ -1,6 +1,6 @@
 import { basename } from "node:path";
 import type { Model } from "../../codegen/model/model.ts";
-import { familyNamed, keyFieldsOf, timerKeyOf } from "../../codegen/model/service-model.ts";
+import { familyNamed, keyFieldsOf, storedTimerName, timerKeyOf } from "../../codegen/model/service-model.ts";
 import { isVersioned } from "../../codegen/plan/frame-parts.ts";
 import type { Catalog } from "../../runtime/engine/inspection/index.ts";
 import type { FamilyCodec, Message, ServiceDefinition, TableDefinition } from "../../runtime/service/definition.ts";
@@ -34,7 +34,11 @@ export async function storedDefinition(catalog: Catalog, functions: string | und
     codecs: Object.fromEntries(codecs),
     flows: [],
     tables: tablesOf(model),
-    timers: Object.entries(model.timers ?? {}).map(([name, { key }]) => ({ name, key: timerKeyOf(key, model.all) })),
+    timers: Object.entries(model.timers ?? {}).map(([name, { key }]) => ({
+      name,
+      key: timerKeyOf(key, model.all),
+      storedAs: storedTimerName(model, name),
+    })),
     systemTablesSince: model.systemTablesSince ?? 1,
     catalog: { schema: catalog.schema, json: catalog.json, layouts },
   };

@@ -24,20 +24,48 @@ export interface StoredState {
 }
 
 /** Loads the snapshot of a data directory, or a backup, by the schema in its catalog. */
-export async function storedState(
+export function storedState(path: string, functions: string | undefined, output: CommandOutput): Promise<StoredState> {
+  return reading(path, output, (records) => inspectionOf(records, path, functions, output));
+}
+
+/** The text of the schema in the snapshot of a data directory, or in a backup. */
+export function storedSchemaIn(path: string, output: CommandOutput): Promise<string> {
+  return reading(path, output, async (records) => {
+    const chunks: Uint8Array[] = [];
+    for await (const record of records) if (record.type === "State") chunks.push(new Uint8Array(record.chunk));
+    return catalogIn(chunks, path).schema;
+  });
+}
+
+async function reading<Result>(
   path: string,
-  functions: string | undefined,
   output: CommandOutput,
-): Promise<StoredState> {
+  read: (records: AsyncIterable<SnapshotRecord>) => Promise<Result>,
+): Promise<Result> {
   try {
     const isDirectory = (await stat(path)).isDirectory();
     const records = isDirectory ? directoryRecords(path, output) : backupRecords(path);
-    return await inspectionOf(records, path, functions, output);
+    return await read(records);
   } catch (cause) {
     if (!(cause instanceof Error && "syscall" in cause)) throw cause;
     const hint = HOST_AND_PORT.test(path) ? `. An admin endpoint needs its whole URL, such as http://${path}` : "";
     throw new CommandError(`cannot read ${path}: ${reasonOf(cause)}${hint}`, { cause });
   }
+}
+
+function catalogIn(chunks: readonly Uint8Array[], path: string) {
+  const reader = new StateChunks();
+  let first: ReturnType<StateChunks["read"]>;
+  for (const chunk of chunks) {
+    first = reader.read(chunk);
+    if (first?.type !== "Part") break;
+  }
+  if (first?.type !== "Catalog") {
+    const why = "a snapshot has one only if the schema's systemTables were in force";
+    const cure = "give the URL of the service's admin endpoint, or use hawser log --snapshot --schema FILE";
+    throw new CommandError(`${path} has no catalog that describes its rows; ${why}: ${cure}`);
+  }
+  return first;
 }
 
 async function inspectionOf(
@@ -57,18 +85,7 @@ async function inspectionOf(
     else if (record.type === "Timer") timers.set(record.name, record);
     else if (record.type === "Service") version = record.version;
   }
-  const reader = new StateChunks();
-  let first: ReturnType<StateChunks["read"]>;
-  for (const chunk of chunks) {
-    first = reader.read(chunk);
-    if (first?.type !== "Part") break;
-  }
-  if (first?.type !== "Catalog") {
-    const why = "a snapshot has one only if the schema's systemTables were in force";
-    const cure = "give the URL of the service's admin endpoint, or use hawser log --snapshot --schema FILE";
-    throw new CommandError(`${path} has no catalog that describes its rows; ${why}: ${cure}`);
-  }
-  const definition = await storedDefinition(first, functions);
+  const definition = await storedDefinition(catalogIn(chunks, path), functions);
   const database = await restored(definition, taken(chunks), undefined);
   const migration = database.system?.migration.first();
   if (migration !== undefined)

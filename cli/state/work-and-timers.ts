@@ -10,15 +10,16 @@ import { parametersOf, refuseOptions, sourceIn, stateOptions, stateUsage } from 
 const EXIT_CODES =
   "Exit codes: 0 done; 1 the change was refused, or does not apply to all that you named; 2 the command could not run.";
 
-export const workCommand: Command = discreet({
-  name: "work",
+export const jobsCommand: Command = discreet({
+  name: "jobs",
   summary: "print, retry, cancel, drop or split the jobs of a service",
   usage: `Prints the jobs of a service as JSON lines, with their state and their last error. Failed jobs come first.
+The former name of this command, hawser work, works too.
 
 Usage:
-  hawser work SOURCE [--failed] [--limit COUNT]
-  hawser work URL... --retry|--cancel|--split|--drop ID...
-  hawser work URL... --retry|--cancel|--split|--drop --failed
+  hawser jobs SOURCE [--failed] [--limit COUNT]
+  hawser jobs URL... --retry|--cancel|--split|--drop ID...
+  hawser jobs URL... --retry|--cancel|--split|--drop --failed
 
 Options:
   --failed            only the jobs that have failed, or all of these for a change
@@ -32,7 +33,7 @@ ${stateUsage}
 ${EXIT_CODES}
 
 Example:
-  hawser work http://127.0.0.1:7001 --retry 17 18`,
+  hawser jobs http://127.0.0.1:7001 --retry 17 18`,
   run: (args, output) => run(JOBS, args, output),
 });
 
@@ -121,7 +122,7 @@ async function run(subject: Subject, args: readonly string[], output: CommandOut
 }
 
 const JOBS: Subject = {
-  command: "work",
+  command: "jobs",
   list: "jobs",
   noun: "job",
   named(operand) {

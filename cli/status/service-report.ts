@@ -127,7 +127,7 @@ function* problemsOfService(speaker: StatusAnswer, answers: readonly StatusAnswe
     yield { code: "noLeader", text };
   }
   const { failedJobs = 0, failedTimers = 0 } = speaker.service?.systemTables ?? {};
-  if (failedJobs > 0) yield { code: "failures", text: "jobs have failed: hawser work --failed shows them" };
+  if (failedJobs > 0) yield { code: "failures", text: "jobs have failed: hawser jobs --failed shows them" };
   if (failedTimers > 0) yield { code: "failures", text: "timers have failed: hawser timers --failed shows them" };
   if (speaker.service?.isMigrationStalled)
     yield { code: "migration", text: "a migration throws, and the log says why" };

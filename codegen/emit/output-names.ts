@@ -1,6 +1,7 @@
 /** Everything that can be generated from a schema: the argument of `--emit`, and a short description. */
 export const outputSummaries = {
   typescript: "messages.ts with the types, codec.ts with the codecs, json.ts and stream.ts",
+  react: "react.ts: the hooks of a service in the short form; needs typescript",
   go: "<protocol>/*.go: a package for Go, with types, encoders and decoders",
   python: "<protocol>/*.py: a package for Python, with types, encoders and decoders",
   rust: "<protocol>/*.rs: a crate for Rust, or a module if DIR has lib.rs, main.rs or mod.rs",
@@ -20,4 +21,4 @@ export type OutputName = keyof typeof outputSummaries;
 export const outputNames: readonly OutputName[] = Object.keys(outputSummaries) as OutputName[];
 
 /** `--emit all` leaves these out. Projects rely on what it writes, and their builds would pick up the files of another language. */
-export const namedOnly: readonly OutputName[] = ["rust", "c"];
+export const namedOnly: readonly OutputName[] = ["react", "rust", "c"];

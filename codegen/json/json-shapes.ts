@@ -4,6 +4,7 @@ import type {
   ChoiceStep,
   EarlierForm,
   Family,
+  FormerNames,
   Lifetime,
   Model,
   NamedType,
@@ -40,6 +41,7 @@ export type Shape =
       readonly numbers: readonly number[];
       readonly unknown?: IntegerShape;
       readonly lifetimes?: Readonly<Record<string, VersionSpan>>;
+      readonly formerNames?: FormerNames;
     }
   | { readonly kind: "nullable" | "list" | "map"; readonly item: Shape }
   | RecordShape
@@ -48,6 +50,7 @@ export type Shape =
       readonly cases: Readonly<Record<string, string>>;
       readonly unknown?: RecordShape;
       readonly isFamily?: boolean;
+      readonly formerNames?: FormerNames;
     }
   | ChoiceShape
   | { readonly kind: "named"; readonly name: string };
@@ -117,7 +120,10 @@ export type ExtendShape = (
 type Context = Surroundings & { readonly extend: ExtendShape };
 
 /** The shapes of all types, cases, messages and families, by the names of their types in TypeScript. */
-export function jsonShapes({ all }: Model, extend: ExtendShape = (shape) => shape): Readonly<Record<string, Shape>> {
+export function jsonShapes(
+  { all, formerNames = {} }: Model,
+  extend: ExtendShape = (shape) => shape,
+): Readonly<Record<string, Shape>> {
   const deciders = new Set([
     ...[...all.types, ...all.families].flatMap((one) => decidersIn("step" in one ? one.step : one.frame)),
     ...recordsOf(all).flatMap((record) =>
@@ -125,10 +131,17 @@ export function jsonShapes({ all }: Model, extend: ExtendShape = (shape) => shap
     ),
   ]);
   const types = all.types.filter((type) => type.kind !== "struct" && !isInlined(type, all));
+  const former = (owner: string) => Object.hasOwn(formerNames, owner) && { formerNames: formerNames[owner] };
   return Object.fromEntries([
-    ...types.map((type) => [type.name, shapeOf(type.step, { ...surroundingsOf(type, all), extend })]),
+    ...types.map((type) => [
+      type.name,
+      { ...shapeOf(type.step, { ...surroundingsOf(type, all), extend }), ...former(type.name) },
+    ]),
     ...recordsOf(all).map((record) => [record.typeName, recordShape({ ...record, extend }, deciders)]),
-    ...all.families.map((family) => [family.typeName, { ...unionShape(messagesIn(all, family)), isFamily: true }]),
+    ...all.families.map((family) => [
+      family.typeName,
+      { ...unionShape(messagesIn(all, family)), isFamily: true, ...former(family.name) },
+    ]),
   ]);
 }
 

@@ -4,25 +4,31 @@ import { recordsOf } from "../json/records.ts";
 import { lowerVersion } from "../model/lower.ts";
 import { fieldsOf, sequencesOf } from "../model/measure.ts";
 import type { Lifetime, Model } from "../model/model.ts";
-import { callsOf, familyNamed } from "../model/service-model.ts";
+import { callsOf, familyNamed, lowerService } from "../model/service-model.ts";
 import type { SchemaDocument } from "../schema/document.ts";
 import { documentIn } from "../schema/earlier-forms.ts";
+import { withFormerNames } from "../schema/renames.ts";
 import { openApiDocument } from "./document.ts";
 
 /** A model that has only the messages, fields and values of one version, with the names and limits of that version. */
 export function modelOfVersion(model: Model, today: SchemaDocument, number: number): Model {
   if (model.versions.length === 1 && model.retired === undefined) return model;
-  const document = documentIn(today, number);
+  const document = withFormerNames(documentIn(today, number), number);
   const { packing = "byte", doc = "" } = document.versions[number] ?? {};
   const all = onlyIn(number, lowerVersion(document, { number: 0, packing: "byte", doc }));
   // `all` is a copy.
   for (const record of recordsOf(all))
     for (const part of fieldsOf(record.step))
       if (isRequiredUntilRemoved(part, record)) Object.assign(part, { default: undefined });
-  const own = { ...model, all, versions: [onlyIn(number, lowerVersion(document, { number, packing, doc }))] };
+  const own = {
+    ...model,
+    ...lowerService(document),
+    all,
+    versions: [onlyIn(number, lowerVersion(document, { number, packing, doc }))],
+  };
   const frames = ["result", "queryResult", "workResult"].flatMap((name) => familyNamed(own, name)?.frame ?? []);
   const answers = frames.flatMap((frame) => sequencesOf(frame)).map(({ type }) => type?.name);
-  const flows = Object.entries(model.flows).map(([name, flow]) => [
+  const flows = Object.entries(own.flows).map(([name, flow]) => [
     name,
     { ...flow, answer: flow.answer.filter((one) => answers.includes(one)) },
   ]);

@@ -2,6 +2,7 @@ import { type EvolutionRuleId, evolutionRules } from "../evolution/evolution-rul
 import { type Paint, plain } from "../paint.ts";
 import { type LintId, lints } from "./lint/lints.ts";
 import { type RuleId, rules } from "./rules.ts";
+import { inShortWords } from "./short/wording.ts";
 
 /** One problem of a schema, and its place. */
 export interface Diagnostic {
@@ -30,6 +31,8 @@ export interface Span {
   readonly end: number;
   /** The imported file that has the text. Default: the file of the sink that gets the span. */
   readonly origin?: DiagnosticSink | undefined;
+  /** The text is in the short form, so a message about its long form needs other words. */
+  readonly isShortForm?: boolean;
 }
 
 /** Collects diagnostics about one text. */
@@ -54,8 +57,9 @@ export class DiagnosticSink {
     hint?: string,
     severity?: Diagnostic["severity"],
   ): void {
-    if (span.origin === undefined) this.#add(rule, span, message, hint, severity);
-    else this.#sinkOf(span.origin).#add(rule, span, message, hint, severity);
+    const sink = span.origin === undefined ? this : this.#sinkOf(span.origin);
+    const [text, advice] = span.isShortForm ? inShortWords(rule, message, hint) : [message, hint];
+    sink.#add(rule, span, text, advice, severity);
   }
 
   /** A sink for an imported file, whose diagnostics become a part of this one's. */

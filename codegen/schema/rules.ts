@@ -89,6 +89,10 @@ export type RuleId =
   | "D010"
   | "D011"
   | "D012"
+  | "H001"
+  | "H002"
+  | "H003"
+  | "H004"
   | "N001"
   | "N002"
   | "N003"
@@ -334,6 +338,20 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   D012: {
     topic: "old clients",
     summary: "Each frozen version can hold the answers that stored rows make. Otherwise `check` warns.",
+  },
+
+  H001: {
+    topic: "short form",
+    summary: "The types, tables, calls and answers of a short file are complete and unambiguous.",
+  },
+  H002: {
+    topic: "question",
+    summary: "A short file says what each ambiguous change means, by `was`, `fallback` or `replaces`.",
+  },
+  H003: { topic: "history", summary: "A short file has the history and the lock of the release that it names." },
+  H004: {
+    topic: "released",
+    summary: "A short file changes what is released only in ways that old rows and clients can follow.",
   },
 
   N001: { topic: "name clash", summary: "All generated TypeScript types have different names." },

@@ -63,6 +63,29 @@ export class SchemaSource {
     }
   }
 
+  /** A source for the long form of this short file. `origins` has pointers into the file, by those into the long form. */
+  lowered(data: SchemaValue, origins: ReadonlyMap<string, string>): SchemaSource {
+    const places = new Map<string, Place>();
+    const visit = (value: SchemaValue, pointer: string, inherited: string) => {
+      const origin =
+        origins.get(pointer) ?? (this.#imported.has(pointer) && !this.has(inherited) ? pointer : inherited);
+      const { key, value: span } = this.#nearest(origin);
+      // A type that stands alone is the value of its field.
+      const isWritten = this.has(origin) || (pointer.endsWith("/type") && this.has(origin.slice(0, -"/type".length)));
+      const short = (one: Span) => ({ ...one, isShortForm: true });
+      places.set(pointer, { key: short(key), value: short(isWritten ? span : key), verbatimStart: undefined });
+      if (typeof value !== "object" || value === null) return;
+      for (const [name, inner] of Object.entries(value)) visit(inner, child(pointer, name), child(origin, name));
+    };
+    visit(data, "", "");
+    return new SchemaSource(this.#text, data, places);
+  }
+
+  /** The pointers of all parts. */
+  get pointers(): Iterable<string> {
+    return this.#places.keys();
+  }
+
   /** The span of the key at a pointer. If the part does not exist, the key of the nearest existing container. */
   key(pointer: string): Span {
     return this.#nearest(pointer).key;

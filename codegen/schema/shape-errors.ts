@@ -13,7 +13,11 @@ interface ShapeProblem {
 }
 
 /** Translates the errors of the JSON Schema validator for people. */
-export function describeShapeErrors(errors: readonly ErrorObject[], source: SchemaSource): ShapeProblem[] {
+export function describeShapeErrors(
+  errors: readonly ErrorObject[],
+  source: SchemaSource,
+  ownAdvice: (error: ErrorObject) => string | undefined = () => undefined,
+): ShapeProblem[] {
   const cut = new Set(errors.map(subjectOf).filter((pointer) => isCutText(pointer, source)));
   const problems = [...cut].map((pointer) => ({
     rule: "S011" as const,
@@ -22,7 +26,11 @@ export function describeShapeErrors(errors: readonly ErrorObject[], source: Sche
     hint: "a text with a comma inside { } needs quotes",
   }));
   const others = errors.filter((error) => !cut.has(subjectOf(error)) && !isExplained(error, errors));
-  return [...problems, ...others.map((error) => describe(error, source))];
+  const described = others.map((error) => {
+    const problem = describe(error, source);
+    return { ...problem, hint: ownAdvice(error) ?? problem.hint };
+  });
+  return [...problems, ...described];
 }
 
 /** The pointer to the subject of an error: a key or a value. */

@@ -38,26 +38,63 @@ export function checkShape(source: SchemaSource, sink: DiagnosticSink): ShapeRes
   };
 }
 
+/** Checks a file in the short form, and reports every difference. */
+export function hasShortShape(source: SchemaSource, sink: DiagnosticSink): boolean {
+  const errors = shapeErrors(source.data, "shortForm");
+  for (const { rule, span, message, hint } of describeShapeErrors(errors, source, shortAdvice))
+    sink.report(rule, span, message, hint);
+  return errors.length === 0;
+}
+
+/** Advice for what people bring from the long form and from other tools. */
+function shortAdvice({ keyword, params, data, parentSchema }: ErrorObject): string | undefined {
+  if (keyword === "type" && Array.isArray(data) && parentSchema?.["title"] === "field")
+    return data.length === 1 ? `write list<${data[0]}>` : `under types, write Name: { enum: [${data.join(", ")}] }`;
+  const key = String(params["additionalProperty"]);
+  if (keyword !== "additionalProperties") return undefined;
+  if (/^(tag|since|removed|ignorable|before|versions|frame|flows|systemTables)$/.test(key))
+    return "hawser works that out. Write only what the service has today";
+  if (parentSchema?.["title"] === "field" && !Object.hasOwn(data as object, "type"))
+    return "a record is a type of its own: declare it under types, with fields";
+  return Object.hasOwn(SHORT_HABITS, key) ? SHORT_HABITS[key] : undefined;
+}
+
+const SHORT_HABITS: Readonly<Record<string, string>> = {
+  doc: "write a comment that begins with ##",
+  description: "write a comment that begins with ##",
+  default: "for old rows and calls write fallback. For a value that callers may leave out, add ? to the type",
+  struct: "write fields",
+  values: "write enum: [A, B]",
+  mutations: "write commands",
+  work: "write jobs",
+  result: "write returns",
+  errors: "write refuses",
+};
+
 /** The version of a schema that names none: its bytes carry no number. */
 const onlyVersion: SchemaDocument["versions"] = { 1: { status: "draft", packing: "byte", doc: "" } };
 
 /** The actual errors of the validation, without those of surrounding conditions. */
-function shapeErrors(data: SchemaValue): ErrorObject[] {
-  const validate = validator();
+function shapeErrors(data: SchemaValue, form: Form = "longForm"): ErrorObject[] {
+  const validate = validator(form);
   if (validate(withoutBigints(data))) return [];
   return (validate.errors ?? []).filter(({ keyword }) => keyword !== "if" && keyword !== "propertyNames");
 }
 
-let compiled: ValidateFunction | undefined;
+type Form = "longForm" | "shortForm";
 
-function validator(): ValidateFunction {
-  if (compiled === undefined) {
-    const options = { strict: true, allErrors: true, verbose: true, allowUnionTypes: true } as const;
-    // A process validates only one schema, so checking the meta-schema and optimising the code would take longer than
-    // it saves. A test checks the meta-schema.
-    compiled = new Ajv2020({ ...options, validateSchema: false, code: { optimize: false } }).compile(metaSchema());
-  }
-  return compiled;
+const compiled: Partial<Record<Form, ValidateFunction>> = {};
+
+function validator(form: Form): ValidateFunction {
+  const options = { strict: true, allErrors: true, verbose: true, allowUnionTypes: true } as const;
+  const { $defs } = metaSchema() as { readonly $defs: Readonly<Record<Form, object>> };
+  // A process validates only one schema, so checking the meta-schema and optimising the code would take longer than
+  // it saves. A test checks the meta-schema.
+  compiled[form] ??= new Ajv2020({ ...options, validateSchema: false, code: { optimize: false } }).compile({
+    ...$defs[form],
+    $defs,
+  });
+  return compiled[form];
 }
 
 /** The JSON Schema for schemas, in this module's own package, whether the module is compiled or not. */

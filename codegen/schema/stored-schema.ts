@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import { claimsFamily } from "./caller-claims.ts";
 import type { SchemaDocument } from "./document.ts";
-import { definitionAt, type SchemaPath } from "./format/key-order.ts";
+import { definitionAt, inKeyOrder, type SchemaPath } from "./format/key-order.ts";
 import { type LoadResult, loadSchema } from "./load.ts";
 import { rowFamily } from "./table-rows.ts";
 
@@ -15,7 +15,9 @@ export function storedSchemaText({ imports: _, functions, ...document }: SchemaD
   const families = Object.entries(document.messages).filter(([family]) => !derived.includes(family));
   // The folders of an imported module depend on where packages are installed.
   const module = functions === undefined ? {} : { functions: `./${posix.basename(functions)}` };
-  return valueText({ ...document, messages: Object.fromEntries(families), ...module }, []);
+  const whole = { ...document, messages: Object.fromEntries(families), ...module };
+  // `hawser recover` makes a history of a short form's text, so that keeps all but its docs.
+  return valueText(whole, [], document.shortForm === undefined ? shortened : withoutDoc);
 }
 
 /** Loads the text of `storedSchemaText`. It reads no file, whatever the text says. */
@@ -28,13 +30,14 @@ export function loadStoredSchema(text: string): LoadResult {
 }
 
 /** JSON, with the notations of YAML for the numbers that JSON lacks. */
-function valueText(value: unknown, path: SchemaPath): string {
+function valueText(value: unknown, path: SchemaPath, shorten: typeof shortened): string {
   if (typeof value === "bigint") return String(value);
   if (typeof value === "number") return numberText(value);
   if (typeof value !== "object" || value === null) return JSON.stringify(value);
-  if (Array.isArray(value)) return `[${value.map((item, at) => valueText(item, [...path, String(at)])).join()}]`;
-  const entries = Object.entries(shortened(value as Mapping, path)).filter(([, entry]) => entry !== undefined);
-  return `{${entries.map(([key, entry]) => `${JSON.stringify(key)}:${valueText(entry, [...path, key])}`).join()}}`;
+  if (Array.isArray(value))
+    return `[${value.map((item, at) => valueText(item, [...path, String(at)], shorten)).join()}]`;
+  const entries = Object.entries(shorten(value as Mapping, path)).filter(([, entry]) => entry !== undefined);
+  return `{${entries.map(([key, entry]) => `${JSON.stringify(key)}:${valueText(entry, [...path, key], shorten)}`).join()}}`;
 }
 
 function numberText(value: number): string {
@@ -46,6 +49,14 @@ function numberText(value: number): string {
 }
 
 type Mapping = Readonly<Record<string, unknown>>;
+
+function withoutDoc(mapping: Mapping, path: SchemaPath): Mapping {
+  if (path.length > 0 && definitionAt(path) === undefined) return mapping;
+  const shared = "from" in mapping && { fields: undefined, examples: undefined };
+  const entries = Object.entries({ ...mapping, ...("doc" in mapping && { doc: "-" }), ...shared });
+  // The text is then the same for the short form and for what `hawser expand` prints.
+  return Object.fromEntries(inKeyOrder(path, entries, ([key]) => key));
+}
 
 /** Only definitions change. Elsewhere `doc` and `example` are names of the author's. */
 function shortened(mapping: Mapping, path: SchemaPath): Mapping {

@@ -2,6 +2,7 @@ import { Lexer, type YAMLError } from "yaml";
 import { mergeConflictIn } from "../text-file.ts";
 import type { Span } from "./diagnostics.ts";
 import type { RuleId } from "./rules.ts";
+import { isShortText } from "./short/short-document.ts";
 
 /** An error of the YAML parser, reworded for schemas. */
 export interface YamlProblem {
@@ -20,6 +21,12 @@ export function describeForeignText(text: string): YamlProblem | undefined {
     const span = { start: conflict.offset, end: endOfLine(text, conflict.offset) };
     const hint = "keep what is right of both sides, and take the lines <<<<<<<, ======= and >>>>>>> out";
     return { rule: "S001", span, message: "a merge conflict begins here", hint };
+  }
+  const brackets = isShortText(text) ? /^([^#\n]*\{[^#"'\n]*?)\b(\w+)\[\]/m.exec(text) : null;
+  if (brackets !== null) {
+    const [whole, before = "", item] = brackets;
+    const span = { start: brackets.index + before.length, end: brackets.index + whole.length };
+    return { rule: "S001", span, message: "YAML has no place for [] inside braces", hint: `write list<${item}>` };
   }
   // Finds a special space where YAML needs an ordinary one: after a colon or a dash, and at the beginning of a line.
   const found = /(?<=^[^"'#\n]*[:-]|^ *)[\u00a0\u2000-\u200b\u202f\u205f\u3000]/m.exec(text);

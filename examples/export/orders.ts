@@ -1,30 +1,29 @@
 /** A service that exports each change of its orders, and then keeps only the recent ones. docs/services/exporting.md explains it. */
-import { insert, type Service, type ServiceContext, service } from "hawser";
-import type { Order } from "./generated/messages.ts";
-import { definition, type Types } from "./generated/service.ts";
+import { insert } from "hawser";
+import { type Context, type Service, service } from "./generated/server.ts";
+import type { Order } from "./generated/types.ts";
 
-export function orders(): Service<Types> {
-  return service(definition, {
+export function orders(): Service {
+  return service({
     commands: {
       Place({ item }, { tables, id, atUnixMs }) {
         insert(tables.orders, { id, item, isShipped: false, changedAt: atUnixMs });
-        return { type: "Done", id };
+        return { id };
       },
       Ship({ id }, { tables, atUnixMs }) {
         const order = tables.orders.get(id);
         if (order === undefined || order.isShipped) return { type: "NotOpen" };
         tables.orders.put({ ...order, isShipped: true, changedAt: atUnixMs });
-        return { type: "Done", id };
+        return { id };
       },
       Cancel({ id }, { tables }) {
         if (tables.orders.get(id)?.isShipped !== false) return { type: "NotOpen" };
         tables.orders.delete(id);
-        return { type: "Done", id };
+        return { id };
       },
     },
     queries: {
       GetOrders: ({ after }, { tables }) => ({
-        type: "Orders",
         orders: tables.orders.range({ after: [after], limit: 1_000 }),
       }),
     },
@@ -34,7 +33,7 @@ export function orders(): Service<Types> {
         if (!isCleanedUp) exportChange(row.id, after, context);
       },
     },
-    work: {
+    jobs: {
       Export: {
         combine: (jobs) => ({ type: "Export", changes: jobs.flatMap(({ changes }) => changes) }),
         timeoutMs: 30_000,
@@ -43,7 +42,7 @@ export function orders(): Service<Types> {
       },
     },
     migrations: {
-      2: { up: { orders: (order, context) => exportChange(order.id, order, context) } },
+      exportOrders: (order, context) => exportChange(order.id, order, context),
     },
     timers: {
       cleanUp(_, { tables, atUnixMs }) {
@@ -54,13 +53,13 @@ export function orders(): Service<Types> {
   });
 }
 
-function exportChange(id: number, order: Order | undefined, context: ServiceContext<Types>): void {
-  const { tables, work, timers, atUnixMs } = context;
+function exportChange(id: number, order: Order | undefined, context: Context): void {
+  const { tables, jobs, timers, atUnixMs } = context;
   // A change that the database refuses would hold up all later ones, so its command fails instead.
   if (order?.item.includes("\0")) throw new Error("PostgreSQL cannot store the character U+0000");
   const serial = (tables.feeds.get("orders")?.serial ?? 0) + 1;
   tables.feeds.put({ name: "orders", serial });
-  work.inOrder("orders", { type: "Export", changes: [{ serial, at: atUnixMs, id, order }] });
+  jobs.inOrder("orders", { type: "Export", changes: [{ serial, at: atUnixMs, id, order }] });
   timers.cleanUp.repeat("orders", { everyMs: 10_000 });
 }
 

@@ -1,5 +1,5 @@
 /** `npm run example -- examples/export/server.ts` runs the service. `--help` lists its settings. */
-import { runService } from "hawser";
+import { run } from "./generated/server.ts";
 import { orders } from "./orders.ts";
 
-await runService({ stateMachine: orders(), defaults: { data: "orders-data" } });
+await run(orders(), { defaults: { data: "orders-data" } });

@@ -3,9 +3,8 @@
  *
  *     npm run example -- examples/export/worker.ts SERVER_ADDRESS
  */
-import { connect } from "hawser";
 import { PostgresClient } from "../postgresql/client.ts";
-import { clientCodec } from "./generated/codec.ts";
+import { connect } from "./generated/client.ts";
 
 const [address = "tcp://127.0.0.1:7000"] = process.argv.slice(2);
 const {
@@ -23,16 +22,12 @@ const database = new PostgresClient({
   database: PGDATABASE,
 });
 
-const worker = await connect({
-  members: { "node-1": address },
-  codec: clientCodec(),
-  renewSession: true,
-  work: {
+const worker = await connect(address, {
+  jobs: {
     async Export({ changes }) {
       await database.query("SELECT apply_changes($1)", [JSON.stringify(changes)]);
-      return { type: "Exported" };
     },
   },
 });
 for (const signal of ["SIGINT", "SIGTERM"])
-  process.once(signal, () => void worker.drain().then(() => database.close()));
+  process.once(signal, () => void worker.$client.drain().then(() => database.close()));

@@ -1,15 +1,15 @@
 /**
- * `npm start`: a server with a durable log, a client with a session, and a SIGKILL in the middle of commands. The
+ * A server with a durable log, a client with a session, and a SIGKILL in the middle of commands. The
  * program explains each step, checks it, and then keeps serving.
  *
- *     npm start -- [--once] [--address tcp://127.0.0.1:7000] [--data ./data]
+ *     npm run example -- examples/key-value/demo.ts [--once] [--address tcp://127.0.0.1:7000] [--data ./data]
  */
 import { parseArgs } from "node:util";
 import { exitWithUsage, onInterrupt } from "./command-line.ts";
 import { KeyValueClient } from "./key-value-client.ts";
 import { ServerProcess } from "./server-process.ts";
 
-const USAGE = `usage: npm start -- [--once] [--address tcp://127.0.0.1:7000] [--data ./data]
+const USAGE = `usage: npm run example -- examples/key-value/demo.ts [--once] [--address tcp://127.0.0.1:7000] [--data ./data]
   --once   end after the demonstration, with exit code 0, or 1 if anything shown is not so`;
 
 /** The number of commands in the demo, and how many are in flight at a time. */

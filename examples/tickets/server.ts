@@ -3,16 +3,12 @@
  *
  *     npm run example -- examples/tickets/server.ts
  */
-import { runService } from "hawser";
-import { api } from "./generated/http.ts";
-import type { Caller } from "./generated/messages.ts";
+import { run } from "./generated/server.ts";
+import type { Caller } from "./generated/types.ts";
 import { pageServer } from "./page-server.ts";
 import { tickets } from "./tickets.ts";
 
-await runService({
-  stateMachine: tickets(),
-  api,
-  webSocket: true,
+await run(tickets(), {
   // Here a customer's name is the token. A real shop leaves this out, and gives the settings for JWTs.
   user: ({ token: name }) =>
     /^[\w-]{1,64}$/.test(name) ? { name, claims: { role: "Customer", name } satisfies Caller } : undefined,

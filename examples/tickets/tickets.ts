@@ -1,11 +1,11 @@
-/** The ticket shop: who may do what, and one handler for each command, timer, kind of work and query of tickets.yaml. */
-import { insert, type Service, service } from "hawser";
-import type { Caller } from "./generated/messages.ts";
-import { definition, type Types } from "./generated/service.ts";
+/** The ticket shop: who may do what, and one handler for each command, timer, job and query of tickets.yaml. */
+import { insert } from "hawser";
+import { type Service, service } from "./generated/server.ts";
+import type { Caller } from "./generated/types.ts";
 import { HELD_MAX, HOLD_MS, priceOf } from "./hall.ts";
 
-export function tickets(): Service<Types> {
-  return service(definition, {
+export function tickets(): Service {
+  return service({
     allow: {
       Hold: isCustomer,
       Release: isCustomer,
@@ -22,24 +22,24 @@ export function tickets(): Service<Types> {
         const until = atUnixMs + HOLD_MS;
         claims.put({ seat, user, state: "Held", heldUntil: until });
         timers.holdEnds.set(seat, until);
-        return { type: "Held", until };
+        return { until };
       },
       Release({ seat }, { tables: { claims }, timers, caller }) {
         const claim = claims.get(seat);
         if (claim?.user !== caller.name || claim.state !== "Held") return { type: "NotHeld" };
         claims.delete(seat);
         timers.holdEnds.cancel(seat);
-        return { type: "Released" };
+        return {};
       },
-      Buy({ seat }, { tables: { claims, orders }, timers, work, caller, id }) {
+      Buy({ seat }, { tables: { claims, orders }, timers, jobs, caller, id }) {
         const claim = claims.get(seat);
         if (claim?.user !== caller.name || claim.state !== "Held") return { type: "NotHeld" };
         const price = priceOf(seat);
         claims.put({ ...claim, state: "Paying" });
         insert(orders, { id, user: claim.user, seat, price, state: "Charging" });
         timers.holdEnds.cancel(seat);
-        work.add({ type: "Charge", orderId: id, price });
-        return { type: "Ordered", orderId: id, price };
+        jobs.add({ type: "Charge", orderId: id, price });
+        return { orderId: id, price };
       },
     },
 
@@ -47,7 +47,7 @@ export function tickets(): Service<Types> {
       holdEnds: (seat, { tables }) => tables.claims.delete(seat),
     },
 
-    work: {
+    jobs: {
       Charge: {
         attemptsMax: 4,
         timeoutMs: 10_000,
@@ -67,9 +67,8 @@ export function tickets(): Service<Types> {
 
     queries: {
       // This handler does not read the caller, so the server computes one answer for all watchers.
-      GetSeats: (_, { tables }) => ({ type: "SeatMap", taken: tables.claims.range() }),
+      GetSeats: (_, { tables }) => ({ taken: tables.claims.range() }),
       GetAccount: (_, { tables, caller }) => ({
-        type: "Account",
         claims: tables.claims.byUser.range({ prefix: [caller.name] }),
         orders: tables.orders.byUser.range({ prefix: [caller.name], reverse: true, limit: 20 }),
       }),

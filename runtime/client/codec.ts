@@ -2,7 +2,7 @@ import { keptBytes } from "#needs-node";
 import { InvalidArgumentError, RequestError } from "../protocol/shared/errors.ts";
 import { versionsIn } from "../protocol/shared/negotiation.ts";
 import { givenBytes, isBytes } from "../protocol/shared/own-bytes.ts";
-import type { PayloadDecoder, PayloadEncoder } from "../protocol/shared/payload-codec.ts";
+import { type PayloadDecoder, type PayloadEncoder, withSoleAnswer } from "../protocol/shared/payload-codec.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
 
 /**
@@ -42,8 +42,10 @@ export interface ClientCodec {
           | undefined;
       })
     | undefined;
-  /** Encodes the results that those handlers return. */
-  readonly workResult?: PayloadEncoder<never> | undefined;
+  /** Encodes the results that those handlers return. With `soleAnswers`, the results of these job types need no `type`. */
+  readonly workResult?:
+    | (PayloadEncoder<never> & { readonly soleAnswers?: Readonly<Record<string, string>> | undefined })
+    | undefined;
 }
 
 /** The codec type of a client without a codec: every payload is a `Uint8Array`. */
@@ -116,6 +118,12 @@ export function encoded(encoder: PayloadEncoder<never> | undefined, value: unkno
   }
   const is = encoder === undefined ? "the payload is" : `codec.${what}.encode() gave`;
   throw new InvalidArgumentError(`${is} ${problem}`, { cause });
+}
+
+/** Like `encoded`, for the result of a job. */
+export function encodedResult({ workResult }: ClientCodec, jobType: string, result: unknown): Uint8Array {
+  const type = workResult?.soleAnswers?.[jobType];
+  return encoded(workResult, type ? withSoleAnswer(type, result) : result, "workResult");
 }
 
 /** The `type` of a message of a generated codec. */

@@ -51,6 +51,13 @@ export type {
 } from "./codec.ts";
 export type { CallOptions, ConnectOptions, SubmitOptions, WatchOptions } from "./options.ts";
 export type { ReceivedServerRequest } from "./server-request.ts";
+export {
+  connectService,
+  type ServiceClient,
+  type ServiceClientOptions,
+  type ServiceUrl,
+  withTodaysShape,
+} from "./service-client.ts";
 export { type TabSession, tabSession } from "./tab-session.ts";
 export {
   type BytesResult,

@@ -26,7 +26,7 @@ import type { Transport } from "../transport/transport.ts";
 import { type BytesCodec, type ClientCodec, checkCodec } from "./codec.ts";
 import { limits } from "./limits.ts";
 import { decodeSessionToken } from "./session-token.ts";
-import { type CheckedHandlers, checkWorkerOptions, type WorkerOptions } from "./worker.ts";
+import { type AnyWorkerOptions, type CheckedHandlers, checkWorkerOptions, type WorkerOptions } from "./worker.ts";
 
 /** Options of `connect`. `Codec` gives the types of the payloads; without it every payload is a `Uint8Array`. */
 export interface ConnectOptions<Codec extends ClientCodec = BytesCodec> extends ObservationOptions {
@@ -180,9 +180,7 @@ export interface CheckedConnectOptions extends CheckedObservation {
 }
 
 /** Throws `InvalidArgumentError` for the first option that is wrong. */
-export function checkConnectOptions(
-  options: ConnectOptions<ClientCodec> & { readonly work?: unknown; readonly workConcurrency?: number | undefined },
-): CheckedConnectOptions {
+export function checkConnectOptions(options: ConnectOptions<ClientCodec> & AnyWorkerOptions): CheckedConnectOptions {
   checkKeys(options, KEYS, "the options of connect");
   const transport = transportOf(options);
   const acknowledge = options.acknowledge ?? "taken";
@@ -198,7 +196,7 @@ export function checkConnectOptions(
       `is ${sessionTimeoutMs}, but version 1 of the protocol cannot ask for it: leave it out, or let protocolVersionMax be 2`,
     );
   }
-  const { handlers, workMax } = checkWorkerOptions(options.work, options.workConcurrency);
+  const { handlers, workMax } = checkWorkerOptions(options);
   if (workMax !== undefined && !hasServices(protocolVersionMax)) {
     throw wrongOption("protocolVersionMax", `is ${protocolVersionMax}, but the option work needs 3`);
   }
@@ -314,6 +312,8 @@ const KEYS: readonly (keyof ConnectOptions | keyof WorkerOptions)[] = [
   "renewSession",
   "onOutdated",
   "acknowledge",
+  "jobs",
+  "jobConcurrency",
   "work",
   "workConcurrency",
   "sessionTimeoutMs",

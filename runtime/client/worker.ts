@@ -8,17 +8,29 @@ import { givenBytes } from "../protocol/shared/own-bytes.ts";
 import { keysOf } from "../protocol/shared/work-notices.ts";
 import { count, describe } from "../shell/check-options.ts";
 import { inMicrotask } from "../shell/next-turn.ts";
-import { type AnswerOf, type BytesCodec, type ClientCodec, type Decoded, type Encoded, encoded } from "./codec.ts";
+import {
+  type AnswerOf,
+  type BytesCodec,
+  type ClientCodec,
+  type Decoded,
+  type Encoded,
+  encoded,
+  encodedResult,
+} from "./codec.ts";
 import { limits } from "./limits.ts";
 
 /** The options of `connect` that make a client a worker. They need version 3 of the protocol. */
 export interface WorkerOptions<Codec extends ClientCodec = BytesCodec> {
   /**
-   * A handler for each kind of work that this client does. The session announces each name as a capability. The cluster
+   * A handler for each job type that this client does. The session announces each name as a capability. The cluster
    * gets what a handler returns; a throw fails the attempt.
    */
+  readonly jobs?: WorkHandlers<Codec> | undefined;
+  /** How many jobs the worker takes at once, of all types together. Default: 1. */
+  readonly jobConcurrency?: number | undefined;
+  /** The former name of `jobs`. */
   readonly work?: WorkHandlers<Codec> | undefined;
-  /** How many jobs the worker takes at once, of all kinds together. Default: 1. */
+  /** The former name of `jobConcurrency`. */
   readonly workConcurrency?: number | undefined;
 }
 
@@ -104,22 +116,32 @@ export async function extendAttempt(
   return left;
 }
 
+/** `WorkerOptions` for any codec. */
+export type AnyWorkerOptions = Omit<WorkerOptions, "jobs" | "work"> & {
+  readonly jobs?: unknown;
+  readonly work?: unknown;
+};
+
 /** The handlers of a worker, after their check. */
 export type CheckedHandlers = ReadonlyMap<string, WorkHandler<unknown, unknown>>;
 
 /** Throws `InvalidArgumentError` for a wrong option. `workMax` is `undefined` for a client that is no worker. */
-export function checkWorkerOptions(
-  work: unknown,
-  workConcurrency: number | undefined,
-): { readonly handlers: CheckedHandlers; readonly workMax: number | undefined } {
-  if (work === undefined && workConcurrency === undefined) return { handlers: new Map(), workMax: undefined };
+export function checkWorkerOptions(options: AnyWorkerOptions): {
+  readonly handlers: CheckedHandlers;
+  readonly workMax: number | undefined;
+} {
+  const name = options.work === undefined ? "jobs" : "work";
+  const limit = options.workConcurrency === undefined ? "jobConcurrency" : "workConcurrency";
+  const work = options[name];
+  if (work === undefined && options[limit] === undefined) return { handlers: new Map(), workMax: undefined };
   const entries = Object.entries(work ?? {}).filter(([, handler]) => handler !== undefined);
   if (entries.length === 0 || entries.some(([, handler]) => typeof handler !== "function")) {
-    throw wrongOption("work", `is ${describe(work)}, it must have a function for each kind of work`);
+    throw wrongOption(name, `is ${describe(work)}, it must have a function for each job type`);
   }
-  const workMax = count("workConcurrency", workConcurrency, 1);
+  if (options.jobs && options.work) throw wrongOption("work", "is another name of jobs");
+  const workMax = count(limit, options[limit], 1);
   if (workMax > limits.workConcurrencyMax) {
-    throw wrongOption("workConcurrency", `is ${workMax}, the limit is ${limits.workConcurrencyMax}`);
+    throw wrongOption(limit, `is ${workMax}, the limit is ${limits.workConcurrencyMax}`);
   }
   const handlers = new Map(entries.map(([name, handler]) => [name, (handler as WorkHandler<unknown>).bind(work)]));
   return { handlers, workMax };
@@ -227,7 +249,7 @@ export class Worker {
       isDecoded = work !== undefined;
       const result = await handler(job, given);
       const isEmpty = workResult === undefined && result === undefined;
-      return { type: "Done", result: isEmpty ? new Uint8Array(0) : encoded(workResult, result, "workResult") };
+      return { type: "Done", result: isEmpty ? new Uint8Array(0) : encodedResult(this.#codec, capability, result) };
     } catch (error) {
       const lacksVersion =
         !isDecoded && (error as { readonly code?: unknown } | undefined)?.code === "ERR_WIRE_UNSUPPORTED_VERSION";

@@ -1,5 +1,5 @@
 import { RecentMap } from "../protocol/collections/recent-map.ts";
-import type { FlowDefinition } from "../service/definition.ts";
+import { type FlowDefinition, namesOf } from "../service/definition.ts";
 import { shortened } from "../wire/json/parse-json.ts";
 import type { Allowances } from "./allowances.ts";
 import { beginningOf, commandItemOf, itemsOf, reportItemOf, workIdOf } from "./batch-bodies.ts";
@@ -53,7 +53,9 @@ export class Batches {
 
   constructor(parts: BatchParts) {
     this.#parts = parts;
-    this.#commandFlows = new Map(parts.flows.filter(({ kind }) => kind === "command").map((flow) => [flow.ask, flow]));
+    this.#commandFlows = new Map(
+      parts.flows.flatMap((flow) => (flow.kind === "command" ? namesOf(flow).map((name) => [name, flow]) : [])),
+    );
   }
 
   async commands(batch: Batch): Promise<Reply> {

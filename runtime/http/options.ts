@@ -106,7 +106,7 @@ export function checkHttpApiOptions(options: HttpApiOptions): CheckedHttpApiOpti
   if (typeof requestsPerSecond !== "number" || !(requestsPerSecond > 0)) {
     throw wrongOption("requestsPerSecond", `is ${describe(requestsPerSecond)}, it must be a number above 0`);
   }
-  const { jsonVersion } = options;
+  const { jsonVersion = api.definition.shortForm && api.definition.versions[0] } = options;
   if (jsonVersion !== undefined && api.versions === undefined)
     throw wrongOption("jsonVersion", "needs newer generated code: run hawser generate");
   if (jsonVersion !== undefined && !api.definition.versions.includes(jsonVersion)) {

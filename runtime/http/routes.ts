@@ -1,5 +1,5 @@
 import { requestPath } from "../network/request-path.ts";
-import type { FlowDefinition } from "../service/definition.ts";
+import { type FlowDefinition, namesOf } from "../service/definition.ts";
 import { Problem, tooNew, tooOld } from "./problem.ts";
 
 /** One try of a worker at a job. */
@@ -31,7 +31,8 @@ export class Routes {
     this.#flows = flows;
     for (const flow of flows) {
       for (const [folder, { type, kind }] of Object.entries(FOLDERS)) {
-        if (flow.kind === kind) this.#fixed.set(`/${folder}/${flow.ask}`, { type, flow });
+        if (flow.kind !== kind) continue;
+        for (const name of namesOf(flow)) this.#fixed.set(`/${folder}/${name}`, { type, flow });
       }
       // The name of a message begins with a capital, so it never takes this path.
       if (flow.kind === "command" && hasBatches) this.#fixed.set("/commands/batch", { type: "batch" });

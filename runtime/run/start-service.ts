@@ -82,6 +82,8 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
     const membership = await membershipOf(settings, credentials.certificates);
     const web = await WebFront.listen(options, settings, credentials, log);
     const { api, basePath, requestsPerSecond, jsonVersion, webSocket, user, devClaims, onRequest, ...own } = options;
+    if (!isDev && Reflect.get(options.stateMachine, "definition")?.shortForm?.isReleased === false)
+      log.warn({}, UNRELEASED);
     if (isDev) migratorOf(options.stateMachine)?.callVersions.announceLayouts();
     let server: Server;
     let probes: Probes;
@@ -228,3 +230,6 @@ async function stopAndThrow(stop: () => Promise<void>, error: unknown): Promise<
   await stop().catch(() => {});
   throw error;
 }
+
+const UNRELEASED =
+  "the schema has changes that are not released, so a later edit can make this store unreadable: run hawser release, and commit its files";

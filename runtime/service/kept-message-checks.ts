@@ -59,7 +59,9 @@ export function keptProblems(
   }
   // A removed kind of timer need not have a handler.
   const sinces = new Map(
-    definition.timers.flatMap(({ name, since = 1 }) => (handlers.timers?.[name] ? [[name, since]] : [])),
+    definition.timers.flatMap(({ name, since = 1, storedAs = name }) =>
+      handlers.timers?.[name] ? [[storedAs, since]] : [],
+    ),
   );
   const waitingNames = new Set(waiting.map(({ name }) => name));
   for (const name of concat(kept.timerNames(), waitingNames)) {
@@ -100,7 +102,7 @@ function pieceProblem(
   }
   const loss = wayBack && lossOf(messages, family, frame, wayBack.version);
   if (wayBack === undefined || loss === undefined || (loss === "some" && wayBack.acceptsLoss)) return undefined;
-  const advice = `wait ${untilEnded}, or cancel them ${wayBack.isUndo ? "with hawser work" : "in versionChanged"}`;
+  const advice = `wait ${untilEnded}, or cancel them ${wayBack.isUndo ? "with hawser jobs" : "in versionChanged"}`;
   return loss === "some"
     ? `would lose a value in version ${wayBack.version} of the schema: ${advice}; ${ACCEPT_LOSS}`
     : `does not fit version ${wayBack.version} of the schema: ${advice}`;

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { ownError } from "../protocol/shared/own-errors.ts";
+import { converted } from "../wire/json/converted-values.ts";
 import { WireError } from "../wire/wire-error.ts";
 import type { FamilyCodec, FlowDefinition, Message, ServiceDefinition, ServiceFamily } from "./definition.ts";
-import { withSubstitutes } from "./substitutes.ts";
 
 /** Reads and writes the messages of a service, and checks them against its flows. */
 export class ServiceMessages {
@@ -56,10 +56,12 @@ export class ServiceMessages {
     }
   }
 
-  /** Whether a refusal with this text says that an answer has no place in the caller's version. */
+  /** Whether a refusal with this text says that an answer has no place in the caller's version, or that the call is removed. */
   saysAnswerTooNew(text: string): boolean {
     const [, type = ""] = /^(?:message\.type is ")?(\w+)\b.*, version \d+ has no place for it$/s.exec(text) ?? [];
-    return this.#definition.flows.some(({ kind, ask }) => kind !== "work" && this.belongsTo({ type: ask }, type));
+    return this.#definition.flows.some(
+      ({ kind, ask }) => kind !== "work" && (ask === type || this.belongsTo({ type: ask }, type)),
+    );
   }
 
   #encode(family: ServiceFamily, message: Message, version: number): Uint8Array {
@@ -153,6 +155,23 @@ export class ServiceMessages {
   answers(ask: Message, type: string): boolean {
     return this.#flows.get(ask.type)?.answers.includes(type) === true;
   }
+}
+
+/** A copy of an answer in which each enum value that `version` lacks is replaced by its `olderAs`. */
+function withSubstitutes(
+  { substitutes }: ServiceDefinition,
+  family: ServiceFamily,
+  answer: Message,
+  version: number,
+): Message {
+  if (substitutes === undefined || version >= substitutes.since) return answer;
+  return converted(answer, substitutes.shapes, family, {
+    value(given, _, { olderAs = {} }) {
+      let name = given;
+      while (Object.hasOwn(olderAs, name) && version < (olderAs[name]?.since ?? 0)) name = olderAs[name]?.name ?? name;
+      return name;
+    },
+  });
 }
 
 function tooNew({ path, offset, problem }: WireError, version: number): WireError {

@@ -5,19 +5,22 @@ import { checkPart, type KeyForm } from "./keys.ts";
  * The name of a timer in the core: its kind and the parts of its key, as a JSON array. It has no version, so a later
  * release finds the same timer, and it has the tags of enums, so their values may be renamed.
  */
-export function timerName({ name, key: type }: TimerDefinition, key: unknown): string {
+export function timerName({ name, key: type, storedAs = name }: TimerDefinition, key: unknown): string {
   const part = (partType: KeyType, value: unknown, what: string) => {
     checkPart(partType, value, what, `the timer ${name}`);
     return jsonOf(partType, value);
   };
-  if (!isStruct(type)) return JSON.stringify([name, part(type, key, "the key")]);
-  return JSON.stringify([name, ...type.map((field) => part(field, Reflect.get(Object(key), field.name), field.name))]);
+  if (!isStruct(type)) return JSON.stringify([storedAs, part(type, key, "the key")]);
+  return JSON.stringify([
+    storedAs,
+    ...type.map((field) => part(field, Reflect.get(Object(key), field.name), field.name)),
+  ]);
 }
 
 /** The kind and the key of a timer. Throws if the schema has no such kind. */
 export function timerNamed(name: string, timers: readonly TimerDefinition[]): { kind: string; key: unknown } {
   const [kind, ...parts]: unknown[] = name.startsWith("[") ? JSON.parse(name) : [];
-  const timer = timers.find((one) => one.name === kind);
+  const timer = timers.find((one) => (one.storedAs ?? one.name) === kind);
   if (timer === undefined) throw new Error(`the timer ${name} has fired, but the schema has no such timer`);
   const { key: type } = timer;
   const key = isStruct(type)

@@ -42,7 +42,7 @@ export class Transactions implements Transactor {
     let isKept = false;
     this.begin(context, this.code.schemaVersionOf(version));
     try {
-      const own = { id, index, version, atUnixMs, tables, timers, work, send };
+      const own = { id, index, version, atUnixMs, tables, timers, work, jobs: work, send };
       refusePromise(handler(own), "a handler");
       if (this.database.opensAll && this.system) this.system.migrations.endTransaction(() => this.followChanges(own));
       else this.followChanges(own);

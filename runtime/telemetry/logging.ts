@@ -313,7 +313,7 @@ const serverLines: Lines<ServerReport> = {
     level: ({ isLast }) => (isLast ? "error" : "warn"),
     message: ({ isKept }) =>
       isKept
-        ? "the last attempt at a job has failed; the job is kept, and hawser work --failed shows it"
+        ? "the last attempt at a job has failed; the job is kept, and hawser jobs --failed shows it"
         : "an attempt at a job has failed",
     fields: ({ workId, capability, attempt, isLast, problem }) => {
       return { workId, capability, attempt, isLast, problem: loggedText(problem) };

@@ -17,6 +17,7 @@ import {
   type TestMachine,
   type TestMachineOptions,
   twinOf,
+  withOwnCodec,
 } from "./test-machine.ts";
 import type { TestMember } from "./test-member.ts";
 
@@ -64,13 +65,14 @@ export async function replay<const Codec extends ClientCodec = BytesCodec>(
 
 export async function replayed<Codec extends ClientCodec>(
   make: () => StateMachine,
-  options: ReplayOptions<Codec>,
+  given: ReplayOptions<Codec>,
 ): Promise<{ readonly machine: Replay<Codec>; readonly log: TestLog }> {
-  checkKeys(options, ["directory", "backup", ...SHARED_OPTIONS], "the options of replay");
-  const { directory, backup } = options;
+  checkKeys(given, ["directory", "backup", ...SHARED_OPTIONS], "the options of replay");
+  const { directory, backup } = given;
   if ((directory === undefined) === (backup === undefined))
     throw new InvalidArgumentError("give either directory or backup");
-  const member = firstMember(make, options);
+  const member = firstMember(make, given);
+  const options = withOwnCodec(given, member);
   const twin = twinOf(member, make, options);
   const log = new TestLog(member, 0, options.expectedErrors);
   const loaded =

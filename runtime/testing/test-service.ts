@@ -5,6 +5,7 @@ import type { JobSummary, Order, TimerSummary } from "../protocol/replicated/sys
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import type { ServiceTypes } from "../service/definition.ts";
 import type { Service } from "../service/service.ts";
+import type { ShortService, ShortTypes } from "../service/short-form/short-handlers.ts";
 import type { ReadTables } from "../service/table-types.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
 import { type Replay, type ReplayOptions, replayed } from "./replay.ts";
@@ -68,18 +69,27 @@ export interface TestOperator<Types extends ServiceTypes> {
 }
 
 /**
- * Like `testMachine`, for a function that returns `service(definition, handlers)`. Resolves when the service has begun: with its
+ * Like `testMachine`, for a function that returns a service. Resolves when the service has begun: with its
  * `rows`, and after their migration if the code no longer has their version.
  *
  * @example
  * ```ts
- * const machine = await testService(() => service(definition, handlers), { codec: clientCodec() });
+ * const machine = await testService(() => service(handlers));
  * const admin = await machine.session();
  * await admin.submit({ type: "Add", item: "apples", count: 5 });
  * await machine.advance(60_000);
  * console.log(machine.tables.shelves.get("apples"));
  * ```
  */
+export async function testService<Types extends ShortTypes & { readonly codec: ClientCodec }>(
+  make: () => ShortService<Types>,
+  options?: Omit<TestServiceOptions<NoInfer<Types>>, "codec"> & { readonly codec?: undefined },
+): Promise<TestService<Types, Types["codec"]>>;
+/** For a service in the long form, or with another `codec` than its own. */
+export async function testService<Types extends ServiceTypes, const Codec extends ClientCodec = BytesCodec>(
+  make: () => Service<Types>,
+  options?: TestServiceOptions<NoInfer<Types>, Codec>,
+): Promise<TestService<Types, Codec>>;
 export async function testService<Types extends ServiceTypes, const Codec extends ClientCodec = BytesCodec>(
   make: () => Service<Types>,
   options: TestServiceOptions<NoInfer<Types>, Codec> = {},
@@ -98,6 +108,15 @@ export async function testService<Types extends ServiceTypes, const Codec extend
  * console.log(machine.tables.shelves.size);
  * ```
  */
+export async function replayService<Types extends ShortTypes & { readonly codec: ClientCodec }>(
+  make: () => ShortService<Types>,
+  options: ReplayOptions & { readonly codec?: undefined },
+): Promise<TestService<Types, Types["codec"]> & Replay<Types["codec"]>>;
+/** For a service in the long form, or with another `codec` than its own. */
+export async function replayService<Types extends ServiceTypes, const Codec extends ClientCodec = BytesCodec>(
+  make: () => Service<Types>,
+  options: ReplayOptions<Codec>,
+): Promise<TestService<Types, Codec> & Replay<Codec>>;
 export async function replayService<Types extends ServiceTypes, const Codec extends ClientCodec = BytesCodec>(
   make: () => Service<Types>,
   options: ReplayOptions<Codec>,

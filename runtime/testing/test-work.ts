@@ -1,5 +1,5 @@
 import type { WorkOutcome } from "../../generated/log/messages.ts";
-import { type ClientCodec, type Decoded, encoded } from "../client/codec.ts";
+import { type ClientCodec, type Decoded, encodedResult, nameOf } from "../client/codec.ts";
 import { EXTEND, type Extensible } from "../protocol/client/extension-calls.ts";
 import type { RunningAttempt } from "../protocol/replicated/state-effect.ts";
 import type { keysOf } from "../protocol/shared/work-notices.ts";
@@ -35,13 +35,14 @@ export function testAttempt(
   extend: Extensible[typeof EXTEND],
 ): TestAttempt<unknown, unknown> & Extensible {
   const bytes = new Uint8Array(payload);
+  const piece = codec.work === undefined ? bytes : codec.work.decode(bytes);
   return {
-    piece: codec.work === undefined ? bytes : codec.work.decode(bytes),
+    piece,
     workId,
     attempt,
     workKey,
     ...(partKeys && { partKeys }),
-    done: async (result) => report({ type: "Done", result: encoded(codec.workResult, result, "workResult") }),
+    done: async (result) => report({ type: "Done", result: encodedResult(codec, nameOf(piece) ?? "", result) }),
     fail: (problem) => report({ type: "Failed", problem }),
     [EXTEND]: extend,
   };

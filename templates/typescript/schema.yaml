@@ -1,90 +1,36 @@
 # yaml-language-server: $schema=node_modules/hawser/schema/meta-schema.json
 #
-# The service: what it stores, and what clients may ask. At each save `npm run dev` generates src/generated, and
-# the compiler shows what src/warehouse.ts lacks. node_modules/hawser/docs/reference/schema.md describes this language.
+# What the service stores, and what clients may ask. At each save `npm run dev` generates src/generated, and the compiler
+# shows what src/warehouse.ts lacks. node_modules/hawser/docs/reference/short-form.md describes this language.
 
-protocol: stock
-doc: A small warehouse.
-
-versions:
-  1: { status: draft, packing: byte, doc: "The first release." }
-
-frame: { version: u8, tag: u8 }
-
-# The service keeps failed timers and jobs, and an operator can see and mend its rows.
-systemTables: { since: 1 }
+## A small warehouse.
+service: stock
 
 # Each caller has these claims, and src/warehouse.ts has a rule for each call.
-caller: Claims
+caller: { role: Role }
 
 types:
-  Role:
-    doc: What a caller is.
-    enum: u8
-    unknown: reject
-    values:
-      Admin: { tag: 1, doc: "Runs the warehouse." }
-      Customer: { tag: 2, doc: "Buys from it." }
-      Worker: { tag: 3, doc: "Deals with the supplier." }
-
-  Claims: { doc: "What the server knows of a caller.", struct: { role: Role } }
-  Item: { type: string<u8>, length: 1.., example: apples, doc: "Names a kind of item." }
-  Count: { type: u53, example: 5, doc: "A number of items." }
-  ReservationId: { type: u53, example: 17, doc: "Names a reservation." }
-  Shelf: { doc: "The items of one kind that are not reserved.", struct: { item: Item, count: Count } }
-  Reservation: { doc: "Items that are set aside.", struct: { id: ReservationId, item: Item, count: Count } }
+  Role: { enum: [Admin, Customer, Worker] }
+  Item: { type: string, length: 1..255, example: apples }
+  Count: { type: int, range: 0.., example: 5 }
 
 tables:
-  shelves: { tag: 1, row: Shelf, key: [item], doc: "What is in stock." }
-  reservations: { tag: 2, row: Reservation, key: [id], doc: "What is set aside." }
+  shelves: { fields: { item: Item, count: Count }, key: item } ## What is in stock, and not reserved.
+  reservations: { fields: { id: id, item: Item, count: Count } } ## What is set aside.
 
 timers:
-  reservationEnds: { key: ReservationId, doc: "Puts reserved items back on their shelf." }
+  reservationEnds: id ## Puts reserved items back on their shelf.
 
-messages:
-  command:
-    Add:
-      tag: 1
-      doc: Put items into the warehouse.
-      fields:
-        item: Item
-        count: Count
+commands:
+  Add: { args: { item: Item, count: Count }, returns: { Done: { count: Count } } } ## Put items into the warehouse.
+  Reserve: ## Set items aside for a minute.
+    args: { item: Item, count: Count }
+    returns: { Reserved: { id: id } }
+    refuses: { TooFew: { count: Count } }
+  Order: { args: { item: Item, count: Count }, returns: Ordered } ## Have a worker fetch items from the supplier.
 
-    Reserve:
-      tag: 2
-      doc: Set items aside for a minute.
-      fields:
-        item: Item
-        count: Count
+queries:
+  Read: { args: { item: Item }, returns: { Stock: { count: Count } } } ## Ask how many items are on the shelf.
 
-    Order:
-      tag: 3
-      doc: Have a worker fetch items from the supplier.
-      fields:
-        item: Item
-        count: Count
-
-  result:
-    Done: { tag: 1, doc: "This many items are on the shelf now.", fields: { count: Count } }
-    Reserved: { tag: 2, doc: "The items are set aside.", fields: { id: ReservationId } }
-    TooFew: { tag: 3, doc: "Only this many items are on the shelf.", fields: { count: Count } }
-    Ordered: { tag: 4, doc: "The order waits for a worker." }
-
-  query:
-    Read: { tag: 1, doc: "Ask how many items are on the shelf.", fields: { item: Item } }
-
-  queryResult:
-    Stock: { tag: 1, doc: "The number of items.", fields: { count: Count } }
-
-  work:
-    Fetch: { tag: 1, doc: "Fetch items from the supplier.", fields: { item: Item, count: Count } }
-
-  workResult:
-    Fetched: { tag: 1, doc: "The supplier has delivered this many.", fields: { count: Count } }
-
-flows:
-  add: { ask: Add, answer: [Done] }
-  reserve: { ask: Reserve, answer: [Reserved], refusal: [TooFew] }
-  order: { ask: Order, answer: [Ordered] }
-  read: { ask: Read, answer: [Stock] }
-  fetch: { ask: Fetch, answer: [Fetched] }
+jobs:
+  Fetch: { args: { item: Item, count: Count }, returns: { Fetched: { count: Count } } } ## Fetch items from the supplier.

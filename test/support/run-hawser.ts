@@ -1,14 +1,5 @@
-import { checkCommand } from "../../cli/check.ts";
+import { commandNamed } from "../../cli/all-commands.ts";
 import { type CommandOutput, type ExitCode, runCommand } from "../../cli/command.ts";
-import { compactCommand } from "../../cli/compact.ts";
-import { diffCommand } from "../../cli/diff.ts";
-import { freezeCommand } from "../../cli/freeze.ts";
-import { generateCommand } from "../../cli/generate.ts";
-import { logCommand } from "../../cli/log.ts";
-import { restoreCommand } from "../../cli/restore.ts";
-import { rowsCommand } from "../../cli/state/rows.ts";
-import { timersCommand, workCommand } from "../../cli/state/work-and-timers.ts";
-import { upgradeCommand } from "../../cli/upgrade.ts";
 import { plain } from "../../codegen/paint.ts";
 
 /** The output of a command. */
@@ -23,19 +14,7 @@ export interface Outcome {
 /** Runs a `hawser` command in this process. The first argument is its name. */
 export async function runHawser(args: readonly string[]): Promise<Outcome> {
   const [name, ...rest] = args;
-  const command = [
-    checkCommand,
-    compactCommand,
-    freezeCommand,
-    diffCommand,
-    generateCommand,
-    logCommand,
-    restoreCommand,
-    rowsCommand,
-    timersCommand,
-    upgradeCommand,
-    workCommand,
-  ].find((candidate) => candidate.name === name);
+  const command = commandNamed(name);
   if (command === undefined) throw new Error(`no command ${name}`);
   const lines: { readonly text: string; readonly isError: boolean }[] = [];
   const output: CommandOutput = {

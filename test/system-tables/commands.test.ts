@@ -8,7 +8,7 @@ import { connect } from "hawser/client";
 import { startServer } from "hawser/server";
 import type { Passes, ServiceCatalog } from "hawser/service";
 import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import { workCommand } from "../../cli/state/work-and-timers.ts";
+import { jobsCommand } from "../../cli/state/work-and-timers.ts";
 import { type AnyMessage, writeService } from "../support/build-service.ts";
 import { Child } from "../support/child-process.ts";
 import { build, clubOf, count, mail, type Own, schemaOf, type Types } from "../support/club.ts";
@@ -271,7 +271,7 @@ describe("a service with failures", () => {
     return { ...club, state };
   }
 
-  test("hawser work --split replaces a combined job by its parts, and hawser upgrade changes the format", async () => {
+  test("hawser jobs --split replaces a combined job by its parts, and hawser upgrade changes the format", async () => {
     const combine = () => mail("both");
     const { url, run, server } = await serve(built, { work: { Mail: { attemptsMax: 1, combine } } });
     await run(({ work }) => work.cancel(["ann", "bob", "cleo"].map((to) => work.inOrder("x", mail(to)))[0] ?? 0));
@@ -288,7 +288,7 @@ describe("a service with failures", () => {
     expect(await hawser("upgrade", url, "--log-format", "1")).toMatchObject({ exitCode: 2 });
   });
 
-  test("hawser work lists, retries, cancels and drops", async () => {
+  test("hawser jobs lists, retries, cancels and drops", async () => {
     const club = await failing();
     const { url } = club;
     const jobs = await listed("work", url);
@@ -302,9 +302,9 @@ describe("a service with failures", () => {
     expect(await hawser("work", url, "--drop", bob, cleo)).toMatchObject({
       exitCode: 1,
       stdout: "1 job dropped\n",
-      stderr: expect.stringContaining("hawser work URL, without --drop, shows the jobs"),
+      stderr: expect.stringContaining("hawser jobs URL, without --drop, shows the jobs"),
     });
-    expect(workCommand.usage).toContain("gives a failed job one more attempt");
+    expect(jobsCommand.usage).toContain("gives a failed job one more attempt");
     for (const wrong of [
       ["--retry"],
       ["--retry", "--failed", ann],
@@ -351,7 +351,7 @@ describe("a service with failures", () => {
   });
 });
 
-test("hawser work --retry --failed says that it leaves handled jobs alone", async () => {
+test("hawser jobs --retry --failed says that it leaves handled jobs alone", async () => {
   const club = await serve(built, { work: { Mail: { attemptsMax: 1, failed() {} } } });
   await club.run(({ work }) => work.add(mail("ann")));
   const work = { Mail: (): Promise<AnyMessage> => Promise.reject(new Error("no post")) };

@@ -295,7 +295,7 @@ export const alerts: readonly Alert[] = [
     expression: `${systemRows("failed_jobs")} > 0`,
     for: "5m",
     meaning:
-      "Failed jobs wait for an operator, and hold up their lines. hawser work --failed shows why. Retry or drop them.",
+      "Failed jobs wait for an operator, and hold up their lines. hawser jobs --failed shows why. Retry or drop them.",
   },
   {
     name: "LinesOnlyGrow",
@@ -304,7 +304,7 @@ export const alerts: readonly Alert[] = [
     expression: `max by (job) (${queuedJobs} > ${queuedJobs} offset 10m unless resets(${queuedJobs}[10m]) > 0)`,
     for: "20m",
     meaning:
-      "The number of jobs that wait in lines has only grown for 20 minutes: the head of a line has failed, or the workers are too slow. hawser work shows the lines.",
+      "The number of jobs that wait in lines has only grown for 20 minutes: the head of a line has failed, or the workers are too slow. hawser jobs shows the lines.",
   },
   {
     name: "MigrationStalls",

@@ -57,10 +57,10 @@ describe("a server's log", () => {
     });
     log.flush();
     expect(lines.map(({ message, leftOut }) => leftOut ?? message)).toEqual([
-      "a handler has thrown; the job is kept and tried again, and hawser work --failed shows it",
+      "a handler has thrown; the job is kept and tried again, and hawser jobs --failed shows it",
       ...Array(9).fill("a handler has thrown; the event is kept and tried again, and hawser timers --failed shows it"),
       "the state machine has a mistake",
-      "the last attempt at a job has failed; the job is kept, and hawser work --failed shows it",
+      "the last attempt at a job has failed; the job is kept, and hawser jobs --failed shows it",
       1_491,
     ]);
   });

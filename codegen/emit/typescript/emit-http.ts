@@ -25,7 +25,7 @@ export function emitHttp(model: Model, options: GenerateOptions, schema: SchemaD
   const versions = model.versions.map(({ number }) => {
     const own = modelOfVersion(model, schema, number);
     const patch = patchBetween(JSON.parse(openApi), openApiOfVersion(own));
-    const other = Object.entries(urlFields(own)).filter(
+    const other = Object.entries(urlFields(own, (name) => todaysQuery(model, name))).filter(
       ([key, fields]) => !isDeepStrictEqual(fields, Reflect.get(usual, key)),
     );
     return `    ${number}: ${JSON.stringify({ openApiPatch: JSON.stringify(patch), ...Object.fromEntries(other) })},`;
@@ -70,13 +70,21 @@ export function emitHttp(model: Model, options: GenerateOptions, schema: SchemaD
   return [{ name: "http.ts", text: printSourceFile(statements, options) }];
 }
 
+function todaysQuery({ formerNames }: Model, name: string): string {
+  const renamed = Object.entries(formerNames?.["query"] ?? {});
+  return renamed.find(([, names]) => names.some((one) => one.name === name))?.[0] ?? name;
+}
+
 /** For each query, the fields whose values a URL writes in a special way. */
-function urlFields(model: Model): { readonly textFields: object; readonly listFields: object } {
+function urlFields(
+  model: Model,
+  nameOf = (name: string) => name,
+): { readonly textFields: object; readonly listFields: object } {
   const calls = callsOf(model);
   const schemas = new MessageSchemas(model, calls);
   const byQuery = (of: (fields: readonly UrlField[]) => unknown) =>
     Object.fromEntries(
-      calls.filter(({ kind }) => kind === "query").map(({ ask }) => [ask.name, of(urlFieldsOf(schemas, ask))]),
+      calls.filter(({ kind }) => kind === "query").map(({ ask }) => [nameOf(ask.name), of(urlFieldsOf(schemas, ask))]),
     );
   return {
     textFields: byQuery((fields) => fields.filter(({ isText, list }) => isText && !list).map(({ name }) => name)),

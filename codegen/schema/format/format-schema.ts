@@ -1,6 +1,7 @@
 import { type Diagnostic, DiagnosticSink } from "../diagnostics.ts";
 import type { SchemaValue } from "../document.ts";
 import { readSchemaSource } from "../schema-source.ts";
+import { isShortText } from "../short/short-document.ts";
 import { commentsOf } from "./comments.ts";
 import { inKeyOrder, type SchemaPath } from "./key-order.ts";
 import { printTree } from "./print-tree.ts";
@@ -26,7 +27,7 @@ export function formatSchema(text: string, file: string): FormatResult {
   const source = readSchemaSource(before, sink);
   const { diagnostics } = sink;
   if (source === undefined || diagnostics.length > 0) return { ok: false, diagnostics };
-  const after = printTree(readSourceTree(before));
+  const after = printTree(readSourceTree(before), isShortText(before));
   requireSame(source.data, before, after, file);
   return { ok: true, text: after };
 }

@@ -2,9 +2,9 @@ import { definitionAt, inKeyOrder, type SchemaPath } from "./key-order.ts";
 import { blockScalar, flowScalar, keyText, lineWidth } from "./scalar-text.ts";
 import type { SourceCollection, SourceComment, SourceEntry, SourceValue } from "./source-nodes.ts";
 
-/** The canonical text of a schema. */
-export function printTree(root: SourceCollection): string {
-  return `${blockLines(root, 0, []).join("\n")}\n`;
+/** The canonical text of a schema. The paths of a short file begin with `service`, so the order of its keys stays. */
+export function printTree(root: SourceCollection, isShortForm: boolean): string {
+  return `${blockLines(root, 0, isShortForm ? ["service"] : []).join("\n")}\n`;
 }
 
 /** The entries of a collection on separate lines, with comments and empty lines. */
@@ -78,7 +78,9 @@ function nameOf({ key }: SourceEntry, index: number): string {
 function setsLongEntriesApart(path: SchemaPath): boolean {
   const [section] = path;
   return (
-    path.length === 0 || (section === "types" && path.length === 1) || (section === "messages" && path.length <= 2)
+    path.length === 0 ||
+    ((section === "types" || section === "service") && path.length === 1) ||
+    (section === "messages" && path.length <= 2)
   );
 }
 

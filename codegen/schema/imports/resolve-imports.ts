@@ -6,15 +6,15 @@ import type { ShapeResult } from "../shape.ts";
 import { broughtBy } from "./import-list.ts";
 import type { ImportSource } from "./import-source.ts";
 import { type Entry, joinedDocument, type Scope } from "./joined-document.ts";
-import { type SchemaFile, SchemaFiles } from "./schema-files.ts";
+import { type ReadLong, type SchemaFile, SchemaFiles } from "./schema-files.ts";
 
 /**
  * Adds the imported types and messages to a schema, with all types that they use. The rules then check them as a part of it, and their
  * diagnostics name the imported file. Returns `undefined` after an error, because every use of a missing type would be another one.
  */
-export function resolveImports(root: SchemaFile, imports: ImportSource): ShapeResult | undefined {
+export function resolveImports(root: SchemaFile, imports: ImportSource, readLong: ReadLong): ShapeResult | undefined {
   if (root.document.imports === undefined) return root;
-  const scope = new Resolver(new SchemaFiles(root, imports)).scopeOf(root, []);
+  const scope = new Resolver(new SchemaFiles(root, imports, readLong)).scopeOf(root, []);
   const document = scope && joinedDocument(root, scope);
   return document && { document, damaged: root.damaged };
 }

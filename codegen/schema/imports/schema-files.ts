@@ -1,5 +1,5 @@
 import type { DiagnosticSink } from "../diagnostics.ts";
-import { child, readSchemaSource, type SchemaSource } from "../schema-source.ts";
+import { child, type SchemaSource } from "../schema-source.ts";
 import { checkShape, type ShapeResult } from "../shape.ts";
 import { locate, realPath } from "./import-paths.ts";
 import type { ImportSource } from "./import-source.ts";
@@ -11,6 +11,9 @@ export interface SchemaFile extends ShapeResult {
   readonly sink: DiagnosticSink;
 }
 
+/** Reads the text of an imported file. The source has the long form, also for a short file. */
+export type ReadLong = (text: string, sink: DiagnosticSink, path: string) => SchemaSource | undefined;
+
 /** The most files that one schema imports, directly or not. */
 const importedFilesMax = 256;
 
@@ -18,10 +21,12 @@ const importedFilesMax = 256;
 export class SchemaFiles {
   readonly #root: SchemaFile;
   readonly #imports: ImportSource;
+  readonly #readLong: ReadLong;
   /** By real path; `undefined` for a file with errors. */
   readonly #files = new Map<string, SchemaFile | undefined>();
 
-  constructor(root: SchemaFile, imports: ImportSource) {
+  constructor(root: SchemaFile, imports: ImportSource, readLong: ReadLong) {
+    this.#readLong = readLong;
     this.#root = root;
     this.#imports = imports;
     this.#files.set(realPath(root.file), root);
@@ -50,7 +55,7 @@ export class SchemaFiles {
       return refuse(`cannot read ${file}: ${reason}`, `the path begins at the folder of this file${orPackage}`);
     }
     const sink = this.#root.sink.imported(text, this.#imports.nameOf?.(file) ?? file);
-    const source = readSchemaSource(text, sink);
+    const source = this.#readLong(text, sink, file);
     const shape = source && checkShape(source, sink);
     const found = source && shape && sink.diagnostics.length === 0 ? { ...shape, file, source, sink } : undefined;
     this.#files.set(realPath(file), found);

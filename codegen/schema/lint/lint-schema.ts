@@ -33,9 +33,14 @@ export function lintSchema(text: string, file: string, allowed: readonly LintId[
   lintClaims(context);
   for (const { field, problem } of idleChecksums(context.schema)) context.reportKey("L023", field.pointer, ...problem);
   // An imported file has its own findings, and its own comments that allow them.
-  const own = context.findings.filter(({ span }) => span.origin === undefined);
+  const own = context.findings.filter(
+    ({ lint, span }) => span.origin === undefined && !(loaded.short && OF_LONG_FORM.includes(lint)),
+  );
   for (const { lint, span, message, hint } of withoutAllowed(own, text, source)) {
     if (!allowed.includes(lint)) sink.report(lint, span, message, hint, "warning");
   }
   return { isValid: true, diagnostics: sink.diagnostics };
 }
+
+/** These are about docs, widths, tags and examples, which the author of a short file does not write. */
+const OF_LONG_FORM: readonly LintId[] = ["L010", "L011", "L013", "L017", "L018", "L019"];

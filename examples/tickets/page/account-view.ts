@@ -1,14 +1,15 @@
-import type { Account, Claim, CommandMessage, Order, OrderState } from "../generated/messages.ts";
+import type { Account, Claim, Order, OrderState } from "../generated/types.ts";
 import { HOLD_MS, priceText } from "../hall.ts";
+import type { Command } from "./connection.ts";
 import { copyOf, found, part, setText } from "./elements.ts";
 
 /** The customer's held seats with their remaining time, and the orders. */
 export class AccountView {
-  readonly #submit: (command: CommandMessage) => void;
+  readonly #submit: (command: Command) => void;
   /** An element stays while its seat is held, so that it keeps the focus. */
   readonly #holds = new Map<string, { readonly element: HTMLElement; readonly until: number }>();
 
-  constructor(submit: (command: CommandMessage) => void) {
+  constructor(submit: (command: Command) => void) {
     this.#submit = submit;
     setInterval(() => this.#countDown(), 250);
   }

@@ -1,18 +1,14 @@
-import { type Client, connect, tabSession, webSocket } from "hawser";
-import { clientCodec } from "../generated/codec.ts";
+import { tabSession } from "hawser";
+import { type Client, connect } from "../generated/client.ts";
+import type { Buy, Hold, Release } from "../generated/types.ts";
 
-const codec: ReturnType<typeof clientCodec> = clientCodec();
-
-export type ShopClient = Client<typeof codec>;
+export type Command = Hold | Buy | Release;
 
 /** Connects as a customer. The session outlives a reload of the tab, and is renewed whenever it has ended. */
-export async function connectAs(customer: string): Promise<ShopClient> {
-  return connect({
+export async function connectAs(customer: string): Promise<Client> {
+  return connect(location.origin, {
     ...(await tabSession(customer)),
-    members: { "node-1": `${location.origin.replace("http", "ws")}/hawser` },
-    transport: webSocket({ token: customer }),
-    codec,
-    renewSession: true,
+    token: customer,
     // A click may wait as long as somebody needs to start the server again.
     requestTimeoutMs: 10 * 60_000,
     connectTimeoutMs: 10 * 60_000,

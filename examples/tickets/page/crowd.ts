@@ -11,11 +11,11 @@ export async function runCrowd(
     for (; ; await pause(800)) {
       const seat = hall.freeSeats[Math.floor(Math.random() * hall.freeSeats.length)];
       if (seat === undefined || !isIn()) continue;
-      const answer = await client.submit({ type: "Hold", seat });
+      const answer = await client.hold({ seat });
       if (answer.type !== "Held") continue;
       await pause(3000);
       const buys = Math.random() < 0.6 && hall.freeSeats.length > FREE_SEATS_MIN;
-      await client.submit({ type: buys ? "Buy" : "Release", seat });
+      await (buys ? client.buy : client.release)({ seat });
     }
   };
   await Promise.all(Array.from({ length: CROWD_SIZE }, (_, number) => visit(number)));

@@ -1,7 +1,7 @@
-import type { CommandMessage } from "../generated/messages.ts";
+import type { Client } from "../generated/client.ts";
 import { HELD_MAX } from "../hall.ts";
 import { AccountView } from "./account-view.ts";
-import { connectAs, customerOfTab, type ShopClient } from "./connection.ts";
+import { type Command, connectAs, customerOfTab } from "./connection.ts";
 import { runCrowd } from "./crowd.ts";
 import { found, setText } from "./elements.ts";
 import { SeatMapView } from "./seat-map-view.ts";
@@ -27,19 +27,19 @@ try {
 }
 
 /** A watch gives the newest answer after each change, and after each reconnection. */
-async function showSeats(client: ShopClient): Promise<void> {
-  for await (const { taken } of client.watch({ type: "GetSeats" })) seats.showTaken(taken);
+async function showSeats(client: Client): Promise<void> {
+  for await (const { taken } of client.getSeats.watch()) seats.showTaken(taken);
 }
 
-async function showAccount(client: ShopClient): Promise<void> {
-  for await (const answer of client.watch({ type: "GetAccount" })) {
+async function showAccount(client: Client): Promise<void> {
+  for await (const answer of client.getAccount.watch()) {
     seats.showOwn(answer.claims);
     account.show(answer);
   }
 }
 
-async function showStatus(client: ShopClient): Promise<void> {
-  for await (const status of client.status()) {
+async function showStatus(client: Client): Promise<void> {
+  for await (const status of client.$client.status()) {
     if (status.type === "connected" || status.type === "watchesResumed") showConnection("good", "Live");
     if (status.type === "watchesPostponed") showConnection("warn", "The server is busy. Seats may be out of date");
     if (status.type === "disconnected") showConnection("warn", "No server. Your clicks wait here");
@@ -47,12 +47,12 @@ async function showStatus(client: ShopClient): Promise<void> {
 }
 
 /** The watches show what a command has changed, so only a refusal needs words. */
-async function submit(command: CommandMessage): Promise<void> {
+async function submit(command: Command): Promise<void> {
   const { seat } = command;
   showNotice("");
   seats.showWaiting(seat, true);
   try {
-    const { type } = await (await connecting).submit(command);
+    const { type } = await (await connecting).$client.submit(command);
     if (type === "SeatTaken") showNotice(`Somebody else has ${seat}.`);
     if (type === "TooManyHeld") showNotice(`You can hold ${HELD_MAX} seats at a time.`);
     if (type === "NotHeld") showNotice(`You no longer hold ${seat}.`);

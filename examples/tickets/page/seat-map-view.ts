@@ -1,5 +1,6 @@
-import type { Claim, CommandMessage, SeatState, TakenSeat } from "../generated/messages.ts";
+import type { Claim, SeatState, TakenSeat } from "../generated/types.ts";
 import { priceText, ROWS, SEATS_PER_ROW } from "../hall.ts";
+import type { Command } from "./connection.ts";
 import { found, setText } from "./elements.ts";
 
 /** The hall, with a button for each seat. Arrow keys move between the seats. */
@@ -8,7 +9,7 @@ export class SeatMapView {
   #states: ReadonlyMap<string, SeatState> = new Map();
   #own: ReadonlySet<string> = new Set();
 
-  constructor(submit: (command: CommandMessage) => void) {
+  constructor(submit: (command: Command) => void) {
     const rows = found("rows", HTMLElement);
     rows.append(...ROWS.map((row) => this.#row(row, submit)));
     rows.addEventListener("keydown", (event) => this.#move(event));
@@ -35,7 +36,7 @@ export class SeatMapView {
     this.#buttons.get(seat)?.toggleAttribute("data-waiting", isWaiting);
   }
 
-  #row(row: string, submit: (command: CommandMessage) => void): HTMLElement {
+  #row(row: string, submit: (command: Command) => void): HTMLElement {
     const element = document.createElement("div");
     element.className = "row";
     element.dataset["row"] = row;

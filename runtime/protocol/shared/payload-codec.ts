@@ -20,3 +20,13 @@ export type Encoded<Encoder> = Encoder extends PayloadEncoder<infer Value> ? Val
 
 /** The type that a decoder returns; `Uint8Array` without a decoder. */
 export type Decoded<Decoder> = Decoder extends PayloadDecoder<infer Value> ? Value : Uint8Array;
+
+/** The handler of a call that has only one answer may leave its `type` out, or return nothing. Any other value stays as it is. */
+export function withSoleAnswer(type: string, answer: unknown = {}): unknown {
+  const isUntyped =
+    typeof answer === "object" &&
+    answer !== null &&
+    typeof Reflect.get(answer, "then") !== "function" &&
+    !Reflect.get(answer, "type");
+  return isUntyped ? { ...answer, type } : answer;
+}

@@ -40,6 +40,6 @@ export function rowsLeftIn({ tables, since, isStalled }: SystemRules): readonly 
   };
   const left = Object.entries(counts).flatMap(([what, count]) => (count > 0 ? [`${what} (${count})`] : []));
   if (left.length === 0) return [];
-  const advice = "wait for their end, or cancel them with hawser work and hawser timers";
+  const advice = "wait for their end, or cancel them with hawser jobs and hawser timers";
   return [`only versions from ${since} on have a place for ${left.join(", ")}: ${advice}`];
 }

@@ -7,7 +7,7 @@ import { parseJson, propertyPath, RoundedNumber, shortened, tooDeepForJson } fro
 import { readBigint, readFloat, readFormedText, readInteger, readText, unexpected } from "./read-scalars.ts";
 import { hexBytes } from "./scalar-texts.ts";
 import type { JsonField, JsonRecordShape, JsonShape, JsonShapes, JsonUnionShape } from "./shapes.ts";
-import { type JsonView, keyIn, type VersionedValue } from "./versions.ts";
+import { type JsonView, keyIn, todaysName, type VersionedValue } from "./versions.ts";
 
 /** The value of one of the schema's own functions, and the keys that lead to it from the message. */
 export interface OwnPlace {
@@ -46,7 +46,8 @@ export class JsonReader {
   /** With `type` the JSON need not have one. */
   message(json: unknown, family: JsonUnionShape, type: string | undefined): unknown {
     const object = objectOf(json, "json");
-    const { type: given = type } = object;
+    const { type: written = type } = object;
+    const given = todaysName(family.formerNames, written);
     if (type !== undefined && given !== type) throw unexpected("json.type", given, JSON.stringify(type));
     const name = nameAmong(given, family.cases, "json.type");
     return this.#record(object, this.#caseOf(family, name), name, name, undefined);
@@ -72,7 +73,8 @@ export class JsonReader {
       case "bytes":
         return this.#bytesAsText ? bytesOfText(json, path) : bytesOf(json, path);
       case "enum":
-        if (shape.unknown === undefined || !isJsonObject(json)) return nameAmong(json, shape.names, path);
+        if (shape.unknown === undefined || !isJsonObject(json))
+          return nameAmong(todaysName(shape.formerNames, json), shape.names, path);
         return this.#unknownNumber(json, shape.unknown, shape, path);
       case "nullable":
         if (json === undefined && this.#missingAsNull) return null;

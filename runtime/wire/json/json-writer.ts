@@ -9,7 +9,7 @@ import { shortened, tooDeepForJson } from "./parse-json.ts";
 import { readFormedText, readText } from "./read-scalars.ts";
 import { floatText, hexText, readableText } from "./scalar-texts.ts";
 import type { JsonField, JsonRecordShape, JsonShape, JsonShapes, JsonUnionShape } from "./shapes.ts";
-import { isInVersion, type JsonView, keyIn } from "./versions.ts";
+import { isInVersion, type JsonView, keyIn, nameIn } from "./versions.ts";
 
 /** Writes one message as JSON. It checks types and no constraints, because decoders give values that encoders refuse. */
 export class JsonWriter {
@@ -26,7 +26,13 @@ export class JsonWriter {
 
   message(message: unknown, family: JsonUnionShape): string {
     const name = nameAmong(objectOf(message, "message")["type"], family.cases, "message.type");
-    return this.#record(message, this.#caseOf(family, name), name, name, undefined);
+    return this.#record(
+      message,
+      this.#caseOf(family, name),
+      nameIn(family.formerNames, name, this.#view),
+      name,
+      undefined,
+    );
   }
 
   #value(value: unknown, shape: JsonShape, path: string, deciders: Deciders): string {
@@ -80,10 +86,15 @@ export class JsonWriter {
   }
 
   /** The readers of a version that lacks a name know only its number. */
-  #name(value: unknown, { names, numbers, lifetimes }: JsonShape & { kind: "enum" }, path: string): string {
+  #name(
+    value: unknown,
+    { names, numbers, lifetimes, formerNames }: JsonShape & { kind: "enum" },
+    path: string,
+  ): string {
     const [name, view] = [nameAmong(value, names, path), this.#view];
     const lifetime = view?.showsAll ? undefined : view && lifetimes?.[name];
-    if (view === undefined || lifetime === undefined || isInVersion(lifetime, view.version)) return `"${name}"`;
+    if (view === undefined || lifetime === undefined || isInVersion(lifetime, view.version))
+      return `"${nameIn(formerNames, name, view)}"`;
     return `{"unknown":${numbers[names.indexOf(name)]}}`;
   }
 
@@ -122,7 +133,8 @@ export class JsonWriter {
       const { name, isOptional, decides } = one;
       const field = values[name];
       const key = keyIn(one, this.#view);
-      const isLeftOut = key === undefined || (field === undefined && isOptional);
+      const isLeftOut =
+        key === undefined || (field === undefined && (isOptional || one.versions?.removed !== undefined));
       const text = isLeftOut ? undefined : this.#field(field, one, `${path}.${name}`, deciders);
       if (text !== undefined) texts.push(`"${key}":${text}`);
       if (decides) deciders = { name, value: field, outer: deciders };

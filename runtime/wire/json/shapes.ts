@@ -15,6 +15,7 @@ export type JsonShape =
       readonly unknown?: JsonIntegerShape;
       /** With `unknown`: the names that some versions lack. Those versions have the number instead. */
       readonly lifetimes?: Readonly<Record<string, JsonVersions>>;
+      readonly formerNames?: JsonFormerNames;
       /** Only in a service's `substitutes`: the name that answers have in place of each of these, before the version `since`. */
       readonly olderAs?: Readonly<Record<string, { readonly since: number; readonly name: string }>>;
     }
@@ -84,7 +85,11 @@ export interface JsonUnionShape {
   readonly unknown?: JsonRecordShape;
   /** The paths of errors name the message. */
   readonly isFamily?: boolean;
+  readonly formerNames?: JsonFormerNames;
 }
+
+/** By today's name of a value or a message: its names in older versions, as in `JsonFieldVersions`. */
+export type JsonFormerNames = Readonly<Record<string, NonNullable<JsonFieldVersions["formerNames"]>>>;
 
 /** A value whose type an earlier field decides on. */
 export interface JsonChoiceShape<Value = number | string | null> {

@@ -1,4 +1,4 @@
-import type { JsonField, JsonVersions } from "./shapes.ts";
+import type { JsonField, JsonFormerNames, JsonVersions } from "./shapes.ts";
 
 /** A value in a JSON text that only some versions have a place for. */
 export interface VersionedValue extends JsonVersions {
@@ -26,4 +26,15 @@ export function keyIn({ name, versions }: JsonField, view: JsonView | undefined)
   if (!showsAll && !isInVersion(versions, version)) return undefined;
   if (source !== undefined && versions.isIgnorable && !isInVersion(versions, source)) return undefined;
   return versions.formerNames?.find(({ before }) => version < before)?.name ?? name;
+}
+
+/** The name that a value or a message has in a view. */
+export function nameIn(formerNames: JsonFormerNames | undefined, name: string, view: JsonView | undefined): string {
+  return (view && formerNames?.[name]?.find(({ before }) => view.version < before)?.name) ?? name;
+}
+
+/** A name never gets another meaning, so readers take the former ones in any version. Tokens and stored files have them too. */
+export function todaysName(formerNames: JsonFormerNames | undefined, json: unknown): unknown {
+  if (formerNames === undefined) return json;
+  return Object.keys(formerNames).find((name) => formerNames[name]?.some((former) => former.name === json)) ?? json;
 }

@@ -2,10 +2,11 @@
 import type { ConnectOptions } from "hawser";
 import { readKeyPair, readPublicKey } from "hawser/keys";
 
-export function connection(): Pick<ConnectOptions, "members" | "curve"> {
-  const { ADDRESS = "tcp://127.0.0.1:7000", CLIENT_KEY, SERVER_KEY } = process.env;
-  const members = { "node-1": ADDRESS };
-  if (!CLIENT_KEY && !SERVER_KEY) return { members };
+export const address: string = process.env["ADDRESS"] ?? "tcp://127.0.0.1:7000";
+
+export function keys(): Pick<ConnectOptions, "curve"> {
+  const { CLIENT_KEY, SERVER_KEY } = process.env;
+  if (!CLIENT_KEY && !SERVER_KEY) return {};
   if (!CLIENT_KEY || !SERVER_KEY) throw new Error("set both CLIENT_KEY and SERVER_KEY, or neither");
-  return { members, curve: { keys: readKeyPair(CLIENT_KEY), serverKey: readPublicKey(SERVER_KEY) } };
+  return { curve: { keys: readKeyPair(CLIENT_KEY), serverKey: readPublicKey(SERVER_KEY) } };
 }

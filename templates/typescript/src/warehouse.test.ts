@@ -2,13 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testService } from "hawser/testing";
-import { clientCodec } from "./generated/codec.ts";
 import { warehouse } from "./warehouse.ts";
 
 const admin = { user: "ann", claims: { role: "Admin" } } as const;
 
 test("what is added is in stock", async () => {
-  const machine = await testService(warehouse, { codec: clientCodec() });
+  const machine = await testService(warehouse);
   const client = await machine.session(admin);
 
   assert.deepEqual(await client.submit({ type: "Add", item: "apples", count: 5 }), { type: "Done", count: 5 });
@@ -18,7 +17,7 @@ test("what is added is in stock", async () => {
 });
 
 test("a customer reserves items but adds none, and a caller without claims can do nothing", async () => {
-  const machine = await testService(warehouse, { codec: clientCodec() });
+  const machine = await testService(warehouse);
   const ann = await machine.session(admin);
   const bob = await machine.session({ user: "bob", claims: { role: "Customer" } });
   const eve = await machine.session({ user: "eve" });
@@ -33,7 +32,7 @@ test("a customer reserves items but adds none, and a caller without claims can d
 });
 
 test("reserved items come back after a minute", async () => {
-  const machine = await testService(warehouse, { codec: clientCodec() });
+  const machine = await testService(warehouse);
   const client = await machine.session(admin);
   await client.submit({ type: "Add", item: "apples", count: 5 });
   const apples = await client.watch({ type: "Read", item: "apples" });
@@ -47,28 +46,28 @@ test("reserved items come back after a minute", async () => {
 });
 
 test("ordered items arrive, also if the first worker hangs", async () => {
-  const machine = await testService(warehouse, { codec: clientCodec() });
+  const machine = await testService(warehouse);
   const client = await machine.session(admin);
   await client.submit({ type: "Order", item: "apples", count: 5 });
 
-  await client.takeWork("Fetch");
+  await client.takeJob("Fetch");
   await machine.advance(60_000);
-  await (await client.takeWork("Fetch"))?.done({ type: "Fetched", count: 5 });
+  await (await client.takeJob("Fetch"))?.done({ count: 5 });
   assert.deepEqual(await client.query({ type: "Read", item: "apples" }), { type: "Stock", count: 5 });
 });
 
 test("an order that has failed ten times waits for an operator", async () => {
-  const machine = await testService(warehouse, { codec: clientCodec() });
+  const machine = await testService(warehouse);
   const client = await machine.session(admin);
   await client.submit({ type: "Order", item: "apples", count: 5 });
   for (let attempt = 1; attempt <= 10; attempt++) {
-    await (await client.takeWork("Fetch"))?.fail("the supplier is closed");
+    await (await client.takeJob("Fetch"))?.fail("the supplier is closed");
     await machine.advance(3_600_000);
   }
 
   const [job] = machine.jobs({ onlyFailed: true });
   assert.equal(job?.problem, "the supplier is closed");
   await machine.operator.retry(job);
-  await (await client.takeWork("Fetch"))?.done({ type: "Fetched", count: 5 });
+  await (await client.takeJob("Fetch"))?.done({ count: 5 });
   assert.deepEqual(machine.tables.shelves.get("apples"), { item: "apples", count: 5 });
 });

@@ -1,12 +1,12 @@
-import { insert, type Service, service } from "hawser";
-import { definition, type Types } from "./generated/service.ts";
+import { insert } from "hawser";
+import { type Service, service } from "./generated/server.ts";
 
 /**
- * One handler for each command, timer, kind of work and query of schema.yaml. Every server runs them in the same order and
+ * One handler for each command, timer, job and query of schema.yaml. Every server runs them in the same order and
  * must get the same result, so they use no clock, random numbers or I/O. A refusal or a throw undoes what a handler has changed.
  */
-export function warehouse(): Service<Types> {
-  return service(definition, {
+export function warehouse(): Service {
+  return service({
     // A call is forbidden unless its caller has claims, and its rule returns true.
     allow: {
       Add: ({ role }) => role === "Admin",
@@ -19,7 +19,7 @@ export function warehouse(): Service<Types> {
       Add({ item, count }, { tables: { shelves } }) {
         const total = (shelves.get(item)?.count ?? 0) + count;
         shelves.put({ item, count: total });
-        return { type: "Done", count: total };
+        return { count: total };
       },
       Reserve({ item, count }, { tables: { shelves, reservations }, timers, id, atUnixMs }) {
         const available = shelves.get(item)?.count ?? 0;
@@ -27,11 +27,10 @@ export function warehouse(): Service<Types> {
         shelves.put({ item, count: available - count });
         insert(reservations, { id, item, count });
         timers.reservationEnds.set(id, atUnixMs + 60_000);
-        return { type: "Reserved", id };
+        return { id };
       },
-      Order({ item, count }, { work }) {
-        work.add({ type: "Fetch", item, count });
-        return { type: "Ordered" };
+      Order({ item, count }, { jobs }) {
+        jobs.add({ type: "Fetch", item, count });
       },
     },
     timers: {
@@ -43,7 +42,7 @@ export function warehouse(): Service<Types> {
         reservations.delete(id);
       },
     },
-    work: {
+    jobs: {
       Fetch: {
         // After the last attempt the job stays with its error, until an operator retries or drops it.
         attemptsMax: 10,
@@ -54,7 +53,7 @@ export function warehouse(): Service<Types> {
       },
     },
     queries: {
-      Read: ({ item }, { tables: { shelves } }) => ({ type: "Stock", count: shelves.get(item)?.count ?? 0 }),
+      Read: ({ item }, { tables: { shelves } }) => ({ count: shelves.get(item)?.count ?? 0 }),
     },
   });
 }

@@ -1,18 +1,15 @@
 /** `npm run worker` fetches ordered items until Ctrl+C. A job can come more than once, but only one result counts. */
-import { connect } from "hawser";
-import { connection } from "./connection.ts";
-import { clientCodec } from "./generated/codec.ts";
+import { address, keys } from "./connection.ts";
+import { connect } from "./generated/client.ts";
 
-const worker = await connect({
-  ...connection(),
-  codec: clientCodec(),
-  renewSession: true,
-  work: {
+const worker = await connect(address, {
+  ...keys(),
+  jobs: {
     async Fetch({ item, count }, { workKey }) {
       // Give the key to the supplier as an idempotency key, so that a second attempt orders nothing twice.
       console.log(`fetched ${count} ${item} with the key ${workKey}`);
-      return { type: "Fetched", count };
+      return { count };
     },
   },
 });
-for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => void worker.drain());
+for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => void worker.$client.drain());

@@ -1,7 +1,7 @@
 import { recordsOf } from "../../../json/records.ts";
 import { fieldsOf, typeNamed } from "../../../model/measure.ts";
 import type { Case, Family, Model, Part, SequenceStep, Step, VersionModel } from "../../../model/model.ts";
-import { type KeyType, timerKeyOf } from "../../../model/service-model.ts";
+import { type KeyType, storedTimerName, timerKeyOf } from "../../../model/service-model.ts";
 import { type FormedStep, formOf, type Refer, roleForm, valuesForm } from "./forms.ts";
 
 /** The families whose frames a service stores. */
@@ -23,7 +23,8 @@ export function layoutsOf(model: Model): readonly Layout[] {
   const timers = Object.entries(model.timers ?? {}).map(([name, { key }]): Layout => {
     const parts = [timerKeyOf(key, model.all)].flat();
     const values = parts.flatMap((part) => keyValues("name" in part ? String(part.name) : "key", part));
-    return { kind: "timer", id: name, name, version: 0, values };
+    const id = storedTimerName(model, name);
+    return { kind: "timer", id, name: id, version: 0, values };
   });
   return [...frameLayoutsOf(model, storedFamilies), ...timers];
 }

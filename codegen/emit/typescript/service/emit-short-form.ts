@@ -1,0 +1,297 @@
+/** Emits what programs use of a service in the short form: today's types, the server, the client and the hooks. */
+import type { Model, SequenceType, Table } from "../../../model/model.ts";
+import { camelCase } from "../../../model/naming.ts";
+import { answeringFamilies, type Call, type CallKind, callsOf } from "../../../model/service-model.ts";
+import { shapesOf } from "../../../plan/shapes.ts";
+import type { SchemaDocument } from "../../../schema/document.ts";
+import { own } from "../../../schema/short/short-document.ts";
+import { usesIn } from "../../../schema/short/uses.ts";
+import type { GeneratedFile, GenerateOptions } from "../../generated-file.ts";
+import { Unsupported } from "../../unsupported.ts";
+import { printSourceFile } from "../source-file.ts";
+import { removalsText, replacedValues } from "./conversions.ts";
+import { block, list, literal, tableType, typeBlock } from "./emit-service.ts";
+import { docLines, releaseTypes } from "./release-types.ts";
+
+export function emitShortForm(
+  model: Model,
+  options: GenerateOptions,
+  document: SchemaDocument,
+): readonly GeneratedFile[] {
+  if (document.shortForm === undefined) return [];
+  const service = new ShortService(model, document, options.importExtension);
+  const file = (name: string, lines: readonly string[]) => ({ name, text: printSourceFile(lines, options) });
+  return [
+    file("types.ts", releaseTypes(document, service.release)),
+    ...service.migratedReleases.map((one) => file(`rows-of-release-${one}.ts`, releaseTypes(document, one, true))),
+    file("server.ts", service.server()),
+    file("client.ts", service.client()),
+  ];
+}
+
+export function emitReact(_: Model, options: GenerateOptions, document: SchemaDocument): readonly GeneratedFile[] {
+  if (document.shortForm === undefined)
+    throw new Unsupported(
+      "the output react needs the short form; otherwise call createHooks({ codec: clientCodec() })",
+    );
+  const lines = [
+    'import { createHooks, type Hooks } from "hawser/react";',
+    `import { type Codec, codec } from "./client${options.importExtension}";`,
+    "",
+    "const hooks = createHooks({ codec });",
+    "",
+    ...["ClientProvider", "useClient", "useWatch"].map(
+      (one) => `export const ${one}: Hooks<Codec>["${one}"] = hooks.${one};`,
+    ),
+  ];
+  return [{ name: "react.ts", text: printSourceFile(lines, options) }];
+}
+
+class ShortService {
+  readonly release: number;
+  readonly #model: Model;
+  readonly #document: SchemaDocument;
+  readonly #extension: string;
+  /** Without the answers that only earlier releases have given. */
+  readonly #calls: readonly Call[];
+  /** Those that a store can still need. */
+  readonly #migrations: readonly { name: string; table: string; since: number; isDropped?: true }[];
+
+  constructor(model: Model, document: SchemaDocument, extension: string) {
+    const { unusedAnswers, migrations = {} } = document.shortForm ?? {};
+    this.release = model.versions.at(-1)?.number ?? 1;
+    this.#model = model;
+    this.#document = document;
+    this.#extension = extension;
+    this.#calls = callsOf(model).map((call) => {
+      const isUsed = ({ name }: SequenceType) => !own(unusedAnswers, call.ask.name)?.includes(name);
+      return { ...call, answers: call.answers.filter(isUsed), refusals: call.refusals.filter(isUsed) };
+    });
+    this.#migrations = Object.entries(migrations)
+      .map(([name, migration]) => ({ name, ...migration }))
+      .filter(({ since }) => since > (model.versions[0]?.number ?? 1));
+  }
+
+  /** The releases before and after each migration that the code has. */
+  get migratedReleases(): readonly number[] {
+    const kept = this.#migrations.filter(({ isDropped }) => !isDropped);
+    return [...new Set(kept.flatMap(({ since }) => [since - 1, since]))].toSorted((a, b) => a - b);
+  }
+
+  server(): readonly string[] {
+    const types = this.#typesText();
+    const from = (name: string) => `from "./${name}${this.#extension}";`;
+    return [
+      'import { type RunningService, type RunOptions, runService } from "hawser/run";',
+      'import * as hawser from "hawser/service";',
+      `import { type Codec, codec } ${from("client")}`,
+      `import { api } ${from("http")}`,
+      ...this.migratedReleases.flatMap((one) =>
+        types.includes(`release${one}.`) ? `import type * as release${one} ${from(`rows-of-release-${one}`)}` : [],
+      ),
+      `import { definition } ${from("service")}`,
+      `import type * as types ${from("types")}`,
+      "",
+      "/** The release that this code has. `context.version` is lower until it is active. */",
+      `export const release = ${this.release};`,
+      "",
+      `export type Types = ${types};`,
+      "",
+      "export type Handlers = hawser.ShortHandlers<Types>;",
+      "export type Service = hawser.ShortService<Types>;",
+      "/** What the handlers of commands, timers and jobs get. Functions that they share can take it. */",
+      "export type Context = hawser.ShortContext<Types>;",
+      "/** The tables as queries and rules have them. */",
+      "export type ReadTables = hawser.ReadTables<Types>;",
+      "",
+      `const shortForm: hawser.ShortForm = ${this.#dataText()};`,
+      "",
+      "/** Makes the service from its handlers. Throws `InvalidArgumentError` if one is missing or unknown. */",
+      "export function service(handlers: Handlers, options?: hawser.ShortServiceOptions): Service {",
+      "  return hawser.shortService<Types>(definition, shortForm, handlers, options);",
+      "}",
+      "",
+      "/** Runs the service as the server of this process, with its HTTP API and WebSocket. `--help` lists its settings. */",
+      'export function run(stateMachine: Service, options?: Omit<RunOptions, "stateMachine" | "api">): Promise<RunningService> {',
+      "  return runService({ webSocket: true, ...options, stateMachine, api });",
+      "}",
+    ];
+  }
+
+  #typesText(): string {
+    const { tables = {}, timers = {}, caller } = this.#model;
+    const flows = (kind: CallKind) =>
+      typeBlock(
+        this.#ofKind(kind).map((call) => {
+          const parts = `ask: types.${call.ask.typeName}; answer: ${answerType(call)}; returned: ${this.#returned(call)}`;
+          return `${call.ask.name}: { ${parts} };`;
+        }),
+      );
+    const live = Object.entries(tables).filter(([, { removed }]) => removed === undefined);
+    const names = (all: readonly string[]) => all.map(literal).join(" | ") || "never";
+    const removedTimers = Object.keys(timers).filter((name) => timers[name]?.removed);
+    const migrations = this.#migrations.filter(({ isDropped }) => !isDropped);
+    return block([
+      `commands: ${flows("command")};`,
+      `queries: ${flows("query")};`,
+      `work: ${flows("work")};`,
+      `removedCalls: ${names(this.#calls.flatMap(({ ask }) => (ask.removed ? ask.name : [])))};`,
+      `tables: ${typeBlock(live.map(([name]) => `${name}: ${this.#tableType(name, "types")};`))};`,
+      `timers: ${typeBlock(Object.entries(timers).map(([name, { key }]) => `${name}: types.${key};`))};`,
+      ...(removedTimers.length === 0 ? [] : [`removedTimers: ${names(removedTimers)};`]),
+      `migrations: ${typeBlock(migrations.map((one) => `${one.name}: ${this.#migrationType(one.table, one.since)};`))};`,
+      "serverRequest: never;",
+      "systemTables: true;",
+      ...(caller ? [`caller: types.${caller.type};`] : []),
+      "codec: Codec;",
+    ]);
+  }
+
+  /** An index that is no longer unique is there only for old releases, or as a plain one. */
+  #tableType(name: string, module: string, hasIndexes = true): string {
+    const { indexes, unique = {}, ...table } = Reflect.get(this.#model.tables ?? {}, name) as Table;
+    const row = shapesOf(this.#model.all).declared("record", { kind: "record", name: table.row });
+    const isLive = (field: string) => row.fields.some((one) => one.name === field && one.part.removed === undefined);
+    const live = Object.entries(indexes).filter(([, fields]) => hasIndexes && fields.every(isLive));
+    const uniques = live
+      .filter(([one]) => own(unique, one) && !unique[one]?.removed)
+      .map(([one]) => [one, unique[one]]);
+    const shown = {
+      indexes: Object.fromEntries(live),
+      ...(uniques.length > 0 && { unique: Object.fromEntries(uniques) }),
+    };
+    return tableType({ ...table, ...shown }, module);
+  }
+
+  #migrationType(table: string, since: number): string {
+    const { tables = {} } = this.#model;
+    const rowIn = (release: number) => {
+      const { row, since: first = 1, removed = Infinity } = tables[table] ?? {};
+      return first <= release && release < removed ? `release${release}.${row}` : "never";
+    };
+    const removed = Object.entries(tables).flatMap(([name, one]) => {
+      if (one.since > since || (one.removed ?? 0) < since) return [];
+      return `${name}: ${this.#tableType(name, `release${one.removed === since ? since - 1 : since}`, false)};`;
+    });
+    return block([`before: ${rowIn(since - 1)};`, `after: ${rowIn(since)};`, `removedTables: ${typeBlock(removed)};`]);
+  }
+
+  /** A handler may leave out the `type` of its only answer, and return nothing if that answer needs no field. */
+  #returned(call: Call): string {
+    const [only, other] = call.answers;
+    if (only === undefined || other !== undefined) return answerType(call);
+    const { fields } = shapesOf(this.#model.all).declared("record", { kind: "record", name: only.typeName });
+    const isEmpty = fields.every(({ part, shape }) => part.removed !== undefined || shape.kind === "option");
+    // Without these two, an answer without fields would accept a promise or a boolean.
+    const then = fields.some(({ name }) => name === "then") ? "" : "; readonly then?: never";
+    const untyped = `(Omit<types.${only.typeName}, "type"> & object & { readonly type?: "${only.name}"${then} })`;
+    return [untyped, ...call.refusals.map(({ typeName }) => `types.${typeName}`), ...(isEmpty ? ["void"] : [])].join(
+      " | ",
+    );
+  }
+
+  #dataText(): string {
+    const [model, document] = [this.#model, this.#document];
+    const tables = Object.entries(document.tables ?? {}).map(([name, { removed: _, ...table }]) => [name, table]);
+    const useOf = usesIn({ ...document, tables: Object.fromEntries(tables) });
+    const replacedRows = Object.entries(replacedValues(document)).flatMap(([type, values]) =>
+      Object.values(values).flatMap(({ since }) => [...useOf(type).tables].map((table) => literal({ table, since }))),
+    );
+    const families = model.all.families.map(({ name }) => name);
+    const removals = removalsText(model, document, families);
+    const removed = this.#calls.flatMap(({ ask }) => (ask.removed ? [[ask.name, ask.removed]] : []));
+    return block([
+      "codec,",
+      `soleAnswers: ${soleAnswers(this.#calls.filter(({ kind }) => kind !== "work"))},`,
+      `removedCalls: ${literal(Object.fromEntries(removed))},`,
+      `migrations: ${list(this.#migrations.map(literal))},`,
+      `replacedRows: ${list([...new Set(replacedRows)])},`,
+      ...(removals ? [`removals: ${removals},`] : []),
+    ]);
+  }
+
+  client(): readonly string[] {
+    const [commands, queries] = (["command", "query"] as const).map((kind) =>
+      this.#ofKind(kind).filter(({ ask }) => ask.removed === undefined),
+    ) as [Call[], Call[]];
+    const jobs = this.#ofKind("work");
+    const names = (calls: readonly Call[]) => literal(calls.map(({ ask }) => ask.name));
+    const removals = removalsText(this.#model, this.#document, ["result", "queryResult", "work"]);
+    const all = removals ? `hawser.withTodaysShape(clientCodec(), ${removals})` : "clientCodec()";
+    const results = `workResult: { ...all.workResult, soleAnswers: ${soleAnswers(jobs)} }`;
+    const part = (name: string, calls: readonly Call[], text: string) =>
+      calls.length === 0 ? [] : `readonly ${name}: ${text};`;
+    const parts = (["command", "query", "work"] as const).flatMap((kind, at) => {
+      const calls = [commands, queries, jobs][at] as Call[];
+      const answerOf = (call: Call) => (kind === "work" ? this.#returned(call) : answerType(call));
+      const [asking, answering] = kind === "work" ? ["Decoder", "Encoder"] : ["Encoder", "Decoder"];
+      const answerTo = block(calls.map((call) => `readonly ${call.ask.name}: ${answerOf(call)};`));
+      const answers = [...new Set(calls.map(answerOf))].join(" | ");
+      return [
+        part(kind, calls, `hawser.Payload${asking}<${calls.map(({ ask }) => `types.${ask.typeName}`).join(" | ")}>`),
+        part(
+          answeringFamilies[kind],
+          calls,
+          `hawser.Payload${answering}<${answers}> & { readonly answerTo?: ${answerTo} }`,
+        ),
+      ].flat();
+    });
+    return [
+      'import * as hawser from "hawser/client";',
+      `import { clientCodec } from "./codec${this.#extension}";`,
+      `import type * as types from "./types${this.#extension}";`,
+      "",
+      ...docLines(this.#model.doc),
+      `export interface Client extends hawser.ServiceClient<Codec> ${block([
+        ...commands.flatMap((call) => this.#method(call, "", "SubmitOptions", "Promise")),
+        ...queries.flatMap((call) => this.#query(call)),
+      ])}`,
+      "",
+      "/** Connects to the service at a URL, or to the members of a cluster. It speaks the release that it was generated from. */",
+      "export function connect(url: hawser.ServiceUrl, options?: hawser.ServiceClientOptions<Codec>): Promise<Client> {",
+      `  const calls = { commands: ${names(commands)}, queries: ${names(queries)} };`,
+      "  return hawser.connectService(url, { codec, ...calls }, options) as Promise<Client>;",
+      "}",
+      "",
+      `export type Codec = ${block(parts)};`,
+      "",
+      `const all = ${all};`,
+      "",
+      "/** The messages of this release, for `connect` of hawser/client. */",
+      `export const codec = ${jobs.length === 0 ? "all" : `{ ...all, ${results} }`} as unknown as Codec;`,
+    ];
+  }
+
+  #query(call: Call): readonly string[] {
+    const ask = this.#method(call, "(", "CallOptions", "Promise");
+    const watch = this.#method(call, "watch(", "WatchOptions", "AsyncIterable");
+    return [...docLines(call.doc), `readonly ${camelCase(call.ask.name)}: ${block([...ask, ...watch])};`];
+  }
+
+  #method(call: Call, opening: string, options: string, wrapper: string): readonly string[] {
+    const { name, typeName } = call.ask;
+    const { fields } = shapesOf(this.#model.all).declared("record", { kind: "record", name: typeName });
+    const live = fields.filter(({ part }) => part.removed === undefined);
+    const mark = live.every(({ shape }) => shape.kind === "option") ? "?" : "";
+    const args = live.length === 0 ? "Record<string, never>" : `Omit<types.${typeName}, "type">`;
+    // In quotes, so that a call `New` is no constructor.
+    const head = opening || `${name === "New" ? '"new"' : camelCase(name)}(`;
+    return [
+      ...docLines(call.doc),
+      `${head}args${mark}: ${args}, options?: hawser.${options}): ${wrapper}<${answerType(call)}>;`,
+    ];
+  }
+
+  #ofKind(kind: CallKind): readonly Call[] {
+    return this.#calls.filter((call) => call.kind === kind);
+  }
+}
+
+function answerType({ answers, refusals }: Call): string {
+  return [...answers, ...refusals].map(({ typeName }) => `types.${typeName}`).join(" | ");
+}
+
+function soleAnswers(calls: readonly Call[]): string {
+  const sole = calls.flatMap(({ ask, answers }) => (answers.length === 1 ? [[ask.name, answers[0]?.name]] : []));
+  return literal(Object.fromEntries(sole));
+}

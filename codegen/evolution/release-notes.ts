@@ -1,0 +1,245 @@
+/** Says in plain words what changes between two states of a short-form service, for stored data and for old clients. */
+import { indexesOf, type SchemaDocument } from "../schema/document.ts";
+import { valueText } from "../schema/short/merge-types.ts";
+import { type Matched, type Member, matchMembers, outlineOf } from "../schema/short/outline.ts";
+import { listText, own } from "../schema/short/short-document.ts";
+import { type Use, usesIn } from "../schema/short/uses.ts";
+import { shortType } from "../schema/short/wording.ts";
+
+export interface Note {
+  /** It begins with `+`, `-` or `~`. */
+  readonly title: string;
+  /** Whatever loses data or breaks a caller has a word in capitals. */
+  readonly effects: readonly string[];
+}
+
+export function releaseNotes(before: SchemaDocument, after: SchemaDocument): readonly Note[] {
+  return new Notes(before, after).all();
+}
+
+export function notesText(notes: readonly Note[]): string {
+  return notes.flatMap(({ title, effects }) => [`  ${title}`, ...effects.map((one) => `      ${one}`)]).join("\n");
+}
+
+/** Whether the author must accept a note before the release. */
+export function isGrave({ effects }: Note): boolean {
+  return effects.some((effect) => /\b(DELETED|DROPPED|FAILS?|ERASES)\b/.test(effect));
+}
+
+class Notes {
+  readonly #before: SchemaDocument;
+  readonly #after: SchemaDocument;
+  readonly #membersOf: (owner: string) => Matched;
+  readonly #owners: readonly string[];
+  readonly #useOf: (owner: string) => Use;
+  readonly #notes: Note[] = [];
+
+  constructor(before: SchemaDocument, after: SchemaDocument) {
+    const outline = outlineOf(after);
+    this.#before = before;
+    this.#after = after;
+    this.#membersOf = matchMembers(outlineOf(before), outline);
+    this.#owners = [...outline.keys()];
+    this.#useOf = usesIn(before);
+  }
+
+  all(): readonly Note[] {
+    for (const owner of this.#owners) {
+      const { kept, added, gone, before, after } = this.#membersOf(owner);
+      // The members of a new owner are no news of their own.
+      if (/^[A-Z]/.test(owner) && !this.#isKept(owner)) continue;
+      const useKey = [...before.values()][0]?.useKey ?? this.#formerUseKey(owner);
+      for (const name of added) this.#added(owner, name, after.get(name) as Member, this.#useOf(useKey));
+      for (const [name, former] of kept)
+        this.#changed(owner, [former, name], [before.get(former), after.get(name)] as [Member, Member]);
+      for (const name of gone) this.#removed(owner, name, before.get(name) as Member);
+    }
+    this.#service();
+    return this.#notes;
+  }
+
+  #isKept(owner: string): boolean {
+    return this.#membersOf(owner).before.size > 0 || this.#membersOf("types").kept.has(owner);
+  }
+
+  #formerUseKey(owner: string): string {
+    const { kept, before } = this.#membersOf("types");
+    return before.get(kept.get(owner) ?? "")?.useKey ?? owner;
+  }
+
+  #add(title: string, ...effects: readonly (string | false | undefined)[]): void {
+    this.#notes.push({ title, effects: effects.filter((one) => typeof one === "string") });
+  }
+
+  #added(owner: string, name: string, { kind, definition }: Member, { tables, sent, read }: Use): void {
+    const readers = read.size > 0 && `old clients of ${listText(read)}`;
+    if (kind === "field") {
+      const value = definition.default === undefined ? "nothing" : valueText(definition.default);
+      this.#add(
+        `+ ${owner}.${name}: ${formText(definition)}`,
+        tables.size > 0 && `Old rows of ${listText(tables)} have ${value} there.`,
+        sent.size > 0 && `Old calls of ${listText(sent)} have ${value} there.`,
+        readers && `The ${readers} do not see it.`,
+        readers &&
+          sent.size > 0 &&
+          tables.size > 0 &&
+          "An old client that sends a row back ERASES the value, unless the handler looks at callVersion.",
+      );
+    } else if (kind === "value" || kind === "case") {
+      const { olderAs } = definition;
+      this.#add(
+        `+ ${owner}.${name}`,
+        readers &&
+          (olderAs
+            ? `The ${readers} see ${olderAs} in its place.`
+            : `Calls of ${readers} FAIL if their answer has it.`),
+        kind === "value" && tables.size > 0 && "Indexes sort it after all older values.",
+      );
+    } else if (kind !== "type" && kind !== "answer") {
+      this.#add(`+ ${kind} ${name}`, kind === "job" && "Its jobs wait for a worker of this release.");
+    }
+  }
+
+  #changed(owner: string, [former, name]: readonly [string, string], [was, is]: readonly [Member, Member]): void {
+    const { kind } = is;
+    const label = (one: string) => (/^[A-Z]/.test(owner) ? `${owner}.${one}` : `${kind} ${one}`);
+    const { read } = this.#useOf(was.useKey);
+    if (former !== name) this.#add(`~ ${label(former)} is now ${name}`, own(RENAMED, kind) ?? RENAMED["field"]);
+    const [from, to] = [formText(was.definition), formText(is.definition)];
+    const hasGrown = Object.entries(is.definition.before ?? {}).some(
+      ([release, form]) => !own(was.definition.before, release) && Object.keys(form).some((key) => key !== "name"),
+    );
+    if (hasGrown || (from !== to && !/\b[A-Z]/.test(from + to))) {
+      const isOptional = is.definition.type?.endsWith("?") && !was.definition.type?.endsWith("?");
+      const when = isOptional ? "their answer lacks it" : "their answer has a value beyond the old limit";
+      const failure = hasGrown && read.size > 0 && `Calls of old clients of ${listText(read)} FAIL if ${when}.`;
+      this.#add(`~ ${label(name)} was ${from} and is ${to}`, hasGrown && "Stored values stay as they are.", failure);
+    }
+    if (kind === "table") this.#indexes(former, name);
+    else if (kind === "command" || kind === "query") this.#answers(former, name);
+  }
+
+  #removed(owner: string, name: string, { kind, useKey }: Member): void {
+    const { tables, sent, read, claims } = this.#useOf(useKey);
+    if (kind === "field") {
+      const { default: value } = this.#removedField(owner, name) ?? {};
+      this.#add(
+        `- ${owner}.${name}`,
+        tables.size > 0 && `Its values in ${listText(tables)} are DELETED${this.#afterMigration(tables)}.`,
+        read.size > 0 &&
+          `Old clients of ${listText(read)} read ${value === undefined ? "nothing" : valueText(value)} there.`,
+        sent.size > 0 && `Old calls of ${listText(sent)} still have it, and handlers no longer see it.`,
+      );
+    } else if (kind === "value" || kind === "case") {
+      const successor = own(own(this.#after.shortForm?.replacements, owner), name);
+      this.#add(
+        `- ${owner}.${name}`,
+        successor &&
+          tables.size > 0 &&
+          `Rows of ${listText(tables)} that have it get ${successor}, so the old value is DELETED.`,
+        successor && sent.size > 0 && `Old calls of ${listText(sent)} that have it get ${successor}.`,
+        claims.size > 0 && "Calls with a token that has it FAIL.",
+        successor && "This release needs a stop of all members, and has no rollback.",
+      );
+    } else if (kind === "table") this.#add(`- table ${name}`, `Its rows are DELETED${this.#afterMigration([name])}.`);
+    else if (kind !== "type" && kind !== "answer") this.#add(`- ${kind} ${name}`, REMOVED[kind]);
+  }
+
+  #removedField(owner: string, name: string): Member["definition"] | undefined {
+    const { types, messages } = this.#after;
+    const message = Object.values(messages).find((family) => own(family, owner))?.[owner];
+    return Reflect.get(own(types, owner) ?? {}, "struct")?.[name] ?? own(message?.fields, name);
+  }
+
+  #afterMigration(tables: Iterable<string>): string {
+    const names = this.#newMigrations().flatMap(([name, { table }]) => ([...tables].includes(table) ? name : []));
+    return names.length === 0 ? "" : `, after the migration ${listText(names)} has read them`;
+  }
+
+  #newMigrations() {
+    const known = this.#before.shortForm?.migrations;
+    return Object.entries(this.#after.shortForm?.migrations ?? {}).filter(([name]) => !own(known, name));
+  }
+
+  #indexes(former: string, name: string): void {
+    const [was, is] = [this.#before.tables?.[former], this.#after.tables?.[name]].map(
+      (table) => new Map(table && indexesOf(table).filter(([, { removed }]) => removed === undefined)),
+    );
+    for (const [index, { unique }] of is ?? []) {
+      if (unique && !was?.get(index)?.unique)
+        this.#add(`+ unique index ${name}.${index}`, "The upgrade is refused while two rows are alike in it.");
+      else if (!was?.has(index)) this.#add(`+ index ${name}.${index}`);
+    }
+    for (const index of was?.keys() ?? []) if (!is?.has(index)) this.#add(`- index ${name}.${index}`);
+  }
+
+  #answers(former: string, name: string): void {
+    const answersOf = ({ flows = {} }: SchemaDocument, call: string) =>
+      Object.values(flows).flatMap(({ ask, answer, refusal = [] }) => (ask === call ? [...answer, ...refusal] : []));
+    const { kept } = this.#membersOf("types");
+    for (const answer of answersOf(this.#after, name)) {
+      if (answersOf(this.#before, former).includes(kept.get(answer) ?? answer)) continue;
+      const effect = "An old client gets an error in its place, or an answer that its types do not have.";
+      this.#add(`+ ${name} can answer ${answer}`, effect);
+    }
+  }
+
+  #service(): void {
+    const [before, after] = [this.#before, this.#after];
+    for (const [name, { table }] of this.#newMigrations())
+      this.#add(`+ migration ${name}`, `It gets each row of ${table}.`);
+    for (const [name, { isDropped, since }] of Object.entries(after.shortForm?.migrations ?? {})) {
+      if (isDropped && own(before.shortForm?.migrations, name)?.isDropped === undefined)
+        this.#add(
+          `- migration ${name}`,
+          `A store or backup from before release ${since} needs the code of that release first.`,
+        );
+    }
+    if (after.caller !== undefined && before.caller === undefined)
+      this.#add(
+        "+ caller",
+        "Calls without claims FAIL. Each call needs a rule in allow, and this release needs a stop of all members.",
+      );
+    for (const name of new Set([before, after].flatMap(({ statuses = {} }) => Object.keys(statuses)))) {
+      const [was, is] = [before, after].map(({ statuses }) => own(statuses, name) ?? 409);
+      if (was !== is && this.#membersOf("types").kept.get(name) === name)
+        this.#add(`~ ${name} has the status ${is}`, `Old callers over HTTP that expect ${was} may FAIL.`);
+    }
+    const [was, is] = [before, after].map(oldestOf) as [number, number];
+    if (is > was) {
+      this.#add(
+        `- the releases before ${is}`,
+        "All calls of their clients FAIL. A store or backup starts only if it has no row, job or idempotency key of theirs.",
+        `JSON callers whose path names no release get that of ${is}.`,
+      );
+    }
+  }
+}
+
+function oldestOf({ versions }: SchemaDocument): number {
+  return Object.values(versions).filter(({ status }) => status === "retired").length + 1;
+}
+
+function formText(form: Member["definition"]): string {
+  const limits = (["range", "length", "count"] as const).flatMap((key) =>
+    form[key] ? ` with ${key} ${form[key]}` : [],
+  );
+  return shortType(form.type ?? "").replace(/^int/, (word) => (form.unit === "ms" ? "time" : word)) + limits.join("");
+}
+
+const RENAMED: Readonly<Record<string, string>> = {
+  table: "It keeps its rows.",
+  timer: "Its waiting timers stay.",
+  type: "Only the generated types change.",
+  field: "Stored values stay, and old clients keep the old name, also in JSON.",
+  command: "Old clients keep the old name, also over HTTP.",
+  query: "Old clients keep the old name, also over HTTP.",
+  answer: "Old clients keep the old name, also in JSON.",
+};
+
+const REMOVED = {
+  timer: "Its waiting timers are DROPPED when they are due, unless you keep its handler.",
+  command: "Calls of old clients FAIL, unless you keep its handler.",
+  query: "Calls of old clients FAIL, unless you keep its handler.",
+  job: "Its waiting jobs need a worker of an older release. They FAIL unless you keep its handler.",
+} as const;

@@ -1,0 +1,14 @@
+import type { Finding } from "./findings.ts";
+
+/**
+ * The findings against a lock that concern the author of a short file. The lowering keeps the names that old clients need, and
+ * `hawser release` announces new names, answers and statuses. So the lock judges the bytes alone, and it must be there.
+ */
+export function forShortForm(findings: readonly Finding[]): readonly Finding[] {
+  return findings.flatMap((finding): readonly Finding[] => {
+    const { rule, verdict, pointer } = finding;
+    if (rule === "C052" && pointer.startsWith("/versions/"))
+      return [{ ...finding, verdict: "refused", message: "the lock beside the schema lacks this release" }];
+    return verdict === "note" || /^C0(21|3\d|52|6\d|7[126])$/.test(rule) ? [] : [finding];
+  });
+}

@@ -1,0 +1,200 @@
+/** Gives the parts of a schema other names, wherever it mentions them. */
+import { answeringFamilies, callKinds } from "../model/service-model.ts";
+import { parseFieldType, type TypeExpression } from "../model/type-expression.ts";
+import {
+  type FieldDefinitions,
+  fieldDefinition,
+  indexesOf,
+  type MessageDefinition,
+  type SchemaDocument,
+  type SchemaValue,
+  type ShortFormRecord,
+  type TableDefinition,
+  type TypeDefinition,
+} from "./document.ts";
+
+/**
+ * The new name of a member. Owners have their old names: `types`, `tables`, `timers`, a family, a type, `Union.Case` and
+ * `family.Message`.
+ */
+export type NewName = (owner: string, member: string) => string;
+
+export function withNames(document: SchemaDocument, newName: NewName): SchemaDocument {
+  return new Renaming(document, newName).document();
+}
+
+/** The schema with the names that its calls, answers and values have in a version. */
+export function withFormerNames(document: SchemaDocument, version: number): SchemaDocument {
+  const { formerNames } = document.shortForm ?? {};
+  if (formerNames === undefined) return document;
+  return withNames(document, (owner, member) => {
+    const names = Object.hasOwn(formerNames, owner) ? formerNames[owner]?.[member] : undefined;
+    return Object.entries(names ?? {}).find(([before]) => version < Number(before))?.[1] ?? member;
+  });
+}
+
+type Mapping<Value> = Readonly<Record<string, Value>>;
+
+class Renaming {
+  readonly #old: SchemaDocument;
+  readonly #name: NewName;
+
+  constructor(old: SchemaDocument, newName: NewName) {
+    this.#old = old;
+    this.#name = newName;
+  }
+
+  document(): SchemaDocument {
+    const { types, messages, tables, timers, flows, statuses, caller, shortForm } = this.#old;
+    const typeName = (name: string) => this.#name("types", name);
+    return {
+      ...this.#old,
+      types: this.#members("types", types, (type, name) => this.#type(type, name)),
+      messages: this.#members("", messages, (family, owner) =>
+        this.#members(owner, family, (one, name) => this.#message(one, `${one.from ?? owner}.${name}`)),
+      ),
+      ...(tables && { tables: this.#members("tables", tables, (table) => this.#table(table)) }),
+      ...(timers && {
+        timers: this.#members("timers", timers, (timer) =>
+          typeof timer === "string" ? typeName(timer) : { ...timer, key: typeName(timer.key) },
+        ),
+      }),
+      ...(flows && {
+        flows: this.#members("", flows, (flow) => {
+          const answers = (names: readonly string[]) => names.map((name) => this.#answer(name));
+          const { ask, answer, refusal } = flow;
+          return {
+            ...flow,
+            ask: this.#call(ask),
+            answer: answers(answer),
+            ...(refusal && { refusal: answers(refusal) }),
+          };
+        }),
+      }),
+      ...(statuses && { statuses: mapped(statuses, (name, status) => [this.#answer(name), status]) }),
+      ...(caller && { caller: typeName(caller) }),
+      ...(shortForm && { shortForm: this.#record(shortForm) }),
+    };
+  }
+
+  #call(name: string): string {
+    return this.#inFamilies(callKinds, name);
+  }
+
+  #answer(name: string): string {
+    return this.#inFamilies(Object.values(answeringFamilies), name);
+  }
+
+  #inFamilies(families: readonly string[], name: string): string {
+    return this.#name(families.find((family) => Object.hasOwn(this.#old.messages[family] ?? {}, name)) ?? "", name);
+  }
+
+  #record(record: ShortFormRecord): ShortFormRecord {
+    const { formerNames = {}, replacements = {}, migrations = {}, unusedAnswers = {} } = record;
+    const ownerName = (owner: string) => this.#name("types", owner);
+    return {
+      ...record,
+      formerNames: mapped(formerNames, (owner, all) => [ownerName(owner), this.#members(owner, all, (one) => one)]),
+      replacements: mapped(replacements, (type, all) => [
+        ownerName(type),
+        this.#members(type, all, (value) => this.#name(type, value)),
+      ]),
+      migrations: this.#members("", migrations, (one) => ({ ...one, table: this.#name("tables", one.table) })),
+      unusedAnswers: mapped(unusedAnswers, (call, all) => [this.#call(call), all.map((one) => this.#answer(one))]),
+    };
+  }
+
+  #members<Member>(
+    owner: string,
+    all: Mapping<Member>,
+    change: (one: Member, name: string) => Member,
+  ): Mapping<Member> {
+    return mapped(all, (name, member) => [this.#name(owner, name), change(member, name)]);
+  }
+
+  #type(type: TypeDefinition, name: string): TypeDefinition {
+    const example = type.example === undefined ? {} : { example: this.#value(type.example, { kind: "named", name }) };
+    if ("struct" in type) return { ...type, ...example, struct: this.#fields(name, type.struct) };
+    if ("type" in type) return { ...this.#withTypes(type), ...example };
+    if ("union" in type) {
+      const cases = this.#members(name, type.cases, (one, member) =>
+        one.fields ? { ...one, fields: this.#fields(`${name}.${member}`, one.fields) } : one,
+      );
+      return { ...type, ...example, cases };
+    }
+    const values = this.#members(name, type.values, (one) =>
+      one.olderAs === undefined ? one : { ...one, olderAs: this.#name(name, one.olderAs) },
+    );
+    return { ...type, ...(type.example && { example: this.#name(name, type.example) }), values };
+  }
+
+  #message(message: MessageDefinition, owner: string): MessageDefinition {
+    const { fields, examples } = message;
+    if (fields === undefined) return message;
+    const further = examples && { examples: this.#members("", examples, (one) => this.#values(one, owner, fields)) };
+    return { ...message, fields: this.#fields(owner, fields), ...further };
+  }
+
+  #table(table: TableDefinition): TableDefinition {
+    const renamed = (names: readonly string[]) => names.map((name) => this.#name(table.row, name));
+    const indexes = indexesOf(table).map(([name, index]) => [name, { ...index, fields: renamed(index.fields) }]);
+    const row = this.#name("types", table.row);
+    return { ...table, row, key: renamed(table.key), ...(table.indexes && { indexes: Object.fromEntries(indexes) }) };
+  }
+
+  #fields(owner: string, fields: FieldDefinitions): FieldDefinitions {
+    return this.#members(owner, fields, (field) => {
+      if (typeof field === "string") return this.#typeText(field);
+      const { type } = parseFieldType(fieldDefinition(field).type);
+      const values = (["example", "default"] as const).flatMap((key) =>
+        field[key] === undefined ? [] : [[key, this.#value(field[key], type)]],
+      );
+      return { ...this.#withTypes(field), ...Object.fromEntries(values) };
+    });
+  }
+
+  #withTypes<Form extends { readonly type?: string; readonly before?: Mapping<{ readonly type?: string }> }>(
+    form: Form,
+  ): Form {
+    const { type, before } = form;
+    return {
+      ...form,
+      ...(type && { type: this.#typeText(type) }),
+      ...(before && { before: this.#members("", before, (earlier) => this.#withTypes(earlier)) }),
+    };
+  }
+
+  #typeText(text: string): string {
+    return text.replace(/"[^"]*"|\b[A-Z]\w*/g, (word) => this.#name("types", word));
+  }
+
+  #value(value: SchemaValue, type: TypeExpression): SchemaValue {
+    if (value === null) return value;
+    if ("content" in type) return this.#value(value, type.content);
+    if (type.kind === "list") return (value as SchemaValue[]).map((item) => this.#value(item, type.element));
+    const record = value as Mapping<SchemaValue>;
+    if (type.kind === "map") return this.#members("", record, (item) => this.#value(item, type.value));
+    if (type.kind !== "named") return value;
+    const named = this.#old.types[type.name];
+    if (named === undefined) return value;
+    if ("enum" in named) return typeof value === "string" ? this.#name(type.name, value) : value;
+    if ("type" in named) return this.#value(value, parseFieldType(named.type).type);
+    if ("struct" in named) return this.#values(record, type.name, named.struct);
+    const name = String(record["type"]);
+    return this.#values(record, `${type.name}.${name}`, named.cases[name]?.fields);
+  }
+
+  #values(record: Mapping<SchemaValue>, owner: string, fields: FieldDefinitions = {}): Mapping<SchemaValue> {
+    return this.#members(owner, record, (value, name) => {
+      const field = Object.hasOwn(fields, name) ? fields[name] : undefined;
+      return field === undefined ? value : this.#value(value, parseFieldType(fieldDefinition(field).type).type);
+    });
+  }
+}
+
+function mapped<From, To>(
+  from: Mapping<From>,
+  change: (name: string, value: From) => readonly [string, To],
+): Mapping<To> {
+  return Object.fromEntries(Object.entries(from).map(([name, value]) => change(name, value)));
+}

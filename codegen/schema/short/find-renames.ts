@@ -1,0 +1,171 @@
+/** Gives the history today's names. A name changes only by `was`: where that may be missing, this asks. */
+import { answeringFamilies, callKinds } from "../../model/service-model.ts";
+import {
+  type FieldDefinitions,
+  fieldDefinition,
+  type Lifetime,
+  type SchemaDocument,
+  type TimerDefinition,
+} from "../document.ts";
+import { withNames } from "../renames.ts";
+import type { Declarations, Declared, Field } from "./declarations.ts";
+import type { NextRelease } from "./next-release.ts";
+import { listText, own } from "./short-document.ts";
+
+/** The members of one owner, in the file and in the history. */
+interface Group {
+  readonly owner: string;
+  readonly today: readonly Declared[];
+  readonly released: Readonly<Record<string, Lifetime>> | undefined;
+  /** The members that are gone and could be this new one. Default: all. */
+  isAlike?(member: Declared, gone: string): boolean;
+  /** What happens if it is no rename. */
+  readonly loss?: string;
+}
+
+/** Owners come first, so that the members of a renamed owner are found. */
+export function withTodaysNames(history: SchemaDocument, today: Declarations, next: NextRelease): SchemaDocument {
+  return [ownerGroups, typeGroups, valueGroups, fieldGroups].reduce((document, groupsIn) => {
+    const renames = new Map(groupsIn(document, today).map((group) => [group.owner, renamesIn(group, document, next)]));
+    for (const [owner, names] of renames)
+      next.renames.set(owner, new Map([...names].map(([old, name]) => [name, old])));
+    if ([...renames.values()].every(({ size }) => size === 0)) return document;
+    return withNames(document, (owner, member) => renames.get(owner)?.get(member) ?? member);
+  }, history);
+}
+
+function ownerGroups({ tables, timers, messages }: SchemaDocument, today: Declarations): readonly Group[] {
+  const never = () => false;
+  return [
+    { owner: "tables", today: today.tables, released: tables, loss: ", and the old rows are deleted" },
+    { owner: "timers", today: today.timers, released: timers as Record<string, TimerDefinition> },
+    ...callKinds.flatMap((kind) => [
+      {
+        owner: kind,
+        today: today.calls.filter((call) => call.kind === kind),
+        released: messages[kind],
+        ...(kind === "work" && { isAlike: never }),
+      },
+      {
+        owner: answeringFamilies[kind],
+        today: [...today.answers.values()],
+        released: messages[answeringFamilies[kind]],
+        isAlike: never,
+      },
+    ]),
+  ];
+}
+
+/** The type of a table's rows, of a timer's key and of the claims follows its user. Its name is in no stored byte. */
+function typeGroups({ types, tables, timers, caller }: SchemaDocument, today: Declarations): readonly Group[] {
+  const formerly = new Map([
+    ...today.tables.map(({ name, row }) => [row, own(tables, name)?.row] as const),
+    ...today.timers.map(({ name, key }) => [key, (own(timers, name) as TimerDefinition | undefined)?.key] as const),
+    [today.caller, caller],
+  ]);
+  const all = [...today.types.values()].map((type) => {
+    const former = formerly.get(type.name);
+    const isRenamed = former !== undefined && !today.types.has(former) && !own(types, type.name);
+    return isRenamed ? { was: former, ...type } : type;
+  });
+  return [{ owner: "types", today: all, released: types, isAlike: () => false }];
+}
+
+function valueGroups({ types }: SchemaDocument, today: Declarations): readonly Group[] {
+  return [...today.types.values()].flatMap((type): readonly Group[] => {
+    const { name: owner } = type;
+    const old = own(types, owner);
+    if (type.kind === "union" && old && "union" in old)
+      return [{ owner, today: type.cases, released: old.cases, isAlike: () => false }];
+    if (type.kind !== "enum" || !old || !("enum" in old)) return [];
+    const replaced = type.values.flatMap(({ replaces = [] }) => replaces);
+    return [{ owner, today: type.values, released: old.values, isAlike: (_, gone) => !replaced.includes(gone) }];
+  });
+}
+
+function fieldGroups({ types, messages }: SchemaDocument, today: Declarations): readonly Group[] {
+  const groups: Group[] = [];
+  const kindOf = (type: string, aliasOf: (name: string) => string | undefined) => {
+    const resolved = (text: string, depth: number): string =>
+      text.replace(/\b[A-Z]\w*/g, (name) => (depth > 0 ? resolved(aliasOf(name) ?? name, depth - 1) : name));
+    // Widths can grow, and a renamed enum or record has no `was` yet.
+    return resolved(type, 8).replace(/\b[uivz]\d+\w*|\b[A-Z]\w*|[ ?]/g, (word) => (/^[A-Z]/.test(word) ? "T" : ""));
+  };
+  const add = (owner: string, fields: readonly Field[], old: FieldDefinitions | undefined) => {
+    const released = Object.fromEntries(Object.entries(old ?? {}).map(([name, one]) => [name, fieldDefinition(one)]));
+    const isAlike = ({ form }: Field, gone: string) =>
+      kindOf(form.type, (name) => Reflect.get(today.types.get(name) ?? {}, "form")?.type) ===
+      kindOf(released[gone]?.type ?? "", (name) => Reflect.get(own(types, name) ?? {}, "type"));
+    groups.push({ owner, today: fields, released, isAlike, loss: ", and the old values are dropped" });
+  };
+  for (const type of today.types.values()) {
+    const old = own(types, type.name);
+    if (type.kind === "struct" && old && "struct" in old) add(type.name, type.fields, old.struct);
+    if (type.kind === "union" && old && "union" in old)
+      for (const { name, fields } of type.cases) add(`${type.name}.${name}`, fields, own(old.cases, name)?.fields);
+  }
+  for (const { kind, name, fields } of today.calls) add(`${kind}.${name}`, fields, own(messages[kind], name)?.fields);
+  for (const { name, fields } of today.answers.values())
+    for (const family of Object.values(answeringFamilies))
+      add(`${family}.${name}`, fields, own(messages[family], name)?.fields);
+  return groups;
+}
+
+/** Returns the new names by the old ones. A `was` that names nothing in the last release is from a draft or an earlier release. */
+function renamesIn(group: Group, history: SchemaDocument, next: NextRelease): ReadonlyMap<string, string> {
+  const { owner, today, released = {}, isAlike = () => true, loss = "" } = group;
+  const renames = new Map<string, string>();
+  const gone = new Set(next.goneFrom(released, today));
+  const added: Declared[] = [];
+  for (const member of today) {
+    const { name, at, was } = member;
+    const problem = nameProblem(member, group, history);
+    if (problem !== undefined) next.refuse(at, ...problem);
+    else if (Object.hasOwn(released, name)) continue;
+    else if (typeof was !== "string" || !gone.delete(was)) added.push(member);
+    else if (owner !== "work") renames.set(was, name);
+    else {
+      const hint = `add ${name} without was, and keep the handler of ${was} until its jobs have ended`;
+      next.refuse(at, "a job cannot be renamed, because workers and waiting jobs know it by its name", hint);
+    }
+  }
+  for (const member of added.filter(({ was }) => was !== null)) {
+    const { name, at } = member;
+    const alike = [...gone].filter((old) => isAlike(member, old));
+    if (alike.length === 0) continue;
+    const text = `${listText(alike)} ${alike.length === 1 ? "is" : "are"} gone and ${name} is new. Is that a new name?`;
+    next.ask(at, text, `if so, write was: ${alike[0]}. If not, write was: null${loss}`, [
+      ...alike.map((value) => ({ label: `yes, ${name} was ${value}`, at, key: "was" as const, value })),
+      { label: `no${loss}`, at, key: "was", value: null },
+    ]);
+  }
+  return renames;
+}
+
+/** Callers in JSON know a member only by its name, so a name has one meaning in all releases that are served. */
+function nameProblem(
+  { name, was }: Declared,
+  { owner, today, released = {} }: Group,
+  { shortForm }: SchemaDocument,
+): readonly [string, string] | undefined {
+  const free = (release: number | string) =>
+    owner === "timers" ? "take another name" : `take another name. This one is free again with oldest: ${release}`;
+  const removed = own(released, name)?.removed;
+  if (removed !== undefined) return [`${name} was removed in release ${removed}`, free(removed)];
+  const isLive = (one: string) => Object.hasOwn(released, one) && released[one]?.removed === undefined;
+  if (typeof was === "string" && was !== name && isLive(was)) {
+    if (today.some((other) => other.name === was))
+      return [`${name} was ${was}, but ${was} is still here`, "remove was, or give the other one a new name too"];
+    if (isLive(name)) return [`${name} and ${was} are both released`, "remove was. A migration can merge their values"];
+  }
+  for (const [other, definition] of Object.entries(released).filter(([one]) => one !== name && one !== was)) {
+    const forms: Readonly<Record<string, { readonly name?: string }>> = Reflect.get(definition, "before") ?? {};
+    const names = own(own(shortForm?.formerNames, owner), other) ?? {};
+    const [before] =
+      Object.entries(names).findLast(([, former]) => former === name) ??
+      Object.entries(forms).findLast(([, form]) => form.name === name) ??
+      [];
+    if (before !== undefined) return [`${name} was the name of ${other} before release ${before}`, free(before)];
+  }
+  return undefined;
+}

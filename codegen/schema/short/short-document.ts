@@ -1,0 +1,120 @@
+import type { FieldDefinition, SchemaValue } from "../document.ts";
+
+/** A file in the short form as it is written. It has the shape of `shortForm` in schema/meta-schema.json. */
+export interface ShortDocument {
+  readonly service: string;
+  /** The last release. `hawser release` writes it, so that a lost or stale history is noticed. */
+  readonly release?: number;
+  /** The oldest release that is still served. */
+  readonly oldest?: number;
+  readonly imports?: Readonly<Record<string, readonly string[]>>;
+  readonly caller?: string | ShortFields;
+  readonly types?: Readonly<Record<string, string | ShortType>>;
+  readonly tables?: Readonly<Record<string, ShortTable>>;
+  readonly timers?: Readonly<Record<string, string | (Renamed & { readonly key: string })>>;
+  readonly commands?: ShortCalls;
+  readonly queries?: ShortCalls;
+  readonly jobs?: ShortCalls;
+  /** The table of each migration. */
+  readonly migrations?: Readonly<Record<string, string>>;
+  readonly statuses?: Readonly<Record<string, number>>;
+}
+
+export interface Renamed {
+  /** The former name. `null` says that there is none. */
+  readonly was?: string | null;
+}
+
+/** The keys that a field or a named type passes on to the long form. */
+export const formKeys = [
+  "range",
+  "length",
+  "count",
+  "pattern",
+  "not",
+  "unit",
+  "scale",
+  "offset",
+  "encoding",
+  "example",
+] as const;
+
+/** A type with its limits. */
+export type Form = Pick<FieldDefinition, "type" | (typeof formKeys)[number]>;
+
+export interface ShortField extends Form, Renamed {
+  /** The value of a new field in old rows and calls. */
+  readonly fallback?: SchemaValue;
+}
+
+export type ShortFields = Readonly<Record<string, string | ShortField>>;
+
+/** It has one of `type`, `enum`, `cases` and `fields`. Only an answer may have none. */
+export interface ShortType extends Partial<Form>, Renamed {
+  readonly enum?: readonly (string | Readonly<Record<string, ShortValue>>)[];
+  readonly cases?: Readonly<Record<string, ShortFields | null>>;
+  readonly fields?: ShortFields;
+  readonly depth?: number;
+}
+
+export interface ShortValue extends Renamed {
+  /** The value that older clients see in its place. With `null` their calls fail. */
+  readonly fallback?: string | null;
+  /** The removed values that become this one. */
+  readonly replaces?: string | readonly string[];
+}
+
+export interface ShortTable extends Renamed {
+  readonly row?: string;
+  readonly fields?: ShortFields;
+  readonly key?: string | readonly string[];
+  readonly indexes?: Readonly<
+    Record<string, string | readonly string[] | { readonly unique: string | readonly string[] }>
+  >;
+}
+
+export type ShortCalls = Readonly<Record<string, ShortCall | null>>;
+
+export interface ShortCall extends Renamed {
+  readonly args?: ShortFields;
+  readonly returns?: ShortAnswer | readonly ShortAnswer[];
+  readonly refuses?: ShortAnswer | readonly ShortAnswer[];
+}
+
+/** A name, fields without a name, or names with their fields. */
+export type ShortAnswer = string | ShortFields | Readonly<Record<string, ShortFields | null>>;
+
+/** The section of the short form for each family of calls. */
+export const sectionOf = { command: "commands", query: "queries", work: "jobs" } as const;
+
+/** The long form needs a doc everywhere. The loader takes this one for none. */
+export const noDoc = "-";
+
+/** Whether a text is in the short form, also if its YAML has errors. */
+export function isShortText(text: string): boolean {
+  return /^\ufeff?["']?service["']?[ \t]*:/m.test(text) && !/^["']?protocol["']?[ \t]*:/m.test(text);
+}
+
+export function listOf<Item>(value: Item | readonly Item[] | undefined): readonly Item[] {
+  return value === undefined ? [] : ([value].flat() as Item[]);
+}
+
+/** An own property. Schemas may use names such as `constructor`. */
+export function own<Value>(record: Readonly<Record<string, Value>> | undefined, key: string): Value | undefined {
+  return record !== undefined && Object.hasOwn(record, key) ? record[key] : undefined;
+}
+
+/** The properties among `keys` that have a value. */
+export function picked<From extends object, Key extends keyof From>(
+  from: From | undefined,
+  ...keys: readonly Key[]
+): Partial<Pick<From, Key>> {
+  const entries = keys.flatMap((key) => (from?.[key] === undefined ? [] : [[key, from[key]]]));
+  return Object.fromEntries(entries);
+}
+
+/** `a, b and c` */
+export function listText(names: Iterable<string>): string {
+  const all = [...names];
+  return all.length < 2 ? all.join() : `${all.slice(0, -1).join(", ")} and ${all.at(-1)}`;
+}

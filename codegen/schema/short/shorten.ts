@@ -1,0 +1,194 @@
+/** Writes a service of the long form in the short form, for `hawser adopt`. */
+import { answeringFamilies, type CallKind, callKinds } from "../../model/service-model.ts";
+import {
+  type FieldDefinitions,
+  fieldDefinition,
+  indexesOf,
+  type Lifetime,
+  type MessageDefinition,
+  type SchemaDocument,
+  type TypeDefinition,
+} from "../document.ts";
+import { rowNameOf } from "./declarations.ts";
+import { yamlText } from "./history.ts";
+import { type Form, formKeys, noDoc, own, picked, sectionOf } from "./short-document.ts";
+
+/** Says what a schema has that the short form cannot say. `document` is as `asWritten` gives it. */
+export function obstaclesIn(document: SchemaDocument): readonly string[] {
+  const { messages, types, frame, systemTables, functions } = document;
+  const families = [...callKinds, ...Object.values(answeringFamilies)] as readonly string[];
+  const records = [
+    ...Object.entries(types).flatMap(([name, type]) => {
+      if ("struct" in type) return [[name, type.struct] as const];
+      return "union" in type ? Object.values(type.cases).map(({ fields }) => [name, fields] as const) : [];
+    }),
+    ...Object.values(messages).flatMap((all) =>
+      Object.entries(all).map(([name, { fields }]) => [name, fields] as const),
+    ),
+  ];
+  const forms = [
+    ...records.flatMap(([owner, fields = {}]) =>
+      Object.entries(fields).map(([name, field]) => [`${owner}.${name}`, fieldDefinition(field)] as const),
+    ),
+    ...Object.entries(types).filter(([, type]) => "type" in type),
+  ];
+  return [
+    ...(systemTables === undefined ? ["it has no systemTables: add them in a new version first"] : []),
+    ...(frame.version === undefined || !/^[ui]/.test(frame.tag ?? "")
+      ? ["its frame lacks a version or a numeric tag"]
+      : []),
+    ...(functions === undefined ? [] : ["it has functions of its own"]),
+    ...Object.keys(messages).flatMap((family) => (families.includes(family) ? [] : `it has the family ${family}`)),
+    ...forms.flatMap(([name, form]) =>
+      Object.keys(form).flatMap((key) => (KNOWN_KEYS.has(key) ? [] : `${name} has ${key}`)),
+    ),
+  ];
+}
+
+const KNOWN_KEYS = new Set([
+  ...formKeys,
+  ..."type doc since removed deprecated default ignorable before as depth".split(" "),
+]);
+
+/** The short file for the last release of a history. Its types keep their widths. */
+export function shortText(history: SchemaDocument): string {
+  return new Shortening(history).text();
+}
+
+class Shortening {
+  readonly #long: SchemaDocument;
+  /** By the path in the short file. */
+  readonly #docs = new Map<string, string>();
+
+  constructor(long: SchemaDocument) {
+    this.#long = long;
+  }
+
+  text(): string {
+    const { protocol, doc, versions, caller, statuses, timers = {} } = this.#long;
+    const oldest = Object.values(versions).filter(({ status }) => status === "retired").length + 1;
+    this.#describe("service", doc);
+    const sections = {
+      service: protocol,
+      release: Object.keys(versions).length,
+      oldest: oldest > 1 ? oldest : undefined,
+      caller,
+      types: this.#types(),
+      tables: this.#tables(),
+      timers: this.#each("timers", timers as Record<string, { key: string } & Lifetime>, ({ key }) => key),
+      ...Object.fromEntries(callKinds.map((kind) => [sectionOf[kind], this.#calls(kind)])),
+      statuses,
+    };
+    const data = Object.entries(sections).filter(([, one]) =>
+      typeof one === "object" ? Object.keys(one).length > 0 : one !== undefined,
+    );
+    const paths = [...this.#docs.keys()];
+    // A doc belongs to the first name of its line, so whatever has docs inside needs several lines.
+    const isFlow = (path: readonly string[]) =>
+      path.length > 1 && !paths.some((one) => one.startsWith(`${path.join("/")}/`));
+    const text = yamlText(Object.fromEntries(data), isFlow, (path) => this.#docs.get(path.join("/")));
+    return text.replace(/^(?=(?:types|tables|timers|commands|queries|jobs|statuses):)/gm, "\n");
+  }
+
+  #describe(path: string, doc: string | undefined): void {
+    if (doc !== undefined && doc !== noDoc) this.#docs.set(path, doc.trim());
+  }
+
+  #each<Member extends Lifetime & { readonly doc?: string }>(
+    path: string,
+    members: Readonly<Record<string, Member>>,
+    shorten: (member: Member, path: string, name: string) => unknown,
+  ): Record<string, unknown> {
+    const live = Object.entries(members).filter(([, { removed }]) => removed === undefined);
+    for (const [name, { doc }] of live) this.#describe(`${path}/${name}`, doc);
+    return Object.fromEntries(live.map(([name, member]) => [name, shorten(member, `${path}/${name}`, name)]));
+  }
+
+  #fields(path: string, fields: FieldDefinitions = {}): Record<string, unknown> {
+    const all = Object.entries(fields).map(([name, field]) => [name, fieldDefinition(field)]);
+    return this.#each(path, Object.fromEntries(all), (field) => this.#form(field as Form));
+  }
+
+  /** The history keeps the example. The short file has it only where none can be made up. */
+  #form(form: Form): unknown {
+    const { example, ...limits } = picked(form, ...formKeys);
+    if (Object.keys(limits).length === 0) return form.type;
+    const inherited = own(this.#long.types, form.type.replace("?", ""))?.example;
+    return { type: form.type, ...limits, ...((limits.pattern ?? limits.not) && { example: example ?? inherited }) };
+  }
+
+  #types(): Record<string, unknown> {
+    const types = Object.entries(this.#long.types).filter(([name]) => !this.#isOwnRow(name));
+    const shared = this.#answers().filter(([name]) => this.#callsWith(name) > 1);
+    return {
+      ...this.#each("types", Object.fromEntries(types), (type, path) => this.#type(type, path)),
+      ...this.#each("types", Object.fromEntries(shared), ({ fields }, path) => ({
+        fields: this.#fields(`${path}/fields`, fields),
+      })),
+    };
+  }
+
+  #type(type: TypeDefinition, path: string): unknown {
+    const depth = "depth" in type && { depth: type.depth };
+    if ("type" in type) return depth ? { type: type.type, ...picked(type, ...formKeys), ...depth } : this.#form(type);
+    if ("struct" in type) return { fields: this.#fields(`${path}/fields`, type.struct), ...depth };
+    if ("union" in type)
+      return { cases: this.#each(`${path}/cases`, type.cases, ({ fields }, at) => this.#fields(at, fields)), ...depth };
+    const values = Object.entries(type.values).filter(([, { removed }]) => removed === undefined);
+    for (const [at, [, { doc }]] of values.entries()) this.#describe(`${path}/enum/${at}`, doc);
+    return { enum: values.map(([name]) => name) };
+  }
+
+  #isOwnRow(type: string): boolean {
+    const tables = Object.values(this.#long.tables ?? {});
+    return tables.filter(({ row, removed }) => row === type && removed === undefined).length === 1;
+  }
+
+  #tables(): Record<string, unknown> {
+    const one = (names: readonly string[]) => (names.length === 1 ? names[0] : names);
+    return this.#each("tables", this.#long.tables ?? {}, (table, path, name) => {
+      const { row, key } = table;
+      const indexes = indexesOf(table).map(([index, { fields, unique, removed }]) => [
+        index,
+        unique && removed === undefined ? { unique: one(fields) } : one(fields),
+      ]);
+      const struct = Reflect.get(this.#long.types[row] ?? {}, "struct");
+      return {
+        row: row === rowNameOf(name) && this.#isOwnRow(row) ? undefined : row,
+        fields: this.#isOwnRow(row) ? this.#fields(`${path}/fields`, struct) : undefined,
+        key: key.join() === "id" ? undefined : one(key),
+        indexes: indexes.length === 0 ? undefined : Object.fromEntries(indexes),
+      };
+    });
+  }
+
+  #answers(): readonly (readonly [string, MessageDefinition])[] {
+    const all = Object.values(answeringFamilies).flatMap((family) => Object.entries(this.#long.messages[family] ?? {}));
+    return all.filter(([, { from, removed }]) => from === undefined && removed === undefined);
+  }
+
+  #callsWith(answer: string): number {
+    const flows = Object.values(this.#long.flows ?? {});
+    return flows.filter((flow) => [...flow.answer, ...(flow.refusal ?? [])].includes(answer)).length;
+  }
+
+  #calls(kind: CallKind): Record<string, unknown> {
+    const answers = new Map(this.#answers());
+    const written = (path: string, all: readonly string[] = []) => {
+      const names = all.filter((name) => answers.has(name));
+      const items = names.map((name, at) => {
+        const here = names.length === 1 ? path : `${path}/${at}`;
+        if (this.#callsWith(name) > 1) return name;
+        const { fields, doc } = answers.get(name) as MessageDefinition;
+        this.#describe(fields ? `${here}/${name}` : here, doc);
+        return fields ? { [name]: this.#fields(`${here}/${name}`, fields) } : name;
+      });
+      return items.length < 2 ? items[0] : items;
+    };
+    return this.#each(sectionOf[kind], this.#long.messages[kind] ?? {}, ({ fields }, path, name) => {
+      const { answer, refusal } = Object.values(this.#long.flows ?? {}).find(({ ask }) => ask === name) ?? {};
+      const args = fields && this.#fields(`${path}/args`, fields);
+      return { args, returns: written(`${path}/returns`, answer), refuses: written(`${path}/refuses`, refusal) };
+    });
+  }
+}

@@ -1,0 +1,80 @@
+/** What the generated `client.ts` of a service in the short form needs. Programs call `connect` of that file. */
+import { wrongOption } from "../protocol/shared/option-errors.ts";
+import { describe } from "../shell/check-options.ts";
+import { type WebSocketOptions, webSocket } from "../transport/websocket/client.ts";
+import { type Removals, withoutRemoved } from "../wire/json/converted-values.ts";
+import { type Client, connect } from "./client.ts";
+import type { ClientCodec } from "./codec.ts";
+import type { ConnectOptions } from "./options.ts";
+import type { WorkerOptions } from "./worker.ts";
+
+/**
+ * The address of a server, or those of a cluster's members: `tcp://host:7000`, `wss://host/hawser`, or the address of the HTTP
+ * API, such as `https://host`.
+ */
+export type ServiceUrl = string | readonly string[];
+
+/** The options of `connect` in hawser/client, and a token. `renewSession` is true by default. */
+export type ServiceClientOptions<Codec extends ClientCodec> = Omit<ConnectOptions<Codec>, "members" | "codec"> &
+  WorkerOptions<Codec> &
+  Pick<WebSocketOptions, "token">;
+
+/** The members of a generated client besides its calls. They begin with `$`, so that no call's name can collide with them. */
+export interface ServiceClient<Codec extends ClientCodec> extends AsyncDisposable {
+  /** The client underneath, with its status, its session and `drain`. */
+  readonly $client: Client<Codec>;
+  /** Ends the session. */
+  $close(): Promise<void>;
+}
+
+/** Connects, and adds a method for each call. */
+export async function connectService<Codec extends ClientCodec>(
+  url: ServiceUrl,
+  calls: { readonly codec: Codec; readonly commands: readonly string[]; readonly queries: readonly string[] },
+  { token, ...options }: ServiceClientOptions<Codec> = {},
+): Promise<ServiceClient<Codec>> {
+  const addresses = [url].flat().map(addressOf);
+  const isWeb = addresses.some((address) => address.startsWith("ws"));
+  if (token !== undefined && (!isWeb || options.transport !== undefined))
+    throw wrongOption("token", "needs a URL that begins with http or ws, and no transport. Over tcp://, use curve");
+  const client = await connect<Codec>({
+    renewSession: true,
+    ...(isWeb && { transport: webSocket({ token }) }),
+    ...options,
+    members: Object.fromEntries(addresses.map((address, at) => [`url-${at + 1}`, address])),
+    codec: calls.codec,
+  });
+  const method = (verb: "submit" | "query" | "watch", type: string) => (args?: object, more?: object) =>
+    client[verb]({ ...args, type } as never, more);
+  const methods = [
+    ...calls.commands.map((type) => [type, method("submit", type)] as const),
+    ...calls.queries.map(
+      (type) => [type, Object.assign(method("query", type), { watch: method("watch", type) })] as const,
+    ),
+  ];
+  const $close = () => client.close();
+  return {
+    ...Object.fromEntries(methods.map(([type, call]) => [type.charAt(0).toLowerCase() + type.slice(1), call])),
+    $client: client,
+    $close,
+    [Symbol.asyncDispose]: $close,
+  };
+}
+
+/** A server has its WebSocket at `/hawser`, beside its HTTP API. */
+function addressOf(url: unknown): string {
+  if (typeof url !== "string")
+    throw wrongOption("url", `is ${describe(url)}, it must be a text such as "https://host"`);
+  return /^https?:/.test(url) ? `ws${url.slice("http".length).replace(/(?<=[^/])(\/hawser)?\/?$/, "")}/hawser` : url;
+}
+
+/** Decoders give the fields of all releases, and an older server can send values that the client's release has replaced. */
+export function withTodaysShape<Codec extends ClientCodec>(codec: Codec, removals: Removals): Codec {
+  const upTo = { fields: Number.POSITIVE_INFINITY, values: Number.POSITIVE_INFINITY };
+  const parts = (["result", "queryResult", "work"] as const).flatMap((family) => {
+    const part = codec[family];
+    const decode = (frame: Uint8Array) => withoutRemoved(part?.decode(frame), removals, family, upTo);
+    return part === undefined ? [] : [[family, { ...part, decode }]];
+  });
+  return { ...codec, ...Object.fromEntries(parts) };
+}

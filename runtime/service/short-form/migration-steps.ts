@@ -1,0 +1,102 @@
+import { refusePromise } from "../../protocol/replicated/application-bytes.ts";
+import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import { checkKeys, describe } from "../../shell/check-options.ts";
+import { withoutRemoved, withRemovedFields } from "../../wire/json/converted-values.ts";
+import { existsIn, type FamilyCodec, type ServiceDefinition, type TableDefinition } from "../definition.ts";
+import type { Context } from "../service-code.ts";
+import { type Row, rowIn } from "../stored-table.ts";
+import type { ShortForm } from "./short-handlers.ts";
+
+type Step = (row: Row, context: Context) => unknown;
+
+interface Steps {
+  readonly up: Record<string, Step>;
+  down: Record<string, Step> | undefined;
+}
+
+/** The `migrations` of an ordinary service, by release: the author's own steps in their order, then those that need no code. */
+export function migrationsOf(
+  definition: ServiceDefinition,
+  shortForm: ShortForm,
+  given: Readonly<Record<string, unknown>>,
+): Readonly<Record<number, Steps>> {
+  const releases: Record<number, Steps> = {};
+  const stepsOf = (release: number) => (releases[release] ??= { up: {}, down: {} });
+  const tableNamed = (name: string) => definition.tables.find((one) => one.name === name) as TableDefinition;
+  const rows = new Rows(definition, shortForm);
+  for (const [migration, { up, down }] of ownMigrations(shortForm, given)) {
+    const { since } = migration;
+    const [table, steps] = [tableNamed(migration.table), stepsOf(since)];
+    if (up !== undefined && existsIn(since - 1, table)) steps.up[table.name] = rows.step(table, up, since);
+    if (down === undefined) steps.down = undefined;
+    else if (steps.down && existsIn(since, table)) steps.down[table.name] = rows.step(table, down, since - 1);
+  }
+  for (const { table: name, since } of shortForm.replacedRows) {
+    const table = tableNamed(name);
+    if (existsIn(since - 1, table) && existsIn(since, table))
+      stepsOf(since).up[name] ??= rows.step(table, () => {}, since);
+  }
+  // The release has said that these rows are deleted. Without a step, the dry run would take that for a forgotten copy.
+  for (const table of definition.tables) {
+    if (table.removed !== undefined && table.removed > (definition.versions[0] ?? 1))
+      stepsOf(table.removed).up[table.name] ??= (row, { tables }) => tables[table.name]?.delete(...keyOf(table, row));
+  }
+  return releases;
+}
+
+/** Throws `InvalidArgumentError` unless there is exactly one handler for each migration of the schema. */
+function ownMigrations({ migrations }: ShortForm, given: Readonly<Record<string, unknown>>) {
+  const order = Object.keys(given);
+  const unknown = order.find((name) => !migrations.some((one) => one.name === name && !one.isDropped));
+  if (unknown !== undefined)
+    throw new InvalidArgumentError(`migrations.${unknown} is not in the schema; generate again if you have added it`);
+  const sorted = migrations.toSorted((a, b) => order.indexOf(a.name) - order.indexOf(b.name));
+  return sorted.map((migration): readonly [typeof migration, { up?: Step; down?: Step }] => {
+    const { name, since, isDropped } = migration;
+    const refuse = () => {
+      throw new Error(`this code no longer has the migration ${name}: deploy release ${since} first`);
+    };
+    const handler = isDropped ? refuse : given[name];
+    if (handler === undefined) throw new InvalidArgumentError(`the handler migrations.${name} is missing`);
+    const steps = typeof handler === "function" ? { up: handler } : (handler as object);
+    checkKeys(steps, ["up", "down"], `migrations.${name}`);
+    for (const [way, step] of Object.entries(steps)) {
+      if (typeof step !== "function")
+        throw new InvalidArgumentError(`migrations.${name}.${way} is ${describe(step)}, it must be a function`);
+    }
+    return [migration, steps];
+  });
+}
+
+class Rows {
+  readonly #codec: FamilyCodec | undefined;
+  readonly #shortForm: ShortForm;
+
+  constructor({ codecs }: ServiceDefinition, shortForm: ShortForm) {
+    this.#codec = codecs.row;
+    this.#shortForm = shortForm;
+  }
+
+  /** A step that stores what `convert` returns as a row of `release`, without the values that this release has replaced. */
+  step(table: TableDefinition, convert: Step, release: number): Step {
+    const { removals, replacedRows } = this.#shortForm;
+    const hasReplaced = replacedRows.some((one) => one.table === table.name && one.since === release);
+    return (given, context) => {
+      const whole = { type: table.message, row: given };
+      const returned = convert(rowIn(removals ? withRemovedFields(whole, removals, "row") : whole), context);
+      refusePromise(returned, "a migration");
+      const stored = context.tables[table.name];
+      // The result of `delete` is a boolean.
+      const row = typeof returned === "object" ? returned : hasReplaced && stored?.get(...keyOf(table, given));
+      if (!row || this.#codec === undefined) return;
+      const message = { type: table.message, row };
+      const replaced = removals ? withoutRemoved(message, removals, "row", { fields: 0, values: release }) : message;
+      // The decoder adds the fields of later releases, which an older migration does not know.
+      stored?.put(rowIn(this.#codec.decode(this.#codec.encode(replaced, release)).message));
+    };
+  }
+}
+
+function keyOf({ key }: TableDefinition, row: Row): readonly unknown[] {
+  return key.map(({ name }) => row[name]);
+}

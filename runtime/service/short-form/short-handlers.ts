@@ -1,0 +1,142 @@
+/** The types of a service in the short form. Its generated `server.ts` uses them. */
+import type { Removals } from "../../wire/json/converted-values.ts";
+import type { FlowTypes, ServiceTypes, TableTypes } from "../definition.ts";
+import type {
+  AccessHandlers,
+  ChangeHandlers,
+  EventHandlers,
+  IfCaller,
+  JobHandler,
+  ServiceCommandContext,
+  ServiceContext,
+  ServiceQueryContext,
+  TimerSection,
+  WithCaller,
+  WithCallVersion,
+  WithJobs,
+} from "../handlers.ts";
+import type { Service } from "../service.ts";
+import type { Tables } from "../table-types.ts";
+
+/** The types of a service as it is today. The generated `server.ts` has them as `Types`. */
+export interface ShortTypes extends ServiceTypes {
+  readonly commands: Readonly<Record<string, ShortFlowTypes>>;
+  readonly queries: Readonly<Record<string, ShortFlowTypes>>;
+  /** The names of the commands, queries and jobs that only older releases have. */
+  readonly removedCalls: string;
+  readonly migrations: Readonly<Record<string, MigrationTypes>>;
+  readonly systemTables: true;
+  /** The codec of the generated client. */
+  readonly codec: object;
+}
+
+export interface ShortFlowTypes extends FlowTypes {
+  /** What the handler may return. */
+  readonly returned: unknown;
+}
+
+export interface MigrationTypes {
+  /** A row in the release before the migration, and in its own. It is `never` if that release lacks the table. */
+  readonly before: object;
+  readonly after: object;
+  /** The tables that the migration has, and today's handlers lack. */
+  readonly removedTables: Readonly<Record<string, TableTypes>>;
+}
+
+/** What handlers that change the state get. */
+export type ShortContext<Types extends ShortTypes> = ServiceContext<Types> & WithJobs<Types>;
+
+/**
+ * The behaviour of a service. Handlers keep all state in tables, and are synchronous and deterministic: no clock, no randomness,
+ * no I/O. One that throws or refuses changes nothing. The handler of a removed call may stay, for old clients.
+ */
+export type ShortHandlers<Types extends ShortTypes> = Group<
+  "commands",
+  {
+    readonly [Name in keyof Types["commands"]]: (
+      args: Types["commands"][Name]["ask"],
+      context: ServiceCommandContext<Types> & WithJobs<Types> & WithCaller<Types> & WithCallVersion,
+    ) => Types["commands"][Name]["returned"];
+  },
+  Types["removedCalls"]
+> &
+  Group<
+    "queries",
+    {
+      readonly [Name in keyof Types["queries"]]: (
+        args: Types["queries"][Name]["ask"],
+        context: ServiceQueryContext<Types> & WithCaller<Types> & WithCallVersion,
+      ) => Types["queries"][Name]["returned"];
+    },
+    Types["removedCalls"]
+  > &
+  Group<
+    "jobs",
+    {
+      readonly [Name in keyof Types["work"]]: JobHandler<Types, Types["work"][Name], WithCallVersion, WithJobs<Types>>;
+    },
+    Types["removedCalls"]
+  > &
+  Group<"migrations", { readonly [Name in keyof Types["migrations"]]: Migration<Types, Types["migrations"][Name]> }> &
+  TimerSection<Types, WithJobs<Types>> &
+  EventHandlers<Types, WithJobs<Types>> & { readonly changed?: ChangeHandlers<Types, WithJobs<Types>> } & IfCaller<
+    Types,
+    Omit<AccessHandlers<Types>, "allow"> & Group<"allow", AccessHandlers<Types>["allow"], Types["removedCalls"]>
+  >;
+
+/** A section of the handlers. It may be left out if all its members are `Optional`. */
+export type Group<Name extends string, Members, Optional extends string = never> = [keyof Members] extends [never]
+  ? { readonly [Key in Name]?: Record<string, never> }
+  : [Extract<keyof Members, Optional>] extends [never]
+    ? { readonly [Key in Name]: Members }
+    : [Exclude<keyof Members, Optional>] extends [never]
+      ? { readonly [Key in Name]?: Partial<Members> }
+      : { readonly [Key in Name]: Omit<Members, Optional> & Partial<Pick<Members, Extract<keyof Members, Optional>>> };
+
+/** A function alone is `up`. A rollback needs `down`, which undoes it. */
+export type Migration<Types extends ShortTypes, Rows extends MigrationTypes> =
+  | MigrationStep<Types, Rows, Rows["before"], Rows["after"]>
+  | {
+      readonly up?: MigrationStep<Types, Rows, Rows["before"], Rows["after"]>;
+      readonly down?: MigrationStep<Types, Rows, Rows["after"], Rows["before"]>;
+    };
+
+/** Gets each row of its table. It returns the new row, or nothing if it only writes other tables or deletes the row. */
+export type MigrationStep<Types extends ShortTypes, Rows extends MigrationTypes, From, To> = (
+  row: From,
+  context: ShortContext<Types> & {
+    readonly tables: Tables<Omit<ShortTypes, "tables"> & { tables: Rows["removedTables"] }>;
+  },
+  // biome-ignore lint/suspicious/noConfusingVoidType: `undefined` would not accept a function without `return`.
+) => To | void;
+
+export interface ShortServiceOptions {
+  /**
+   * `"at-start"` (default): a server activates its release when it starts. `"manual"`: it also runs the release before, and
+   * `hawser upgrade` switches between the two. Use that for an upgrade without a stop, and for a rollback.
+   */
+  readonly upgrade?: "at-start" | "manual" | undefined;
+}
+
+export interface ShortService<Types extends ShortTypes> extends Service<Types> {
+  /** The codec that `testService` gives its sessions. */
+  readonly clientCodec: Types["codec"];
+}
+
+/** What the generator knows of a service's history, besides its definition. */
+export interface ShortForm {
+  readonly codec: object;
+  /** The name of the answer, for each command and query that has only one. */
+  readonly soleAnswers: Readonly<Record<string, string>>;
+  /** The release that has removed each call. */
+  readonly removedCalls: Readonly<Record<string, number>>;
+  readonly migrations: readonly {
+    readonly name: string;
+    readonly table: string;
+    readonly since: number;
+    readonly isDropped?: boolean;
+  }[];
+  /** The tables whose rows can have a value that a release replaces. */
+  readonly replacedRows: readonly { readonly table: string; readonly since: number }[];
+  readonly removals?: Removals;
+}
