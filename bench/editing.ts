@@ -45,13 +45,13 @@ try {
   const handler = await measure("a handler", SAVES, (turn) => {
     edit(
       "src/warehouse.ts",
-      /type: "Stock", count: (\d+ \+ )?\(?(shelves.get\(item\)\?.count \?\? 0)\)?/,
-      `type: "Stock", count: ${turn} + ($2)`,
+      /=> \(\{ count: (\d+ \+ )?\(?(shelves.get\(item\)\?.count \?\? 0)\)?/,
+      `=> ({ count: ${turn} + ($2)`,
     );
     return (answer) => answer["count"] === turn;
   });
   const schema = await measure(`a field in ${ROWS.toLocaleString("en")} rows and in a query`, SAVES, (turn) => {
-    edit("schema.yaml", /(Shelf: .* struct: \{|Read: .* fields: \{)/g, `$1 new${turn}: Count?,`);
+    edit("schema.yaml", /(shelves: \{ fields: \{|Read: \{ args: \{)/g, `$1 new${turn}: Count?,`);
     query = { item: "0", [`new${turn}`]: 1 };
     return (answer) => answer["type"] === "Stock";
   });

@@ -93,9 +93,10 @@ import type { Client, Handlers } from "hawser";
 import type { CommandContext, Server, StateMachine } from "hawser/server";
 import { clientCodec, serverCodec } from "./generated/codec.ts";
 import { api } from "./generated/http.ts";
+import type { Service } from "./generated/server.ts";
 import { definition, type Types } from "./generated/service.ts";
 declare const client: Client<ReturnType<typeof clientCodec>>, members: Record<string, string>, server: Server;
-declare const handlers: Handlers<Types>, stateMachine: StateMachine, Seats: new () => StateMachine, context: CommandContext;
+declare const warehouse: () => Service, handlers: Handlers<Types>, stateMachine: StateMachine, Seats: new () => StateMachine, context: CommandContext;
 `;
 
 describe("links lead to files and their headings", () => {

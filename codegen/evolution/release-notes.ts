@@ -71,7 +71,7 @@ class Notes {
     this.#notes.push({ title, effects: effects.filter((one) => typeof one === "string") });
   }
 
-  #added(owner: string, name: string, { kind, definition }: Member, { tables, sent, read }: Use): void {
+  #added(owner: string, name: string, { kind, definition }: Member, { tables, sent, read, claims }: Use): void {
     const readers = read.size > 0 && `old clients of ${listText(read)}`;
     if (kind === "field") {
       const value = definition.default === undefined ? "nothing" : valueText(definition.default);
@@ -94,6 +94,9 @@ class Notes {
             ? `The ${readers} see ${olderAs} in its place.`
             : `Calls of ${readers} FAIL if their answer has it.`),
         kind === "value" && tables.size > 0 && "Indexes sort it after all older values.",
+        kind === "value" &&
+          claims.size > 0 &&
+          "A token that has an older value too gets that one, and this is DROPPED.",
       );
     } else if (kind !== "type" && kind !== "answer") {
       this.#add(`+ ${kind} ${name}`, kind === "job" && "Its jobs wait for a worker of this release.");

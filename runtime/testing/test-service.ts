@@ -74,7 +74,7 @@ export interface TestOperator<Types extends ServiceTypes> {
  *
  * @example
  * ```ts
- * const machine = await testService(() => service(handlers));
+ * const machine = await testService(warehouse);
  * const admin = await machine.session();
  * await admin.submit({ type: "Add", item: "apples", count: 5 });
  * await machine.advance(60_000);
@@ -104,7 +104,7 @@ export async function testService<Types extends ServiceTypes, const Codec extend
  *
  * @example
  * ```ts
- * const machine = await replayService(() => service(definition, handlers), { backup: "shop.backup" });
+ * const machine = await replayService(warehouse, { backup: "shop.backup" });
  * console.log(machine.tables.shelves.size);
  * ```
  */

@@ -27,6 +27,7 @@ describe("bad schemas", () => {
         .map(({ rule }) => rule),
     );
     // D011, D012 and E007 are warnings about valid schemas: see *-warnings.test.ts and old-clients.test.ts.
+    // H001 to H004 are about the short form: see test/short-form.
     // I002 to I004 need several files: see imports.test.ts.
     // V010, G001 and G002 come from running the codec: see proof.test.ts.
     expect(Object.keys(rules).filter((rule) => !broken.has(rule as keyof typeof rules))).toEqual([
@@ -37,6 +38,10 @@ describe("bad schemas", () => {
       "E007",
       "D011",
       "D012",
+      "H001",
+      "H002",
+      "H003",
+      "H004",
       "G001",
       "G002",
     ]);

@@ -87,10 +87,9 @@ describe("the manual of the schema language", () => {
     expect(frame).toEqual(parseHex(hex));
   });
 
-  test("shows the versions of a changed service as they are valid", () => {
-    const [, versions = ""] = /```yaml\n(versions:[\s\S]*?)```/.exec(read("services/new-versions.md")) ?? [];
-    const rest = "frame: { version: u8 }\nmessages: { client: { Ping: { doc: Any. } } }";
-    expect(Object.keys(documentOf(`protocol: shop\ndoc: A shop.\n${versions}${rest}`).versions)).toEqual(["1", "2"]);
+  test("shows a valid service in the short form", () => {
+    const [, schema = ""] = /```yaml\n([\s\S]*?)```/.exec(read("reference/short-form.md")) ?? [];
+    expect(Object.keys(documentOf(schema).flows ?? {})).toHaveLength(4);
   });
 
   test("shows how M-Bus has the same length twice", async () => {

@@ -122,12 +122,17 @@ describe("writeOutput", () => {
     const loaded = loadSchema(text, "kv.yaml");
     if (!loaded.ok) throw new Error("the schema of the example is wrong");
     const options = {
-      emit: outputNames,
+      emit: outputNames.filter((name) => name !== "react"),
       wireImport: "hawser/wire",
       importExtension: ".js",
       sourceName: "kv.yaml",
     } as const;
-    const given = generate(loaded.document, options);
+    const short = loadSchema("service: kv\ncommands: { Ping: {} }\n", "kv.yaml");
+    if (!short.ok) throw new Error("the short form is wrong");
+    const given = [
+      ...generate(loaded.document, options),
+      ...generate(short.document, { ...options, emit: ["typescript", "react"] }),
+    ];
     expect(given.length).toBeGreaterThan(outputNames.length);
     expect(given.filter(({ name }) => !isGeneratedName(name))).toEqual([]);
     expect(given.filter((file) => sourceOfGenerated(file.text) !== "kv.yaml")).toEqual([]);

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
+import { join } from "node:path";
 import { connect } from "hawser/client";
 import { expect, onTestFinished, test } from "vitest";
 import { buildService } from "../support/build-service.ts";
@@ -8,7 +9,8 @@ import { freePort } from "../support/child-server.ts";
 import { DevProject } from "../support/dev-project.ts";
 import { runHawser } from "../support/run-hawser.ts";
 
-/** Runs `hawser dev` in the project of `hawser init`, and edits its files. */
+/** Runs `hawser dev` in a project in the long form, and edits its files. short-form.test.ts has that of `hawser init`. */
+const LONG_FORM = join(import.meta.dirname, "long-form");
 const HANDLERS = "src/warehouse.ts";
 const READ = "count: shelves.get(item)?.count ?? 0 }),";
 const SHELF = "struct: { item: Item, count: Count } }";
@@ -27,7 +29,7 @@ async function listed(project: DevProject, command: string, ...args: string[]): 
 }
 
 test("a client and its watch go on while handlers and rows change, and errors leave the server running", async () => {
-  const project = await DevProject.create();
+  const project = await DevProject.create(LONG_FORM);
   const python = '"generate:python": "hawser generate schema.yaml --out python/generated --emit python",';
   project.edit("package.json", '"scripts": {', `"scripts": { ${python}`);
   project.save("seed/shelves.jsonl", '\uFEFF{"item":"plums","count":7}\r\n{"item":"pears","count":2}');
@@ -111,7 +113,7 @@ test("a client and its watch go on while handlers and rows change, and errors le
 });
 
 test("data that does not fit is named and kept, until the user accepts its loss", async () => {
-  const project = await DevProject.create();
+  const project = await DevProject.create(LONG_FORM);
   const first = project.dev();
   await first.prints(READY);
   await add(project, "apples", 500);
@@ -147,7 +149,7 @@ test("data that does not fit is named and kept, until the user accepts its loss"
 });
 
 test("answered commands survive a crash, an endless loop and a kill of the command, and no process stays", async () => {
-  const project = await DevProject.create();
+  const project = await DevProject.create(LONG_FORM);
   const faults = 'if (item === "endless") for (;;);';
   project.edit(HANDLERS, ADD, `${ADD} ${faults}`);
   project.edit("src/server.ts", "await runService", 'console.log("pid", process.pid);\nawait runService');
@@ -187,7 +189,7 @@ test("answered commands survive a crash, an endless loop and a kill of the comma
 });
 
 test("the server comes back after handlers that end it, and the command says what is left to do", async () => {
-  const project = await DevProject.create();
+  const project = await DevProject.create(LONG_FORM);
   const TIMER = "const reservation = reservations.get(id);";
   project.edit(HANDLERS, ADD, `${ADD} if (item === "exit") process.exit(3);`);
   project.edit(HANDLERS, TIMER, `${TIMER} if (id) Promise.reject(new Error("late"));`);
@@ -234,7 +236,7 @@ test("the server comes back after handlers that end it, and the command says wha
 });
 
 test("the command uses no data but its own, and waits for a port that is taken", async () => {
-  const project = await DevProject.create();
+  const project = await DevProject.create(LONG_FORM);
   mkdirSync(project.path(".hawser"));
   writeFileSync(project.path(".hawser/mine"), "");
   const refused = project.dev(["--reset"]);

@@ -2,8 +2,11 @@ import { type HttpApi, type HttpApiOptions, httpApi } from "hawser/http";
 import { limits, type Server, type ServerOptions, type ServerReport, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { onTestFinished } from "vitest";
+import { type Answer, post } from "../support/post.ts";
 import { bank } from "./bank.ts";
 import { api } from "./generated/http.ts";
+
+export { type Answer, post };
 
 export interface Stage {
   readonly server: Server;
@@ -39,24 +42,6 @@ export function withLimits(changed: Partial<Record<keyof typeof limits, number>>
   const before = { ...limits };
   Object.assign(limits, changed);
   onTestFinished(() => void Object.assign(limits, before));
-}
-
-export interface Answer {
-  readonly status: number;
-  readonly headers: Headers;
-  /** The parsed JSON; `undefined` for an empty body. */
-  readonly body: Record<string, unknown> | undefined;
-}
-
-/** Posts a value as JSON, or a text as it is. */
-export async function post(url: string, body?: unknown, headers: Record<string, string> = {}): Promise<Answer> {
-  const response = await fetch(url, {
-    method: "POST",
-    headers: { ...(body !== undefined && { "content-type": "application/json" }), ...headers },
-    body: typeof body === "string" ? body : (JSON.stringify(body) ?? null),
-  });
-  const text = await response.text();
-  return { status: response.status, headers: response.headers, body: text === "" ? undefined : JSON.parse(text) };
 }
 
 /** Posts a batch, and returns the outcomes of its items. */

@@ -159,10 +159,10 @@ test("the end of its session stops a handler, and the renewed session gets the n
 });
 
 test.each([
-  [{ work: {} }, "it must have a function for each kind of work"],
-  [{ work: () => {} }, "it must have a function for each kind of work"],
-  [{ work: { job: 1 } }, "it must have a function for each kind of work"],
-  [{ workConcurrency: 2 }, "work is undefined"],
+  [{ work: {} }, "it must have a function for each job type"],
+  [{ work: () => {} }, "it must have a function for each job type"],
+  [{ work: { job: 1 } }, "it must have a function for each job type"],
+  [{ workConcurrency: 2 }, "jobs is undefined"],
   [{ work: { job() {} }, workConcurrency: 0 }, "workConcurrency is 0"],
   [{ work: { job() {} }, workConcurrency: 10_000 }, "the limit is 9999"],
   [{ work: { job() {} }, protocolVersionMax: 2 }, "the option work needs 3"],

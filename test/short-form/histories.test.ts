@@ -1,8 +1,8 @@
 /** One store goes through the releases of a random service, while the clients of every release read and write it. */
 import { expect, onTestFinished, test } from "vitest";
-import { post } from "../http/stage.ts";
-import { Deployment } from "../http/versions/deployment.ts";
+import { Deployment } from "../support/deployment.ts";
 import { tries } from "../support/effort.ts";
+import { post } from "../support/post.ts";
 import { anySeed } from "../support/seed.ts";
 import { seededRandom } from "../support/seeded-random.ts";
 import { Project, type Untyped } from "./project.ts";

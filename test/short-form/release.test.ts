@@ -58,6 +58,16 @@ test("says what changes, and releases a loss only when it is accepted", async ()
   expect(await project.release("--bump")).toContain("Release 3 of tracker");
 });
 
+test("says that a new role yields to the older roles of a token, wherever it stands", async () => {
+  const project = await Project.released(
+    tracker.replace("\ntypes:", "caller: { role: Role }\ntypes:\n  Role: { enum: [Admin] }"),
+  );
+  expect(await project.edit("[Admin]", "[Banned, Admin]").run("release")).toMatchObject({
+    exitCode: 1,
+    printed: expect.stringContaining("A token that has an older value too gets that one"),
+  });
+});
+
 test("another order, and the end of was and fallback, change nothing", async () => {
   const project = await Project.released(tracker);
   await project

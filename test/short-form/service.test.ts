@@ -5,8 +5,8 @@ import { startService } from "hawser";
 import { service } from "hawser/service";
 import { testService } from "hawser/testing";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { post } from "../http/stage.ts";
-import { Deployment } from "../http/versions/deployment.ts";
+import { Deployment } from "../support/deployment.ts";
+import { post } from "../support/post.ts";
 import { type Build, Project, type Untyped } from "./project.ts";
 import { handlers, issue, tracker } from "./tracker.ts";
 

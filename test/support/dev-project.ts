@@ -14,9 +14,13 @@ export class DevProject {
   readonly settings: Record<"ADDRESS" | "HTTP_ADDRESS" | "ADMIN_ADDRESS", string>;
   readonly #runs: DevRun[] = [];
 
-  /** The project and its processes end with the test. */
-  static async create(): Promise<DevProject> {
-    return new DevProject([await freePort(), await freePort(), await freePort()]);
+  /** The project and its processes end with the test. The files in `overlay` replace those of the template. */
+  static async create(overlay?: string): Promise<DevProject> {
+    const project = new DevProject([await freePort(), await freePort(), await freePort()]);
+    if (overlay === undefined) return project;
+    rmSync(project.path("src"), { recursive: true });
+    cpSync(overlay, project.folder, { recursive: true });
+    return project;
   }
 
   private constructor([tcp, http, admin]: readonly number[]) {

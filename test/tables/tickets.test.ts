@@ -87,7 +87,7 @@ test("a seat is sold at the second attempt, and free again after the last failur
 
 test("wrong handlers do not compile", () => {
   // @ts-expect-error The handlers are missing.
-  expect(() => service(definition, {})).toThrow("the handler commands.Hold is missing");
+  expect(() => service(definition, {})).toThrow("the handler commands.Buy is missing");
   const commands: Partial<Handlers<Types>["commands"]> = {
     // @ts-expect-error Released answers another command.
     Hold: () => ({ type: "Released" }),

@@ -5,8 +5,8 @@ import { testService } from "hawser/testing";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { type Migrator, migratorOf } from "../../../runtime/protocol/replicated/migrator.ts";
 import { type AnyTypes, type BuiltService, buildService } from "../../support/build-service.ts";
+import { Deployment } from "../../support/deployment.ts";
 import { outcomes, post, watch } from "../stage.ts";
-import { Deployment } from "./deployment.ts";
 
 type Types = AnyTypes<"items", never, "expire">;
 

@@ -9,11 +9,11 @@ import {
   type BuiltService,
   buildService,
 } from "../../support/build-service.ts";
+import { Deployment } from "../../support/deployment.ts";
 import { tries } from "../../support/effort.ts";
 import { anySeed } from "../../support/seed.ts";
 import { seededRandom } from "../../support/seeded-random.ts";
 import { post } from "../stage.ts";
-import { Deployment } from "./deployment.ts";
 import { type Field, History, has, holds, type Item, VERSIONS } from "./random-history.ts";
 
 const seeds = Array.from({ length: tries(2) }, (_, at) => anySeed() * 1_000 + at);

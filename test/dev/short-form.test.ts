@@ -1,0 +1,62 @@
+/** Runs `hawser dev` in the project of `hawser init`, which is in the short form. */
+import { expect, test } from "vitest";
+import { DevProject } from "../support/dev-project.ts";
+import { runHawser } from "../support/run-hawser.ts";
+
+const READY = "Ready in";
+const SHELF = "shelves: { fields: { item: Item, count: Count";
+const HANDLERS = "src/warehouse.ts";
+
+async function started() {
+  const project = await DevProject.create();
+  const row = { item: "plums", count: 7 };
+  project.edit("schema.yaml", "types:", "types:\n  Grade: { enum: [Good, Fair, Poor] }");
+  project.edit("schema.yaml", SHELF, `${SHELF}, place: string?, grade: Grade?`);
+  project.save("seed/shelves.jsonl", JSON.stringify({ ...row, place: "A1", grade: "Fair" }));
+  const dev = project.dev(["--seed", "seed"]);
+  await dev.prints(READY);
+  const token = ["--token-file", project.path(".hawser/operator-token")];
+  const rows = async (table = "shelves") =>
+    JSON.parse((await runHawser(["rows", project.settings.ADMIN_ADDRESS, table, ...token])).stdout);
+  return { project, dev, row, rows };
+}
+
+test("before the first release the rows follow was, replaces and fallback, and no rename is guessed", async () => {
+  const { project, dev, row, rows } = await started();
+  project.edit("schema.yaml", "place: string?", "aisle: string?");
+  expect(await dev.prints("The last good server runs again.")).toContain("give aisle was: place");
+  expect(await rows()).toEqual({ ...row, place: "A1", grade: "Fair" });
+  project.edit("schema.yaml", "aisle: string?", "aisle: { type: string?, was: place }");
+  await dev.prints(READY);
+  project.edit("schema.yaml", "Good, Fair", "Good: { replaces: Fair }");
+  expect(await dev.prints(READY)).toContain("get Good in place of Fair");
+  expect(await rows()).toEqual({ ...row, aisle: "A1", grade: "Good" });
+
+  project.edit(HANDLERS, "Service {", "Service {\n  const min = 0;");
+  project.save(HANDLERS, project.read(HANDLERS).replaceAll("shelves.put({", "shelves.put({ min,"));
+  project.edit("schema.yaml", SHELF, `${SHELF}, min: { type: int, fallback: 3 }`);
+  await expect.poll(() => rows().catch(String)).toEqual({ ...row, aisle: "A1", grade: "Good", min: 3 });
+
+  project.save(HANDLERS, project.read(HANDLERS).replaceAll("shelves", "racks"));
+  project.edit("schema.yaml", "shelves: {", "racks: { was: shelves,");
+  await expect.poll(() => rows("racks").catch(String)).toMatchObject(row);
+});
+
+test("a save after a release upgrades the store, and can be changed or taken back until the next release", async () => {
+  const { project, dev, row, rows } = await started();
+  expect((await runHawser(["release", project.path("schema.yaml")])).exitCode).toBe(0);
+  await dev.prints(READY);
+  const released = project.read("schema.yaml");
+  project.edit("schema.yaml", "place: string?", "aisle: string?");
+  expect(await dev.prints("The last good server keeps running.")).toContain("H002");
+  project.edit("schema.yaml", "aisle: string?", "aisle: { type: string?, was: place }");
+  expect(await dev.prints(READY)).toContain("the store is upgraded to release 2");
+  expect(await rows()).toEqual({ ...row, aisle: "A1", grade: "Fair" });
+  project.edit("schema.yaml", "aisle:", "note: int?, lane:");
+  await dev.prints(READY);
+  expect(await rows()).toEqual({ ...row, lane: "A1", grade: "Fair" });
+  project.save("schema.yaml", released);
+  await dev.prints(READY);
+  expect(await rows()).toEqual({ ...row, place: "A1", grade: "Fair" });
+  expect(await project.call("commands/v1/Add", { item: "plums", count: 1 })).toEqual({ type: "Done", count: 8 });
+});

@@ -1,0 +1,18 @@
+import assert from "node:assert/strict";
+import type * as wording from "../../../codegen/schema/short/wording.ts";
+import type { Parser } from "../parser-targets.ts";
+
+const types: Parser<typeof wording> = {
+  name: "short-form.types",
+  module: "codegen/schema/short/wording.ts",
+  seeds: ["list<map<string>>?", "map<u8, string<u8>, list<time>>", "bytes[4]"],
+  dictionary: ["list<", "map<", "string", "int", "v32, ", ">", "?", "constructor"],
+  run({ longType, shortType }, input) {
+    const type = Buffer.from(input).toString();
+    const names = (text: string) => text.match(/\b[A-Z]\w*/g);
+    assert.deepEqual(names(shortType(longType(type))), names(type));
+  },
+  isRefusal: () => false,
+};
+
+export const parsers: readonly Parser[] = [types];
