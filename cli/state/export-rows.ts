@@ -20,8 +20,9 @@ export interface ExportOptions {
 export function exportRows(request: ListRequest, options: ExportOptions, output: CommandOutput): Promise<void> {
   const { table, csv, hasVersion } = options;
   return reading(request, output, async (source) => {
-    const columns = csv && (await (await import("./csv/columns.ts")).columnsOf(await source.schema(), table));
     const before = await versionOf(source, options);
+    const known = before === MIXED_VERSION ? undefined : before;
+    const columns = csv && (await (await import("./csv/columns.ts")).columnsOf(await source.schema(), table, known));
     if (before === undefined && hasVersion) throw new CommandError("the server does not say its version");
     const batches = await source.lines("rows", request.parameters);
     // The service has taken the rows between these two questions.

@@ -4,8 +4,10 @@ import { familyNamed, keyFieldsOf, storedTimerName, timerKeyOf } from "../../cod
 import { isVersioned } from "../../codegen/plan/frame-parts.ts";
 import type { Catalog } from "../../runtime/engine/inspection/index.ts";
 import type { FamilyCodec, Message, ServiceDefinition, TableDefinition } from "../../runtime/service/definition.ts";
-import type { Layout } from "../../runtime/service/layouts.ts";
+import { isShortForm, type Layout } from "../../runtime/service/layouts.ts";
 import * as wire from "../../runtime/wire/index.ts";
+import { converted } from "../../runtime/wire/json/converted-values.ts";
+import type { JsonRecordShape, JsonShapes } from "../../runtime/wire/json/shapes.ts";
 import { CommandError } from "../command.ts";
 import { ownFunctions } from "../own-functions.ts";
 import { storedModel } from "./stored-schema.ts";
@@ -23,7 +25,10 @@ export async function storedDefinition(catalog: Catalog, functions: string | und
     if (type === undefined) return [];
     const read = generated[`decode${type}`] as (frame: Uint8Array) => unknown;
     const decode = isVersioned(model) ? read : (frame: Uint8Array) => ({ version: 1, message: read(frame) as Message });
-    return [[family, { encode: generated[`encode${type}`], decode } as FamilyCodec]];
+    const codec = { encode: generated[`encode${type}`], decode } as FamilyCodec;
+    return [
+      [family, isShortForm(catalog.schema) ? withoutRemovedFields(codec, JSON.parse(catalog.json), type) : codec],
+    ];
   });
   const layouts = catalog.layouts.map(({ kind, values, ...layout }): Layout => {
     return { ...layout, kind: kind as Layout["kind"], values: values.map(({ path, form }) => [path, form]) };
@@ -41,6 +46,23 @@ export async function storedDefinition(catalog: Catalog, functions: string | und
     })),
     systemTablesSince: model.systemTablesSince ?? 1,
     catalog: { schema: catalog.schema, json: catalog.json, layouts },
+  };
+}
+
+/** Reads as the running service does, so that an export is the same from both. */
+function withoutRemovedFields({ encode, decode }: FamilyCodec, shapes: JsonShapes, type: string): FamilyCodec {
+  return {
+    encode,
+    decode(frame) {
+      const { version, message } = decode(frame);
+      const record = (all: object, name: string) => {
+        const copy: Record<string, unknown> = { ...all };
+        for (const field of (shapes[name] as JsonRecordShape).fields)
+          if ((field.versions?.removed ?? Infinity) <= version) delete copy[field.name];
+        return copy;
+      };
+      return { version, message: converted(message, shapes, type, { record }) };
+    },
   };
 }
 

@@ -7,6 +7,16 @@ export interface ServiceCatalog {
   readonly layouts: readonly Layout[];
   /** The layouts of the commands, which the log stores. Code that 0.2.0 has generated lacks them. */
   readonly commands?: readonly Omit<Layout, "kind">[] | undefined;
+  /** Only in the short form, which records each rename. The store does not keep it. */
+  readonly renames?: Renames;
+}
+
+/** The former names of fields, enum values and cases, each with today's. */
+export type Renames = readonly (readonly [former: string, name: string])[];
+
+/** Whether the `schema` of a catalog comes from the short form. */
+export function isShortForm(schema: string): boolean {
+  return schema.includes(',"shortForm":{"format":');
 }
 
 /** How a row, a job, a result of work or the key of a timer is stored. */
@@ -31,9 +41,14 @@ export interface Layout {
 
 /**
  * Says why code with the layout `own` would misread what was written with `stored`, or returns `undefined` if it reads all of it
- * correctly. A name may change, but it may not move to another value or tag. Enums and unions may get new cases.
+ * correctly. A name may change, but it may not move to another value or tag. With `renames` it may change only as they say. Enums and
+ * unions may get new cases.
  */
-export function misreading(stored: Pick<Layout, "values">, own: Pick<Layout, "values">): string | undefined {
+export function misreading(
+  stored: Pick<Layout, "values">,
+  own: Pick<Layout, "values">,
+  renames?: Renames,
+): string | undefined {
   const pending: (readonly [Value, Value])[] = [[treeOf(stored), treeOf(own)]];
   const compared = new Map<readonly Value[], Set<readonly Value[]>>();
   for (const [was, is] of pending) {
@@ -44,7 +59,10 @@ export function misreading(stored: Pick<Layout, "values">, own: Pick<Layout, "va
     const [wasInside, isInside] = [contentsOf(was), contentsOf(is)];
     const pairs = wasInside.some(isCase) ? pairCases(wasInside, isInside) : pairFields(wasInside, isInside);
     if (typeof pairs === "string") return pairs;
-    for (const pair of pairs) pending.push(pair);
+    for (const [old, now] of pairs) {
+      if (renames && !isNamesake(old, now, renames)) return `${old.path} is stored where this code reads ${now.path}`;
+      pending.push([old, now]);
+    }
   }
   return undefined;
 }
@@ -97,6 +115,13 @@ function treeOf({ values }: Pick<Layout, "values">): Value {
 /** Shared contents get the paths of this use. */
 function contentsOf({ path, contents }: Value): readonly Value[] {
   return contents.map((value) => ({ ...value, path: path + value.name }));
+}
+
+function isNamesake(stored: Value, own: Value, renames: Renames): boolean {
+  const words = own.name.split(/\W+/);
+  const isSame = (was: string, at: number) =>
+    was === words[at] || renames.some(([former, name]) => former === was && name === words[at]);
+  return stored.name.split(/\W+/).every(isSame);
 }
 
 function isCase({ form }: Value): boolean {

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import {
   type JobSummary,
   MIXED_VERSION,
@@ -7,6 +8,7 @@ import {
 } from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { isBytes, type JsonCodec, jsonCodec, WireError } from "../wire/index.ts";
+import { converted } from "../wire/json/converted-values.ts";
 import { parseJson, RoundedNumber, shortened } from "../wire/json/parse-json.ts";
 import { hexBytes, hexText } from "../wire/json/scalar-texts.ts";
 import type { JsonShapes } from "../wire/json/shapes.ts";
@@ -61,7 +63,8 @@ class CatalogJson implements StateJson {
     try {
       const json = parseJson(text);
       const version = takeVersion(json);
-      return { row: Reflect.get(this.#rows.fromJsonValue({ type, row: json }), "row"), version };
+      const message = withoutRemovedDefaults(this.#rows.fromJsonValue({ type, row: json }), this.#definition);
+      return { row: Reflect.get(message, "row"), version };
     } catch (cause) {
       if (!(cause instanceof WireError)) throw cause;
       const path = cause.path.replace(new RegExp(`^(json|${type}(\\.row)?)`), table);
@@ -107,6 +110,18 @@ class CatalogJson implements StateJson {
     if (own === undefined) throw unknownName(`${table} has no index`, index, Object.keys(indexes));
     return indexKey(own, key);
   }
+}
+
+/** JSON fills in the default of a removed field. The short form's rows lack it, and an import would take that for a loss. */
+function withoutRemovedDefaults(message: Message, { removals }: ServiceDefinition): Message {
+  if (removals === undefined) return message;
+  const record = (all: object, type: string) => {
+    const copy: Record<string, unknown> = { ...all };
+    for (const [name, { value }] of Object.entries(removals.fields[type] ?? {}))
+      if (isDeepStrictEqual(copy[name], value)) delete copy[name];
+    return copy;
+  };
+  return converted(message, removals.shapes, "row", { record });
 }
 
 function takeVersion(json: unknown): number | typeof MIXED_VERSION | undefined {

@@ -169,7 +169,9 @@ class ChunkReader {
     if (this.#checked?.table !== table || this.#checked.version !== version) {
       const { name } = table.definition;
       const problem = this.#database.storedCatalog?.problemOf("row", name, version);
-      const advice = "undo that change of the schema, and make it in a new version, with since and removed";
+      const advice = this.#database.definition.shortForm
+        ? "the store has run another schema under the same release. Take its history with hawser recover, and release this change after it"
+        : "undo that change of the schema, and make it in a new version, with since and removed";
       if (problem !== undefined)
         throw new UnreadableTablesError(`this code would misread the rows of ${name} (${problem}): ${advice}`);
       this.#checked = { table, version };

@@ -286,6 +286,8 @@ const handlers: Handlers = {
   jobs: { Mail: { done: ({ id }, _, { jobs }) => jobs.cancel(id) } },
   migrations: { measure: ({ note, status, ...rest }) => ({ ...rest, status: status === "Doing" ? "Closed" : status, size: note?.length ?? 0 }) },
 };
+// The release replaces Doing after the migration.
+service({ ...handlers, migrations: { measure: (row) => ({ ...row, size: 0 }) } });
 // @ts-expect-error
 service({ ...handlers, migrations: { measure: (row) => ({ ...row, status: "Open" }) } });
 // @ts-expect-error

@@ -1,13 +1,17 @@
 import { measureOf } from "../../../codegen/interpret/number-meaning.ts";
 import { jsonShapes } from "../../../codegen/json/json-shapes.ts";
 import { baseOf } from "../../../codegen/model/measure.ts";
+import { isShortForm } from "../../../runtime/service/layouts.ts";
 import type { JsonField, JsonRecordShape, JsonShape, JsonShapes } from "../../../runtime/wire/json/shapes.ts";
 import { CommandError } from "../../command.ts";
 import { storedModel } from "../stored-schema.ts";
 import type { Column } from "./cells.ts";
 
-/** One column for each field of a table's rows. `schema` is as a store keeps it. Throws a CommandError. */
-export async function columnsOf(schema: string | undefined, table: string): Promise<readonly Column[]> {
+/**
+ * One column for each field of a table's rows. `schema` is as a store keeps it. In the short form, the rows of a `version` lack the
+ * fields that were removed up to it. Throws a CommandError.
+ */
+export async function columnsOf(schema: string | undefined, table: string, version = 0): Promise<readonly Column[]> {
   if (schema === undefined)
     throw new CommandError("the server runs an earlier hawser, which does not tell the types that CSV needs");
   const model = await storedModel({ schema });
@@ -43,7 +47,10 @@ export async function columnsOf(schema: string | undefined, table: string): Prom
       scaling: outer.scaling,
     };
   };
-  return (resolved({ kind: "named", name: row }) as JsonRecordShape).fields.map(columnOf);
+  const { fields } = resolved({ kind: "named", name: row }) as JsonRecordShape;
+  return fields
+    .filter(({ versions }) => !isShortForm(schema) || (versions?.removed ?? Infinity) > version)
+    .map(columnOf);
 }
 
 const FRACTION_DIGITS: Readonly<Record<string, number>> = { s: 0, ms: 3, us: 6, ns: 9 };

@@ -22,7 +22,8 @@ export function shortService<Types extends ShortTypes>(
 ): ShortService<Types> {
   checkKeys(handlers as object, Object.keys(Object(handlers)), "the handlers");
   const { work, jobs = work, migrations = {}, ...given } = plainHandlers(handlers as object) as Sections;
-  const definition = { ...generated, codecs: codecsOf(generated, shortForm), needsOwnService: false };
+  const { removals } = shortForm;
+  const definition = { ...generated, codecs: codecsOf(generated, shortForm), removals, needsOwnService: false };
   const oldestVersion = oldestVersionOf(definition, shortForm, options);
   const sections = withRemoved({ ...given, jobs }, definition, shortForm, oldestVersion);
   const all = {

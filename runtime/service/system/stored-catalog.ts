@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { encodeTablesMessage } from "../../../generated/tables/codec.ts";
 import type { TablesMessage } from "../../../generated/tables/messages.ts";
 import type { CommandLayouts } from "../../protocol/replicated/system-port.ts";
-import { type Layout, misreading, type ServiceCatalog } from "../layouts.ts";
+import { isShortForm, type Layout, misreading, type Renames, type ServiceCatalog } from "../layouts.ts";
 
 type AnyLayout = Omit<Layout, "kind"> & { readonly kind: Layout["kind"] | "command" };
 
@@ -25,9 +25,10 @@ export function catalogChunk(catalog: ServiceCatalog, schemaVersion: number | un
 export class StoredCatalog {
   readonly #stored: readonly AnyLayout[];
   readonly #own: readonly AnyLayout[];
+  readonly #renames: Renames | undefined;
   readonly #problems = new Map<string, string | undefined>();
 
-  constructor({ layouts }: TablesMessage & { readonly type: "Catalog" }, own: ServiceCatalog) {
+  constructor({ layouts, schema }: TablesMessage & { readonly type: "Catalog" }, own: ServiceCatalog) {
     this.#stored = layouts.map(({ kind, values, ...layout }) => {
       return {
         ...layout,
@@ -36,6 +37,9 @@ export class StoredCatalog {
       };
     });
     this.#own = layoutsIn(own);
+    // This code cannot know the renames of a later release, or those that the long form has made before `hawser adopt`.
+    const isKnown = newestIn(this.#stored) <= newestIn(this.#own) && isShortForm(schema);
+    this.#renames = isKnown ? own.renames : undefined;
   }
 
   /** How the stored layouts of commands relate to those of this code. */
@@ -89,12 +93,16 @@ export class StoredCatalog {
     if (own === undefined || stored === undefined) return undefined;
     if (stored.name !== name && this.#own.some((layout) => alike(layout) && layout.name === stored.name))
       return `${stored.name} is stored with the tag ${stored.id}, which this code gives to ${name}`;
-    return misreading({ values: stored.values.filter(isStored) }, own);
+    return misreading({ values: stored.values.filter(isStored) }, own, this.#renames);
   }
 }
 
 function layoutsIn({ layouts, commands = [] }: ServiceCatalog): readonly AnyLayout[] {
   return [...layouts, ...commands.map((layout) => ({ ...layout, kind: "command" as const }))];
+}
+
+function newestIn(layouts: readonly AnyLayout[]): number {
+  return layouts.reduce((newest, { version }) => Math.max(newest, version), 0);
 }
 
 function isCommand({ kind }: AnyLayout): boolean {

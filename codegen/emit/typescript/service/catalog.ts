@@ -2,7 +2,7 @@ import { jsonShapes, type Shape } from "../../../json/json-shapes.ts";
 import type { Model } from "../../../model/model.ts";
 import { familyNamed } from "../../../model/service-model.ts";
 import { claimsFamily } from "../../../schema/caller-claims.ts";
-import type { SchemaDocument } from "../../../schema/document.ts";
+import type { SchemaDocument, ShortFormRecord } from "../../../schema/document.ts";
 import { storedSchemaText } from "../../../schema/stored-schema.ts";
 import { frameLayoutsOf, layoutsOf, storedFamilies } from "./layouts.ts";
 
@@ -10,6 +10,7 @@ import { frameLayoutsOf, layoutsOf, storedFamilies } from "./layouts.ts";
 export function catalogDeclaration(model: Model, document: SchemaDocument): string {
   const lines = (layouts: readonly object[]) => layouts.map((layout) => `    ${JSON.stringify(layout)},\n`).join("");
   const commands = frameLayoutsOf(model, ["command"]).map(({ kind, ...layout }) => layout);
+  const renames = document.shortForm && renamesIn(model, document.shortForm);
   return `const catalog: {
   readonly schema: string;
   readonly json: string;
@@ -25,15 +26,24 @@ export function catalogDeclaration(model: Model, document: SchemaDocument): stri
     readonly name: string;
     readonly version: number;
     readonly values: readonly (readonly [path: string, form: string])[];
-  }[];
+  }[];${renames ? "\n  readonly renames: readonly (readonly [former: string, name: string])[];" : ""}
 } = {
   schema: ${JSON.stringify(storedSchemaText(document))},
   json: ${JSON.stringify(JSON.stringify(storedShapes(model)))},
   layouts: [
 ${lines(layoutsOf(model))}  ],
   commands: [
-${lines(commands)}  ],
+${lines(commands)}  ],${renames ? `\n  renames: ${JSON.stringify(renames)},` : ""}
 };`;
+}
+
+function renamesIn(model: Model, { formerNames = {} }: ShortFormRecord): readonly (readonly string[])[] {
+  const fields = Object.values(jsonShapes(model)).flatMap((shape) => (shape.kind === "record" ? shape.fields : []));
+  const others = Object.values(formerNames).flatMap((members) => Object.entries(members));
+  return [
+    ...fields.flatMap(({ name, versions }) => (versions?.formerNames ?? []).map((former) => [former.name, name])),
+    ...others.flatMap(([name, all]) => Object.values(all).map((former) => [former, name])),
+  ];
 }
 
 /** The shapes of the stored families and of the claims, and of all that they use. */

@@ -21,8 +21,14 @@ export function releaseTypes(document: SchemaDocument, release: number, isOnlyRo
   const replaced = replacedValues(document);
   const has = ({ since, removed = Infinity }: Lifetime) => since <= release && release < removed;
   // An adopted schema may have removed a value without a replacement, and old clients can still send that.
+  const isSent = (type: string, name: string) => useOf(type).sent.size > 0 && replaced[type]?.[name] === undefined;
+  // A migration may pass on a value that its release replaces, because that is done after it.
+  const isPassedOn = (type: string, name: string) => {
+    const since = replaced[type]?.[name]?.since ?? Infinity;
+    return since <= release && Object.values(document.shortForm?.migrations ?? {}).some((one) => one.since === since);
+  };
   const isSeen = (type: string, name: string, lifetime: Lifetime) =>
-    has(lifetime) || (!isOnlyRows && useOf(type).sent.size > 0 && replaced[type]?.[name] === undefined);
+    has(lifetime) || (isOnlyRows ? isPassedOn : isSent)(type, name);
 
   const record = ({ name, doc, fields }: RecordDeclaration, type?: string) => [
     "",
