@@ -15,8 +15,8 @@ export const checkCommand: Command = {
 
 The command compares the schema with the lock beside it (orders.lock.json for orders.yaml), which contains every frozen
 version, and with another state of the schema if you give one. Rules whose ids begin with C are about these changes.
-If the newest version of a service is a draft, it also says what that version does to each call of older clients. For the
-short form it asks the open questions of the next release, and says what that release would change.
+If the newest version of a service is a draft, it also says what that version does to each call of older clients. For
+the short form it asks the open questions of the next release, and says what that release would change.
 
 Usage:
   hawser check SCHEMA [OLD-SCHEMA] [--against git:REF|FILE] [--allow RULE --because TEXT] [--allow-source]

@@ -60,7 +60,18 @@ test.skipIf(programs === undefined)("PostgreSQL gets each change once, over kill
     onTestFinished(() => child.kill());
     return child;
   };
-  const startServer = () => start("server.ts", "--data", data, "--address", address, "--admin-address", "off");
+  const startServer = () =>
+    start(
+      "server.ts",
+      "--data",
+      data,
+      "--address",
+      address,
+      "--admin-address",
+      "off",
+      "--http-address",
+      "http://127.0.0.1:0",
+    );
 
   await storeFirstOrders(data, address);
   const [server, worker] = [startServer(), start("worker.ts", address)];
@@ -122,7 +133,7 @@ function variablesOf({ host, port, user, password, database }: PostgresOptions):
 /** Runs a release of version 1, which exports nothing. */
 async function storeFirstOrders(data: string, address: string): Promise<void> {
   const stateMachine = service(
-    definition,
+    { ...definition, needsOwnService: false },
     {
       commands: {
         Place(_, { tables }) {

@@ -15,10 +15,10 @@ test("the README is short", () => {
   expect(read("README.md").split("\n").length).toBeLessThanOrEqual(130);
 });
 
-test("its handler is the one that the tutorial runs and kills", () => {
-  const [, handler = "none"] = /```typescript\n([\s\S]*?)```/.exec(read("README.md")) ?? [];
-  const unindented = (text: string) => text.replace(/^ +/gm, "");
-  expect(unindented(read("docs/tutorials/first-service.md"))).toContain(unindented(handler));
+test("it shows the whole service that npm start runs and kills, in at most 25 lines", () => {
+  const files = ["seats.yaml", "seats.ts"].map((name) => read(`examples/seats/${name}`));
+  for (const file of files) expect(read("README.md")).toContain(`\n${file}\`\`\``);
+  expect(files.join("").match(/\n/g)?.length).toBeLessThanOrEqual(25);
 });
 
 test("its commands begin a project that serves, and its schema gives the bytes that it shows", async () => {

@@ -1,5 +1,5 @@
 import { readdir, readFile } from "node:fs/promises";
-import { join, relative, sep } from "node:path";
+import { basename, join, relative, sep } from "node:path";
 import { languageScripts, type OtherLanguage } from "./other-languages.ts";
 import { type Manifest, readManifest } from "./own-package.ts";
 import { packageNameFor } from "./package-name.ts";
@@ -32,16 +32,20 @@ export async function projectFiles(root: string, project: Project): Promise<read
     path,
     content: path === "package.json" ? packageText(JSON.parse(content), own, project) : content,
   }));
+  files.push(...(await generatedFiles(templates, "typescript", "src")));
   for (const language of project.languages) {
     const written = await templateFiles(join(templates, language));
-    const generated = project.kind === "protocol" ? await generatedFiles(templates, language) : [];
-    for (const { path, content } of [...written, ...generated]) files.push({ path: `${language}/${path}`, content });
+    for (const { path, content } of written) files.push({ path: `${language}/${path}`, content });
+    if (project.kind === "protocol") files.push(...(await generatedFiles(templates, language, language)));
   }
   return files;
 }
 
-/** The templates contain only the generated TypeScript, because the packages of other languages have their whole runtime. */
-async function generatedFiles(templates: string, language: OtherLanguage): Promise<readonly ProjectFile[]> {
+async function generatedFiles(
+  templates: string,
+  language: OtherLanguage | "typescript",
+  folder: string,
+): Promise<readonly ProjectFile[]> {
   const { loadSchema } = await import("../../codegen/schema/load.ts");
   const { generate } = await import("../../codegen/generate.ts");
   const sourceName = "schema.yaml";
@@ -49,7 +53,10 @@ async function generatedFiles(templates: string, language: OtherLanguage): Promi
   const loaded = loadSchema(await readFile(schema, "utf8"), schema);
   if (!loaded.ok) throw new Error(`${schema} has errors`);
   const options = { emit: [language], sourceName, wireImport: "hawser/wire", importExtension: ".ts" } as const;
-  return generate(loaded.document, options).map(({ name, text }) => ({ path: `generated/${name}`, content: text }));
+  return generate(loaded.document, options).map(({ name, text }) => ({
+    path: `${folder}/generated/${name}`,
+    content: text,
+  }));
 }
 
 /**
@@ -58,7 +65,9 @@ async function generatedFiles(templates: string, language: OtherLanguage): Promi
  */
 async function templateFiles(template: string): Promise<readonly ProjectFile[]> {
   const entries = await readdir(template, { withFileTypes: true, recursive: true });
-  const paths = entries.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name));
+  // In a clone the templates have generated code for hawser's own tests.
+  const written = entries.filter((entry) => entry.isFile() && basename(entry.parentPath) !== "generated");
+  const paths = written.map((entry) => join(entry.parentPath, entry.name));
   return Promise.all(
     paths.map(async (path) => ({
       path: relative(template, path)

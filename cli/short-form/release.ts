@@ -11,9 +11,9 @@ export const releaseCommand: Command = {
   summary: "record the changes of a service as its next release",
   usage: `Records the changes of a service in the short form as its next release. Run it before you deploy.
 
-It says what changes for stored rows and for old clients. Where a change is ambiguous it asks, and writes the answer into
-the schema. Without a terminal it prints the questions, with the words to write. It then writes the history and the lock
-beside the schema (schema.history.yaml and schema.lock.json). Commit all three files.
+It says what changes for stored rows and for old clients. Where a change is ambiguous it asks, and writes the answer
+into the schema. Without a terminal it prints the questions, with the words to write. It then writes the history and the
+lock beside the schema (schema.history.yaml and schema.lock.json). Commit all three files.
 
 Usage:
   hawser release SCHEMA [--yes] [--bump]

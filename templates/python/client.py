@@ -16,7 +16,8 @@ def main(names: str = "apples", count: str = "1", how: str = "add") -> None:
     members = Members.from_environment()
     client = service.Client(members.send)
     items = names.split(",")
-    commands = [stock.Order(item, int(count)) if how == "order" else stock.Add(item, int(count)) for item in items]
+    command = stock.Order if how == "order" else stock.Add
+    commands = [command(item=item, count=int(count)) for item in items]
     if len(commands) == 1:
         client.submit(commands[0])
     else:
@@ -28,8 +29,8 @@ def main(names: str = "apples", count: str = "1", how: str = "add") -> None:
 def submit_all(members: Members, commands: list[stock.Order | stock.Add]) -> None:
     """Sends the commands in one request. `service.answer_to` would decode the answer to each."""
     requests = [
-        service.Request("command", type(command).__name__, stock.encode_command_message(command, 1))
-        for command in commands
+        service.Request("command", type(one).__name__, stock.encode_command_message(one, service.NEWEST_VERSION))
+        for one in commands
     ]
     answers = zip(commands, members.send_all(requests), strict=True)
     failures = [f"{command.item}: {answer}" for command, answer in answers if isinstance(answer, ServiceError)]

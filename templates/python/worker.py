@@ -14,7 +14,7 @@ from members import Members, ServiceError, current_attempt
 
 
 class Supplier:
-    """Has a method for each kind of work. A job can come more than once, but only one result counts."""
+    """Has a method for each job type. A job can come more than once, but only one result counts."""
 
     def fetch(self, job: stock.Fetch, /) -> stock.Fetched:
         # Give the key to the supplier as an idempotency key, so that a second attempt orders nothing twice.

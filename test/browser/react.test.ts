@@ -16,6 +16,7 @@ import { describeWithBrowser, launchBrowser } from "../support/browser.ts";
 import { buildService } from "../support/build-service.ts";
 import { freePort } from "../support/child-server.ts";
 import { installPackages } from "../support/npm-packages.ts";
+import { runHawser } from "../support/run-hawser.ts";
 import { root } from "../support/run-program.ts";
 import type { Scene } from "./react-page.ts";
 
@@ -304,9 +305,9 @@ function connectionTests(): void {
     await show({ ...ann, items: ["apples"] });
     await shows("connected", "ann apples 0");
     expect(await run("seen.connection.isOutdated")).toBeFalsy();
-    const schema = readFileSync(join(root, "templates/typescript/schema.yaml"), "utf8");
+    const { stdout: schema } = await runHawser(["expand", join(root, "templates/typescript/schema.yaml")]);
     const newer = await buildService(
-      schema.replace("\n\nframe:", "\n  2: { status: draft, packing: byte, doc: Next. }$&"),
+      schema.replace(/\n+frame:/, "\n  2: { status: draft, packing: byte, doc: Next. }$&"),
     );
     await warehouse.stop();
     await warehouse.start(newer.definition as never);

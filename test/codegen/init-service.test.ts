@@ -272,9 +272,8 @@ test("its own test passes, and one whose source is gone does not run", () => {
 });
 
 test("a command that is added to the schema alone is shown by the compiler, which asks for its rule and its handler", () => {
-  const [message = "", flow = "", rule = "", handler = ""] = readme(/```(?:yaml|ts)\n([\s\S]*?)```/g);
-  insert("schema.yaml", "  result:\n", `${message}\n`);
-  insert("schema.yaml", "  read: {", flow);
+  const [command = "", rule = "", handler = ""] = readme(/```(?:yaml|ts)\n([\s\S]*?)```/g);
+  insert("schema.yaml", "  Order: {", command);
   const missing = npm(service, "test");
   expect(missing.status).not.toBe(0);
   const complaints = missing.stdout.split(/^(?=\S)/m).filter((text) => text.includes("error TS"));
@@ -288,12 +287,12 @@ test("a command that is added to the schema alone is shown by the compiler, whic
   expect(status).toBe(0);
 });
 
-const takes = `  assert.deepEqual(await client.submit({ type: "Take", item: "apples", count: 3 }), { type: "Done", count: 4 });
+const takes = `  assert.deepEqual(await client.submit({ type: "Take", item: "apples", count: 3 }), { type: "TakeResult", count: 4 });
   assert.deepEqual(await client.submit({ type: "Take", item: "apples", count: 5 }), { type: "TooFew", count: 4 });
 `;
 
 test("an edit that makes the stored data unreadable is refused at the start", () => {
-  const [before, after] = ["struct: { item: Item, count: Count }", "struct: { item: Item, count: Count, note: Item? }"];
+  const [before, after] = ["count: Count }, key: item", "count: Count, note: Item? }, key: item"];
   edit("schema.yaml", before, after);
   const { status, stdout, stderr } = npm(service, "start");
   edit("schema.yaml", after, before);
@@ -303,19 +302,21 @@ test("an edit that makes the stored data unreadable is refused at the start", ()
 });
 
 test("a release as its README describes it keeps all data, and serves old and new clients", async () => {
-  const [, , , , version = "", field = "", rule = ""] = readme(/```(?:yaml|ts)\n([\s\S]*?)```/g);
-  const [, freeze = ""] = readme(/```sh\n([\s\S]*?)\n```/g);
-  expect(spawnSync(freeze, { cwd: service, shell: true }).status).toBe(0);
-  edit("schema.yaml", "\n    Reserve:\n", "        note: Item?\n\n    Reserve:\n");
+  const [, , , command = "", rule = ""] = readme(/```(?:yaml|ts)\n([\s\S]*?)```/g);
+  const [, release = ""] = readme(/```sh\n([\s\S]*?)\n```/g);
+  const released = () => spawnSync(release, { cwd: service, shell: true, encoding: "utf8" }).stdout;
+  expect(released()).toContain("Release 1 of stock");
+  const [oldCommand = ""] = / {2}Add: .*\n/.exec(readFileSync(join(service, "schema.yaml"), "utf8")) ?? [];
+  edit("schema.yaml", oldCommand, command.replace("Count?", "Count"));
   expect(npm(service, "run", "generate").status).not.toBe(0);
-  edit("schema.yaml", "        note: Item?\n", field);
-  insert("schema.yaml", "\nframe:", version);
+  edit("schema.yaml", "boxes: Count", "boxes: Count?");
+  expect(released()).toContain("+ Add.boxes: Count?");
   const [oldRule = ""] = / {6}Add\(.*\n.*\n/.exec(readFileSync(join(service, "src/warehouse.ts"), "utf8")) ?? [];
   edit("src/warehouse.ts", oldRule, rule);
   const stop = await start();
   const add = (count: string) => npm(service, "run", "--silent", "client", "--", "apples", count).stdout;
   expect(add("1")).toBe("apples: 11\n");
-  edit("src/client.ts", "count: Number(count)", "count: Number(count), boxes: 3");
+  edit("src/client.ts", "client.add({ item,", "client.add({ item, boxes: 3,");
   expect(add("2")).toBe("apples: 17\n");
   expect(await stop()).toEqual([0, null]);
 });

@@ -39,11 +39,11 @@ from members import Members
 client = service.Client(Members.from_environment().send)
 def call(_):
     for _ in range(${ROUNDS}):
-        sys.stdout.write(f"{client.submit(stock.Add('added', 1)).count}\\n")
+        sys.stdout.write(f"{client.submit(stock.Add(item='added', count=1)).count}\\n")
         sys.stdout.flush()
-        client.submit(stock.Order("ordered", 1))
+        client.submit(stock.Order(item="ordered", count=1))
 list(ThreadPoolExecutor(${CALLERS}).map(call, range(${CALLERS})))
-assert client.submit(stock.Reserve("none", 1), idempotency_key='a "key"') == stock.TooFew(0)
+assert client.submit(stock.Reserve(item="none", count=1), idempotency_key='a "key"') == stock.TooFew(0)
 `;
 const GO_LEDGER = `package main
 
@@ -96,7 +96,7 @@ class Supplier:
     def fetch(self, job):
         print(members.extend(current_attempt(), 7200))
         return stock.Fetched(job.count)
-service.Client(members.send).submit(stock.Order("slow", 1))
+service.Client(members.send).submit(stock.Order(item="slow", count=1))
 members.work(service, "Fetch", Supplier())
 try:
     members.extend(current_attempt(), 1)

@@ -38,6 +38,12 @@ class FlowFile {
     const ofKind = (isWork: boolean) => [...answerTypes].filter(([{ kind }]) => (kind === "work") === isWork);
     if (ofKind(false).length > 0) this.#writeClient(ofKind(false));
     if (ofKind(true).length > 0) this.#writeWorker(ofKind(true));
+    if (this.#isVersioned) {
+      const newest = this.#declare("NewestVersion");
+      this.#writer.line("");
+      this.#writer.doc(`${newest} is the version in which a client of this code calls the service.`);
+      this.#writer.line(`const ${newest} = ${this.#versions.at(-1)}`);
+    }
     return `${this.#writer}`;
   }
 

@@ -31,6 +31,10 @@ export function emitFlows(model: Model): Readonly<Record<string, string>> {
   writeTable(writer, calls);
   if (asked.length > 0) writeClient(writer, model, asked);
   if (work.length > 0) writeWorker(writer, model, work);
+  if (isVersioned(model)) {
+    writer.raw(["", "", "# The version in which a client of this code calls the service."]);
+    writer.line(`NEWEST_VERSION: messages.ProtocolVersion = ${model.versions.at(-1)?.number}`);
+  }
   return { "service.py": `${writer}\n` };
 }
 

@@ -26,7 +26,7 @@ func main() {
 }
 
 func run(ctx context.Context, names, count, how string) error {
-	number, err := strconv.ParseUint(count, 10, 64)
+	number, err := strconv.ParseInt(count, 10, 64)
 	if err != nil {
 		return err
 	}
@@ -34,7 +34,7 @@ func run(ctx context.Context, names, count, how string) error {
 	send := func(ctx context.Context, request stock.ServiceRequest) ([]byte, error) {
 		return service.Send(ctx, members.Request(request))
 	}
-	client := stock.NewServiceClient(send, stock.V1)
+	client := stock.NewServiceClient(send, stock.NewestVersion)
 	items := strings.Split(names, ",")
 	switch {
 	case len(items) > 1:
@@ -58,14 +58,14 @@ func run(ctx context.Context, names, count, how string) error {
 }
 
 // submitAll sends a command for each item, in one request. stock.DecodeAddAnswer would decode the answer to each.
-func submitAll(ctx context.Context, service *members.Members, items []string, count uint64, how string) (err error) {
+func submitAll(ctx context.Context, service *members.Members, items []string, count int64, how string) (err error) {
 	commands := make([]members.Command, len(items))
 	for at, item := range items {
 		var command stock.CommandMessage = &stock.Add{Item: item, Count: count}
 		if how == "order" {
 			command = &stock.Order{Item: item, Count: count}
 		}
-		if commands[at].Frame, err = stock.AppendCommandMessage(nil, command, stock.V1); err != nil {
+		if commands[at].Frame, err = stock.AppendCommandMessage(nil, command, stock.NewestVersion); err != nil {
 			return err
 		}
 	}

@@ -16,7 +16,7 @@ import (
 
 const jobsAtOnce = 8
 
-// supplier has a method for each kind of work. A job can come more than once, but only one result counts.
+// supplier has a method for each job type. A job can come more than once, but only one result counts.
 type supplier struct{}
 
 func (supplier) Fetch(ctx context.Context, job *stock.Fetch) (*stock.Fetched, error) {
