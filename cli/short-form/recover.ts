@@ -15,6 +15,9 @@ Usage:
   hawser recover SCHEMA           writes the lock from the history
   hawser recover SCHEMA SOURCE    writes both from what is deployed
 
+Options:
+  --discard-later    forgets the releases after that of SOURCE. Give it only if no store has run them, and no client has them
+
 SOURCE is a data directory or a backup of the newest release, or the generated catalog.js of its build.
 
 Exit codes: 0 written; 1 the history has errors; 2 it could not run.
@@ -24,7 +27,8 @@ Examples:
   hawser recover schema.yaml last-night.backup`,
 
   async run(args, output) {
-    const [file, source, ...more] = parseOptions("recover", args, {}).positionals;
+    const { values, positionals } = parseOptions("recover", args, { "discard-later": { type: "boolean" } });
+    const [file, source, ...more] = positionals;
     if (file === undefined || more.length > 0)
       throw usageError("recover", "recover takes a schema, and perhaps a source");
     const { asReleased, historyPathOf } = await import("../../codegen/schema/short/history.ts");
@@ -45,9 +49,9 @@ Examples:
     const last = Object.keys(document.versions).length;
     if (document.shortForm === undefined || document.protocol !== service)
       throw new CommandError(`${from} is not of the service ${service} in the short form`);
-    if (last < Number(release))
+    if (last < Number(release) && !(values["discard-later"] && source !== undefined))
       throw new CommandError(
-        `${from} has only release ${last}, and ${file} follows release ${release}: name a newer source`,
+        `${from} has only release ${last}, and ${file} follows release ${release}: name a newer source. If the later releases were never deployed, add --discard-later`,
       );
     if (source === undefined && !(await fitsLock(file, history, output))) return 1;
     if (document.versions[last]?.status === "draft")

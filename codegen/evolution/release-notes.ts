@@ -71,6 +71,11 @@ class Notes {
     this.#notes.push({ title, effects: effects.filter((one) => typeof one === "string") });
   }
 
+  #senders(sent: Use["sent"]): string {
+    const jobs = [...sent].filter((call) => own(this.#before.messages["work"], call));
+    return `Old ${jobs.length === 0 ? "calls" : jobs.length === sent.size ? "jobs" : "calls and jobs"} of ${listText(sent)}`;
+  }
+
   #added(owner: string, name: string, { kind, definition }: Member, { tables, sent, read, claims }: Use): void {
     const readers = read.size > 0 && `old clients of ${listText(read)}`;
     if (kind === "field") {
@@ -78,10 +83,10 @@ class Notes {
       this.#add(
         `+ ${owner}.${name}: ${formText(definition)}`,
         tables.size > 0 && `Old rows of ${listText(tables)} have ${value} there.`,
-        sent.size > 0 && `Old calls of ${listText(sent)} have ${value} there.`,
+        sent.size > 0 && `${this.#senders(sent)} have ${value} there.`,
         readers && `The ${readers} do not see it.`,
         readers &&
-          sent.size > 0 &&
+          [...sent].some((call) => own(this.#before.messages["command"], call)) &&
           tables.size > 0 &&
           "An old client that sends a row back ERASES the value, unless the handler looks at callVersion.",
       );
@@ -96,7 +101,7 @@ class Notes {
         kind === "value" && tables.size > 0 && "Indexes sort it after all older values.",
         kind === "value" &&
           claims.size > 0 &&
-          "A token that has an older value too gets that one, and this is DROPPED.",
+          "If a token lists several values for this claim, an older one wins and this one is DROPPED.",
       );
     } else if (kind !== "type" && kind !== "answer") {
       this.#add(`+ ${kind} ${name}`, kind === "job" && "Its jobs wait for a worker of this release.");
@@ -131,7 +136,7 @@ class Notes {
         tables.size > 0 && `Its values in ${listText(tables)} are DELETED${this.#afterMigration(tables)}.`,
         read.size > 0 &&
           `Old clients of ${listText(read)} read ${value === undefined ? "nothing" : valueText(value)} there.`,
-        sent.size > 0 && `Old calls of ${listText(sent)} still have it, and handlers no longer see it.`,
+        sent.size > 0 && `${this.#senders(sent)} still have it, and handlers no longer see it.`,
       );
     } else if (kind === "value" || kind === "case") {
       const successor = own(own(this.#after.shortForm?.replacements, owner), name);
@@ -140,7 +145,7 @@ class Notes {
         successor &&
           tables.size > 0 &&
           `Rows of ${listText(tables)} that have it get ${successor}, so the old value is DELETED.`,
-        successor && sent.size > 0 && `Old calls of ${listText(sent)} that have it get ${successor}.`,
+        successor && sent.size > 0 && `${this.#senders(sent)} that have it get ${successor}.`,
         claims.size > 0 && "Calls with a token that has it FAIL.",
         successor && "This release needs a stop of all members, and has no rollback.",
       );

@@ -123,7 +123,7 @@ function timerProblem(since: number | undefined, wayBack: WayBack | undefined): 
 }
 
 function keyProblems(
-  { versions }: ServiceDefinition,
+  { versions, shortForm }: ServiceDefinition,
   messages: ServiceMessages,
   kept: KeptMessages,
   wayBack: WayBack | undefined,
@@ -144,8 +144,9 @@ function keyProblems(
   }
   if (retiredUntil === undefined) return findings.texts;
   const until = new Date(Math.min(retiredUntil, DATE_MS_MAX)).toISOString();
+  const advice = shortForm ? "run the release before the one that has raised oldest" : "keep that version";
   return [
-    `idempotency keys keep answers in a version of the schema that this code lacks: keep that version until ${until}`,
+    `idempotency keys keep answers in a version of the schema that this code lacks: ${advice} until ${until}`,
     ...findings.texts,
   ];
 }

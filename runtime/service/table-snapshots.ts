@@ -223,15 +223,20 @@ function decodedChunk(chunk: Uint8Array): TablesMessage {
   }
 }
 
-function decodedRow({ name, codecs }: ServiceDefinition, bytes: Uint8Array): ReturnType<FamilyCodec["decode"]> {
+function decodedRow(
+  { name, codecs, shortForm }: ServiceDefinition,
+  bytes: Uint8Array,
+): ReturnType<FamilyCodec["decode"]> {
   try {
     if (codecs.row === undefined) throw new Error("the schema has no tables");
     return codecs.row.decode(bytes);
   } catch (cause) {
     const problem = cause instanceof Error ? cause.message : String(cause);
+    const advice = shortForm
+      ? "If the store is older than oldest, deploy that release first. If it has run another branch, use hawser recover"
+      : "Keep each table and each version in the schema for as long as rows have it, and change a row only in a new version, with since";
     throw new UnreadableTablesError(
-      `the schema ${name} cannot read a stored row (${problem}). Keep each table and each version in the schema for as ` +
-        "long as rows have it, and change a row only in a new version, with since. If the rows were written anew after this " +
+      `the schema ${name} cannot read a stored row (${problem}). ${advice}. If the rows were written anew after this ` +
         "snapshot, start the former code once and stop it cleanly",
       { cause },
     );

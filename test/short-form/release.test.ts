@@ -64,7 +64,7 @@ test("says that a new role yields to the older roles of a token, wherever it sta
   );
   expect(await project.edit("[Admin]", "[Banned, Admin]").run("release")).toMatchObject({
     exitCode: 1,
-    printed: expect.stringContaining("A token that has an older value too gets that one"),
+    printed: expect.stringContaining("an older one wins"),
   });
 });
 
@@ -160,11 +160,36 @@ describe("refuses any other change, with the way to make it", () => {
     expect(await project.edit("release: 2", "release: 2\noldest: 2").release()).toContain("- the releases before 2");
   });
 
+  test("a was that has stayed in the file, or stands twice", async () => {
+    const project = await Project.released(tracker);
+    const twice = "a: { type: string?, was: note }\n      b: { type: string?, was: note }";
+    expect((await project.edit("note: string?", twice).run("check")).stderr).toContain("a and b both have was: note");
+    await project.edit("      b: { type: string?, was: note }\n", "").release();
+    project.edit("\ntypes:", "oldest: 2\ntypes:", "points: u8", "points: u8\n      note: string?");
+    expect((await project.run("release", "--yes")).stderr).toContain("a was note, but note is still here");
+  });
+
   test("a value in a key stays", async () => {
     const project = await Project.released(tracker.replace("    indexes:", "    key: [status, id]\n    indexes:"));
     const { stderr } = await project.edit("Open, Doing", "Open: { replaces: Doing }").run("check");
     expect(stderr).toContain("Status.Doing cannot be removed, because a key or a unique index of issues has it");
   });
+});
+
+test("a map of a named type needs no example, also when that type changes", async () => {
+  const project = await Project.released(tracker.replace("points: u8", "a: map<Status>\n      b: list<map<Title>>?"));
+  expect(await project.edit("Open, Doing", "Doing: { replaces: Open }").release()).toContain("- Status.Open");
+});
+
+test("a release that was never deployed can be taken back", async () => {
+  const project = await Project.released(tracker);
+  await project.edit("points: u8", "points: int").release();
+  const deployed = `${await project.generate()}/catalog.ts`;
+  await project.edit("\ntypes:", "oldest: 2\ntypes:", "points: int", "points: int\n      a: int?").release();
+  expect((await project.edit("oldest: 2\n", "oldest: 1\n").run("check")).stderr).toContain("--discard-later");
+  expect((await project.run("recover", deployed)).stderr).toContain("add --discard-later");
+  expect(await project.run("recover", deployed, "--discard-later")).toMatchObject({ exitCode: 0 });
+  expect(await project.release()).toContain("Release 3 of tracker\n  + Issue.a");
 });
 
 describe("a lost file is noticed and recovered", () => {

@@ -104,8 +104,12 @@ function placedColumns(
     }
     if (name !== "" && column === undefined) {
       const names = columns.map((one) => one.name).join(", ");
+      const isExport = cells.some((one) => one?.trim() === VERSION_COLUMN.name);
+      const older = isExport
+        ? `. If ${VERSION_COLUMN.name} is an older version, the field may have another name now`
+        : "";
       throw refusal(
-        `is no field. The first line must name the columns, which are ${names}. --skip-column leaves out another`,
+        `is no field. The first line must name the columns, which are ${names}. --skip-column leaves out another${older}`,
       );
     }
     if (other !== undefined) throw refusal(`can be ${column?.name} or ${other.name}: write it as the schema does`);

@@ -153,10 +153,13 @@ function nameProblem(
   const removed = own(released, name)?.removed;
   if (removed !== undefined) return [`${name} was removed in release ${removed}`, free(removed)];
   const isLive = (one: string) => Object.hasOwn(released, one) && released[one]?.removed === undefined;
-  if (typeof was === "string" && was !== name && isLive(was)) {
+  if (typeof was === "string" && was !== name) {
+    const twin = today.find((other) => other.was === was && other.name !== name);
     if (today.some((other) => other.name === was))
       return [`${name} was ${was}, but ${was} is still here`, "remove was, or give the other one a new name too"];
-    if (isLive(name)) return [`${name} and ${was} are both released`, "remove was. A migration can merge their values"];
+    if (twin) return [`${name} and ${twin.name} both have was: ${was}`, "keep one. A migration can copy the values"];
+    if (isLive(was) && isLive(name))
+      return [`${name} and ${was} are both released`, "remove was. A migration can merge their values"];
   }
   for (const [other, definition] of Object.entries(released).filter(([one]) => one !== name && one !== was)) {
     const forms: Readonly<Record<string, { readonly name?: string }>> = Reflect.get(definition, "before") ?? {};

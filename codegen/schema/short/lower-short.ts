@@ -106,7 +106,11 @@ function oldestOf({ versions }: SchemaDocument, next: NextRelease): number {
   const { oldest = released } = next.file.document;
   const newestAllowed = Math.max(1, next.number - 1);
   if (oldest < released)
-    next.refuse("/oldest", `the releases before ${released} are retired`, `write oldest: ${released}`);
+    next.refuse(
+      "/oldest",
+      `the releases before ${released} are retired`,
+      `write oldest: ${released}. If no server could start with that release, hawser recover --discard-later takes it back`,
+    );
   else if (oldest > newestAllowed)
     next.refuse("/oldest", `stores cannot have run release ${oldest} yet`, `write at most oldest: ${newestAllowed}`);
   return oldest;

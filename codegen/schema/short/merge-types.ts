@@ -98,11 +98,15 @@ export class TypeMerger {
     return field;
   }
 
-  /** A named type has an example of its own, unless the field limits it. */
+  /** A named type has an example of its own, unless the field limits it. The keys of a map have none. */
   #addExample(field: Writable<Form>): void {
     const isLimited = LIMITS.some((key) => field[key] !== undefined);
-    if (field.example === undefined && (isLimited || !/\b[A-Z]/.test(field.type)))
-      this.#later.push((types) => Object.assign(field, { example: exampleValue(field, types) }));
+    const isPlain = isLimited || !/\b[A-Z]/.test(field.type);
+    // An empty map stays valid whatever later releases do to the type of its values.
+    if (field.example === undefined && (isPlain || /\bmap</.test(field.type)))
+      this.#later.push((types) =>
+        Object.assign(field, { example: (isPlain ? exampleValue : emptyValue)(field, types) }),
+      );
   }
 
   #newField(owner: string, now: Field): FieldDefinition {
@@ -250,7 +254,11 @@ export class TypeMerger {
     const holders = listText([...tables, ...sent]);
     if (keys.size > 0) {
       const message = `${type.name}.${name} cannot be removed, because a key or a unique index of ${listText(keys)} has it`;
-      this.#next.refuse(type.at, message, "put it back, or give that a new enum in a new table or timer");
+      this.#next.refuse(
+        type.at,
+        message,
+        "put it back. A removed timer counts too, because its timers may wait for years",
+      );
     } else if (holders !== "" && own(this.replacements[type.name], name) === undefined) {
       const text = `${type.name}.${name} is gone. Which value does it become in ${holders}?`;
       const choices = type.values.map(({ name: label, at }) => ({ label, at, key: "replaces" as const, value: name }));

@@ -56,7 +56,7 @@ function translated(text: string): string {
 }
 
 const REWORDINGS: readonly (readonly [RegExp, string])[] = [
-  [/\b(?:frozen )?version(s?)\b(?!:)/g, "release$1"],
+  [/\b(?:frozen )?version(s?)\b(?!:| control)/g, "release$1"],
   [/\bolderAs\b|(?<=\b(?:a|the|its|no|or) )default\b/g, "fallback"],
   [/\bstruct\b/g, "record"],
   [/\ba message of work\b/g, "a job"],
