@@ -9,9 +9,10 @@
 #   <- (SessionCreated | SessionContinued | SessionRejected), *(answer | Batch | news), SessionClosed?
 #
 #   request = KeepAlive | command | Query | ServerRequestAck | RequestTrace | Watch | WatchCredit | Unwatch
+#           | GroupWatches
 #   command = ClientRequest | FinishWork | TakeWork
 #   answer = KeepAliveResponse | ClientResponse | RequestError | QueryResponse | QueryError | ServerRequest
-#          | WatchAnswer | WatchError | WorkRequest
+#          | WatchAnswer | WatchError | WatchRefused | WatchesCurrent | WorkRequest
 #   news = ClusterChanged | EpochBegan
 #
 # Versions. A client opens in version 1, because an older server may have taken over the address. The capability
@@ -39,7 +40,10 @@ versions:
     status: frozen
     packing: byte
     doc: Adds watches, idempotency keys, attempts at work, gateways, and the history that reveals a restored store.
-  4: { status: draft, packing: byte, doc: "Adds the identity of a session, and the own keys and the parts of jobs." }
+  4:
+    status: draft
+    packing: byte
+    doc: Adds the identity of a session, the own keys and the parts of jobs, and watches that change together.
 
 frame:
   magic: zraft # 7a 72 61 66 74
@@ -512,6 +516,13 @@ messages:
         capability: Capability
         count: { type: u16, example: 2, doc: "How many more jobs the session wants. It replaces the last count." }
 
+    GroupWatches:
+      tag: 16
+      since: 4
+      doc: >-
+        Ask for WatchesCurrent: once now, and then after the answers to watches and commands. A watch whose query is
+        refused then goes on. This ends with the connection or the next handshake.
+
   server:
     SessionCreated:
       tag: 1
@@ -715,6 +726,25 @@ messages:
         key: { type: JobKey?, since: 4 }
         parts: { type: "list<u16, JobPart>?", since: 4, ignorable: true, doc: "The parts of a combined job, in order." }
 
+    WatchesCurrent:
+      tag: 17
+      since: 4
+      doc: >-
+        Every watch that has been answered now has its result as of one entry, which includes every command that was
+        answered before. A client shows the answers that it has held back. It waits while a changed watch has no credit.
+      fields:
+        logIndex: { type: LogIndex, doc: "That entry." }
+
+    WatchRefused:
+      tag: 18
+      since: 4
+      doc: >-
+        After GroupWatches: the query or its rule has refused a watch. This uses up one credit. The watch goes on, and is
+        answered again when something changes that they have read.
+      fields:
+        watchId: WatchId
+        reason: QueryFailure
+
 # ----------------------------------------------------------------- conversation
 
 flows:
@@ -724,6 +754,6 @@ flows:
   query: { ask: Query, answer: [QueryResponse, QueryError], match: correlationId }
   keepAlive: { ask: KeepAlive, answer: [KeepAliveResponse], match: timestamp }
   work: { ask: ServerRequest, answer: [ServerRequestAck], match: requestId }
-  watch: { ask: Watch, answer: [WatchAnswer, WatchError], match: watchId }
+  watch: { ask: Watch, answer: [WatchAnswer, WatchError, WatchRefused], match: watchId }
   finishWork: { ask: FinishWork, answer: [ClientResponse, RequestError], match: requestId }
   takeWork: { ask: TakeWork, answer: [ClientResponse, RequestError], match: requestId }

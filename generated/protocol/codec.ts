@@ -62,6 +62,8 @@ import type {
   WatchAnswer,
   WatchCredit,
   WatchError,
+  WatchRefused,
+  WatchesCurrent,
   WorkOutcome,
   WorkOutcomeDone,
   WorkOutcomeFailed,
@@ -441,6 +443,8 @@ function sizeMaxClientMessageV4(message: ClientMessage): number {
       );
     case "TakeWork":
       return 21 + wire.stringSizeMax(message.capability);
+    case "GroupWatches":
+      return 1;
     default:
       return 0;
   }
@@ -507,6 +511,8 @@ function sizeMaxInnerClientMessageV4(message: ClientMessage): number {
       );
     case "TakeWork":
       return 21 + wire.stringSizeMax(message.capability);
+    case "GroupWatches":
+      return 1;
     default:
       return 0;
   }
@@ -593,6 +599,8 @@ function writeClientMessageV1(target: wire.Target, start: number, message: Clien
     case "FinishWork":
       throw wire.notInVersion("message.type", start, message.type, 1);
     case "TakeWork":
+      throw wire.notInVersion("message.type", start, message.type, 1);
+    case "GroupWatches":
       throw wire.notInVersion("message.type", start, message.type, 1);
     default:
       throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ClientMessage");
@@ -778,6 +786,8 @@ function writeClientMessageV2(target: wire.Target, start: number, message: Clien
       throw wire.notInVersion("message.type", start, message.type, 2);
     case "TakeWork":
       throw wire.notInVersion("message.type", start, message.type, 2);
+    case "GroupWatches":
+      throw wire.notInVersion("message.type", start, message.type, 2);
     default:
       throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ClientMessage");
   }
@@ -875,6 +885,8 @@ function writeInnerClientMessageV2(target: wire.Target, start: number, message: 
         throw wire.notInVersion(".type", start, message.type, 2);
       case "TakeWork":
         throw wire.notInVersion(".type", start, message.type, 2);
+      case "GroupWatches":
+        throw wire.notInVersion(".type", start, message.type, 2);
       default:
         throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ClientMessage that another can hold");
     }
@@ -945,6 +957,8 @@ function writeClientMessageV3(target: wire.Target, start: number, message: Clien
     case "TakeWork":
       wire.setU8(target, start, 15);
       return writeTakeWork(target, start + 1, message);
+    case "GroupWatches":
+      throw wire.notInVersion("message.type", start, message.type, 3);
     default:
       throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ClientMessage");
   }
@@ -1147,6 +1161,8 @@ function writeInnerClientMessageV3(target: wire.Target, start: number, message: 
       case "TakeWork":
         wire.setU8(target, start, 15);
         return writeTakeWork(target, start + 1, message);
+      case "GroupWatches":
+        throw wire.notInVersion(".type", start, message.type, 3);
       default:
         throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ClientMessage that another can hold");
     }
@@ -1333,6 +1349,9 @@ function writeClientMessageV4(target: wire.Target, start: number, message: Clien
     case "TakeWork":
       wire.setU8(target, start, 15);
       return writeTakeWork(target, start + 1, message);
+    case "GroupWatches":
+      wire.setU8(target, start, 16);
+      return start + 1;
     default:
       throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ClientMessage");
   }
@@ -1419,6 +1438,9 @@ function writeInnerClientMessageV4(target: wire.Target, start: number, message: 
       case "TakeWork":
         wire.setU8(target, start, 15);
         return writeTakeWork(target, start + 1, message);
+      case "GroupWatches":
+        wire.setU8(target, start, 16);
+        return start + 1;
       default:
         throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ClientMessage that another can hold");
     }
@@ -2265,6 +2287,8 @@ function readClientMessageV4(bytes: Uint8Array, start: number, end: number): Cli
       return readFinishWorkV4(bytes, start + 1, end);
     case 15:
       return readTakeWork(bytes, start + 1, end);
+    case 16:
+      return { type: "GroupWatches" };
     default:
       throw wire.unknownDiscriminator("frame.tag", start, tag, "ClientMessage");
   }
@@ -2338,6 +2362,8 @@ function readInnerClientMessageV4(bytes: Uint8Array, start: number, end: number,
         return readFinishWorkV4(bytes, start + 1, end);
       case 15:
         return readTakeWork(bytes, start + 1, end);
+      case 16:
+        return { type: "GroupWatches" };
       default:
         throw wire.unknownDiscriminator(".tag", start, tag, "ClientMessage that another can hold");
     }
@@ -2905,6 +2931,10 @@ function sizeMaxServerMessageV4(message: ServerMessage): number {
         (message.key === undefined ? 0 : wire.stringSizeMax(message.key)) +
         (message.parts === undefined ? 0 : sizeMaxWorkRequestV4Parts(message.parts))
       );
+    case "WatchesCurrent":
+      return 9;
+    case "WatchRefused":
+      return 5 + sizeMaxQueryFailureV4(message.reason);
     default:
       return 0;
   }
@@ -3040,6 +3070,10 @@ function sizeMaxInnerServerMessageV4(message: ServerMessage): number {
         (message.key === undefined ? 0 : wire.stringSizeMax(message.key)) +
         (message.parts === undefined ? 0 : sizeMaxWorkRequestV4Parts(message.parts))
       );
+    case "WatchesCurrent":
+      return 9;
+    case "WatchRefused":
+      return 5 + sizeMaxQueryFailureV4(message.reason);
     default:
       return 0;
   }
@@ -3127,6 +3161,10 @@ function writeServerMessageV1(target: wire.Target, start: number, message: Serve
     case "WatchError":
       throw wire.notInVersion("message.type", start, message.type, 1);
     case "WorkRequest":
+      throw wire.notInVersion("message.type", start, message.type, 1);
+    case "WatchesCurrent":
+      throw wire.notInVersion("message.type", start, message.type, 1);
+    case "WatchRefused":
       throw wire.notInVersion("message.type", start, message.type, 1);
     default:
       throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ServerMessage");
@@ -3386,6 +3424,10 @@ function writeServerMessageV2(target: wire.Target, start: number, message: Serve
     case "WatchError":
       throw wire.notInVersion("message.type", start, message.type, 2);
     case "WorkRequest":
+      throw wire.notInVersion("message.type", start, message.type, 2);
+    case "WatchesCurrent":
+      throw wire.notInVersion("message.type", start, message.type, 2);
+    case "WatchRefused":
       throw wire.notInVersion("message.type", start, message.type, 2);
     default:
       throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ServerMessage");
@@ -3858,6 +3900,10 @@ function writeInnerServerMessageV2(target: wire.Target, start: number, message: 
         throw wire.notInVersion(".type", start, message.type, 2);
       case "WorkRequest":
         throw wire.notInVersion(".type", start, message.type, 2);
+      case "WatchesCurrent":
+        throw wire.notInVersion(".type", start, message.type, 2);
+      case "WatchRefused":
+        throw wire.notInVersion(".type", start, message.type, 2);
       default:
         throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ServerMessage that another can hold");
     }
@@ -3918,6 +3964,10 @@ function writeServerMessageV3(target: wire.Target, start: number, message: Serve
     case "WorkRequest":
       wire.setU8(target, start, 16);
       return writeWorkRequestV3(target, start + 1, message);
+    case "WatchesCurrent":
+      throw wire.notInVersion("message.type", start, message.type, 3);
+    case "WatchRefused":
+      throw wire.notInVersion("message.type", start, message.type, 3);
     default:
       throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ServerMessage");
   }
@@ -4355,6 +4405,10 @@ function writeInnerServerMessageV3(target: wire.Target, start: number, message: 
       case "WorkRequest":
         wire.setU8(target, start, 16);
         return writeWorkRequestV3(target, start + 1, message);
+      case "WatchesCurrent":
+        throw wire.notInVersion(".type", start, message.type, 3);
+      case "WatchRefused":
+        throw wire.notInVersion(".type", start, message.type, 3);
       default:
         throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ServerMessage that another can hold");
     }
@@ -4477,6 +4531,12 @@ function writeServerMessageV4(target: wire.Target, start: number, message: Serve
     case "WorkRequest":
       wire.setU8(target, start, 16);
       return writeWorkRequestV4(target, start + 1, message);
+    case "WatchesCurrent":
+      wire.setU8(target, start, 17);
+      return writeWatchesCurrent(target, start + 1, message);
+    case "WatchRefused":
+      wire.setU8(target, start, 18);
+      return writeWatchRefused(target, start + 1, message);
     default:
       throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ServerMessage");
   }
@@ -4968,6 +5028,12 @@ function writeInnerServerMessageV4(target: wire.Target, start: number, message: 
       case "WorkRequest":
         wire.setU8(target, start, 16);
         return writeWorkRequestV4(target, start + 1, message);
+      case "WatchesCurrent":
+        wire.setU8(target, start, 17);
+        return writeWatchesCurrent(target, start + 1, message);
+      case "WatchRefused":
+        wire.setU8(target, start, 18);
+        return writeWatchRefused(target, start + 1, message);
       default:
         throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ServerMessage that another can hold");
     }
@@ -5078,6 +5144,20 @@ function writeJobPart(target: wire.Target, start: number, value: JobPart, path: 
   } catch (error) {
     throw wire.within(error, path);
   }
+}
+
+function writeWatchesCurrent(target: wire.Target, start: number, message: WatchesCurrent): number {
+  const logIndex = message.logIndex;
+  wire.writeU53(target, start, logIndex, "WatchesCurrent.logIndex");
+  return start + 8;
+}
+
+function writeWatchRefused(target: wire.Target, start: number, message: WatchRefused): number {
+  const watchId = message.watchId;
+  wire.writeU32(target, start, watchId, "WatchRefused.watchId");
+  const reason = message.reason;
+  const reasonEnd = writeQueryFailureV4(target, start + 4, reason, "WatchRefused.reason");
+  return reasonEnd;
 }
 
 /**
@@ -6445,6 +6525,10 @@ function readServerMessageV4(bytes: Uint8Array, start: number, end: number): Ser
       return readWatchErrorV4(bytes, start + 1, end);
     case 16:
       return readWorkRequestV4(bytes, start + 1, end);
+    case 17:
+      return readWatchesCurrent(bytes, start + 1, end);
+    case 18:
+      return readWatchRefused(bytes, start + 1, end);
     default:
       throw wire.unknownDiscriminator("frame.tag", start, tag, "ServerMessage");
   }
@@ -6986,6 +7070,10 @@ function readInnerServerMessageV4(bytes: Uint8Array, start: number, end: number,
         return readWatchErrorV4(bytes, start + 1, end);
       case 16:
         return readWorkRequestV4(bytes, start + 1, end);
+      case 17:
+        return readWatchesCurrent(bytes, start + 1, end);
+      case 18:
+        return readWatchRefused(bytes, start + 1, end);
       default:
         throw wire.unknownDiscriminator(".tag", start, tag, "ServerMessage that another can hold");
     }
@@ -7098,4 +7186,17 @@ function readJobPart(bytes: Uint8Array, start: number, end: number, path: string
   } catch (error) {
     throw wire.within(error, path);
   }
+}
+
+function readWatchesCurrent(bytes: Uint8Array, start: number, end: number): WatchesCurrent {
+  if (end - start < 8) throw wire.truncatedValue("WatchesCurrent.logIndex", start, end, 8);
+  const logIndex = wire.readU53(bytes, start, "WatchesCurrent.logIndex");
+  return { type: "WatchesCurrent", logIndex };
+}
+
+function readWatchRefused(bytes: Uint8Array, start: number, end: number): WatchRefused {
+  if (end - start < 4) throw wire.truncatedValue("WatchRefused.watchId", start, end, 4);
+  const watchId = wire.readU32(bytes, start);
+  const reason = readQueryFailureV4(bytes, start + 4, end, "WatchRefused.reason");
+  return { type: "WatchRefused", watchId, reason };
 }

@@ -707,6 +707,15 @@ export interface TakeWork {
   readonly count: number;
 }
 
+/**
+ * Ask for WatchesCurrent: once now, and then after the answers to watches and commands. A watch whose query is
+ * refused then goes on. This ends with the connection or the next handshake.
+ * Wire: tag 16 (0x10), since version 4.
+ */
+export interface GroupWatches {
+  readonly type: "GroupWatches";
+}
+
 /** Every message of the family `client`. */
 export type ClientMessage =
   | CreateSession
@@ -723,7 +732,8 @@ export type ClientMessage =
   | WatchCredit
   | Unwatch
   | FinishWork
-  | TakeWork;
+  | TakeWork
+  | GroupWatches;
 
 /**
  * The session is open.
@@ -1020,6 +1030,29 @@ export interface WorkRequest {
   readonly parts?: ReadonlyArray<JobPart> | undefined;
 }
 
+/**
+ * Every watch that has been answered now has its result as of one entry, which includes every command that was
+ * answered before. A client shows the answers that it has held back. It waits while a changed watch has no
+ * credit.
+ * Wire: tag 17 (0x11), since version 4.
+ */
+export interface WatchesCurrent {
+  readonly type: "WatchesCurrent";
+  /** That entry. */
+  readonly logIndex: LogIndex;
+}
+
+/**
+ * After GroupWatches: the query or its rule has refused a watch. This uses up one credit. The watch goes on, and
+ * is answered again when something changes that they have read.
+ * Wire: tag 18 (0x12), since version 4.
+ */
+export interface WatchRefused {
+  readonly type: "WatchRefused";
+  readonly watchId: WatchId;
+  readonly reason: QueryFailure;
+}
+
 /** Every message of the family `server`. */
 export type ServerMessage =
   | SessionCreated
@@ -1037,4 +1070,6 @@ export type ServerMessage =
   | EpochBegan
   | WatchAnswer
   | WatchError
-  | WorkRequest;
+  | WorkRequest
+  | WatchesCurrent
+  | WatchRefused;

@@ -76,7 +76,7 @@ export class Calls {
       call.extras = extras;
       call.name = nameOf(value);
       call.trace = extras?.trace;
-      if (options?.signal !== undefined || this.#handlers.watch !== undefined) this.#attach(call, options?.signal);
+      if ((options?.signal ?? options?.onShown ?? this.#handlers.watch) !== undefined) this.#attach(call, options);
     } catch (error) {
       return Promise.reject(error);
     }
@@ -113,6 +113,12 @@ export class Calls {
     call.settle(answer);
   }
 
+  /** The watches have got the effect of a command. Its promise settles after the loops over them have run, and after React has. */
+  resolveShown(call: Call, result: Uint8Array): void {
+    (call.attachment as Attachment | undefined)?.onShown?.();
+    inNextTurn(() => this.resolve(call, result));
+  }
+
   /** A call has failed. */
   reject(call: Call, error: RequestError | SessionError): void {
     detach(call, error.code);
@@ -123,7 +129,7 @@ export class Calls {
    * Begins to time the call if telemetry is on, and aborts the call when its caller's signal fires. Throws if the signal
    * has already fired.
    */
-  #attach(call: Call, signal: AbortSignal | undefined): void {
+  #attach(call: Call, { signal, onShown }: SubmitOptions = {}): void {
     if (signal?.aborted) {
       const text = "the signal was aborted before the call";
       throw new RequestError("ERR_ABORTED", "not-applied", text, { cause: signal.reason });
@@ -131,7 +137,7 @@ export class Calls {
     const release = signal && onAbort(signal, () => this.#handlers.aborted(call, signal.reason));
     const watched = this.#handlers.watch?.(call.kind);
     call.trace = watched?.trace;
-    call.attachment = new Attachment(release, watched);
+    call.attachment = new Attachment(release, watched, onShown);
   }
 }
 
@@ -148,10 +154,12 @@ class Attachment {
   /** Stops listening to the signal. */
   readonly release: (() => void) | undefined;
   readonly watched: WatchedCall | undefined;
+  readonly onShown: (() => void) | undefined;
 
-  constructor(release: (() => void) | undefined, watched: WatchedCall | undefined) {
+  constructor(release: (() => void) | undefined, watched: WatchedCall | undefined, onShown: (() => void) | undefined) {
     this.release = release;
     this.watched = watched;
+    this.onShown = onShown;
   }
 }
 

@@ -18,8 +18,9 @@ import { type ClientObservation, observations } from "../protocol/client/client-
 import { ClientSession } from "../protocol/client/client-session.ts";
 import type { SavedSession } from "../protocol/client/request-id-reserve.ts";
 import type { VersionedParts } from "../protocol/client/schema-fit.ts";
-import { RequestError, SessionError } from "../protocol/shared/errors.ts";
+import { InvalidArgumentError, RequestError, SessionError } from "../protocol/shared/errors.ts";
 import { givenBytes } from "../protocol/shared/own-bytes.ts";
+import { hasWatchGroups } from "../protocol/shared/versions.ts";
 import { Alarm, afterAwake } from "../shell/alarm.ts";
 import { inNextTurn } from "../shell/next-turn.ts";
 import { Traffic } from "../shell/traffic.ts";
@@ -52,7 +53,7 @@ import { SessionClaim } from "./session-claim.ts";
 import { sessionKeepers } from "./session-keeper.ts";
 import { encodeSessionToken } from "./session-token.ts";
 import { onAbort } from "./signals.ts";
-import { Watches } from "./watches.ts";
+import { type Subscription, Watches, type WatchState } from "./watches.ts";
 import { Worker, type WorkerOptions } from "./worker.ts";
 
 /**
@@ -104,6 +105,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   #sessionId: SessionId = "";
   #isSaved = false;
   #isOutdated = false;
+  #hasGroups = false;
   #closed: Promise<void> | undefined;
 
   /** For hawser's own use. Use `connect` instead. */
@@ -177,6 +179,11 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     return this.#isOutdated;
   }
 
+  /** Whether the option `consistentWatches` has its effect. It has none while the server is too old for version 4 of the protocol. */
+  get hasConsistentWatches(): boolean {
+    return this.#hasGroups && this.#options.consistentWatches === true;
+  }
+
   /**
    * The messages and jobs that the state machine sends to this session, in order, each item once. The stream
    * ends with the client, and yields no item of a session that is over. With `acknowledge: "explicit"`, call `ack()` on
@@ -239,6 +246,26 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     options?: WatchOptions,
   ): AsyncIterable<AnswerOf<Codec["queryResult"], Type, QueryResultOf<Codec>>> {
     return this.#watches.make(query, options) as AsyncIterable<never>;
+  }
+
+  /**
+   * Calls `listener` with the state of a query at each change, until you call `stop` or close the client. Unlike a loop over
+   * `watch` it goes on after an error: the query runs again when something changes that it or its rule has read.
+   *
+   * Throws `InvalidArgumentError` for a wrong query, and without the option `consistentWatches`.
+   *
+   * @example
+   * ```ts
+   * const subscription = client.subscribe({ type: "Read", item: "apples" }, ({ data }) => console.log(data?.count));
+   * subscription.stop();
+   * ```
+   */
+  subscribe<Type extends string = string>(
+    query: Asking<QueryOf<Codec>, Codec["queryResult"], Type>,
+    listener: (state: WatchState<AnswerOf<Codec["queryResult"], Type, QueryResultOf<Codec>>>) => void,
+  ): Subscription<WatchState<AnswerOf<Codec["queryResult"], Type, QueryResultOf<Codec>>>> {
+    if (!this.#options.consistentWatches) throw new InvalidArgumentError("subscribe needs consistentWatches: true");
+    return this.#watches.subscribe(query, listener) as Subscription<never>;
   }
 
   /** For hawser's own use. Submits a command of a gateway, or its request about work. */
@@ -436,7 +463,8 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
       }
       case "resolve":
         if (effect.firstIndex !== undefined) effect.call.extras?.repeated?.();
-        this.#calls.resolve(effect.call, effect.result);
+        if (effect.wasHeld) this.#watches.later(() => this.#calls.resolveShown(effect.call, effect.result));
+        else this.#calls.resolve(effect.call, effect.result);
         return;
       case "reject":
         this.#calls.reject(effect.call, effect.error);
@@ -455,7 +483,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
         this.#watches.tell(effect.watchId, effect.staleness);
         return;
       case "endWatch":
-        this.#watches.end(effect.watchId, effect.error);
+        this.#watches.end(effect.watchId, effect.error, effect.isKept);
         return;
       case "startWork":
         if (this.#options.takeWork === undefined) void this.#worker.start(effect.request, effect.storeId);
@@ -552,6 +580,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   }
 
   #report(status: ClientStatus): void {
+    if (status.type === "connected") this.#hasGroups = hasWatchGroups(status.protocolVersion);
     if (status.type === "sessionSaved") this.#isSaved = true;
     if (status.type === "sessionRenewing") this.#serverRequests.drop();
     if (status.type === "connected" && status.sessionId !== this.#sessionId) {

@@ -66,6 +66,11 @@ export interface ConnectOptions<Codec extends ClientCodec = BytesCodec> extends 
    * its session.
    */
   readonly renewSession?: boolean | undefined;
+  /**
+   * Whether all watches change together, and a command resolves only when they show its effect. `subscribe` needs it. A loop over
+   * a watch then gets its answers also while it does not read them. Default: false, and true for generated clients and hooks.
+   */
+  readonly consistentWatches?: boolean | undefined;
   /** Is called when `client.isOutdated` changes: with true after an upgrade of the service, and with false after a rollback. */
   readonly onOutdated?: ((isOutdated: boolean) => void) | undefined;
   /**
@@ -95,7 +100,7 @@ export interface ConnectOptions<Codec extends ClientCodec = BytesCodec> extends 
   readonly connectTimeoutMs?: number | undefined;
   /**
    * The newest protocol version that the client may speak. Both sides use the highest version that both speak, so this
-   * option serves to postpone a new one. Default: 3.
+   * option serves to postpone a new one. Default: the newest.
    */
   readonly protocolVersionMax?: ProtocolVersion | undefined;
   /** Aborts `connect`. The signal has no effect on the client once it is connected. */
@@ -133,6 +138,8 @@ export interface SubmitOptions extends CallOptions {
    * many seconds. Needs version 3 of the protocol.
    */
   readonly idempotencyKey?: string | undefined;
+  /** @internal Is called together with the listeners that get the command's effect, if the command has waited for them. */
+  readonly onShown?: (() => void) | undefined;
 }
 
 /** Options of a watch. */
@@ -166,6 +173,7 @@ export interface CheckedConnectOptions extends CheckedObservation {
   /** Gets the jobs of a gateway. */
   readonly takeWork?: (arrival: ClientEffect & { readonly type: "startWork" }) => void;
   readonly renewSession: boolean;
+  readonly consistentWatches?: boolean;
   readonly onOutdated?: ConnectOptions["onOutdated"];
   readonly acknowledge: "taken" | "explicit";
   readonly sessionTimeoutMs: number | undefined;
@@ -215,6 +223,7 @@ export function checkConnectOptions(options: ConnectOptions<ClientCodec> & AnyWo
     codec,
     ...savedSession(options, protocolVersionMax),
     renewSession: flag("renewSession", options.renewSession),
+    consistentWatches: flag("consistentWatches", options.consistentWatches),
     onOutdated,
     acknowledge,
     sessionTimeoutMs,
@@ -310,6 +319,7 @@ const KEYS: readonly (keyof ConnectOptions | keyof WorkerOptions)[] = [
   "session",
   "saveSession",
   "renewSession",
+  "consistentWatches",
   "onOutdated",
   "acknowledge",
   "jobs",

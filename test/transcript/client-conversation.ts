@@ -22,7 +22,7 @@ import { arrow, formatClientMessage, formatValue, parseServerMessage, versionOf,
  *
  *     with OPTION=NUMBER            comes first: an option that is not the usual one, such as protocolVersionMax=1;
  *                                   members=1 is a client that knows only the first of them, and 1 switches
- *                                   on asksForLeader and renewSession
+ *                                   on asksForLeader, renewSession and consistentWatches
  *     saving                        comes first: the session is stored for another process
  *     resumed FIRST-ID              comes first: the same, and it is session s1 of a former process
  *     observe                       from now on the events that drive the client are shown, with the state that they meet
@@ -33,6 +33,7 @@ import { arrow, formatClientMessage, formatValue, parseServerMessage, versionOf,
  *     query PAYLOAD [timeout=5s]    it asks a question
  *     submit-keyed KEY PAYLOAD      it submits a command with an idempotency key
  *     watch ID PAYLOAD              it begins a watch
+ *     subscribe ID PAYLOAD          it begins one that takes every answer
  *     next ID                       it waits for an answer of that watch
  *     unwatch ID                    it ends the watch
  *     done WORK RESULT              the handler of a job returns; workMax=N makes the client a worker
@@ -47,7 +48,7 @@ import { arrow, formatClientMessage, formatValue, parseServerMessage, versionOf,
  *     save-failed REASON            it could not
  *     close                         it closes the client
  *     <- MESSAGE                    a message of the server arrives, in version 1
- *     <-2 MESSAGE, <-3 MESSAGE      in version 2 or 3
+ *     <-2 MESSAGE, <-3 MESSAGE      in version 2 or 3, and so on
  *     long BYTES MESSAGE            a message of version 1 begins that is too long for the transport
  *     progress                      more of a long frame has arrived
  *     answer MESSAGE                the member that was asked who leads answers
@@ -113,7 +114,8 @@ export function clientConversation(): (command: string) => readonly string[] {
         const settings = words(command).map((word) => word.split("="));
         const changes = Object.fromEntries(settings.slice(1).map(([name, value]) => [name, Number(value)]));
         const members = options.members.slice(0, changes["members"]);
-        const switches = { asksForLeader: changes["asksForLeader"] === 1, renewSession: changes["renewSession"] === 1 };
+        const names = ["asksForLeader", "renewSession", "consistentWatches"];
+        const switches = Object.fromEntries(names.map((name) => [name, changes[name] === 1]));
         options = { ...options, ...changes, ...switches, members };
         session = new ClientSession(options);
         return [];
@@ -155,7 +157,10 @@ export function clientConversation(): (command: string) => readonly string[] {
         return step(call);
       }
       case "watch":
-        return step({ type: verb, watchId: Number(argument), payload: new TextEncoder().encode(option) });
+      case "subscribe": {
+        const payload = new TextEncoder().encode(option);
+        return step({ type: "watch", watchId: Number(argument), payload, isSubscription: verb === "subscribe" });
+      }
       case "next":
       case "unwatch":
         return step({ type: verb === "next" ? "nextAnswer" : verb, watchId: Number(argument) });
@@ -197,7 +202,8 @@ export function clientConversation(): (command: string) => readonly string[] {
       }
       case "<-":
       case "<-2":
-      case "<-3": {
+      case "<-3":
+      case "<-4": {
         const version = versionOf(verb);
         return step({ type: "received", version, message: parseServerMessage(command.slice(verb.length), version) });
       }
@@ -255,7 +261,7 @@ function formatEffect(effect: ClientEffect): string {
     case "staleWatch":
       return `watch ${effect.watchId} is stale, ${effect.staleness.cause}: ${effect.staleness.reason}`;
     case "endWatch":
-      return `watch ${effect.watchId} ends${effect.error === undefined ? "" : `: ${effect.error.code}: ${effect.error.message}`}`;
+      return `watch ${effect.watchId} ${effect.isKept ? "fails" : "ends"}${effect.error === undefined ? "" : `: ${effect.error.code}: ${effect.error.message}`}`;
     case "startWork":
       return `start work ${effect.request.workId}, attempt ${effect.request.attempt}${effect.storeId === undefined ? "" : ` of ${effect.storeId}`}`;
     case "cancelWork":

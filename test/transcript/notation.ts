@@ -157,7 +157,7 @@ function parseField(type: string, name: string, text: string): unknown {
     case "spanId":
       return new TextEncoder().encode(text);
     case "reason":
-      return type.endsWith("Error") ? parseCase(text) : text;
+      return /(Error|Refused)$/.test(type) ? parseCase(text) : text;
     case "outcome":
       return parseCase(text);
     default:

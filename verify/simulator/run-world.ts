@@ -6,6 +6,7 @@ import { JobWorld } from "./jobs/world.ts";
 import { RegisterWorld } from "./register-world.ts";
 import { CopiedStoreWorld } from "./releases/copied-store.ts";
 import { type Observer, ReleaseWorld } from "./releases/world.ts";
+import { GroupWorld } from "./service/group-world.ts";
 import { ServiceWorld } from "./service/world.ts";
 import { SystemWorld } from "./system/world.ts";
 import { START } from "./system/zones.ts";
@@ -32,7 +33,7 @@ type Trace = (line: string) => void;
 /**
  * Runs the worlds of a seed: that of registers, two short ones of releases and of a copied store, and that of a service, which
  * for even seeds is the one of jobs in format 3.
- * One seed in ten also has a world of system tables, another has one of callers, and a third those of a cluster.
+ * One seed in ten also has a world of system tables, another has one of callers, a third those of a cluster, and a fourth one of consistent watches.
  * `trace` gets every event as a line, and does not change the worlds.
  */
 export async function runWorld(seed: number, trace?: Trace): Promise<WorldResult> {
@@ -44,7 +45,7 @@ export async function runWorld(seed: number, trace?: Trace): Promise<WorldResult
   });
   if (first.violation !== undefined) return first;
   const both = joined(first, await singleWorlds[seed % 2 === 0 ? "jobs" : "service"](seed, trace));
-  const last = ({ 0: "system", 3: "cluster", 5: "callers" } as const)[seed % 10];
+  const last = ({ 0: "system", 3: "cluster", 5: "callers", 7: "groups" } as const)[seed % 10];
   if (both.violation !== undefined || last === undefined) return both;
   return joined(both, await singleWorlds[last](seed, trace));
 }
@@ -64,9 +65,12 @@ function joined(first: WorldResult, second: WorldResult): WorldResult {
 }
 
 /** The worlds that can run without the others of their seed. */
-export const singleWorlds: Readonly<Record<"service" | "jobs" | "system" | "callers" | "cluster", typeof runWorld>> = {
+export const singleWorlds: Readonly<
+  Record<"service" | "jobs" | "system" | "callers" | "cluster" | "groups", typeof runWorld>
+> = {
   service: (seed, trace) => run(seed, new ServiceWorld(seed, trace), trace),
   jobs: runJobWorlds,
+  groups: (seed, trace) => run(seed, new GroupWorld(seed, trace), trace),
   system: runSystemWorld,
   cluster: runClusterWorlds,
   callers: (seed, trace) => run(seed, new CallerWorld(seed, trace), trace),

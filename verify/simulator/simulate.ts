@@ -23,6 +23,7 @@ const usage = `npm run verify -- simulate [options]
   --system         runs only the worlds of system tables, and one for every seed
   --callers        does the same for the worlds of callers
   --cluster        does the same for the worlds with moves of the leadership and queries on followers
+  --groups         does the same for the worlds of clients with consistent watches
   --mutation NAME  puts a bug into a copy of the sources first: ${mutations.map(({ name }) => name).join(", ")}
 `;
 
@@ -56,6 +57,7 @@ async function parseOptions(): Promise<Options | undefined> {
       system: { type: "boolean" },
       callers: { type: "boolean" },
       cluster: { type: "boolean" },
+      groups: { type: "boolean" },
       mutation: { type: "string" },
       help: { type: "boolean", short: "h" },
     },
@@ -65,7 +67,7 @@ async function parseOptions(): Promise<Options | undefined> {
   const mutation = mutations.find(({ name }) => name === values.mutation);
   if (values.mutation !== undefined && mutation === undefined)
     throw new Error(`there is no mutation ${values.mutation}`);
-  const single = (["system", "callers", "cluster", "service", "jobs"] as const).find((name) => values[name]);
+  const single = (["system", "callers", "cluster", "service", "jobs", "groups"] as const).find((name) => values[name]);
   const unchanged = single === undefined ? runWorld : singleWorlds[single];
   return {
     firstSeed: wholeNumber("--seed", values.seed, anySeed()),

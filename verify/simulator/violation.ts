@@ -65,6 +65,7 @@ export type PromiseName =
   | "idempotency"
   | "watch answers"
   | "watch credit"
+  | "consistent watches"
   | "rows rewritten"
   | "events kept"
   | "lines"

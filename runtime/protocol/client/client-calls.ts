@@ -17,6 +17,7 @@ import { tooLargeError, tooOldText } from "./call-errors.ts";
 import type { ClientOutput } from "./client-output.ts";
 import { earliest } from "./client-state.ts";
 import { CommandOrder } from "./command-order.ts";
+import type { HeldResults } from "./held-results.ts";
 import type { ClientSessionLimits } from "./limits.ts";
 import { PendingCalls } from "./pending-calls.ts";
 import { RequestIdReserve } from "./request-id-reserve.ts";
@@ -226,8 +227,8 @@ export class ClientCalls {
     return request?.type === "FinishWork" ? request : undefined;
   }
 
-  /** Resolves the call that an answer belongs to. Late and repeated answers belong to no call and are ignored. */
-  answered(message: ClientResponse | QueryResponse, now: number): void {
+  /** Resolves the call that an answer belongs to, or adds it to `held`. Late and repeated answers belong to no call and are ignored. */
+  answered(message: ClientResponse | QueryResponse, now: number, held?: HeldResults): void {
     let call: Call | undefined;
     if (message.type === "ClientResponse") {
       if (message.commitIndex > this.#commitIndex) this.#commitIndex = message.commitIndex;
@@ -239,7 +240,9 @@ export class ClientCalls {
     this.#progressedAt = now;
     if (call.createdAt > this.#answeredUpTo) this.#answeredUpTo = call.createdAt;
     this.#settle(call);
-    this.#output.resolve(call, message.result, message.type === "ClientResponse" ? message.firstIndex : undefined);
+    const { result, firstIndex } = message as ClientResponse;
+    if (held === undefined || call.callId === ownCallId) this.#output.resolve(call, result, firstIndex);
+    else held.add({ call, result, ...(firstIndex && { firstIndex }) });
   }
 
   /** Fails a call whose result is too long to receive. Sending the call again would bring the same result. */

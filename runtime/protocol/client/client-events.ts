@@ -67,6 +67,8 @@ export interface ClientSessionOptions {
   readonly firstFreeId?: ((sessionId: SessionId) => RequestId) | undefined;
   /** Whether the client begins a new session when the cluster has ended its session. */
   readonly renewSession?: boolean;
+  /** Whether the watches change together, and commands resolve only when the watches show them. */
+  readonly consistentWatches?: boolean | undefined;
   /**
    * How many jobs the application handles at once. Without it the client is no worker, and `startWork` passes
    * on every job that arrives, as a gateway needs it.
@@ -115,6 +117,8 @@ export type ClientEvent =
       /** The name of the query, if a codec has encoded it. */
       readonly name?: string | undefined;
       readonly caller?: string | undefined;
+      /** The application takes every answer without `nextAnswer`, and keeps the watch after an error. */
+      readonly isSubscription?: boolean | undefined;
     }
   /** The application waits for one answer of a watch. */
   | { readonly type: "nextAnswer"; readonly watchId: WatchId }
@@ -180,7 +184,14 @@ export type ClientEffect =
   /** Close the second connection, and report nothing more of it. */
   | { readonly type: "stopAsking" }
   /** Resolve a call with its result. `firstIndex`: the result was kept under the call's key since this entry. */
-  | { readonly type: "resolve"; readonly call: Call; readonly result: Uint8Array; readonly firstIndex?: number }
+  | {
+      readonly type: "resolve";
+      readonly call: Call;
+      readonly result: Uint8Array;
+      readonly firstIndex?: number;
+      /** The call has waited for the watches, so the application must get their answers first. */
+      readonly wasHeld?: boolean;
+    }
   /** Reject a call. */
   | { readonly type: "reject"; readonly call: Call; readonly error: RequestError | SessionError }
   /**
@@ -197,7 +208,13 @@ export type ClientEffect =
   /** Tell the application, which waits for an answer of a watch, that the last one may be out of date. It goes on waiting. */
   | { readonly type: "staleWatch"; readonly watchId: WatchId; readonly staleness: Staleness }
   /** End a watch. There is no error if the application has closed the client. */
-  | { readonly type: "endWatch"; readonly watchId: WatchId; readonly error: RequestError | SessionError | undefined }
+  | {
+      readonly type: "endWatch";
+      readonly watchId: WatchId;
+      readonly error: RequestError | SessionError | undefined;
+      /** The watch is a subscription, which shows the error and goes on. */
+      readonly isKept?: boolean;
+    }
   /** Run the handler of a job, and report `workEnded` with the same `request`. */
   | {
       readonly type: "startWork";
@@ -211,9 +228,9 @@ export type ClientEffect =
   | { readonly type: "cancelWork"; readonly request: WorkRequest; readonly error: RequestError }
   /** Tell the handler of a job that its attempt is over. */
   | { readonly type: "stopWork"; readonly request: WorkRequest; readonly error: RequestError | SessionError }
-  /** Report a change of the connection or the session. */
   /** The service has moved past the client's version of the schema, or back to it. */
   | { readonly type: "outdated"; readonly isOutdated: boolean }
+  /** Report a change of the connection or the session. */
   | { readonly type: "report"; readonly status: ClientStatus };
 
 /** Why a watch gets no answers for now. */

@@ -44,7 +44,7 @@ export class ClientOutput {
   }
 
   /** Adds an effect of a watch or of work. */
-  add(effect: ClientEffect & { type: `${string}Watch` | `${string}Work` | "outdated" }): void {
+  add(effect: ClientEffect & { type: `${string}Watch` | `${string}Work` | "outdated" | "resolve" }): void {
     this.#effects.push(effect);
   }
 

@@ -120,7 +120,7 @@ export class ClientSession {
     );
     this.#route = new ClientRoute({ ...options, limits: this.#limits }, this.#output);
     this.#search = new LeaderSearch(options, this.#limits, this.#route, this.#output);
-    this.#watches = new ClientWatches(this.#output, this.#limits, this.#fit);
+    this.#watches = new ClientWatches(this.#output, this.#limits, this.#fit, options.consistentWatches);
     this.#work = workMax === undefined ? undefined : new ClientWork(workMax, this.#calls, this.#output, this.#limits);
     const start = (job: Arrival) => this.#output.add({ type: "startWork", ...job, storeId: this.#storeId });
     this.#gatewayWork = options.gatewayWork?.(start);
@@ -201,6 +201,7 @@ export class ClientSession {
         return;
       case "abort":
         this.#calls.abort(event.call, event.cause);
+        this.#watches.results.release((call) => call === event.call);
         return;
       case "taken":
       case "acknowledge":
@@ -310,6 +311,7 @@ export class ClientSession {
     if (name === "idle" || name === "closing" || name === "over") return;
     this.#calls.disconnect();
     this.#hangUp();
+    this.#watches.results.release();
     this.#state = { name: "idle" };
     this.#output.report({ type: "disconnected", reason: "the application disconnected" });
   }
@@ -396,7 +398,7 @@ export class ClientSession {
       case "QueryResponse":
         this.#saw(state, message.type === "ClientResponse" ? message.commitIndex : message.logIndex);
         if (message.type === "ClientResponse") this.#answering(state, message);
-        this.#calls.answered(message, this.#now);
+        this.#calls.answered(message, this.#now, message.type === "ClientResponse" ? this.#watches.holds() : undefined);
         this.#search.served();
         return;
       case "RequestError":
@@ -414,6 +416,12 @@ export class ClientSession {
       case "WatchAnswer":
         this.#saw(state, message.logIndex);
         this.#watches.answered(message, this.#now);
+        return;
+      case "WatchRefused":
+        this.#watches.failed(message, this.#now);
+        return;
+      case "WatchesCurrent":
+        this.#watches.current();
         return;
       case "WorkRequest":
         this.#saw(state, message.logIndex);

@@ -1,9 +1,11 @@
-import type { WatchAnswer, WatchError, WatchId } from "../../../generated/protocol/messages.ts";
+import type { WatchAnswer, WatchError, WatchId, WatchRefused } from "../../../generated/protocol/messages.ts";
 import { RequestError, type SessionError } from "../shared/errors.ts";
-import { hasServices } from "../shared/versions.ts";
+import { hasServices, hasWatchGroups } from "../shared/versions.ts";
 import { tooLargeError, tooOldText } from "./call-errors.ts";
 import type { ClientEvent, Staleness } from "./client-events.ts";
 import type { ClientOutput } from "./client-output.ts";
+import { earliest } from "./client-state.ts";
+import { HeldResults } from "./held-results.ts";
 import type { ClientSessionLimits } from "./limits.ts";
 import type { SchemaFit } from "./schema-fit.ts";
 
@@ -15,6 +17,7 @@ interface OpenWatch {
   readonly payload: Uint8Array;
   readonly name: string | undefined;
   readonly caller: string | undefined;
+  readonly isSubscription: boolean;
   /** The number of answers that the server may still send over this connection. */
   credit: number;
   /** The newest answer, until the application takes it. */
@@ -38,9 +41,14 @@ interface OpenWatch {
  * A watch without a connection, or that the leader has postponed, is stale until its next answer. The application learns
  * of that after it has taken the kept answer, so it never takes an old answer for the end of the trouble.
  *
+ * With `consistentWatches` the server sends answers in rounds. The client holds them back until the round's `WatchesCurrent`, and
+ * with them the results of its commands. Over a new connection it also waits until each watch has been answered again. A round
+ * waits for every watch, so credit is then given at once, whatever the reader does.
+ *
  * Units: instants are monotonic milliseconds.
  */
 export class ClientWatches {
+  readonly results: HeldResults;
   readonly #output: ClientOutput;
   readonly #limits: ClientSessionLimits;
   readonly #fit: SchemaFit;
@@ -57,10 +65,20 @@ export class ClientWatches {
   /** The error for every later watch, set when the client has ended. */
   #end: RequestError | SessionError | undefined;
 
-  constructor(output: ClientOutput, limits: ClientSessionLimits, fit: SchemaFit) {
+  readonly #wantsGroup: boolean;
+  /** Whether the present connection has rounds, and whether one of them is under way. */
+  #isGrouped = false;
+  #isInRound = false;
+  readonly #held = new Map<OpenWatch, Uint8Array | RequestError>();
+  /** The watches of an earlier connection that the present one has not answered yet. */
+  readonly #awaited = new Set<OpenWatch>();
+
+  constructor(output: ClientOutput, limits: ClientSessionLimits, fit: SchemaFit, wantsGroup = false) {
     this.#fit = fit;
     this.#output = output;
     this.#limits = limits;
+    this.#wantsGroup = wantsGroup;
+    this.results = new HeldResults(output);
   }
 
   /** Number of open watches. */
@@ -68,9 +86,9 @@ export class ClientWatches {
     return this.#open.size;
   }
 
-  /** When refused watches are sent again; `undefined` if there are none. */
+  /** When refused watches are sent again, or a result stops waiting. */
   get nextDeadline(): number | undefined {
-    return this.#refused.size === 0 ? undefined : this.#retryAt;
+    return earliest(this.#refused.size === 0 ? undefined : this.#retryAt, this.results.nextDeadline, undefined);
   }
 
   /** Handles the application's word about a watch. */
@@ -81,8 +99,8 @@ export class ClientWatches {
     } else if (watch !== undefined && event.type === "nextAnswer") {
       this.#wanted(watch, now);
     } else if (watch !== undefined) {
-      this.#remove(watch);
-      if (this.#version !== undefined) this.#output.send({ type: "Unwatch", watchId: watch.watchId });
+      this.#unwatch(watch);
+      this.#release();
     }
   }
 
@@ -91,61 +109,86 @@ export class ClientWatches {
     this.#version = version;
     this.#outage = undefined;
     for (const watch of this.#open.values()) this.#begin(watch);
+    this.#release();
   }
 
   /** Stops sending, because there is no connection. */
   hold(reason: string = this.#outage?.reason ?? "the client has no connection"): void {
     this.#version = undefined;
     this.#refused.clear();
+    this.#held.clear();
+    this.#isGrouped = false;
+    this.#isInRound = false;
     this.#outage = { cause: "disconnected", reason };
-    for (const watch of this.#open.values()) this.#stall(watch, this.#outage);
+    for (const watch of this.#open.values()) {
+      if (this.#wantsGroup) this.#awaited.add(watch);
+      this.#stall(watch, this.#outage);
+    }
+  }
+
+  /** Notes that a command was answered. Returns where its result must wait, if it must. */
+  holds(): HeldResults | undefined {
+    this.#isInRound = this.#isGrouped;
+    return this.#isGrouped && this.#open.size > 0 ? this.results : undefined;
+  }
+
+  /** Handles `WatchesCurrent`. */
+  current(): void {
+    this.#isInRound = false;
+    this.#release();
   }
 
   /** Takes an answer. Answers to a watch that has ended are ignored. */
   answered({ watchId, result }: WatchAnswer, now: number): void {
     const watch = this.#open.get(watchId);
-    if (watch === undefined) return;
-    watch.credit = Math.max(0, watch.credit - 1);
-    watch.newest = result;
-    watch.arrivedAt = now;
-    watch.staleness = undefined;
-    this.#resume(watch);
-    this.#give(watch);
+    if (watch !== undefined) this.#arrived(watch, result, now);
   }
 
   /** Handles a server's error. After `NotLeader` and `SessionExpired` the session replaces the connection. */
-  failed({ watchId, reason }: WatchError, now: number): void {
+  failed({ type, watchId, reason }: WatchError | WatchRefused, now: number): void {
     const watch = this.#open.get(watchId);
     if (watch === undefined) return;
-    if (reason.type === "InvalidRequest") this.#fail(watch, this.#fit.refusal("query", watch.payload, reason));
-    if (reason.type !== "Overloaded") return;
-    if (this.#refused.size === 0) this.#retryAt = now + Math.max(reason.retryAfter, this.#limits.backoffMinMs);
-    this.#refused.add(watch);
-    if (this.#postponed.size === 0) this.#output.report({ type: "watchesPostponed" });
-    this.#postponed.add(watch);
-    this.#stall(watch, { cause: "postponed", reason: "the leader is overloaded, or migrates a table" });
+    if (reason.type === "InvalidRequest") {
+      const error = this.#fit.refusal("query", watch.payload, reason);
+      if (type === "WatchRefused") {
+        this.#arrived(watch, error, now);
+        return;
+      }
+      this.#refuse(watch, error);
+      if (watch.isSubscription && error.retryAfterMs !== undefined) this.#retry(watch, error.retryAfterMs, now);
+    } else if (reason.type === "Overloaded") {
+      this.#retry(watch, reason.retryAfter, now);
+      if (this.#postponed.size === 0) this.#output.report({ type: "watchesPostponed" });
+      this.#postponed.add(watch);
+      this.#forget(watch);
+      this.#stall(watch, { cause: "postponed", reason: "the leader is overloaded, or migrates a table" });
+    }
+    this.#release();
   }
 
   deadline(now: number): void {
     if (now >= this.#retryAt) for (const watch of this.#refused) this.#begin(watch);
+    if (now >= (this.results.nextDeadline ?? Infinity)) this.results.release((call) => call.timeoutAt <= now);
   }
 
   /** Ends every watch: with an error, or without one if the application has closed the client. */
   end(error?: RequestError | SessionError): void {
     this.#end ??= error ?? new RequestError("ERR_CLOSED", "not-applied", "the client is closed");
     for (const watch of this.#open.values()) this.#fail(watch, error);
+    this.results.release();
   }
 
-  #add({ watchId, payload, name, caller }: WatchEvent & { type: "watch" }): void {
+  #add({ watchId, payload, name, caller, isSubscription = false }: WatchEvent & { type: "watch" }): void {
     const watch: OpenWatch = {
       watchId,
       payload,
       name,
       caller,
+      isSubscription,
       credit: 0,
       newest: undefined,
       arrivedAt: 0,
-      isWanted: false,
+      isWanted: isSubscription,
       staleness: this.#outage,
       toldReason: undefined,
     };
@@ -155,6 +198,7 @@ export class ClientWatches {
       return;
     }
     this.#open.set(watchId, watch);
+    if (this.#wantsGroup && this.#version === undefined) this.#awaited.add(watch);
     this.#begin(watch);
   }
 
@@ -162,14 +206,18 @@ export class ClientWatches {
     const version = this.#version;
     if (version === undefined) return;
     if (!hasServices(version)) {
-      this.#fail(watch, new RequestError("ERR_UNSUPPORTED", "not-applied", tooOldText("watch()", version)));
+      this.#refuse(watch, new RequestError("ERR_UNSUPPORTED", "not-applied", tooOldText("watch()", version)));
       return;
     }
     const { watchId, name, caller } = watch;
     const mismatch = this.#fit.mismatch("query", name);
     if (mismatch !== undefined) {
-      this.#fail(watch, new RequestError("ERR_INVALID_REQUEST", "not-applied", mismatch, { cause: "Outdated" }));
+      this.#refuse(watch, new RequestError("ERR_INVALID_REQUEST", "not-applied", mismatch, { cause: "Outdated" }));
       return;
+    }
+    if (this.#wantsGroup && hasWatchGroups(version) && !this.#isGrouped) {
+      this.#isGrouped = true;
+      this.#output.send({ type: "GroupWatches" });
     }
     const payload = this.#fit.payloadOf("query", watch.payload);
     const credit = this.#limits.watchCredit;
@@ -180,17 +228,55 @@ export class ClientWatches {
     this.#output.send({ type: "Watch", watchId, credit, payload, caller });
   }
 
-  #wanted(watch: OpenWatch, now: number): void {
-    const { watchCredit, watchAnswerFreshMs } = this.#limits;
-    const isServed = this.#version !== undefined && !this.#refused.has(watch);
-    if (isServed && watch.credit === 0 && now - watch.arrivedAt > watchAnswerFreshMs) {
-      this.#begin(watch);
-    } else if (isServed && watch.credit <= watchCredit / 2) {
-      this.#output.send({ type: "WatchCredit", watchId: watch.watchId, credit: watchCredit - watch.credit });
-      watch.credit = watchCredit;
+  #retry(watch: OpenWatch, afterMs: number, now: number): void {
+    if (this.#refused.size === 0) this.#retryAt = now + Math.max(afterMs, this.#limits.backoffMinMs);
+    this.#refused.add(watch);
+  }
+
+  #arrived(watch: OpenWatch, news: Uint8Array | RequestError, now: number): void {
+    watch.credit = Math.max(0, watch.credit - 1);
+    watch.arrivedAt = now;
+    if (this.#isGrouped || watch.isSubscription) this.#addCredit(watch);
+    this.#awaited.delete(watch);
+    this.#isInRound = this.#isGrouped;
+    if (this.#isGrouped) this.#held.set(watch, news);
+    else this.#show(watch, news);
+    this.#release();
+  }
+
+  /** Gives the application what was held back, if the watches are of one moment. */
+  #release(): void {
+    if (this.#open.size > 0 && (this.#isInRound || this.#awaited.size > 0)) return;
+    for (const [watch, news] of this.#held) this.#show(watch, news);
+    this.#held.clear();
+    this.results.release();
+  }
+
+  #show(watch: OpenWatch, news: Uint8Array | RequestError): void {
+    watch.staleness = undefined;
+    this.#resume(watch);
+    if (news instanceof Error) {
+      if (!watch.isSubscription) this.#unwatch(watch);
+      this.#refuse(watch, news);
+    } else {
+      watch.newest = news;
+      this.#give(watch);
     }
+  }
+
+  #wanted(watch: OpenWatch, now: number): void {
+    const isServed = this.#version !== undefined && !this.#refused.has(watch);
+    if (isServed && watch.credit === 0 && now - watch.arrivedAt > this.#limits.watchAnswerFreshMs) this.#begin(watch);
+    else if (isServed) this.#addCredit(watch);
     watch.isWanted = true;
     this.#give(watch);
+  }
+
+  #addCredit(watch: OpenWatch): void {
+    const { watchCredit } = this.#limits;
+    if (watch.credit > watchCredit / 2) return;
+    this.#output.send({ type: "WatchCredit", watchId: watch.watchId, credit: watchCredit - watch.credit });
+    watch.credit = watchCredit;
   }
 
   #give(watch: OpenWatch): void {
@@ -200,7 +286,7 @@ export class ClientWatches {
       this.#output.add({ type: "answerWatch", watchId, result: newest });
       watch.newest = undefined;
       watch.toldReason = undefined;
-      watch.isWanted = false;
+      watch.isWanted = watch.isSubscription;
     } else if (staleness !== undefined && staleness.reason !== watch.toldReason) {
       this.#output.add({ type: "staleWatch", watchId, staleness });
       watch.toldReason = staleness.reason;
@@ -216,6 +302,28 @@ export class ClientWatches {
     if (this.#postponed.delete(watch) && this.#postponed.size === 0) this.#output.report({ type: "watchesResumed" });
   }
 
+  /** Ends a loop with an error. A subscription shows the error, and is sent again over the next connection. */
+  #refuse(watch: OpenWatch, error: RequestError): void {
+    if (!watch.isSubscription) {
+      this.#fail(watch, error);
+      return;
+    }
+    this.#forget(watch);
+    this.#resume(watch);
+    this.#output.add({ type: "endWatch", watchId: watch.watchId, error, isKept: true });
+  }
+
+  #unwatch(watch: OpenWatch): void {
+    this.#remove(watch);
+    if (this.#version !== undefined) this.#output.send({ type: "Unwatch", watchId: watch.watchId });
+  }
+
+  /** The other watches no longer wait for this one. */
+  #forget(watch: OpenWatch): void {
+    this.#held.delete(watch);
+    this.#awaited.delete(watch);
+  }
+
   #fail(watch: OpenWatch, error: RequestError | SessionError | undefined): void {
     this.#remove(watch);
     this.#output.add({ type: "endWatch", watchId: watch.watchId, error });
@@ -223,6 +331,7 @@ export class ClientWatches {
 
   #remove(watch: OpenWatch): void {
     this.#open.delete(watch.watchId);
+    this.#forget(watch);
     this.#resume(watch);
     this.#refused.delete(watch);
   }

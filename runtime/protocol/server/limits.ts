@@ -58,6 +58,10 @@ export class ServerEndpointLimits {
   readonly watchDependenciesMax: number = 4_096;
   /** Bytes of results after which a server looks whether a watcher's connection is free. So short answers are not slowed down. */
   readonly watchUncheckedBytesMax: number = 16 * KiB;
+  /** @internal Runs of queries after which the first pass of a group's round goes on in another turn. */
+  readonly watchRoundRunsPerTurn: number = 16;
+  /** @internal Bytes of results in the last pass of a round: half of what a connection may queue. Further watches are postponed. */
+  readonly watchRoundBytesMax: number = 8 * MiB;
   /** Number of watches that are served between two looks at the clock. */
   readonly watchesPerTurn: number = 32;
   /** Bytes of results after which a turn of watches ends, so that a full connection is noticed before it overflows. */

@@ -47,6 +47,7 @@ export function clientBytesInBatch(message: ClientMessage): number | undefined {
     }
     case "WatchCredit":
     case "Unwatch":
+    case "GroupWatches":
     case "KeepAlive":
     case "ServerRequestAck":
     case "RequestTrace":
@@ -72,15 +73,16 @@ export function serverBytesInBatch(message: ServerMessage): number | undefined {
       return MESSAGE_BYTES + textBytes(message.correlationId) + limits.refusalBytesMax;
     case "RequestError":
     case "WatchError":
+    case "WatchRefused":
       return MESSAGE_BYTES + ("detail" in message.reason ? textBytes(message.reason.detail) : 0);
     case "KeepAliveResponse":
+    case "WatchesCurrent":
       return MESSAGE_BYTES;
     default:
       return undefined;
   }
 }
 
-/** The greatest length of a text in UTF-8. */
 /** At most so many bytes say the key and the parts of a job. */
 export function keyBytes({ key, parts }: Pick<WorkRequest, "key" | "parts">): number {
   return textBytes(key) + (parts?.reduce((sum, part) => sum + partBytes(part.key), 0) ?? 0);
@@ -91,6 +93,7 @@ export function partBytes(key: string | undefined): number {
   return 10 + (key?.length ?? 0);
 }
 
+/** The greatest length of a text in UTF-8. */
 function textBytes(text = ""): number {
   return text.length * 3;
 }

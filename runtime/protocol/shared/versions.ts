@@ -54,6 +54,11 @@ export function hasJobKeys(version: number): boolean {
   return version > 3;
 }
 
+/** Whether a server can say at which moments all watches of a connection are current. */
+export function hasWatchGroups(version: number): boolean {
+  return version > 3;
+}
+
 /** Whether there are watches, idempotency keys, attempts at work and callers of gateways. */
 export function hasServices(version: number): boolean {
   return version > 2;

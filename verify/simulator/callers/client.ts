@@ -17,6 +17,8 @@ export class CallerClient extends SessionProcess {
   declare readonly world: CallerWorld;
   /** The open watches. Only those of a gateway have a caller. */
   readonly #watches = new Map<number, { readonly query: QueryMessage; readonly caller: Caller | undefined }>();
+  /** Whether each subscription that has been answered shows that it is forbidden. */
+  readonly #isRefused = new Map<number, boolean>();
   readonly #open = new Map<
     Call,
     { readonly command: Act; readonly since: number; readonly caller: Caller | undefined }
@@ -38,13 +40,18 @@ export class CallerClient extends SessionProcess {
     return this.#open.size === 0;
   }
 
-  /** Whether a watch is open although its rule forbids it. */
-  get hasForbiddenWatch(): boolean {
+  /** Whether a watch is open although its rule forbids it, or a subscription shows another verdict than its rule. */
+  get hasWrongWatch(): boolean {
     const { truth } = this.world;
     const own = this.link && truth.callerOf(this.link);
-    return [...this.#watches.values()].some(
-      ({ query, caller = own }) => caller !== undefined && !isAllowed(caller, query, truth.rows),
+    return [...this.#watches].some(
+      ([watchId, { query, caller = own }]) =>
+        caller !== undefined && isAllowed(caller, query, truth.rows) === (this.#isRefused.get(watchId) ?? false),
     );
+  }
+
+  get #subscribes(): boolean {
+    return this.world.hasSubscriptions && this.identity.user !== undefined;
   }
 
   /** The application makes no more calls by itself once the world is calm. */
@@ -83,6 +90,7 @@ export class CallerClient extends SessionProcess {
       capabilities: capability === undefined ? {} : { [capability]: "1" },
       protocolVersionMax: this.versionMax,
       renewSession: this.world.hasTenants,
+      consistentWatches: this.#subscribes,
       sessionTimeoutMs: undefined,
       keepAliveIntervalMs: undefined,
       connectionTimeoutMs: profile.connectionTimeoutMs,
@@ -100,7 +108,7 @@ export class CallerClient extends SessionProcess {
   }
 
   #forget(): void {
-    for (const all of [this.#watches, this.#open, this.#running]) all.clear();
+    for (const all of [this.#watches, this.#isRefused, this.#open, this.#running]) all.clear();
   }
 
   #act(): void {
@@ -175,12 +183,18 @@ export class CallerClient extends SessionProcess {
   #watch(caller: Caller | undefined, stamp: string | undefined): void {
     const [watchId, query] = [this.world.newId(), this.#drawQuery()];
     this.#watches.set(watchId, { query, caller });
-    this.step({ type: "watch", watchId, payload: encodeQueryMessage(query, 1), caller: stamp });
+    this.step({
+      type: "watch",
+      watchId,
+      payload: encodeQueryMessage(query, 1),
+      caller: stamp,
+      isSubscription: this.#subscribes,
+    });
     this.#read(watchId);
   }
 
   #read(watchId: number): void {
-    if (this.#watches.has(watchId)) this.step({ type: "nextAnswer", watchId });
+    if (this.#watches.has(watchId) && !this.#subscribes) this.step({ type: "nextAnswer", watchId });
   }
 
   /** A gateway passes the job to any caller, so most of its reports are forbidden. */
@@ -215,6 +229,8 @@ export class CallerClient extends SessionProcess {
   #perform(effect: ClientEffect): void {
     if (effect.type === "send") this.#send(effect);
     else if (effect.type === "resolve" || effect.type === "reject") this.#settled(effect);
+    else if (this.#subscribes && (effect.type === "answerWatch" || effect.type === "endWatch"))
+      this.#isRefused.set(effect.watchId, effect.type === "endWatch");
     else if (effect.type === "answerWatch") this.after(this.world.chance.around(5), () => this.#read(effect.watchId));
     else if (effect.type === "endWatch") this.#watches.delete(effect.watchId);
     else if (effect.type === "startWork") this.#work(effect.request);

@@ -18,6 +18,8 @@ export class CallerWorld extends World {
   readonly directory: Directory = new Directory(this);
   /** Whether the service has `tenantOf`. Its clients then speak version 4, and renew their sessions. */
   readonly hasTenants: boolean;
+  /** Whether the watches of users go on after a refusal. */
+  readonly hasSubscriptions: boolean;
   readonly truth: CallerTruth;
   /** The commands that each user has sent with a key. */
   readonly keyed: ReadonlyMap<string, Act[]> = new Map(USERS.map((user) => [user, []]));
@@ -30,6 +32,7 @@ export class CallerWorld extends World {
     const hasTenants = seed % 3 === 0;
     super(chance, drawCallerProfile(chance, hasTenants), trace);
     this.hasTenants = hasTenants;
+    this.hasSubscriptions = hasTenants && seed % 2 === 1;
     this.truth = new CallerTruth(this, this.hasTenants);
     this.#gate = gateOf(this.truth.replicated.guard);
     this.consensus.begin([
@@ -70,11 +73,11 @@ export class CallerWorld extends World {
   /** No box changes any more, so a forbidden watch must end without a new answer. The last reviews take their time too. */
   protected async comeToRest(): Promise<void> {
     const reviewedAtMs = this.nowMs + REVIEWS_MS;
-    const watching = () => this.clients.find(({ hasForbiddenWatch }) => hasForbiddenWatch);
+    const watching = () => this.clients.find(({ hasWrongWatch }) => hasWrongWatch);
     await this.runUntil(
       () => this.nowMs >= reviewedAtMs && watching() === undefined,
       undefined,
-      () => `${watching()?.name} keeps a watch that its rule forbids`,
+      () => `${watching()?.name} keeps a watch that its rule forbids, or a refusal that no longer holds`,
     );
   }
 }

@@ -291,12 +291,41 @@ const ofWatches: readonly Mutation[] = [
   },
 ];
 
+const ofGroups: readonly Mutation[] = [
+  {
+    name: "result-not-held",
+    doc: "a command resolves before the watches show it",
+    file: clientWatches,
+    original: "this.#open.size > 0 ? this.results : undefined",
+    mutated: "this.#open.size < 0 ? this.results : undefined",
+  },
+  {
+    name: "round-skips-stale",
+    doc: "a round leaves out the watches whose queries have not run again yet",
+    file: watches,
+    original: "answer?.isStale === true :",
+    mutated: "answer === null :",
+  },
+  {
+    name: "round-without-last-pass",
+    doc: "a round over several turns ends without a look at what has changed meanwhile",
+    file: watches,
+    original: "if (isWhole && watches.length === 0)",
+    mutated: "if (watches.length === 0)",
+  },
+  {
+    name: "old-answers-beside-new",
+    doc: "over a new connection a client shows some watches before the others are answered",
+    file: clientWatches,
+    original: "if (this.#wantsGroup) this.#awaited.add(watch);",
+    mutated: "",
+  },
+];
+
 /** Planted bugs in tables, timers, work, idempotency keys and watches. */
 export const serviceMutations: readonly Mutation[] = [
-  ...ofTables,
-  ...ofTimers,
-  ...ofWork,
-  ...ofChances,
-  ...ofKeys,
-  ...ofWatches,
-].map((mutation) => ({ ...mutation, world: "service" }));
+  ...[ofTables, ofTimers, ofWork, ofChances, ofKeys, ofWatches]
+    .flat()
+    .map((bug) => ({ ...bug, world: "service" }) as const),
+  ...ofGroups.map((bug) => ({ ...bug, world: "groups" }) as const),
+];

@@ -20,6 +20,7 @@ import {
   encodeWorkResultMessage,
 } from "./generated/codec.ts";
 import type { Change } from "./generated/messages.ts";
+import { GroupChecks } from "./watch-group.ts";
 import { Watcher } from "./watcher.ts";
 import type { ServiceWorld } from "./world.ts";
 
@@ -36,6 +37,7 @@ export class ServiceClient extends SessionProcess {
   /** The attempts that a gateway has passed on. */
   readonly #taken = new Set<string>();
   readonly #renews: boolean;
+  #group: GroupChecks | undefined;
   #workMax: number | undefined;
   /** The session that the next process continues. */
   #saved: ClientSessionOptions["resumed"];
@@ -92,7 +94,10 @@ export class ServiceClient extends SessionProcess {
     const { profile, chance } = this.world;
     if (this.#saved === undefined) this.#workMax = this.role === "worker" ? chance.oneOf(1, 2, 8) : undefined;
     for (const all of [this.watchers, this.#open, this.#running, this.#taken]) all.clear();
+    const consistentWatches = this.world.groupsWatches === true && this.role !== "gateway";
+    this.#group = consistentWatches ? new GroupChecks(this.world, this.name, this.watchers) : undefined;
     this.core = new ClientSession({
+      consistentWatches,
       members: this.world.addresses,
       capabilities: this.role === "worker" ? { Job: "1", Chore: "1" } : { [this.role]: "1" },
       protocolVersionMax: this.versionMax,
@@ -126,7 +131,7 @@ export class ServiceClient extends SessionProcess {
       if (chance.happens(0.15)) this.#query(timeoutMs);
       else this.submit((owner) => requests.command(owner), timeoutMs);
     }
-    if (this.watchers.size < WATCHES_MAX) this.#watch();
+    if (this.watchers.size < (this.#group ? 2 : 1) * WATCHES_MAX) this.#watch();
     else if (chance.happens(0.2)) this.#unwatch(chance.pick([...this.watchers.keys()]));
     if (this.role === "gateway") this.#request({ type: "TakeWork", capability: "Job", count: chance.below(3) });
     this.after(chance.around(profile.thinkMs), () => this.#act());
@@ -158,8 +163,9 @@ export class ServiceClient extends SessionProcess {
     const query = this.world.requests.query();
     const watchId = this.world.newId();
     this.watchers.set(watchId, new Watcher(this.world.truth, `watch ${watchId} of ${this.name}`, query, owner));
-    this.step({ type: "watch", watchId, payload: encodeQueryMessage(query, 1), caller });
-    this.#read(watchId);
+    const isSubscription = this.#group !== undefined;
+    this.step({ type: "watch", watchId, payload: encodeQueryMessage(query, 1), caller, isSubscription });
+    if (!isSubscription) this.#read(watchId);
   }
 
   #read(watchId: number): void {
@@ -224,12 +230,15 @@ export class ServiceClient extends SessionProcess {
   protected heard(message: ServerMessage): void {
     for (const item of message.type === "Batch" ? message.items : [message]) {
       if (item.type === "WatchAnswer") this.watchers.get(item.watchId)?.arrived(item);
+      this.#group?.heard(item);
     }
   }
 
   protected step(event: ClientEvent): void {
     this.world.steps += 1;
-    for (const effect of this.core.step(event, this.nowMs)) this.#perform(effect);
+    const effects = this.core.step(event, this.nowMs);
+    for (const effect of effects) this.#perform(effect);
+    this.#group?.stepped(event, effects);
     this.arm();
     if (this.core.state !== "over" || !this.isUp) return;
     check(this.#open.size + this.#running.size + this.watchers.size === 0, "quiescence", () => {
@@ -241,7 +250,6 @@ export class ServiceClient extends SessionProcess {
   }
 
   #perform(effect: ClientEffect): void {
-    const { chance, isCalm } = this.world;
     switch (effect.type) {
       case "send":
         for (const item of effect.message.type === "Batch" ? effect.message.items : [effect.message]) this.#sent(item);
@@ -256,9 +264,7 @@ export class ServiceClient extends SessionProcess {
         this.#acknowledge(effect.request.requestId);
         return;
       case "answerWatch":
-        this.world.count("watch answered");
-        this.watchers.get(effect.watchId)?.yielded(effect.result);
-        this.after(chance.around(isCalm ? 1 : chance.oneOf(1, 1, 1_000)), () => this.#read(effect.watchId));
+        this.#answered(effect);
         return;
       case "endWatch":
         check(this.core.state === "over" || this.core.state === "closing", "watch answers", () => {
@@ -285,6 +291,17 @@ export class ServiceClient extends SessionProcess {
       default:
         this.handleConnections(effect);
     }
+  }
+
+  #answered({ watchId, result }: ClientEffect & { type: "answerWatch" }): void {
+    const { chance, isCalm } = this.world;
+    this.world.count("watch answered");
+    if (this.#group !== undefined) {
+      this.watchers.get(watchId)?.shown(result);
+      return;
+    }
+    this.watchers.get(watchId)?.yielded(result);
+    this.after(chance.around(isCalm ? 1 : chance.oneOf(1, 1, 1_000)), () => this.#read(watchId));
   }
 
   #acknowledge(requestId: number): void {

@@ -31,7 +31,16 @@ export class Watcher {
 
   /** Whether the reader has the answer that a query would give now. */
   get isUpToDate(): boolean {
-    return this.#yielded === answerAt(this.#truth, this.#truth.replicated.appliedIndex, this.#query, this.#owner);
+    return this.shows(this.#truth.replicated.appliedIndex);
+  }
+
+  get hasAnswer(): boolean {
+    return this.#yielded !== undefined;
+  }
+
+  /** Whether the reader has the answer as of this entry. */
+  shows(index: number): boolean {
+    return this.#yielded === answerAt(this.#truth, index, this.#query, this.#owner);
   }
 
   sent(message: ClientMessage & { type: "Watch" | "WatchCredit" }): void {
@@ -51,6 +60,11 @@ export class Watcher {
     check(this.#arrived === right, "watch answers", () => {
       return `${this.#name} gets ${this.#arrived} as of entry ${logIndex}, and the log says ${right}`;
     });
+  }
+
+  /** A subscription takes every answer. A frame with several rounds gives it several. */
+  shown(result: Uint8Array): void {
+    this.#yielded = Buffer.from(result).toString("hex");
   }
 
   yielded(result: Uint8Array): void {

@@ -44,6 +44,9 @@ export class ServiceWorld extends World {
   /** Whether the next process of a worker continues its session. */
   declare readonly workersSaveSessions?: boolean;
 
+  /** Whether the clients have `consistentWatches`. */
+  declare readonly groupsWatches?: boolean;
+
   /** Notes that a worker has started a job. */
   started?(workId: number): void;
 

@@ -32,7 +32,7 @@ export class WatchShares {
     const { account, counted } = watch;
     if (account === undefined) return false;
     const before = this.#shares.heldBy(account);
-    if (counted !== answer) this.#leave(watch, account);
+    if (counted !== answer) this.leave(watch);
     const holdings = this.#holdings.get(account) ?? new Map<Answer, Holding>();
     const holding = holdings.get(answer) ?? { watchCount: 0, byteLength: 0 };
     if (counted !== answer) {
@@ -48,12 +48,14 @@ export class WatchShares {
   ended(watch: Watch): void {
     const { account, query } = watch;
     if (account === undefined) return;
-    this.#leave(watch, account);
+    this.leave(watch);
     this.#shares.add(account, -WATCH_BYTES - query.text.length);
   }
 
-  #leave(watch: Watch, account: string): void {
-    const { counted } = watch;
+  /** Stops counting a watch's answer. */
+  leave(watch: Watch): void {
+    const { counted, account } = watch;
+    if (account === undefined) return;
     const holdings = this.#holdings.get(account);
     const holding = counted && holdings?.get(counted);
     if (counted === undefined || holdings === undefined || holding === undefined) return;
