@@ -18,7 +18,6 @@ export {
 export {
   DuplicateError,
   type Handlers,
-  insert,
   type Service,
   type ServiceCommandContext,
   type ServiceContext,

@@ -48,6 +48,7 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
     nemesis: ["no server refuses a caller by an old state", "a ban holds at every server"],
   },
   "When changes stop": { nemesis: ["watches catch up"], simulator: ["quiescence"] },
+  "With `consistentWatches`": { nemesis: ["own writes are shown"], simulator: ["consistent watches"] },
   "An answer that has read the session": { simulator: ["watch answers"] },
   "No command or query sees a table halfway": {
     nemesis: ["nobody sees half a migration", "rows follow the journal"],

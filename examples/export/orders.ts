@@ -1,5 +1,4 @@
 /** A service that exports each change of its orders, and then keeps only the recent ones. docs/services/exporting.md explains it. */
-import { insert } from "hawser";
 import { type Context, type Service, service } from "./generated/server.ts";
 import type { Order } from "./generated/types.ts";
 
@@ -7,7 +6,7 @@ export function orders(): Service {
   return service({
     commands: {
       Place({ item }, { tables, id, atUnixMs }) {
-        insert(tables.orders, { id, item, isShipped: false, changedAt: atUnixMs });
+        tables.orders.insert({ id, item, isShipped: false, changedAt: atUnixMs });
         return { id };
       },
       Ship({ id }, { tables, atUnixMs }) {

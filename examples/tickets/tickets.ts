@@ -1,5 +1,4 @@
 /** The ticket shop: who may do what, and one handler for each command, timer, job and query of tickets.yaml. */
-import { insert } from "hawser";
 import { type Service, service } from "./generated/server.ts";
 import type { Caller } from "./generated/types.ts";
 import { HELD_MAX, HOLD_MS, priceOf } from "./hall.ts";
@@ -36,7 +35,7 @@ export function tickets(): Service {
         if (claim?.user !== caller.name || claim.state !== "Held") return { type: "NotHeld" };
         const price = priceOf(seat);
         claims.put({ ...claim, state: "Paying" });
-        insert(orders, { id, user: claim.user, seat, price, state: "Charging" });
+        orders.insert({ id, user: claim.user, seat, price, state: "Charging" });
         timers.holdEnds.cancel(seat);
         jobs.add({ type: "Charge", orderId: id, price });
         return { orderId: id, price };

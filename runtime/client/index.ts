@@ -50,6 +50,7 @@ export type {
   ServerRequestOf,
 } from "./codec.ts";
 export type { CallOptions, ConnectOptions, SubmitOptions, WatchOptions } from "./options.ts";
+export { type LiveList, type PagesState, type RowOf, subscribePages } from "./pages.ts";
 export type { ReceivedServerRequest } from "./server-request.ts";
 export {
   connectService,
@@ -59,6 +60,7 @@ export {
   withTodaysShape,
 } from "./service-client.ts";
 export { type TabSession, tabSession } from "./tab-session.ts";
+export type { Subscription, WatchState } from "./watches.ts";
 export {
   type BytesResult,
   extendAttempt,

@@ -6,6 +6,7 @@ import { type Removals, withoutRemoved } from "../wire/json/converted-values.ts"
 import { type Client, connect } from "./client.ts";
 import type { ClientCodec } from "./codec.ts";
 import type { ConnectOptions } from "./options.ts";
+import type { subscribePages } from "./pages.ts";
 import type { WorkerOptions } from "./worker.ts";
 
 /**
@@ -14,7 +15,7 @@ import type { WorkerOptions } from "./worker.ts";
  */
 export type ServiceUrl = string | readonly string[];
 
-/** The options of `connect` in hawser/client, and a token. `renewSession` is true by default. */
+/** The options of `connect` in hawser/client, and a token. `renewSession` and `consistentWatches` are true by default. */
 export type ServiceClientOptions<Codec extends ClientCodec> = Omit<ConnectOptions<Codec>, "members" | "codec"> &
   WorkerOptions<Codec> &
   Pick<WebSocketOptions, "token">;
@@ -30,7 +31,13 @@ export interface ServiceClient<Codec extends ClientCodec> extends AsyncDisposabl
 /** Connects, and adds a method for each call. */
 export async function connectService<Codec extends ClientCodec>(
   url: ServiceUrl,
-  calls: { readonly codec: Codec; readonly commands: readonly string[]; readonly queries: readonly string[] },
+  calls: {
+    readonly codec: Codec;
+    readonly commands: readonly string[];
+    readonly queries: readonly string[];
+    /** Only a service with pages gives it, so that the pages of others do not load it. */
+    readonly subscribePages?: typeof subscribePages;
+  },
   { token, ...options }: ServiceClientOptions<Codec> = {},
 ): Promise<ServiceClient<Codec>> {
   const addresses = [url].flat().map(addressOf);
@@ -39,18 +46,22 @@ export async function connectService<Codec extends ClientCodec>(
     throw wrongOption("token", "needs a URL that begins with http or ws, and no transport. Over tcp://, use curve");
   const client = await connect<Codec>({
     renewSession: true,
+    consistentWatches: true,
     ...(isWeb && { transport: webSocket({ token }) }),
     ...options,
     members: Object.fromEntries(addresses.map((address, at) => [`url-${at + 1}`, address])),
     codec: calls.codec,
   });
-  const method = (verb: "submit" | "query" | "watch", type: string) => (args?: object, more?: object) =>
-    client[verb]({ ...args, type } as never, more);
+  const method = (verb: "submit" | "query" | "watch" | "subscribe", type: string) => (args?: object, more?: object) =>
+    client[verb]({ ...args, type } as never, more as never);
+  const live = (type: string) => ({
+    watch: method("watch", type),
+    subscribe: method("subscribe", type),
+    pages: (args: object, listener: () => void) => calls.subscribePages?.(client, { ...args, type } as never, listener),
+  });
   const methods = [
     ...calls.commands.map((type) => [type, method("submit", type)] as const),
-    ...calls.queries.map(
-      (type) => [type, Object.assign(method("query", type), { watch: method("watch", type) })] as const,
-    ),
+    ...calls.queries.map((type) => [type, Object.assign(method("query", type), live(type))] as const),
   ];
   const $close = () => client.close();
   return {
@@ -62,7 +73,7 @@ export async function connectService<Codec extends ClientCodec>(
 }
 
 /** A server has its WebSocket at `/hawser`, beside its HTTP API. */
-function addressOf(url: unknown): string {
+export function addressOf(url: unknown): string {
   if (typeof url !== "string")
     throw wrongOption("url", `is ${describe(url)}, it must be a text such as "https://host"`);
   return /^https?:/.test(url) ? `ws${url.slice("http".length).replace(/(?<=[^/])(\/hawser)?\/?$/, "")}/hawser` : url;

@@ -25,6 +25,8 @@ export interface ConnectionState<Codec extends ClientCodec = BytesCodec> {
   readonly error: Error | undefined;
   /** Is true while the service runs a newer version of its schema than this page, so that a reload should bring a newer page. */
   readonly isOutdated?: boolean | undefined;
+  /** Is true while the server is too old to show a command in the watches before it resolves, or all watches at one moment. */
+  readonly lacksConsistency?: boolean | undefined;
   /** Connects again with the newest token, and repeats the watches that have failed. Calls that wait go on. */
   readonly reconnect: () => void;
 }
@@ -35,6 +37,8 @@ export class Connection {
   /** The state on a server, and so during hydration. */
   readonly initial: ConnectionState;
   state: ConnectionState;
+  /** Whether `close` was called after the last `open`. */
+  isClosed = false;
   readonly #options: ConnectOptions;
   readonly #user: string | undefined;
   readonly #listeners = new Set<() => void>();
@@ -64,7 +68,8 @@ export class Connection {
   }
 
   open(): void {
-    this.close();
+    this.#end();
+    this.isClosed = false;
     this.#run = new AbortController();
     const { signal } = this.#run;
     this.#serve(signal).catch((error: Error) => {
@@ -75,11 +80,18 @@ export class Connection {
   }
 
   close(): void {
+    this.isClosed = true;
+    this.#end();
+    // The state may be the same, and a command may wait for the first client. Strict mode opens again at once.
+    queueMicrotask(() => this.#tell());
+  }
+
+  #end(): void {
     this.#run?.abort();
     this.#run = undefined;
     this.watches.reset();
     void this.state.client?.close();
-    this.#show({ ...this.initial, isOutdated: undefined });
+    this.#show({ ...this.initial, isOutdated: undefined, lacksConsistency: undefined });
   }
 
   #reconnect(): void {
@@ -96,7 +108,8 @@ export class Connection {
     const name = takeSessionName(this.#options.members, this.#user, signal);
     const client = await this.#connect(name, signal);
     if (signal.aborted) return client.close();
-    this.#show({ client, status: "connected", error: undefined });
+    const lacksConsistency = () => !client.hasConsistentWatches || undefined;
+    this.#show({ client, status: "connected", error: undefined, lacksConsistency: lacksConsistency() });
     for await (const news of client.status()) {
       if (signal.aborted) return;
       if ("error" in news) throw news.error;
@@ -104,7 +117,7 @@ export class Connection {
         throw new RequestError("ERR_CLOSED", "not-applied", news.reason ?? "the client is closed");
       if (news.type === "connected") {
         this.watches.connected(client);
-        this.#show({ status: "connected" });
+        this.#show({ status: "connected", lacksConsistency: lacksConsistency() });
       } else if (news.type === "connecting" || news.type === "disconnected") {
         this.#show({ status: news.type === "disconnected" && news.retryInMs === undefined ? "off" : "reconnecting" });
       }
@@ -125,7 +138,15 @@ export class Connection {
       // A page without https or storage has no session of its tab. It begins a new session at each load.
       const tab = await tabSession(name).catch(() => ({}));
       try {
-        return await connect({ ...this.#options, ...tab, transport, renewSession: true, onOutdated, signal });
+        return await connect({
+          ...this.#options,
+          ...tab,
+          transport,
+          renewSession: true,
+          consistentWatches: true,
+          onOutdated,
+          signal,
+        });
       } catch (error) {
         if (signal.aborted || !isSessionError(error) || error.code !== "ERR_CONNECT_TIMEOUT") throw error;
         this.#show({ error });
@@ -136,6 +157,10 @@ export class Connection {
   #show(change: Partial<ConnectionState>): void {
     if (Object.entries(change).every(([key, value]) => Reflect.get(this.state, key) === value)) return;
     this.state = { ...this.state, ...change };
+    this.#tell();
+  }
+
+  #tell(): void {
     for (const listener of this.#listeners) listener();
   }
 }

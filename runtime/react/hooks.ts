@@ -15,16 +15,17 @@ import {
   type BytesCodec,
   type ClientCodec,
   checkCodec,
-  encoded,
   type QueryOf,
   type QueryResultOf,
 } from "../client/codec.ts";
 import type { ConnectOptions } from "../client/options.ts";
+import { LOADING, SKIPPED, type WatchState } from "../client/watches.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
 import { Connection, type ConnectionState } from "./connection.ts";
-import { failedWatch, LOADING, SKIPPED, type WatchState } from "./shared-watches.ts";
+import type { Source } from "./shared-watches.ts";
+import { hookParts, keyOf, useShared } from "./use-shared.ts";
 
 /** Options of `createHooks`. They mean the same as for `connect`. */
 export type HooksOptions<Codec extends ClientCodec = BytesCodec> = Pick<
@@ -118,7 +119,7 @@ export function createHooks<Codec extends ClientCodec = BytesCodec>(options: Hoo
     if (connection !== undefined) return connection;
     throw new InvalidArgumentError(`${hook} needs the ClientProvider of the same createHooks around its component`);
   }
-  return {
+  const hooks: Hooks<Codec> = {
     ClientProvider(props) {
       const value = useConnection(options as HooksOptions, props);
       return createElement(Context.Provider, { value }, props.children);
@@ -133,10 +134,16 @@ export function createHooks<Codec extends ClientCodec = BytesCodec>(options: Hoo
     },
     useWatch(query, { keepPrevious = false } = {}) {
       const connection = useProvided("useWatch");
-      const state = useSharedWatch(connection, codec, query);
+      const source: Source<WatchState<unknown>> = {
+        without: (error) => (error === undefined ? LOADING : { ...SKIPPED, error }),
+        start: (client, changed) => client.subscribe(query as never, changed),
+      };
+      const state = useShared(connection, keyOf(codec, query), source, SKIPPED);
       return usePrevious(connection, state, keepPrevious) as WatchState<never>;
     },
   };
+  hookParts.set(hooks, { codec, useProvided });
+  return hooks;
 }
 
 /** Another user gets another connection in the same render, so no render has the new user with the old answers. */
@@ -156,33 +163,6 @@ function useConnection(
     return () => connection.close();
   }, [connection, enabled]);
   return connection;
-}
-
-function useSharedWatch({ watches }: Connection, codec: ClientCodec, query: unknown): WatchState<unknown> {
-  const key = keyOf(codec, query);
-  // The key stands for the query, which is a new object in each render.
-  const store = useMemo(() => {
-    if (typeof key !== "string") return constantStore(key === undefined ? SKIPPED : failedWatch(key));
-    const subscribe = (listener: () => void) => watches.subscribe(key, query, listener);
-    return { subscribe, state: () => watches.stateOf(key), initial: () => LOADING };
-  }, [watches, String(key)]);
-  return useSyncExternalStore<WatchState<unknown>>(store.subscribe, store.state, store.initial);
-}
-
-function constantStore(state: WatchState<never>) {
-  return { subscribe: () => () => {}, state: () => state, initial: () => state };
-}
-
-/**
- * The bytes of a query identify it, whatever the order and the types of its fields. A query that cannot be encoded gives an
- * error and does not throw, because queries often contain what a user is still typing.
- */
-function keyOf(codec: ClientCodec, query: unknown): string | Error | undefined {
-  try {
-    return query === undefined ? undefined : encoded(codec.query, query, "query").join();
-  } catch (error) {
-    return error as Error;
-  }
 }
 
 /** While `state` loads, adds the last answer that this component has got over the same connection. */

@@ -1,100 +1,73 @@
 import type { Client } from "../client/client.ts";
+import type { Subscription } from "../client/watches.ts";
 
-/** What `useWatch` returns. The object stays the same until one of its values changes. */
-export interface WatchState<Answer> {
-  /** The newest answer. There is none while the first one loads, and none after an error. */
-  readonly data: Answer | undefined;
-  /** Why the watch has ended: the query is invalid or forbidden, or the connection has failed for good. */
-  readonly error: Error | undefined;
-  /** Whether the first answer to this query is still to come. */
-  readonly isLoading: boolean;
-  /** Whether `data` may be out of date, as during a lost connection. */
-  readonly isStale: boolean;
-}
-
-export const SKIPPED: WatchState<never> = { data: undefined, error: undefined, isLoading: false, isStale: false };
-export const LOADING: WatchState<never> = { ...SKIPPED, isLoading: true };
-
-export function failedWatch(error: Error): WatchState<never> {
-  return { ...SKIPPED, error };
+/** What components with the same query share. */
+export interface Source<State> {
+  /** The state without a client. */
+  without(error: Error | undefined): State;
+  start(client: Client, changed: () => void): Subscription<State>;
 }
 
 interface Watch {
-  readonly query: unknown;
+  readonly source: Source<unknown>;
   readonly listeners: Set<() => void>;
-  state: WatchState<unknown>;
-  /** Ends the loop over the answers. A watch that waits for a client has no loop, and neither has one that has failed. */
-  loop: AbortController | undefined;
+  /** A watch that waits for a client has none. */
+  subscription: Subscription<unknown> | undefined;
 }
 
 /** The watches of one connection. Components with the same query share a watch, so they always show the same answer. */
 export class SharedWatches {
+  /** Why the connection has failed for good. */
+  error: Error | undefined;
   readonly #watches = new Map<string, Watch>();
   #client: Client | undefined;
-  /** The state in which a new watch begins. */
-  #first: WatchState<never> = LOADING;
 
-  stateOf(key: string): WatchState<unknown> {
-    return this.#watches.get(key)?.state ?? this.#first;
+  /** A render may come before the listeners of a round have run, so components read the subscription itself. */
+  subscriptionOf(key: string): Subscription<unknown> | undefined {
+    return this.#watches.get(key)?.subscription;
   }
 
   /** Calls `listener` at each change, until the returned function is called. Equal queries have the same `key`. */
-  subscribe(key: string, query: unknown, listener: () => void): () => void {
-    const known = this.#watches.get(key);
-    const watch = known ?? { query, listeners: new Set(), state: this.#first, loop: undefined };
+  subscribe(key: string, source: Source<unknown>, listener: () => void): () => void {
+    const watch = this.#watches.get(key) ?? { source, listeners: new Set(), subscription: undefined };
     watch.listeners.add(listener);
     this.#watches.set(key, watch);
-    if (known === undefined) void this.#follow(watch);
+    this.#start(watch);
     return () => {
       watch.listeners.delete(listener);
       // Strict mode subscribes again at once, and so may a component that replaces this one. The watch then goes on.
       queueMicrotask(() => {
         if (watch.listeners.size > 0 || this.#watches.get(key) !== watch) return;
         this.#watches.delete(key);
-        watch.loop?.abort();
+        watch.subscription?.stop();
       });
     };
   }
 
-  /** Starts the watches that wait, and those that have failed, because a new connection may have other claims. */
+  /** Starts the watches that wait. */
   connected(client: Client): void {
     this.#client = client;
-    for (const watch of this.#watches.values()) if (watch.loop === undefined) void this.#follow(watch);
+    for (const watch of this.#watches.values()) this.#start(watch);
   }
 
   /** Forgets the client and its answers. The watches show `error` if there is one, and wait for the next client. */
   reset(error?: Error): void {
     this.#client = undefined;
-    this.#first = error === undefined ? LOADING : failedWatch(error);
+    this.error = error;
     for (const watch of this.#watches.values()) {
-      watch.loop?.abort();
-      watch.loop = undefined;
-      show(watch, this.#first);
+      watch.subscription?.stop();
+      watch.subscription = undefined;
     }
+    for (const watch of this.#watches.values()) tell(watch);
   }
 
-  async #follow(watch: Watch): Promise<void> {
-    if (this.#client === undefined) return;
-    watch.loop = new AbortController();
-    const { signal } = watch.loop;
-    const onStale = (): void => {
-      if (!signal.aborted && !watch.state.isLoading && !watch.state.isStale)
-        show(watch, { ...watch.state, isStale: true });
-    };
-    show(watch, LOADING);
-    try {
-      for await (const data of this.#client.watch(watch.query as Uint8Array, { signal, onStale })) {
-        if (!signal.aborted) show(watch, { ...SKIPPED, data });
-      }
-    } catch (error) {
-      if (signal.aborted) return;
-      watch.loop = undefined;
-      show(watch, failedWatch(error as Error));
-    }
+  #start(watch: Watch): void {
+    if (this.#client === undefined || watch.subscription !== undefined) return;
+    watch.subscription = watch.source.start(this.#client, () => tell(watch));
+    tell(watch);
   }
 }
 
-function show(watch: Watch, state: WatchState<unknown>): void {
-  watch.state = state;
-  for (const listener of watch.listeners) listener();
+function tell({ listeners }: Watch): void {
+  for (const listener of listeners) listener();
 }

@@ -1,12 +1,11 @@
 import type { Database } from "./database.ts";
 import { existsIn } from "./definition.ts";
 import type { Findings } from "./findings.ts";
-import { INSERT } from "./insert.ts";
 import type { TreeKey } from "./keys.ts";
 import { ACCEPT_LOSS, lostInPut, rowName } from "./row-fit.ts";
 import type { RowText } from "./row-text.ts";
 import type { Row, StoredTable } from "./stored-table.ts";
-import type { Index } from "./table-types.ts";
+import type { Edits, Index, Pages } from "./table-types.ts";
 
 /** A change between two versions of the schema. */
 export interface SchemaChange {
@@ -118,7 +117,9 @@ export class CarriedRows {
 
   #follow(use: Use): Database["tables"][string] {
     const { table, isOld, read, unseen } = use;
-    const plain = this.#database.tables[table.definition.name] as Database["tables"][string];
+    const plain = this.#database.tables[table.definition.name] as Database["tables"][string] &
+      AnyIndex &
+      Edits<Row, unknown[]>;
     const see = (row: Row) => {
       this.#lastRead = { table, row };
       if (isOld) read.set(table.keyOf(row), this.#writes);
@@ -129,25 +130,36 @@ export class CarriedRows {
       if (row !== undefined) see(row);
       return row;
     };
+    const { range, page } = seeing({ range: plain.range, page: plain.page }, see);
+    const edits = {
+      page,
+      insert: (row: Row) => this.#put(use, row, plain.insert),
+      patch: (...given: [...unknown[], Row]) => {
+        get(...given.slice(0, -1));
+        const row = plain.patch(...(given as [never]));
+        this.#put(use, row, () => {});
+        return row;
+      },
+    };
     return {
+      ...edits,
       count: plain.count,
       ...Object.fromEntries([...table.indexes.keys()].map((name) => [name, seeing(Reflect.get(plain, name), see)])),
-      range: seeing({ range: plain.range }, see).range,
+      range,
       get,
       has: (...key) => get(...key) !== undefined,
       delete: (...key) => get(...key) !== undefined && plain.delete(...key),
-      put: (row) => this.#put(use, row),
-      ...{ [INSERT]: (row: Row) => this.#put(use, row, true) },
+      put: (row) => this.#put(use, row, plain.put),
       get size() {
         return plain.size;
       },
     };
   }
 
-  #put(use: Use, row: Row, mustBeNew = false): void {
+  #put(use: Use, row: Row, write: (row: Row) => void): void {
     const { table, unseen } = use;
     this.#writing = { table, row };
-    this.#database.put(table, row, undefined, mustBeNew);
+    write(row);
     this.#writing = undefined;
     this.#writes += 1;
     const key = table.keyOf(row);
@@ -164,11 +176,11 @@ export class CarriedRows {
   }
 }
 
-type AnyIndex = Index<Row, unknown[]> & { get?(...fields: unknown[]): Row | undefined };
+type AnyIndex = Index<Row, unknown[]> & Pages<Row, unknown[]> & { get?(...fields: unknown[]): Row | undefined };
 
 /** A row of a range is seen when the handler first takes it from the array, so an error can name the row that it was at. */
 function seeing(index: AnyIndex, see: (row: Row) => void): AnyIndex {
-  const { range, get } = index;
+  const { range, page, get } = index;
   const getSeen = (...fields: unknown[]) => {
     const row = get?.(...fields);
     if (row !== undefined) see(row);
@@ -177,6 +189,11 @@ function seeing(index: AnyIndex, see: (row: Row) => void): AnyIndex {
   return {
     ...index,
     ...(get && { get: getSeen }),
+    page(request, bounds) {
+      const found = page(request, bounds);
+      for (const row of found.rows) see(row);
+      return found;
+    },
     range(bounds) {
       const rows = range(bounds);
       const untaken = new Set<unknown>(rows);

@@ -25,6 +25,10 @@ export class KeyForm {
     this.#plain = fields.length === 1 && (only?.kind === "string" || only?.kind === "number") ? only : undefined;
   }
 
+  get isNumber(): boolean {
+    return this.#plain?.kind === "number";
+  }
+
   /** The key of a decoded row; `undefined` if the row lacks one of the fields. */
   ofRow(row: Readonly<Record<string, unknown>>): TreeKey | undefined {
     if (this.#plain !== undefined) return row[this.#plain.name] as TreeKey | undefined;

@@ -54,6 +54,34 @@ export class RowOrder {
     return rows;
   }
 
+  /**
+   * Visits the rows of a range that are from the first of `within` on, and below the second. Returns true if `each` has refused a
+   * row by returning false. A query then depends on no later one.
+   */
+  visit(
+    range: Omit<Range<unknown[]>, "limit">,
+    within: readonly [TreeKey | undefined, TreeKey | undefined],
+    query: RuleReader | undefined,
+    each: (key: TreeKey, text: RowText) => boolean,
+  ): boolean {
+    const { reverse = false } = range;
+    const bounds = this.#bounds(range);
+    let [low, high] = [sorted([bounds.low, within[0]]).at(-1), sorted([bounds.high, within[1]])[0]];
+    try {
+      for (const [key, text] of reverse ? this.tree.entriesReversed(high, undefined, true) : this.tree.entries(low)) {
+        if (reverse ? low !== undefined && key < low : high !== undefined && key >= high) break;
+        if (each(key, text)) continue;
+        if (reverse) low = key;
+        else high = key;
+        return true;
+      }
+      return false;
+    } finally {
+      // A watch whose filter has thrown must run again when that row changes.
+      this.#depend(query, low, high);
+    }
+  }
+
   /** The number of rows in a range. It looks at the leaves of the tree, and at no row. */
   count(range: Range<unknown[]>, query: RuleReader | undefined): number {
     const limit = limitOf(range);
@@ -104,13 +132,15 @@ export class RowOrder {
       const key = start(parts);
       return key === undefined ? undefined : this.keys.above(key);
     };
-    const sorted = (keys: readonly (TreeKey | undefined)[]) =>
-      keys.filter((key) => key !== undefined).sort(compareKeys);
     return {
       low: sorted([start(prefix), start(from), end(after)]).at(-1),
       high: sorted([end(prefix), end(to), start(before)])[0],
     };
   }
+}
+
+function sorted(keys: readonly (TreeKey | undefined)[]): TreeKey[] {
+  return keys.filter((key) => key !== undefined).sort(compareKeys);
 }
 
 function limitOf(range: Range<unknown[]>): number {

@@ -92,3 +92,81 @@ export type UniqueIndexes<Types extends TableTypes> = {
 
 /** Whether a table is with or without unique indexes. */
 export type UniqueIndexesOf<Types extends TableTypes> = Types extends { readonly unique: object } ? "with" : "without";
+
+/** The method `page` of each table and index. It is no part of `ReadTables`, because tests may build those by hand. */
+export type PagedTables<Types extends ServiceTypes> = {
+  readonly [Name in keyof Types["tables"]]: Pages<Types["tables"][Name]["row"], Types["tables"][Name]["key"]> & {
+    readonly [Index in keyof Types["tables"][Name]["indexes"]]: Pages<
+      Types["tables"][Name]["row"],
+      Types["tables"][Name]["indexes"][Index]
+    >;
+  };
+};
+
+export interface Pages<Row, Key extends readonly unknown[]> {
+  /** One page of a range. Pass the query's arguments as `request`: they choose a part of the range, and can never leave it. */
+  page(request: PageRequest, range?: PageRange<Row, Key>): Page<Row>;
+}
+
+/** The arguments that `pages` gives a query. */
+export interface PageRequest {
+  /** The `next` of the page before. A cursor is a place between two rows, so it stays valid when they change. */
+  readonly cursor?: string | undefined;
+  /** The most rows. Default: 20. */
+  readonly limit?: number | undefined;
+  /** For live lists: a cursor or `"end"`, up to which the page goes. It may then have four times its limit. */
+  readonly until?: string | undefined;
+}
+
+export interface PageRange<Row, Key extends readonly unknown[]> extends Omit<Range<Key>, "limit"> {
+  /** A cursor can show the key of a row that the filter skips, so keep secret rows out of the range itself. */
+  readonly filter?: ((row: Row) => boolean) | undefined;
+  /** The most rows to look at. A page can therefore be short or empty, and still have `next`. Default: 1,000. */
+  readonly scanMax?: number | undefined;
+}
+
+export interface Page<Row> {
+  readonly rows: Row[];
+  /** The cursor of the next page, unless this one has reached the end of the range or its `until`. */
+  readonly next?: string;
+  /** For live lists: the cursor at which to divide a page that has grown. */
+  readonly split?: string;
+}
+
+/** The methods `insert` and `patch` of each table. They are no part of `Tables`, because tests may build those by hand. */
+export type EditableTables<Types extends ServiceTypes> = {
+  readonly [Name in keyof Types["tables"]]: Edits<Types["tables"][Name]["row"], Types["tables"][Name]["key"]>;
+};
+
+export interface Edits<Row, Key extends readonly unknown[]> {
+  /** Adds a row. Throws like `put`, and `DuplicateError` with an empty `index` if there is a row with its key. */
+  insert(row: { readonly [Name in keyof Row as Name & string]: Row[Name] }): void;
+  /**
+   * Changes some fields of the row with this key, and returns the new row. `undefined` keeps a field, and `null` clears an
+   * optional one. A record or a list is replaced as a whole. Throws like `put`, and refuses the call if there is no such row.
+   */
+  patch<Given extends Changes<Row>>(...keyAndChanges: [...Key, Given & OnlyFieldsOf<Row, Given>]): Row;
+}
+
+export type Changes<Row> = {
+  readonly [Name in keyof Row as Name & string]?: Row[Name] | undefined | (undefined extends Row[Name] ? null : never);
+};
+
+/** A command's own `type` is ignored, unless it would overwrite a field. */
+export type OnlyFieldsOf<Row, Given> = {
+  readonly [Name in Exclude<keyof Given & string, keyof Row | "type">]: never;
+} & ("type" extends keyof Row ? WholeRow : unknown);
+
+/**
+ * Marks the arguments of a command with optional fields. They are `undefined` when the caller leaves them out, so spreading them
+ * over a row would erase its values. The mark survives the spread, and `put` refuses it. It exists only in types.
+ */
+export interface PartialRow {
+  readonly [spreadErasesFields]?: "use patch or insert";
+}
+
+export interface WholeRow {
+  readonly [spreadErasesFields]?: never;
+}
+
+declare const spreadErasesFields: unique symbol;

@@ -6,7 +6,7 @@ import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import type { ServiceTypes } from "../service/definition.ts";
 import type { Service } from "../service/service.ts";
 import type { ShortService, ShortTypes } from "../service/short-form/short-handlers.ts";
-import type { ReadTables } from "../service/table-types.ts";
+import type { PagedTables, ReadTables } from "../service/table-types.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
 import { type Replay, type ReplayOptions, replayed } from "./replay.ts";
 import type { TestLog } from "./test-log.ts";
@@ -28,7 +28,7 @@ export interface TestService<Types extends ServiceTypes, Codec extends ClientCod
   extends TestMachine<Codec> {
   session(options?: TestSessionOptions<Types["caller"]>): Promise<TestSession<Codec>>;
   /** The tables as a query has them. They can be read during a migration too. */
-  readonly tables: ReadTables<Types>;
+  readonly tables: ReadTables<Types> & PagedTables<Types>;
   /** Needs `systemTables` in the schema. */
   readonly operator: TestOperator<Types>;
   /** The jobs of this moment, failed ones first. */
@@ -137,7 +137,7 @@ function servicePartsOf<Types extends ServiceTypes>(log: TestLog): Omit<TestServ
   };
   // The generated types describe the definition and the messages that its codecs decode.
   return {
-    tables: testTables((stateMachine as Service).definition.tables, inspect) as ReadTables<Types>,
+    tables: testTables((stateMachine as Service).definition.tables, inspect) as never,
     operator: operatorOf(log),
     jobs: (selection = {}) => [...inspect().jobs(checked(selection))] as TestJob<Types>[],
     timers: (selection = {}) => [...inspect().timers(checked(selection))],

@@ -33,7 +33,11 @@ test("the guide's program compiles, and the hooks refuse what the schema lacks",
     // @ts-expect-error
     useWatch({ type: "Read", item: "a" }).data?.price;
     // @ts-expect-error
-    useClient().client?.submit({ type: "Read", item: "a" });
+    useCommand("Read");
+    // @ts-expect-error
+    useCommand("Add").send({ item: "a" });
+    const { result, refusal } = useCommand("Reserve");
+    return [result?.id satisfies number | undefined, refusal?.type satisfies "TooFew" | undefined];
   }`;
   writeFileSync(join(folder, "guide.tsx"), guide + wrong);
   const compilerOptions = { jsx: "react-jsx", isolatedDeclarations: false, declaration: false, incremental: false };
@@ -59,8 +63,9 @@ async function startWarehouse() {
       allow: {
         Add: () => true,
         Read: ({ role }, { item }) => item !== "gold" || role === "Admin",
-        Reserve: no,
-        Order: no,
+        ListShelves: () => true,
+        Reserve: () => true,
+        Order: () => false,
         Fetch: () => false,
       },
       commands: {
@@ -69,12 +74,15 @@ async function startWarehouse() {
           shelves.put({ item, count: total });
           return { type: "Done", count: total };
         },
-        Reserve: no,
+        Reserve: () => ({ type: "TooFew", count: 0 }),
         Order: no,
       },
       timers: { reservationEnds: no },
       work: { Fetch: { attemptsMax: 1, timeoutMs: 1_000, done: no } },
-      queries: { Read: ({ item }, { tables }) => ({ type: "Stock", count: tables.shelves.get(item)?.count ?? 0 }) },
+      queries: {
+        Read: ({ item }, { tables }) => ({ type: "Stock", count: tables.shelves.get(item)?.count ?? 0 }),
+        ListShelves: (request, { tables }) => ({ type: "ListShelvesResult", ...tables.shelves.page(request) }),
+      },
     });
     running = await startService({
       stateMachine,
@@ -188,6 +196,7 @@ for (const version of ["18.3.1", "19.3.1"]) {
     watchTests();
     tokenTests();
     connectionTests();
+    commandTests();
     pageTests();
   });
 }
@@ -366,6 +375,61 @@ function connectionTests(): void {
   });
 }
 
+function commandTests(): void {
+  const program = (url: string) => `import { StrictMode } from "react";
+    import { createRoot } from "react-dom/client";
+    import { ClientProvider, useCommand, usePages, useWatch } from "../../templates/typescript/src/generated/react.ts";
+    globalThis.renders = [];
+    function Shelves() {
+      const [add, reserve, order] = [useCommand("Add"), useCommand("Reserve"), useCommand("Order")];
+      const [list, { data }] = [usePages({ type: "ListShelves", limit: 2 }), useWatch({ type: "Read", item: "a" })];
+      Object.assign(globalThis, { add, reserve, order, list });
+      if (data && list.rows[0]) renders.push([data.count + add.optimistic.length, data.count - list.rows[0].count]);
+      const state = [add.isPending && "pending", add.result?.count, reserve.refusal?.type, order.error?.code];
+      return [<p key="1">{list.rows.map(({ item, count }) => item + count).join()}</p>, <p key="2">{state.filter(Boolean).join()}</p>];
+    }
+    createRoot(document.querySelector("main")).render(
+      <StrictMode><ClientProvider url="${url}" token="ann.Admin"><Shelves /></ClientProvider></StrictMode>);`;
+
+  test("the page shows each command when it resolves, and an optimistic value is never counted twice", async () => {
+    const { members, add } = await startWarehouse();
+    await add("a", 1);
+    const { run, shows } = await openPage(members, { program: program(members.a) });
+    await shows("a1", "");
+    const texts = await run(`(async () => {
+      const texts = [];
+      for (let left = 40; left > 0; left--) {
+        await add.send({ item: "a", count: 1 });
+        texts.push(document.querySelector("p").textContent);
+      }
+      return texts;
+    })()`);
+    expect(texts).toEqual(Array.from({ length: 40 }, (_, at) => `a${at + 2}`));
+    const renders = (await run("renders")) as [number, number][];
+    const counts = renders.map(([count]) => count);
+    expect([counts, new Set(renders.map(([, difference]) => difference))]).toEqual([
+      counts.toSorted((a, b) => a - b),
+      new Set([0]),
+    ]);
+    await run('reserve.send({ item: "a", count: 1 }), order.send({ item: "a", count: 1 }), 0');
+    await shows("a41", "41,TooFew,ERR_FORBIDDEN");
+  });
+
+  test("a command waits for the first connection, and a list loads more", async () => {
+    const warehouse = await startWarehouse();
+    for (const item of ["b", "c", "d"]) await warehouse.add(item, 1);
+    await warehouse.stop();
+    const { run, shows } = await openPage(warehouse.members, { program: program(warehouse.members.a) });
+    await shows("", "");
+    await run('add.send({ item: "b", count: 1 }), 0');
+    await shows("", "pending");
+    await warehouse.start();
+    await shows("b2,c1", "2");
+    await run("list.more()");
+    await shows("b2,c1,d1", "2");
+  });
+}
+
 function pageTests(): void {
   test("a server renders without a connection, and the page hydrates", async () => {
     const warehouse = await startWarehouse();
@@ -386,7 +450,7 @@ function pageTests(): void {
 
   test("the guide's program runs", async () => {
     const { members } = await startWarehouse();
-    const program = `${guide.replace("wss://example.com/hawser", members.a)}
+    const program = `${guide.replace("https://example.com", members.a)}
       import { createRoot } from "react-dom/client";
       createRoot(document.querySelector("main")).render(<App user="ann" token="ann.Admin" />);`;
     const { page, shows } = await openPage(members, { program });

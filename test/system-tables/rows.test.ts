@@ -1,4 +1,4 @@
-import { DuplicateError, insert } from "hawser/service";
+import { DuplicateError, type Edits } from "hawser/service";
 import { describe, expect, test } from "vitest";
 import { migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
 import type { Inspection, Order, RowOrder } from "../../runtime/protocol/replicated/system-port.ts";
@@ -81,20 +81,12 @@ test("a unique index refuses a second row, and finds the first", async () => {
 test("insert adds a row, and never replaces one", async () => {
   const { run, rows } = await begin(built);
   await run(({ tables: { counts } }) => {
-    insert(counts, count(1));
+    const { insert } = counts as typeof counts & Edits<object, [number]>;
+    insert(count(1));
     for (const paid of [0, 5])
-      expect(() => insert(counts, count(1, { paid }))).toThrow(new DuplicateError("counts", "", ["id"]));
+      expect(() => insert(count(1, { paid }))).toThrow(new DuplicateError("counts", "", ["id"]));
   });
   expect(rows("counts")).toEqual([count(1)]);
-  const ids = new Set<number>();
-  const byHand = {
-    put: (id: number) => void ids.add(id),
-    get size() {
-      return ids.size;
-    },
-  };
-  insert(byHand, 1);
-  expect(() => insert(byHand, 1)).toThrow(DuplicateError);
 });
 
 test("count gives the length of each range", async () => {

@@ -81,11 +81,13 @@ messages:
     Head: { tag: 3, doc: Reads the end of the journal. }
     Sum: { tag: 4, doc: "Reads the end of the journal, and accounts at both ends of their table." }
     OwnTally: { tag: 5, doc: Reads the session's tally., fields: { fillingBytes: Whole } }
+    Latest: { tag: 6, doc: Reads a page of the journal from its end., fields: { cursor: Text?, until: Text?, limit: Whole? } }
   queryResult:
     Page: { tag: 1, doc: A part of the journal., fields: { entries: Entries } }
     Holds: { tag: 2, doc: The value of a register., fields: { value: Whole } }
     Seen: { tag: 3, doc: "The end of the journal, and a sum.", fields: { seq: Whole, sum: Whole } }
     Tallied: { tag: 4, doc: The tally., fields: { count: Whole, notices: Whole, filling: Filling } }
+    Listed: { tag: 5, doc: A page., fields: { rows: Entries, next: Text?, split: Text? } }
   serverRequest:
     Notice: { tag: 1, doc: The session's notices count from 1., fields: { serial: Whole } }
   work:
@@ -119,6 +121,7 @@ flows:
   head: { ask: Head, answer: [Seen] }
   sum: { ask: Sum, answer: [Seen] }
   ownTally: { ask: OwnTally, answer: [Tallied] }
+  latest: { ask: Latest, answer: [Listed] }
   task: { ask: Task, answer: [Ok] }
   charge: { ask: Charge, answer: [Ok] }
   export: { ask: Export, answer: [Ok] }

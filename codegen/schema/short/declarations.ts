@@ -238,9 +238,33 @@ export class Declarations {
       listOf(written).flatMap((answer, index) =>
         this.#answers(answer, Array.isArray(written) ? `${at}/${key}/${index}` : `${at}/${key}`, key, name, call),
       );
-    const [returns, refuses] = [answersIn("returns", call.returns ?? {}), answersIn("refuses", call.refuses)];
-    const { fields } = this.#struct(name, at, call.args, `${at}/args`);
+    const paged = call.pages === undefined ? undefined : this.#paged(kind, name, `${at}/pages`, call);
+    const returns = paged ? [paged.answer] : answersIn("returns", call.returns ?? {});
+    const refuses = answersIn("refuses", call.refuses);
+    const fields = [...this.#struct(name, at, call.args, `${at}/args`).fields, ...(paged?.args ?? [])];
     return { ...this.#declared(name, at, call), kind, fields, returns, refuses };
+  }
+
+  /** The arguments and the answer that `pages` stands for. */
+  #paged(kind: CallKind, name: string, at: string, call: ShortCall): { args: readonly Field[]; answer: string } {
+    const field = (one: string, type: string, doc: string) => ({ ...this.#field(one, at, type), doc, was: null });
+    const limit = field("limit", "int?", "The most rows. Default: 20.");
+    const args = [
+      field("cursor", "string?", "The next of the page before. Leave it out for the first page."),
+      { ...limit, form: { ...limit.form, range: "1.." } },
+      field("until", "string?", "For live lists: a cursor or end, up to which the page goes."),
+    ];
+    const fields = [
+      field("next", "string?", "The cursor of the next page, if there is one. A page with it may be short or empty."),
+      field("rows", `list<${call.pages}>`, "The rows of this page."),
+      field("split", "string?", "For live lists: the cursor at which to divide a page that has grown."),
+    ];
+    const taken = args.find((one) => own(call.args, one.name));
+    if (kind !== "query") this.#report(at, "only a query can have pages", "move it to queries");
+    else if (call.returns !== undefined) this.#report(at, `${name} has both pages and returns`, "keep one");
+    else if (taken) this.#report(at, `pages gives ${name} the argument ${taken.name}`, "remove it from args");
+    const was = call.was && { was: resultNameOf(call.was) };
+    return { args, answer: this.#answer({ name: resultNameOf(name), at, doc: noDoc, fields, ...was }, at) };
   }
 
   #answers(written: ShortAnswer, at: string, key: string, callName: string, { was }: Renamed): readonly string[] {

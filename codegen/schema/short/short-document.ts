@@ -79,6 +79,8 @@ export interface ShortCall extends Renamed {
   readonly args?: ShortFields;
   readonly returns?: ShortAnswer | readonly ShortAnswer[];
   readonly refuses?: ShortAnswer | readonly ShortAnswer[];
+  /** The type of the rows, for a query that answers with a page of a list. */
+  readonly pages?: string;
 }
 
 /** A name, fields without a name, or names with their fields. */

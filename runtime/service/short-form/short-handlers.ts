@@ -3,6 +3,7 @@ import type { Removals } from "../../wire/json/converted-values.ts";
 import type { FlowTypes, ServiceTypes, TableTypes } from "../definition.ts";
 import type {
   AccessHandlers,
+  CallExtras,
   ChangeHandlers,
   EventHandlers,
   IfCaller,
@@ -13,7 +14,7 @@ import type {
   TimerSection,
   WithCaller,
   WithCallVersion,
-  WithJobs,
+  WriteExtras,
 } from "../handlers.ts";
 import type { Service } from "../service.ts";
 import type { Tables } from "../table-types.ts";
@@ -44,7 +45,7 @@ export interface MigrationTypes {
 }
 
 /** What handlers that change the state get. */
-export type ShortContext<Types extends ShortTypes> = ServiceContext<Types> & WithJobs<Types>;
+export type ShortContext<Types extends ShortTypes> = ServiceContext<Types> & WriteExtras<Types>;
 
 /**
  * The behaviour of a service. Handlers keep all state in tables, and are synchronous and deterministic: no clock, no randomness,
@@ -55,7 +56,7 @@ export type ShortHandlers<Types extends ShortTypes> = Group<
   {
     readonly [Name in keyof Types["commands"]]: (
       args: Types["commands"][Name]["ask"],
-      context: ServiceCommandContext<Types> & WithJobs<Types> & WithCaller<Types> & WithCallVersion,
+      context: ServiceCommandContext<Types> & WriteExtras<Types> & WithCaller<Types> & WithCallVersion,
     ) => Types["commands"][Name]["returned"];
   },
   Types["removedCalls"]
@@ -65,7 +66,7 @@ export type ShortHandlers<Types extends ShortTypes> = Group<
     {
       readonly [Name in keyof Types["queries"]]: (
         args: Types["queries"][Name]["ask"],
-        context: ServiceQueryContext<Types> & WithCaller<Types> & WithCallVersion,
+        context: ServiceQueryContext<Types> & WithCaller<Types> & CallExtras<Types>,
       ) => Types["queries"][Name]["returned"];
     },
     Types["removedCalls"]
@@ -73,13 +74,20 @@ export type ShortHandlers<Types extends ShortTypes> = Group<
   Group<
     "jobs",
     {
-      readonly [Name in keyof Types["work"]]: JobHandler<Types, Types["work"][Name], WithCallVersion, WithJobs<Types>>;
+      readonly [Name in keyof Types["work"]]: JobHandler<
+        Types,
+        Types["work"][Name],
+        WithCallVersion,
+        WriteExtras<Types>
+      >;
     },
     Types["removedCalls"]
   > &
   Group<"migrations", { readonly [Name in keyof Types["migrations"]]: Migration<Types, Types["migrations"][Name]> }> &
-  TimerSection<Types, WithJobs<Types>> &
-  EventHandlers<Types, WithJobs<Types>> & { readonly changed?: ChangeHandlers<Types, WithJobs<Types>> } & IfCaller<
+  TimerSection<Types, WriteExtras<Types>> &
+  EventHandlers<Types, WriteExtras<Types>> & {
+    readonly changed?: ChangeHandlers<Types, WriteExtras<Types>>;
+  } & IfCaller<
     Types,
     Omit<AccessHandlers<Types>, "allow"> & Group<"allow", AccessHandlers<Types>["allow"], Types["removedCalls"]>
   >;

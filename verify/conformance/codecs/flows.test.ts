@@ -27,8 +27,10 @@ flows:
   import: { ask: Import, answer: [DoWork, None] }
 `;
 
-for (const schema of [readFileSync(join(root, "examples/tickets/tickets.yaml"), "utf8"), awkward]) {
-  const loaded = loadSchema(schema, "schema.yaml");
+const tickets = join(root, "examples/tickets/tickets.yaml");
+
+for (const schema of [readFileSync(tickets, "utf8"), awkward]) {
+  const loaded = loadSchema(schema, schema === awkward ? "schema.yaml" : tickets);
   if (!loaded.ok) throw new Error(loaded.diagnostics[0]?.message);
   const options = {
     emit: ["python", "go"],

@@ -5,6 +5,7 @@ import { commands } from "./commands.ts";
 import { disk } from "./disk.ts";
 import { jobs } from "./jobs.ts";
 import { journal } from "./journal.ts";
+import { live } from "./live.ts";
 import { memory } from "./memory.ts";
 import { reads } from "./reads.ts";
 import { registers } from "./registers.ts";
@@ -22,6 +23,7 @@ export const features: readonly Feature[] = [
   tenants,
   registers,
   reads,
+  live,
   memory,
   sessions,
   jobs,

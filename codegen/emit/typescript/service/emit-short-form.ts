@@ -2,7 +2,7 @@
 import type { Model, SequenceType, Table } from "../../../model/model.ts";
 import { camelCase } from "../../../model/naming.ts";
 import { answeringFamilies, type Call, type CallKind, callsOf } from "../../../model/service-model.ts";
-import { shapesOf } from "../../../plan/shapes.ts";
+import { type RecordDeclaration, shapesOf } from "../../../plan/shapes.ts";
 import type { SchemaDocument } from "../../../schema/document.ts";
 import { own } from "../../../schema/short/short-document.ts";
 import { usesIn } from "../../../schema/short/uses.ts";
@@ -29,20 +29,26 @@ export function emitShortForm(
   ];
 }
 
-export function emitReact(_: Model, options: GenerateOptions, document: SchemaDocument): readonly GeneratedFile[] {
+export function emitReact(model: Model, options: GenerateOptions, document: SchemaDocument): readonly GeneratedFile[] {
   if (document.shortForm === undefined)
     throw new Unsupported(
       "the output react needs the short form; otherwise call createHooks({ codec: clientCodec() })",
     );
+  const refusals = callsOf(model).flatMap(({ kind, ask, refusals: all }) =>
+    kind === "command" && all.length > 0 ? [[ask.name, all.map(({ name }) => name)]] : [],
+  );
   const lines = [
-    'import { createHooks, type Hooks } from "hawser/react";',
+    'import * as hawser from "hawser/react";',
     `import { type Codec, codec } from "./client${options.importExtension}";`,
     "",
-    "const hooks = createHooks({ codec });",
+    "const hooks = hawser.createHooks({ codec });",
+    `const refusals = ${literal(Object.fromEntries(refusals))} as const;`,
     "",
-    ...["ClientProvider", "useClient", "useWatch"].map(
-      (one) => `export const ${one}: Hooks<Codec>["${one}"] = hooks.${one};`,
-    ),
+    "export const ClientProvider: ReturnType<typeof hawser.urlProvider> = hawser.urlProvider(hooks);",
+    ...["useClient", "useWatch"].map((one) => `export const ${one}: hawser.Hooks<Codec>["${one}"] = hooks.${one};`),
+    // The marks let a bundler leave out the hooks that a page does not use.
+    "export const useCommand: hawser.UseCommand<Codec, typeof refusals> = /* @__PURE__ */ hawser.commandHook(hooks, refusals);",
+    "export const usePages: hawser.UsePages<Codec> = /* @__PURE__ */ hawser.pagesHook(hooks);",
   ];
   return [{ name: "react.ts", text: printSourceFile(lines, options) }];
 }
@@ -101,7 +107,7 @@ class ShortService {
       "export type Service = hawser.ShortService<Types>;",
       "/** What the handlers of commands, timers and jobs get. Functions that they share can take it. */",
       "export type Context = hawser.ShortContext<Types>;",
-      "/** The tables as queries and rules have them. */",
+      "/** The tables as rules have them. Queries have `page` too. */",
       "export type ReadTables = hawser.ReadTables<Types>;",
       "",
       `const shortForm: hawser.ShortForm = ${this.#dataText()};`,
@@ -120,10 +126,14 @@ class ShortService {
 
   #typesText(): string {
     const { tables = {}, timers = {}, caller } = this.#model;
+    const isPartial = (call: Call) =>
+      call.kind === "command" && this.#fieldsOf(call).some(({ shape }) => shape.kind === "option");
+    const mark = (call: Call) => (isPartial(call) ? " & hawser.PartialRow" : "");
+    const rowMark = this.#calls.some(isPartial) ? " & { row: hawser.WholeRow }" : "";
     const flows = (kind: CallKind) =>
       typeBlock(
         this.#ofKind(kind).map((call) => {
-          const parts = `ask: types.${call.ask.typeName}; answer: ${answerType(call)}; returned: ${this.#returned(call)}`;
+          const parts = `ask: types.${call.ask.typeName}${mark(call)}; answer: ${answerType(call)}; returned: ${this.#returned(call)}`;
           return `${call.ask.name}: { ${parts} };`;
         }),
       );
@@ -136,7 +146,7 @@ class ShortService {
       `queries: ${flows("query")};`,
       `work: ${flows("work")};`,
       `removedCalls: ${names(this.#calls.flatMap(({ ask }) => (ask.removed ? ask.name : [])))};`,
-      `tables: ${typeBlock(live.map(([name]) => `${name}: ${this.#tableType(name, "types")};`))};`,
+      `tables: ${typeBlock(live.map(([name]) => `${name}: ${this.#tableType(name, "types")}${rowMark};`))};`,
       `timers: ${typeBlock(Object.entries(timers).map(([name, { key }]) => `${name}: types.${key};`))};`,
       ...(removedTimers.length === 0 ? [] : [`removedTimers: ${names(removedTimers)};`]),
       `migrations: ${typeBlock(migrations.map((one) => `${one.name}: ${this.#migrationType(one.table, one.since)};`))};`,
@@ -216,6 +226,7 @@ class ShortService {
     ) as [Call[], Call[]];
     const jobs = this.#ofKind("work");
     const names = (calls: readonly Call[]) => literal(calls.map(({ ask }) => ask.name));
+    const pages = queries.some((call) => this.#hasPages(call)) ? ", subscribePages: hawser.subscribePages" : "";
     const removals = removalsText(this.#model, this.#document, ["result", "queryResult", "work"]);
     const all = removals ? `hawser.withTodaysShape(clientCodec(), ${removals})` : "clientCodec()";
     const results = `workResult: { ...all.workResult, soleAnswers: ${soleAnswers(jobs)} }`;
@@ -249,7 +260,7 @@ class ShortService {
       "",
       "/** Connects to the service at a URL, or to the members of a cluster. It speaks the release that it was generated from. */",
       "export function connect(url: hawser.ServiceUrl, options?: hawser.ServiceClientOptions<Codec>): Promise<Client> {",
-      `  const calls = { commands: ${names(commands)}, queries: ${names(queries)} };`,
+      `  const calls = { commands: ${names(commands)}, queries: ${names(queries)}${pages} };`,
       "  return hawser.connectService(url, { codec, ...calls }, options) as Promise<Client>;",
       "}",
       "",
@@ -265,21 +276,39 @@ class ShortService {
   #query(call: Call): readonly string[] {
     const ask = this.#method(call, "(", "CallOptions", "Promise");
     const watch = this.#method(call, "watch(", "WatchOptions", "AsyncIterable");
-    return [...docLines(call.doc), `readonly ${camelCase(call.ask.name)}: ${block([...ask, ...watch])};`];
+    const [args, answer] = [this.#argsType(call), answerType(call)];
+    const state = `hawser.WatchState<${answer}>`;
+    const subscribe = `subscribe(args: ${args}, listener: (state: ${state}) => void): hawser.Subscription<${state}>;`;
+    const pages = `pages(args: Omit<${args}, "cursor" | "until">, listener: (state: hawser.PagesState<${answer}>) => void): hawser.LiveList<${answer}>;`;
+    const members = [...ask, ...watch, subscribe, ...(this.#hasPages(call) ? [pages] : [])];
+    return [...docLines(call.doc), `readonly ${camelCase(call.ask.name)}: ${block(members)};`];
+  }
+
+  #hasPages(call: Call): boolean {
+    const names = this.#fieldsOf(call).map(({ name }) => name);
+    return ["cursor", "limit", "until"].every((name) => names.includes(name));
+  }
+
+  #argsType(call: Call): string {
+    return this.#fieldsOf(call).length === 0 ? "Record<string, never>" : `Omit<types.${call.ask.typeName}, "type">`;
   }
 
   #method(call: Call, opening: string, options: string, wrapper: string): readonly string[] {
-    const { name, typeName } = call.ask;
-    const { fields } = shapesOf(this.#model.all).declared("record", { kind: "record", name: typeName });
-    const live = fields.filter(({ part }) => part.removed === undefined);
+    const { name } = call.ask;
+    const live = this.#fieldsOf(call);
     const mark = live.every(({ shape }) => shape.kind === "option") ? "?" : "";
-    const args = live.length === 0 ? "Record<string, never>" : `Omit<types.${typeName}, "type">`;
+    const args = this.#argsType(call);
     // In quotes, so that a call `New` is no constructor.
     const head = opening || `${name === "New" ? '"new"' : camelCase(name)}(`;
     return [
       ...docLines(call.doc),
       `${head}args${mark}: ${args}, options?: hawser.${options}): ${wrapper}<${answerType(call)}>;`,
     ];
+  }
+
+  #fieldsOf({ ask }: Call): RecordDeclaration["fields"] {
+    const { fields } = shapesOf(this.#model.all).declared("record", { kind: "record", name: ask.typeName });
+    return fields.filter(({ part }) => part.removed === undefined);
   }
 
   #ofKind(kind: CallKind): readonly Call[] {

@@ -1,0 +1,240 @@
+import { InvalidArgumentError, isRequestError } from "../protocol/shared/errors.ts";
+import { inMicrotask } from "../shell/next-turn.ts";
+import type { Client } from "./client.ts";
+import type { AnswerOf, Asking, ClientCodec, QueryOf, QueryResultOf } from "./codec.ts";
+import type { Subscription, WatchState } from "./watches.ts";
+
+/** The beginning of a live list. The object stays the same until one of its values changes. */
+export interface PagesState<Answer> {
+  /** The first rows of the list at one moment, without a gap or a repetition. There are none after an error or a refusal. */
+  readonly rows: readonly RowOf<Answer>[];
+  /** Whether the list may go on behind these rows. */
+  readonly hasMore: boolean;
+  /** Whether further rows are on their way: the first ones, or those of `more`. */
+  readonly isLoading: boolean;
+  /** Whether the rows may be out of date, as during a lost connection. */
+  readonly isStale: boolean;
+  /** The query's answer, if it is no page. */
+  readonly refusal: Exclude<Answer, { readonly rows: unknown }> | undefined;
+  readonly error: Error | undefined;
+}
+
+export type RowOf<Answer> = Answer extends { readonly rows: readonly (infer Row)[] } ? Row : never;
+
+export interface LiveList<Answer> extends Subscription<PagesState<Answer>> {
+  /** Loads another page, if there is one. */
+  more(): void;
+}
+
+/**
+ * Shows a query with `pages` as one live list, and calls `listener` at each change. `limit` is the size of a page, by default 20.
+ * Throws like `client.subscribe`, and if the query has `cursor` or `until`.
+ *
+ * @example
+ * ```ts
+ * import { type Client, subscribePages } from "hawser/client";
+ *
+ * export function showList(client: Client, query: Uint8Array): () => void {
+ *   return subscribePages(client, query, ({ rows }) => console.log(rows)).more;
+ * }
+ * ```
+ */
+export function subscribePages<Codec extends ClientCodec, Type extends string = string>(
+  client: Client<Codec>,
+  query: Asking<QueryOf<Codec>, Codec["queryResult"], Type>,
+  listener: (state: PagesState<AnswerOf<Codec["queryResult"], Type, QueryResultOf<Codec>>>) => void,
+): LiveList<AnswerOf<Codec["queryResult"], Type, QueryResultOf<Codec>>> {
+  const { cursor, until, limit = 20 } = query as Bounds & { readonly limit?: number };
+  if ((cursor ?? until) !== undefined) throw new InvalidArgumentError("a live list sets cursor and until by itself");
+  const open: Open = (bounds, changed) =>
+    client.subscribe({ ...(query as object), limit, ...bounds } as never, changed) as Page["watch"];
+  return new PageChain(open, limit, listener as () => void) as LiveList<unknown> as never;
+}
+
+export const FIRST_PAGES: PagesState<never> = {
+  rows: [],
+  hasMore: false,
+  isLoading: true,
+  isStale: false,
+  refusal: undefined,
+  error: undefined,
+};
+
+interface Bounds {
+  readonly cursor?: string | undefined;
+  readonly until?: string | undefined;
+}
+
+interface PageAnswer {
+  readonly rows?: readonly unknown[];
+  readonly next?: string | undefined;
+  readonly split?: string | undefined;
+}
+
+interface Page extends Bounds {
+  readonly watch: Subscription<WatchState<PageAnswer>>;
+  /** The most rows that it has had. */
+  rowsMax: number;
+}
+
+type Open = (bounds: Bounds, changed: () => void) => Page["watch"];
+
+/**
+ * Each page is a watch between two fixed cursors, and begins where the one before it ends. All watches show one moment, so each
+ * row is in exactly one page. A new page has no end at first, and gets the one that its answer names.
+ *
+ * Pages that have grown are split, and pages that have shrunk are joined. The old ones stay until their successors have loaded, so
+ * the list is current meanwhile. Beyond a number of pages that only `more` raises, the list drops its last ones.
+ */
+class PageChain implements LiveList<PageAnswer> {
+  readonly #open: Open;
+  readonly #limit: number;
+  readonly #listener: (state: PagesState<PageAnswer>) => void;
+  /** All of these have loaded. */
+  #pages: Page[] = [];
+  /** The pages that will replace `count` pages from the position `at` on. */
+  #change: { readonly at: number; readonly count: number; readonly pages: Page[] } | undefined;
+  #rowsWanted: number;
+  #pagesMax = SPARE_PAGES;
+  #mayRestart = false;
+  #state: PagesState<PageAnswer> = FIRST_PAGES;
+  /** The states of the pages that `#state` was made from. */
+  #shown: readonly unknown[] = [];
+  #told = this.#state;
+  #isStopped = false;
+
+  constructor(open: Open, limit: number, listener: (state: PagesState<PageAnswer>) => void) {
+    this.#open = open;
+    this.#limit = limit;
+    this.#listener = listener;
+    this.#rowsWanted = limit;
+    this.#replace(0, 0, [undefined, undefined]);
+  }
+
+  /** Another listener may read this before those of the pages have run. */
+  get state(): PagesState<PageAnswer> {
+    const before = this.#state;
+    if (!this.#isStopped) this.#settle();
+    if (this.#state !== before) inMicrotask(this.#changed);
+    return this.#state;
+  }
+
+  readonly more = (): void => {
+    const { hasMore, isLoading, rows } = this.state;
+    if (!hasMore || isLoading || this.#isStopped) return;
+    this.#rowsWanted = rows.length + this.#limit;
+    this.#pagesMax = Math.max(this.#pagesMax, this.#pages.length + SPARE_PAGES);
+    this.#shown = [];
+    this.#changed();
+  };
+
+  readonly stop = (): void => {
+    this.#isStopped = true;
+    this.#cutAt(0);
+  };
+
+  readonly #changed = (): void => {
+    if (this.#isStopped || this.state === this.#told) return;
+    this.#told = this.#state;
+    this.#listener(this.#state);
+  };
+
+  #settle(): void {
+    const change = this.#change;
+    if (change?.pages.every(({ watch }) => !watch.state.isLoading)) {
+      this.#change = undefined;
+      for (const { watch } of this.#pages.splice(change.at, change.count, ...change.pages)) watch.stop();
+    }
+    // A page that could not hold all its rows leaves a gap.
+    const gap = this.#pages.findIndex(({ watch }) => watch.state.data?.next !== undefined);
+    const length = Math.min(gap < 0 ? Infinity : gap + 1, this.#pagesMax);
+    if (length < this.#pages.length) {
+      if (gap >= 0) this.#rowsWanted = Math.max(this.#rowsWanted, this.#state.rows.length);
+      this.#cutAt(length);
+    }
+    const states = this.#pages.map(({ watch }) => watch.state);
+    if (states.length === this.#shown.length && states.every((one, at) => one === this.#shown[at])) return;
+    this.#shown = states;
+    const failed = states.find(({ data }) => data?.rows === undefined);
+    if (failed === undefined) this.#showRows(states);
+    else this.#showFailure(failed);
+  }
+
+  #showRows(states: readonly WatchState<PageAnswer>[]): void {
+    const rows = states.flatMap(({ data }) => data?.rows ?? []);
+    const hasMore = endOf(this.#pages.at(-1) as Page) !== "end";
+    const isLoading = hasMore && rows.length < this.#rowsWanted && this.#pages.length < this.#pagesMax;
+    if (!isLoading) {
+      // From now on only an empty list loads more by itself.
+      this.#rowsWanted = 1;
+      this.#mayRestart = true;
+    }
+    const isStale = states.some((one) => one.isStale);
+    this.#state = { ...FIRST_PAGES, rows: rows as never[], hasMore, isLoading, isStale };
+    for (const page of this.#pages) page.rowsMax = Math.max(page.rowsMax, countOf(page));
+    if (this.#change === undefined) this.#improve(isLoading);
+  }
+
+  #showFailure({ data, error }: WatchState<PageAnswer>): void {
+    const { length } = this.#state.rows;
+    this.#state = { ...FIRST_PAGES, isLoading: false, refusal: data, error };
+    if (!this.#mayRestart || !isRequestError(error) || error.code !== "ERR_INVALID_REQUEST") return;
+    // A release may have changed the index, which then refuses the cursors.
+    this.#mayRestart = false;
+    this.#rowsWanted = Math.max(length, this.#limit);
+    this.#cutAt(0);
+    this.#shown = [];
+    this.#replace(0, 0, [undefined, undefined]);
+  }
+
+  /** Begins the next change of the pages, if one is due. */
+  #improve(wantsMore: boolean): void {
+    const pages = this.#pages;
+    const last = pages.at(-1) as Page;
+    const at = pages.findIndex((page) => page.until !== endOf(page) || page.watch.state.data?.split !== undefined);
+    const page = pages[at];
+    if (page !== undefined) {
+      const { split } = page.watch.state.data ?? {};
+      const following = wantsMore && page === last ? [undefined] : [];
+      this.#replace(at, 1, [page.cursor, ...(split === undefined ? [] : [split]), endOf(page), ...following]);
+    } else if (wantsMore) {
+      this.#replace(pages.length, 0, [last.until, undefined]);
+    } else {
+      const second = pages.findIndex(
+        (one, position) => position > 0 && this.#canJoin(pages[position - 1] as Page, one),
+      );
+      if (second > 0) this.#replace(second - 1, 2, [pages[second - 1]?.cursor, pages[second]?.until]);
+    }
+  }
+
+  /** Pages that were always short have met the limit of their scan, and would only be split again. */
+  #canJoin(first: Page, second: Page): boolean {
+    const count = countOf(first) + countOf(second);
+    return count <= this.#limit && count < first.rowsMax + second.rowsMax;
+  }
+
+  /** Opens a page between each two of the `cursors`. */
+  #replace(at: number, count: number, cursors: readonly (string | undefined)[]): void {
+    const pages = cursors.slice(1).map((until, position) => {
+      const bounds = { cursor: cursors[position], until };
+      return { ...bounds, watch: this.#open(bounds, this.#changed), rowsMax: 0 };
+    });
+    this.#change = { at, count, pages };
+  }
+
+  #cutAt(length: number): void {
+    for (const { watch } of [...this.#pages.splice(length), ...(this.#change?.pages ?? [])]) watch.stop();
+    this.#change = undefined;
+  }
+}
+
+function endOf({ watch, until = "end" }: Page): string {
+  return watch.state.data?.next ?? until;
+}
+
+function countOf({ watch }: Page): number {
+  return watch.state.data?.rows?.length ?? 0;
+}
+
+/** How many pages a list may gain without a call of `more`: by growing, or by pages that a filter leaves short. */
+const SPARE_PAGES = 16;

@@ -1,0 +1,145 @@
+import { useMemo, useSyncExternalStore } from "react";
+import type { Client } from "../client/client.ts";
+import type { AnswerOf, ClientCodec, CommandOf, ResultOf } from "../client/codec.ts";
+import type { SubmitOptions } from "../client/options.ts";
+import { RequestError } from "../protocol/shared/errors.ts";
+import type { Connection } from "./connection.ts";
+import type { Hooks } from "./hooks.ts";
+import { partsOf } from "./use-shared.ts";
+
+/** How a command has ended. Exactly one of the three is there, or none before the end. */
+export interface CommandOutcome<Result, Refusal> {
+  readonly result: Result | undefined;
+  /** An answer that the schema lists under `refuses`. The command has changed nothing. */
+  readonly refusal: Refusal | undefined;
+  /** Its `outcome` says whether the command may have been applied. */
+  readonly error: Error | undefined;
+}
+
+/** What `useCommand` returns. The outcome is that of the command that was sent last. */
+export interface CommandState<Args, Result, Refusal> extends CommandOutcome<Result, Refusal> {
+  /** Sends the command, and resolves when the watches show it. It never rejects, and stays the same function. */
+  readonly send: (args: Args, options?: SubmitOptions) => Promise<CommandOutcome<Result, Refusal>>;
+  /** Whether a command has not ended yet. */
+  readonly isPending: boolean;
+  /** The commands that the watches do not show yet, oldest first. Each leaves in the render that has its effect. */
+  readonly optimistic: readonly Args[];
+}
+
+/** The names of each command's refusals. */
+export type Refusals = Readonly<Record<string, readonly string[]>>;
+
+/** Sends the command of this name, and renders again when one begins or ends. Throws `InvalidArgumentError` outside `ClientProvider`. */
+export type UseCommand<Codec extends ClientCodec, Names extends Refusals> = <
+  Type extends (CommandOf<Codec> & { readonly type: string })["type"],
+>(
+  type: Type,
+) => CommandState<
+  Omit<Extract<CommandOf<Codec>, { readonly type: Type }>, "type">,
+  Exclude<AnswerOf<Codec["result"], Type, ResultOf<Codec>>, RefusalOf<Names, Type>>,
+  Extract<AnswerOf<Codec["result"], Type, ResultOf<Codec>>, RefusalOf<Names, Type>>
+>;
+
+export type RefusalOf<Names extends Refusals, Type> = Type extends keyof Names
+  ? { readonly type: Names[Type][number] }
+  : never;
+
+/**
+ * Makes the hook for commands. The generated `react.ts` exports it as `useCommand`.
+ *
+ * @example
+ * ```ts
+ * import { commandHook, createHooks } from "hawser/react";
+ * import { clientCodec } from "./generated/codec.ts";
+ *
+ * export const useCommand = commandHook(createHooks({ codec: clientCodec() }), { Reserve: ["TooFew"] });
+ * ```
+ */
+export function commandHook<Codec extends ClientCodec, const Names extends Refusals>(
+  hooks: Hooks<Codec>,
+  refusals: Names,
+): UseCommand<Codec, Names> {
+  const { useProvided } = partsOf(hooks);
+  return function useCommand(type) {
+    const connection = useProvided("useCommand");
+    // Another user gets another store, and sees no result of the one before.
+    const store = useMemo(() => new CommandStore(connection, type, refusals[type] ?? []), [connection, type]);
+    const state = () => store.state as never;
+    return useSyncExternalStore(store.subscribe, state, state);
+  };
+}
+
+type Outcome = CommandOutcome<unknown, unknown>;
+
+class CommandStore {
+  state: CommandState<object, unknown, unknown>;
+  readonly #connection: Connection;
+  readonly #type: string;
+  readonly #refusals: readonly string[];
+  readonly #listeners = new Set<() => void>();
+  /** Each call has an object of its own, because the same arguments can be sent twice. */
+  readonly #unshown = new Set<{ readonly args: object }>();
+  #last: object | undefined;
+  #pendingCount = 0;
+
+  constructor(connection: Connection, type: string, refusals: readonly string[]) {
+    this.#connection = connection;
+    this.#type = type;
+    this.#refusals = refusals;
+    this.state = {
+      ...NO_OUTCOME,
+      send: (args, options) => this.#send(args, options),
+      isPending: false,
+      optimistic: [],
+    };
+  }
+
+  readonly subscribe = (listener: () => void): (() => void) => {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  };
+
+  async #send(args: object, options: SubmitOptions | undefined): Promise<Outcome> {
+    const call = { args };
+    this.#last = call;
+    this.#pendingCount += 1;
+    this.#unshown.add(call);
+    this.#show(NO_OUTCOME);
+    const onShown = () => this.#unshown.delete(call) && this.#show();
+    let outcome: Outcome;
+    try {
+      const client = this.#connection.state.client ?? (await firstClient(this.#connection));
+      const answer: unknown = await client.submit({ ...args, type: this.#type } as never, { ...options, onShown });
+      outcome = { ...NO_OUTCOME, [this.#refusals.includes(Object(answer).type) ? "refusal" : "result"]: answer };
+    } catch (error) {
+      outcome = { ...NO_OUTCOME, error: error as Error };
+    }
+    this.#pendingCount -= 1;
+    this.#unshown.delete(call);
+    this.#show(this.#last === call ? outcome : undefined);
+    return outcome;
+  }
+
+  #show(outcome?: Outcome): void {
+    const optimistic = [...this.#unshown].map(({ args }) => args);
+    this.state = { ...this.state, ...outcome, isPending: this.#pendingCount > 0, optimistic };
+    for (const listener of this.#listeners) listener();
+  }
+}
+
+/** A user can be faster than the first connection. */
+function firstClient(connection: Connection): Promise<Client> {
+  return new Promise((resolve, reject) => {
+    const look = (): void => {
+      const { client, status, error } = connection.state;
+      if (client === undefined && status === "connecting" && error === undefined && !connection.isClosed) return;
+      stop();
+      if (client !== undefined) resolve(client);
+      else reject(error ?? new RequestError("ERR_CLOSED", "not-applied", "the provider has no client"));
+    };
+    const stop = connection.subscribe(look);
+    look();
+  });
+}
+
+const NO_OUTCOME: Outcome = { result: undefined, refusal: undefined, error: undefined };

@@ -1,0 +1,54 @@
+import { useId, useMemo } from "react";
+import type { AnswerOf, Asking, ClientCodec, QueryOf, QueryResultOf } from "../client/codec.ts";
+import { FIRST_PAGES, type LiveList, type PagesState, subscribePages } from "../client/pages.ts";
+import type { Hooks } from "./hooks.ts";
+import type { Source } from "./shared-watches.ts";
+import { keyOf, partsOf, useShared } from "./use-shared.ts";
+
+/**
+ * Returns the first rows of a live list, and `more`, which loads another page. Another query begins with one page again, and
+ * `undefined` shows nothing. Throws `InvalidArgumentError` outside `ClientProvider`.
+ */
+export type UsePages<Codec extends ClientCodec> = <Type extends string = string>(
+  query: (Asking<QueryOf<Codec>, Codec["queryResult"], Type> & { cursor?: never; until?: never }) | undefined,
+) => PagesState<AnswerOf<Codec["queryResult"], Type, QueryResultOf<Codec>>> & { readonly more: () => void };
+
+/**
+ * Makes the hook for queries with `pages`. The generated `react.ts` exports it as `usePages`.
+ *
+ * @example
+ * ```ts
+ * import { createHooks, pagesHook } from "hawser/react";
+ * import { clientCodec } from "./generated/codec.ts";
+ *
+ * export const usePages = pagesHook(createHooks({ codec: clientCodec() }));
+ * ```
+ */
+export function pagesHook<Codec extends ClientCodec>(hooks: Hooks<Codec>): UsePages<Codec> {
+  const { codec, useProvided } = partsOf(hooks);
+  return function usePages(query) {
+    const connection = useProvided("usePages");
+    const bytes = keyOf(codec, query);
+    // Each component has a list of its own, because `more` of one must not lengthen another.
+    const id = useId();
+    const key = typeof bytes === "string" ? `${id} ${bytes}` : bytes;
+    const source: Source<PagesState<unknown>> = {
+      without: (error) => (error === undefined ? FIRST_PAGES : { ...NO_PAGES, error }),
+      start: (client, changed) => subscribePages(client, query as never, changed),
+    };
+    const state = useShared(connection, key, source, NO_PAGES);
+    return useMemo(() => {
+      const more = () => (connection.watches.subscriptionOf(String(key)) as LiveList<unknown> | undefined)?.more();
+      return { ...state, more } as never;
+    }, [connection, String(key), state]);
+  };
+}
+
+const NO_PAGES: PagesState<never> = {
+  rows: [],
+  hasMore: false,
+  isLoading: false,
+  isStale: false,
+  refusal: undefined,
+  error: undefined,
+};

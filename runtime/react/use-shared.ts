@@ -1,0 +1,61 @@
+/** What the hooks of one `createHooks` have in common. */
+import { useMemo, useSyncExternalStore } from "react";
+import { type ClientCodec, encoded } from "../client/codec.ts";
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import type { Connection } from "./connection.ts";
+import type { Source } from "./shared-watches.ts";
+
+export interface HookParts {
+  readonly codec: ClientCodec;
+  /** `hook` is the name for the error outside of a provider. */
+  useProvided(hook: string): Connection;
+}
+
+/** The parts of each result of `createHooks`. The further hooks are functions of their own, so only their users load them. */
+export const hookParts: WeakMap<object, HookParts> = new WeakMap();
+
+export function partsOf(hooks: object): HookParts {
+  const parts = hookParts.get(hooks);
+  if (parts === undefined) throw new InvalidArgumentError("the hooks must be the result of createHooks");
+  return parts;
+}
+
+/** The state of a shared watch. `key` stands for `source`, which is a new object in each render. */
+export function useShared<State>(
+  { watches }: Connection,
+  key: string | Error | undefined,
+  source: Source<State>,
+  skipped: State,
+): State {
+  const store = useMemo(() => {
+    if (typeof key !== "string") {
+      const state = key === undefined ? skipped : source.without(key);
+      return { subscribe: () => () => {}, state: () => state, initial: () => state };
+    }
+    const initial = source.without(undefined);
+    let waiting = { error: undefined as Error | undefined, state: initial };
+    const state = () => {
+      const { error } = watches;
+      if (waiting.error !== error) waiting = { error, state: source.without(error) };
+      return (watches.subscriptionOf(key)?.state as State | undefined) ?? waiting.state;
+    };
+    return {
+      subscribe: (listener: () => void) => watches.subscribe(key, source, listener),
+      state,
+      initial: () => initial,
+    };
+  }, [watches, String(key)]);
+  return useSyncExternalStore(store.subscribe, store.state, store.initial);
+}
+
+/**
+ * The bytes of a query identify it, whatever the order and the types of its fields. A query that cannot be encoded gives an
+ * error and does not throw, because queries often contain what a user is still typing.
+ */
+export function keyOf(codec: ClientCodec, query: unknown): string | Error | undefined {
+  try {
+    return query === undefined ? undefined : encoded(codec.query, query, "query").join();
+  } catch (error) {
+    return error as Error;
+  }
+}

@@ -1,0 +1,147 @@
+/** The pages of a table, and the live list that a client makes of them. */
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { encodeCursorMessage } from "../../generated/page-cursor/codec.ts";
+import { Chance } from "../../verify/shared/chance.ts";
+import { post } from "../support/post.ts";
+import { anySeed } from "../support/seed.ts";
+import { type Card, card, startBoard } from "./board.ts";
+import type { Untyped } from "./project.ts";
+
+const idsOf = (rows: readonly Card[]) => rows.map(({ id }) => id);
+const cards = (count: number, first = 1) => Array.from({ length: count }, (_, at) => card(first + at));
+
+async function loaded(list: Untyped): Promise<number[]> {
+  await expect.poll(() => list.state.isLoading, { interval: 1 }).toBe(false);
+  return idsOf(list.state.rows);
+}
+
+test("a caller over HTTP pages in both directions, with a filter and a bounded scan", async () => {
+  const { connect, deployment } = await startBoard();
+  await (await connect()).apply({ put: [...cards(25), card(30, 1, "b")] });
+  const walk = async (args: object) => {
+    const pages: number[][] = [];
+    let cursor: unknown;
+    do {
+      const { body } = await post(`${deployment.url}/queries/List`, { lane: "a", ...args, cursor });
+      pages.push(idsOf(body?.["rows"] as Card[]));
+      cursor = body?.["next"];
+    } while (cursor !== undefined);
+    return pages;
+  };
+  expect((await walk({})).map(({ length }) => length)).toEqual([20, 5]);
+  expect((await walk({ limit: 5 })).map(({ length }) => length)).toEqual([5, 5, 5, 5, 5]);
+  expect((await walk({ limit: 7, reverse: true })).flat()).toEqual(idsOf(cards(25)).reverse());
+  expect(await walk({ every: 12, scanMax: 5 })).toEqual([[], [], [12], [], [24]]);
+  expect((await post(`${deployment.url}/queries/List`, { lane: "a", limit: 0 })).status).toBe(400);
+});
+
+test("a page of long rows ends before the limit of an answer", async () => {
+  const client = await (await startBoard()).connect();
+  for (const row of cards(30))
+    await client.apply({ put: [{ ...row, text: "x".repeat(row.id === 9 ? 900_000 : 60_000) }] });
+  const list = client.list.pages({ lane: "a", limit: 30 }, () => {});
+  expect(await loaded(list)).toEqual(idsOf(cards(30)));
+  expect(list.state.error).toBeUndefined();
+});
+
+test("no cursor widens a range, and a damaged one is refused", async () => {
+  const client = await (await startBoard()).connect();
+  await client.apply({ put: [...cards(3), card(4, 1, "A"), card(5, 1, "b"), card(6, 2, "b")] });
+  const { next } = await client.list({ lane: "b", limit: 1 });
+  const order = Buffer.from(next, "base64url").readUInt32BE(2);
+  const forged = fc
+    .array(fc.oneof(fc.constantFrom(0, 1, 65, 97, 98, 0x81), fc.nat(0xffff)), { maxLength: 6 })
+    .map((key) => Buffer.from(encodeCursorMessage({ type: "TextCursor", order, key }, 1)).toString("base64url"));
+  await fc.assert(
+    fc.asyncProperty(forged, forged, fc.boolean(), async (cursor, until, reverse) => {
+      for (const bounds of [{ cursor }, { until }, { cursor, until }])
+        expect([1, 2, 3]).toEqual(
+          expect.arrayContaining(idsOf((await client.list({ lane: "a", reverse, ...bounds })).rows)),
+        );
+    }),
+  );
+  const others = [
+    encodeCursorMessage({ type: "NumberCursor", order, key: 1 }, 1),
+    encodeCursorMessage({ type: "TextCursor", order: 7, key: [] }, 1),
+    encodeCursorMessage({ type: "TextCursor", order, key: [0x10000] }, 1),
+  ].map((bytes) => Buffer.from(bytes).toString("base64url"));
+  for (const cursor of ["", "end", `${next}=`, next.slice(0, -2), ...others])
+    await expect(client.list({ lane: "a", cursor })).rejects.toThrow("the cursor is not one of this list");
+});
+
+test.each([{ limit: 3 }, { limit: 4, reverse: true }, { limit: 2, every: 5, scanMax: 4 }])(
+  "each state of a live list is the beginning of the true one, with %o",
+  async (args) => {
+    const { connect, deployment } = await startBoard();
+    const [client, other] = [await connect(), await connect()];
+    const chance = new Chance(anySeed());
+    const { every = 1, reverse = false } = args as { every?: number; reverse?: boolean };
+    const whole = client.list.subscribe({ lane: "a", every, reverse, limit: 1_000 }, () => check());
+    const list = client.list.pages({ lane: "a", ...args }, () => check());
+    const wrong: unknown[] = [];
+    let checks = 0;
+    function check(): void {
+      const [all, { rows, hasMore, isLoading }] = [whole.state.data?.rows, list.state];
+      if (all === undefined || (isLoading && rows.length === 0)) return;
+      checks += 1;
+      const right = hasMore ? all.slice(0, rows.length) : all;
+      if (JSON.stringify(rows) !== JSON.stringify(right)) wrong.push({ rows, right });
+    }
+    const change = () => {
+      const ids = Array.from({ length: chance.oneOf(1, 1, 2, 30) }, () => 1 + chance.below(150));
+      const put = ids.map((id) => card(id, chance.below(chance.oneOf(5, 100)), chance.oneOf("a", "a", "a", "b")));
+      return chance.happens(0.6) ? { put } : { remove: ids };
+    };
+    for (let step = 0; step < 300; step++) {
+      await Promise.all([other.apply(change()), client.apply(change())]);
+      check();
+      if (chance.happens(0.1)) list.more();
+    }
+    while (list.state.hasMore) {
+      list.more();
+      await loaded(list);
+    }
+    expect([wrong, checks > 300, list.state.rows]).toEqual([[], true, whole.state.data.rows]);
+    list.stop();
+    await expect.poll(() => deployment.server.serviceStatus().watches).toBe(1);
+  },
+);
+
+test("a list that grows at its head keeps its rows at first, and a bounded number of watches for ever", async () => {
+  const { connect, deployment } = await startBoard();
+  const client = await connect();
+  await client.apply({ put: cards(10) });
+  const list = client.list.pages({ lane: "a", limit: 5, reverse: true }, () => {});
+  await loaded(list);
+  let watchesMax = 0;
+  for (let id = 11; id <= 400; id++) {
+    await client.apply({ put: [card(id)] });
+    expect(list.state.rows[0].id).toBe(id);
+    if (id === 50) expect(list.state.rows.at(-1).id).toBe(6);
+    watchesMax = Math.max(watchesMax, deployment.server.serviceStatus().watches);
+  }
+  expect(watchesMax).toBeLessThanOrEqual(18);
+  await client.apply({ remove: idsOf(cards(399)) });
+  await expect.poll(() => deployment.server.serviceStatus().watches).toBe(1);
+  expect(await loaded(list)).toEqual([400]);
+});
+
+test("a list shows a refusal and recovers, and starts again when a release has changed its index", async () => {
+  const { connect, project, deploy } = await startBoard();
+  const client = await connect();
+  await client.apply({ put: cards(10) });
+  const list = client.list.pages({ lane: "a", limit: 3 }, () => {});
+  await loaded(list);
+  list.more();
+  expect(await loaded(list)).toEqual([1, 2, 3, 4, 5, 6]);
+  await client.apply({ put: [{ ...card(0, 0, "z"), text: "closed" }] });
+  expect(list.state).toMatchObject({ rows: [], refusal: { type: "Closed" } });
+  await client.apply({ remove: [0] });
+  expect(await loaded(list)).toEqual([1, 2, 3, 4, 5, 6]);
+
+  await project.edit("[lane, rank]", "lane").release();
+  await deploy();
+  await client.apply({ put: [card(1, 99)] });
+  await expect.poll(() => list.state.rows.map(({ rank }: Card) => rank)).toEqual([99, 2, 3, 4, 5, 6]);
+});

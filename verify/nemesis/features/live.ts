@@ -1,0 +1,69 @@
+/** A client with `consistentWatches` sends commands, and looks at its watches and a live list of the journal after each. */
+import * as hawser from "hawser/client";
+import type { PagedTables } from "hawser/service";
+import { isRelease020 } from "../code-under-test.ts";
+import type { Feature } from "../feature.ts";
+import type { Types } from "../generated/new/service.ts";
+import { finding, now } from "../history.ts";
+import { failureOf } from "../world.ts";
+
+/** What the client has shown when a command has resolved. A watch that was stale or had no answer is left out. */
+interface Look {
+  readonly at: number;
+  /** The command's entry of the journal. */
+  readonly own: number;
+  /** The newest entry in each watch. */
+  readonly newest: number[];
+  /** The entries in the list, newest first. */
+  readonly listed: number[];
+}
+
+export const live: Feature<{ readonly looks: Look[] }> = {
+  handlers: {
+    queries: {
+      Latest(request, { tables }) {
+        const { journal } = tables as typeof tables & PagedTables<Types>;
+        return { type: "Listed", ...journal.page(request, { reverse: true }) };
+      },
+    },
+  },
+  nothingSeen: () => ({ looks: [] }),
+
+  async start(world, { looks }) {
+    if (isRelease020()) return;
+    const client = await world.connect({ consistentWatches: true });
+    const watches = (["Head", "Sum"] as const).map((type) => client.subscribe({ type }, () => {}));
+    const list = hawser.subscribePages(client, { type: "Latest", limit: 10 }, () => {});
+    world.caller(400, async () => {
+      const [call, restores] = [world.newCall(undefined, { type: "Note" }), world.history.restores.length];
+      const answer = await client.submit(call.command).catch((error) => void call.failures.push(failureOf(error)));
+      if (answer === undefined) return;
+      world.answered(call, answer);
+      if (answer.type !== "Done" || restores !== world.history.restores.length) return;
+      const listed = list.state.isStale ? [] : list.state.rows.map(({ seq }) => seq);
+      const newest = watches.flatMap(({ state }) => (state.isStale ? [] : (state.data?.seq ?? [])));
+      looks.push({ at: now(), own: answer.seq, newest: [...newest, ...listed.slice(0, 1)], listed });
+      if (listed.length < 40) list.more();
+    });
+  },
+
+  summary: ({ looks }) =>
+    `live: ${looks.length} commands, ${looks.filter(({ newest }) => newest.length === 3).length} with all watches, up to ${Math.max(0, ...looks.map(({ listed }) => listed.length))} rows`,
+
+  checks: {
+    "own writes are shown": {
+      find: ({ looks }) => wrong(looks, ({ own, newest }) => newest.some((seq) => seq < own || seq !== newest[0])),
+      corrupt: ({ looks }) => looks[0]!.newest.push(3),
+    },
+    "a live list has no gap or repetition": {
+      find: ({ looks }) => wrong(looks, ({ listed }) => listed.some((seq, at) => seq !== listed[0]! - at)),
+      corrupt: ({ looks }) => looks[0]!.listed.push(1),
+    },
+  },
+
+  example: (_, { looks }) => void looks.push({ at: 0, own: 1, newest: [2, 2], listed: [2, 1] }),
+};
+
+function wrong(looks: readonly Look[], isWrong: (look: Look) => boolean) {
+  return looks.filter(isWrong).map((look) => finding(look.at, "", look));
+}
