@@ -15,9 +15,10 @@ disk and an HTTP API, a client, a worker, tests, a unit for systemd and a Docker
 empty one. Its last part becomes the name of the package.
 
 Usage:
-  hawser init DIR [--protocol] [--with LANGUAGE[,LANGUAGE]]
+  hawser init DIR [--protocol | --react] [--with LANGUAGE[,LANGUAGE]]
 
   --protocol  create a protocol alone, without a service: a schema, its generated code and a test
+  --react     add a page in React, with a login for development, a form and a live list
   --with      add go or python, or both. A service gets a client and a worker that call its HTTP API, and a protocol
               gets its generated package and a test. They need no other package.
 
@@ -27,25 +28,29 @@ Exit codes: 0 written; 2 DIR is not empty, or cannot be written.
 
 Example:
   hawser init warehouse && cd warehouse && npm install && npm run dev
+  hawser init warehouse --react
   hawser init warehouse --with python,go
   hawser init sensors --protocol && cd sensors && npm install && npm test`,
 
   async run(args, output) {
-    const options = { with: { type: "string" }, protocol: { type: "boolean" } } as const;
+    const options = { with: { type: "string" }, protocol: { type: "boolean" }, react: { type: "boolean" } } as const;
     const { positionals, values } = parseOptions("init", args, options);
     const [directory, ...more] = positionals;
     if (!directory) throw usageError("init", "init needs a directory");
     if (more.length > 0) throw new CommandError(`init takes one directory, got ${positionals.join(" ")}`);
     const kind = values.protocol ? "protocol" : "service";
     const languages = parseLanguages(values.with, kind === "protocol" ? "a package" : "a client");
+    if (values.protocol && values.react)
+      throw new CommandError("a page needs a service: leave out --protocol or --react");
     await requireEmpty(directory);
-    const archive = await writeProject(directory, { kind, languages }, output.print);
-    output.print((kind === "protocol" ? protocolReport : serviceReport)(directory, archive, languages));
+    const choice = { kind, languages, hasPage: values.react === true } as const;
+    const archive = await writeProject(directory, choice, output.print);
+    output.print((kind === "protocol" ? protocolReport : serviceReport)(directory, archive, choice));
     return 0;
   },
 };
 
-type Choice = Pick<Project, "kind" | "languages">;
+type Choice = Pick<Project, "kind" | "languages" | "hasPage">;
 
 function parseLanguages(text: string | undefined, what: string): readonly OtherLanguage[] {
   const names = text === undefined ? [] : text.split(",").map((word) => word.trim());
@@ -89,20 +94,20 @@ async function writeProject(directory: string, choice: Choice, tell: (line: stri
   }
 }
 
-function serviceReport(directory: string, archive: string, languages: readonly OtherLanguage[]): string {
+function serviceReport(directory: string, archive: string, { languages, hasPage }: Choice): string {
   return `${directory} has a server, a client and a test, and this copy of hawser in ${archive}.
 
 Install it and start the server:
   ${installAnd(directory, "npm run dev")}
 
-In a second terminal, there:
+${hasPage ? "Open http://localhost:5173 and log in with any name.\n\n" : ""}In a second terminal, there:
   npm run client -- apples 5${languages.map((language) => `\n  npm run client:${language} -- apples 5`).join("")}
   npm test
 
 README.md says how to make it your own.`;
 }
 
-function protocolReport(directory: string, archive: string, languages: readonly OtherLanguage[]): string {
+function protocolReport(directory: string, archive: string, { languages }: Choice): string {
   return `${directory} has a schema, its generated code and a test, and this copy of hawser in ${archive}.
 
 Install it and run the tests:

@@ -25,7 +25,7 @@ export class Builder {
 
   /** The files whose change calls for another build. Generated files are not among them, or each build would cause the next. */
   get inputs(): readonly string[] {
-    const sources = [resolve(this.#entry), ...this.#sources].filter((file) => !this.#isGenerated(file));
+    const sources = [resolve(this.#entry), ...this.#sources].filter((file) => !this.isGenerated(file));
     return [resolve("package.json"), resolve("tsconfig.json"), ...this.#generator.inputs, ...sources];
   }
 
@@ -33,11 +33,11 @@ export class Builder {
   get outputs(): readonly string[] {
     return [
       ...this.#generator.tasks.map(({ out }) => resolve(out)),
-      ...this.#sources.filter((file) => this.#isGenerated(file)),
+      ...this.#sources.filter((file) => this.isGenerated(file)),
     ];
   }
 
-  #isGenerated(file: string): boolean {
+  isGenerated(file: string): boolean {
     return this.#generator.tasks.some(({ out }) => resolve(out) === dirname(file)) && isFromGenerator(file);
   }
 

@@ -7,13 +7,15 @@ export const devCommand: Command = {
 server again. Clients go on, and stored rows follow the schema. After an error the last good server keeps running.
 
 Usage:
-  hawser dev SERVER [--seed PATH] [--reset] [--accept-loss] [--inspect] [-- FLAGS]
+  hawser dev SERVER [--run MODULE] [--seed PATH] [--reset] [--accept-loss] [--inspect] [-- FLAGS]
 
 SERVER is the module that calls runService, and gets the FLAGS. Without SERVER that is src/server.ts. Run the command
 beside package.json: it generates what the scripts generate and generate:NAME there generate. The data is in .hawser,
 whatever DATA and ETCD say.
 
 Options:
+  --run MODULE    also runs this module, such as a worker, with the server's ADDRESS and HTTP_ADDRESS. It starts
+                  again when its code changes; can be repeated
   --seed PATH     fills a new store from TABLE.jsonl, as hawser rows prints it, or from a folder of such files;
                   can be repeated
   --reset         begins with a new store
@@ -26,6 +28,7 @@ Example:
   async run(args, output) {
     const end = args.includes("--") ? args.indexOf("--") : args.length;
     const { values, positionals } = parseOptions("dev", args.slice(0, end), {
+      run: { type: "string", multiple: true },
       seed: { type: "string", multiple: true },
       reset: { type: "boolean" },
       "accept-loss": { type: "boolean" },
@@ -35,6 +38,9 @@ Example:
     if (more.length > 0) throw new CommandError(`dev takes one module, got ${positionals.join(" ")}`);
     const { seed: seeds = [], reset = false, "accept-loss": acceptsLoss = false, inspect = false } = values;
     const { runLoop } = await import("./loop.ts");
-    return runLoop({ entry, args: args.slice(end + 1), seeds, reset, acceptsLoss, inspect }, output);
+    return runLoop(
+      { entry, args: args.slice(end + 1), companions: values.run ?? [], seeds, reset, acceptsLoss, inspect },
+      output,
+    );
   },
 };

@@ -7,6 +7,7 @@ import { fileURLToPath } from "node:url";
 import { isDeepStrictEqual } from "node:util";
 import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
 import { Builder } from "./builder.ts";
+import { Companion } from "./companion.ts";
 import { claimDevFolder, devFolder, untilStoreIsFree } from "./dev-folder.ts";
 import { FileWatch } from "./file-watch.ts";
 import { besideThis } from "./load-program.ts";
@@ -20,6 +21,8 @@ export interface LoopOptions {
   /** The module that calls `runService`, and its flags. */
   readonly entry: string;
   readonly args: readonly string[];
+  /** The modules that run beside the server. */
+  readonly companions: readonly string[];
   readonly seeds: readonly string[];
   readonly reset: boolean;
   readonly acceptsLoss: boolean;
@@ -44,10 +47,13 @@ export async function runLoop(options: LoopOptions, output: CommandOutput): Prom
   }
 }
 
-function checkProject({ entry, seeds }: LoopOptions): void {
+function checkProject({ entry, companions, seeds }: LoopOptions): void {
   if (!existsSync("package.json")) throw new CommandError("dev runs in the folder of a project's package.json");
-  if (!/\.(m?ts|tsx)$/.test(entry) || !existsSync(entry))
+  const isModule = (path: string) => /\.(m?ts|tsx)$/.test(path) && existsSync(path);
+  if (!isModule(entry))
     throw new CommandError(`${entry} is no module in TypeScript: name the one that calls runService`);
+  const wrong = companions.find((path) => !isModule(path));
+  if (wrong !== undefined) throw new CommandError(`--run takes a module in TypeScript, and ${wrong} is none`);
   seedFiles(seeds);
   // The runService of another copy would not know of this command, and would use the project's real data.
   if (hawserFrom(resolve(entry)) !== hawserFrom(import.meta.url))
@@ -69,6 +75,7 @@ class Loop {
   readonly #core = new LoopCore();
   readonly #builder: Builder;
   readonly #reporter: Reporter;
+  readonly #companions: readonly Companion[];
   readonly #watch = new FileWatch(() => this.#saved());
   readonly #token = process.env["HAWSER_OPERATOR_TOKEN"] || ownToken();
   readonly #programs = new Map<ProgramId, Program>();
@@ -78,6 +85,7 @@ class Loop {
   #spare: ChildProcess | undefined;
   #serving: Serving | undefined;
   #seeding: Promise<void> = Promise.resolve();
+  #stopped: Promise<void> | undefined;
   #firstSignalAt: number | undefined;
   #timer: NodeJS.Timeout | undefined;
   #end = (): void => {};
@@ -90,6 +98,10 @@ class Loop {
     const printError = (line: string) => this.#firstSignalAt === undefined && output.printError(line);
     this.#builder = new Builder(options.entry, { ...output, printError });
     this.#reporter = new Reporter(output, this.#tokenOptions);
+    const saved = () => this.#saved();
+    this.#companions = options.companions.map(
+      (entry, at) => new Companion(entry, at + 1, { ...output, printError }, saved),
+    );
   }
 
   async run(): Promise<void> {
@@ -97,7 +109,9 @@ class Loop {
       // Ctrl+C comes twice under npm: from the terminal, and from npm.
       const isEcho = this.#firstSignalAt !== undefined && performance.now() - this.#firstSignalAt < 1_000;
       this.#firstSignalAt ??= performance.now();
-      if (!isEcho) this.#step({ type: "quit" });
+      if (isEcho) return;
+      this.#stopped = this.#stopCompanions();
+      this.#step({ type: "quit" });
     };
     for (const signal of SIGNALS) process.on(signal, quit);
     // An npm that is killed passes no signal on.
@@ -115,7 +129,12 @@ class Loop {
       clearTimeout(this.#timer);
       this.#watch.close();
       for (const child of [this.#spare, ...this.#processes.values()]) child?.kill("SIGKILL");
+      await Promise.all([this.#stopped, this.#stopCompanions()]);
     }
+  }
+
+  async #stopCompanions(): Promise<void> {
+    await Promise.all(this.#companions.map((companion) => companion.stop()));
   }
 
   #saved(): void {
@@ -170,6 +189,8 @@ class Loop {
     else if (existsSync(devFolder.unseeded))
       await seedStore(seeds, [adminAddress ?? "", ...this.#tokenOptions], this.#output);
     this.#reporter.ready();
+    const isGenerated = (file: string) => this.#builder.isGenerated(file);
+    for (const companion of this.#companions) companion.update(this.#serving as Serving, isGenerated).catch(this.#fail);
   }
 
   #launch(id: number, programId: ProgramId | "stored"): void {

@@ -71,7 +71,7 @@ export class Reporter {
     const access = [adminAddress ?? "URL", ...this.#tokenOptions].join(" ");
     for (const [noun, command, names] of [
       ["timers", "timers", stalled.timers],
-      ["jobs", "work", stalled.jobs.map(String)],
+      ["jobs", "jobs", stalled.jobs.map(String)],
     ] as const) {
       const retry = `When the handlers are mended, run: hawser ${command} ${access} --retry --failed`;
       if (names.length > 0)

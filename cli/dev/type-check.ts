@@ -17,13 +17,14 @@ export interface TypeCheck {
 
 /**
  * Checks a module and all that it imports by the project's own compiler and tsconfig.json. So an error in a test or a client does not
- * hold the server back. Returns `undefined` if the project lacks either.
+ * hold the server back. Returns `undefined` if the project lacks either. Checks with another `number` can run at the same time.
  */
-export async function checkTypes(entry: string, isColourful: boolean): Promise<TypeCheck | undefined> {
+export async function checkTypes(entry: string, isColourful: boolean, number = 0): Promise<TypeCheck | undefined> {
   const [program, ...first] = await compilerCommand();
   if (program === undefined || !existsSync("tsconfig.json")) return undefined;
-  const configs = writeConfig(entry);
-  const args = [...first, "--project", devFolder.tsconfig, "--listFiles", "--pretty", String(isColourful)];
+  const config = number === 0 ? devFolder.tsconfig : join(devFolder.root, `tsconfig-${number}.json`);
+  const configs = writeConfig(entry, config);
+  const args = [...first, "--project", config, "--listFiles", "--pretty", String(isColourful)];
   // TypeScript 7 is written in Go, whose collector takes a quarter of the time by default.
   const env = { GOGC: "400", ...process.env };
   const child = spawn(program, args, { env, stdio: ["ignore", "pipe", "inherit"] });
@@ -36,7 +37,7 @@ export async function checkTypes(entry: string, isColourful: boolean): Promise<T
 }
 
 /** Returns the files that the project's configuration consists of. */
-function writeConfig(entry: string): readonly string[] {
+function writeConfig(entry: string, path: string): readonly string[] {
   const own = resolve("tsconfig.json");
   const configs = new Set([own]);
   const readFile = (file: string) => {
@@ -59,7 +60,7 @@ function writeConfig(entry: string): readonly string[] {
     rootDir: parse(own).root,
   };
   const files = [resolve(entry), ...(declarations ?? [])];
-  writeFileSync(devFolder.tsconfig, JSON.stringify({ extends: own, compilerOptions, files, include: [] }));
+  writeFileSync(path, JSON.stringify({ extends: own, compilerOptions, files, include: [] }));
   return [...configs];
 }
 

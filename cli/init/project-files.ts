@@ -18,6 +18,8 @@ export interface Project {
   readonly kind: ProjectKind;
   /** The languages beside TypeScript. */
   readonly languages: readonly OtherLanguage[];
+  /** Whether a service gets a page in React. */
+  readonly hasPage: boolean;
   /** The name of the project's directory, from which its package gets its name. */
   readonly directoryName: string;
   /** The source of the hawser dependency. */
@@ -28,22 +30,44 @@ export interface Project {
 export async function projectFiles(root: string, project: Project): Promise<readonly ProjectFile[]> {
   const templates = join(root, "templates", project.kind === "protocol" ? "protocol" : "");
   const own = await readManifest(root);
-  const files = (await templateFiles(join(templates, "typescript"))).map(({ path, content }) => ({
+  const base = await templateFiles(join(templates, "typescript"));
+  const all = project.hasPage ? withPage(base, await templateFiles(join(templates, "react"))) : base;
+  const files = all.map(({ path, content }) => ({
     path,
     content: path === "package.json" ? packageText(JSON.parse(content), own, project) : content,
   }));
-  files.push(...(await generatedFiles(templates, "typescript", "src")));
+  files.push(...(await generatedFiles(templates, project.hasPage ? ["typescript", "react"] : ["typescript"], "src")));
   for (const language of project.languages) {
     const written = await templateFiles(join(templates, language));
     for (const { path, content } of written) files.push({ path: `${language}/${path}`, content });
-    if (project.kind === "protocol") files.push(...(await generatedFiles(templates, language, language)));
+    if (project.kind === "protocol") files.push(...(await generatedFiles(templates, [language], language)));
   }
   return files;
 }
 
+/** The page's files replace those of the same name, except that it adds to package.json and the README. */
+function withPage(base: readonly ProjectFile[], page: readonly ProjectFile[]): readonly ProjectFile[] {
+  const contents = new Map(base.map(({ path, content }) => [path, content]));
+  for (const { path, content } of page) {
+    const old = contents.get(path) ?? "";
+    if (path === "README.md")
+      contents.set(
+        path,
+        old.replace(/^(?=## )/m, () => content),
+      );
+    else if (path !== "package.json") contents.set(path, content);
+    else {
+      const manifest = JSON.parse(old);
+      for (const [section, added] of Object.entries(JSON.parse(content))) Object.assign(manifest[section], added);
+      contents.set(path, JSON.stringify(manifest));
+    }
+  }
+  return [...contents].map(([path, content]) => ({ path, content }));
+}
+
 async function generatedFiles(
   templates: string,
-  language: OtherLanguage | "typescript",
+  emit: readonly (OtherLanguage | "typescript" | "react")[],
   folder: string,
 ): Promise<readonly ProjectFile[]> {
   const { loadSchema } = await import("../../codegen/schema/load.ts");
@@ -52,7 +76,7 @@ async function generatedFiles(
   const schema = join(templates, "typescript", sourceName);
   const loaded = loadSchema(await readFile(schema, "utf8"), schema);
   if (!loaded.ok) throw new Error(`${schema} has errors`);
-  const options = { emit: [language], sourceName, wireImport: "hawser/wire", importExtension: ".ts" } as const;
+  const options = { emit, sourceName, wireImport: "hawser/wire", importExtension: ".ts" } as const;
   return generate(loaded.document, options).map(({ name, text }) => ({
     path: `${folder}/generated/${name}`,
     content: text,
@@ -79,7 +103,7 @@ async function templateFiles(template: string): Promise<readonly ProjectFile[]> 
   );
 }
 
-/** Other packages get the versions that this hawser is built and tested with. */
+/** Packages without a version in the template get the ones that this hawser is built and tested with. */
 function packageText(template: Manifest, own: Manifest, { kind, languages, directoryName, hawser }: Project): string {
   const versionOf = (dependency: string): string => {
     if (dependency === "hawser") return hawser;
@@ -89,7 +113,11 @@ function packageText(template: Manifest, own: Manifest, { kind, languages, direc
     return version;
   };
   const withVersions = (dependencies: Readonly<Record<string, string>> = {}): Readonly<Record<string, string>> =>
-    Object.fromEntries(Object.keys(dependencies).map((dependency) => [dependency, versionOf(dependency)]));
+    Object.fromEntries(
+      Object.keys(dependencies)
+        .toSorted()
+        .map((name) => [name, dependencies[name] || versionOf(name)]),
+    );
   const { dependencies, devDependencies } = template;
   const filled = {
     ...template,

@@ -1,3 +1,5 @@
+import { isLoopback } from "../access/local.ts";
+import type { FindUser } from "../access/visitor.ts";
 import { ownerOf } from "../protocol/server/client-identity.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import type { ServerOptions } from "../server/options.ts";
@@ -12,4 +14,9 @@ export function withDevClaims(
   if (devClaims === undefined) return claims;
   if (type === undefined) throw wrongOption("devClaims", "is given, but the schema has no caller");
   return (client) => claims?.(client) ?? (ownerOf(client) === undefined ? devClaims : undefined);
+}
+
+/** A server with users may listen for other machines, whose callers must not get the login of development. */
+export function onlyLocal(devUser: FindUser | undefined): FindUser | undefined {
+  return devUser && ((visitor) => (isLoopback(visitor.address ?? "") ? devUser(visitor) : undefined));
 }

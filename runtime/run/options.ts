@@ -36,6 +36,11 @@ export interface RunOptions
    * option has no effect.
    */
   readonly devClaims?: object | undefined;
+  /**
+   * Takes the place of `user` for callers on this machine, under `hawser dev` only, and only if neither `user` nor a setting gives
+   * users. So a page can have a login that takes any name.
+   */
+  readonly devUser?: FindUser | undefined;
   /** Answers all other requests at the HTTP address, such as those for a page. An application of Express fits. */
   readonly onRequest?: ((request: IncomingMessage, response: ServerResponse) => unknown) | undefined;
   /** Other defaults for settings: `{ data: "shop-data", adminAddress: "off" }`. */
@@ -61,7 +66,7 @@ export function checkOptions(options: ProgramOptions, caller: string, cure: stri
   const setting = FROM_SETTINGS.find((name) => name in options);
   if (setting !== undefined) throw new InvalidArgumentError(`${caller} takes "${setting}" from its settings: ${cure}`);
   flag("webSocket", options.webSocket);
-  for (const name of ["user", "onRequest"] as const) {
+  for (const name of ["user", "devUser", "onRequest"] as const) {
     if (options[name] === undefined || typeof options[name] === "function") continue;
     throw wrongOption(name, `is ${describe(options[name])}, it must be a function`);
   }

@@ -80,8 +80,9 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
     const telemetries = [telemetry, options.telemetry ?? []].flat();
     const delayMs = shutdownDelayOf(settings);
     const membership = await membershipOf(settings, credentials.certificates);
-    const web = await WebFront.listen(options, settings, credentials, log);
-    const { api, basePath, requestsPerSecond, jsonVersion, webSocket, user, devClaims, onRequest, ...own } = options;
+    const web = await WebFront.listen(isDev ? options : { ...options, devUser: undefined }, settings, credentials, log);
+    const { api, basePath, requestsPerSecond, jsonVersion, webSocket, user, devUser, devClaims, onRequest, ...own } =
+      options;
     if (!isDev && Reflect.get(options.stateMachine, "definition")?.shortForm?.isReleased === false)
       log.warn({}, UNRELEASED);
     if (isDev) migratorOf(options.stateMachine)?.callVersions.announceLayouts();

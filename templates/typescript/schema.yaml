@@ -15,7 +15,7 @@ types:
   Count: { type: int, range: 0.., example: 5 }
 
 tables:
-  shelves: { fields: { item: Item, count: Count }, key: item } ## What is in stock, and not reserved.
+  shelves: { row: Shelf, fields: { item: Item, count: Count }, key: item } ## What is in stock, and not reserved.
   reservations: { fields: { id: id, item: Item, count: Count } } ## What is set aside.
 
 timers:
@@ -31,6 +31,7 @@ commands:
 
 queries:
   Read: { args: { item: Item }, returns: { Stock: { count: Count } } } ## Ask how many items are on the shelf.
+  ListShelves: { pages: Shelf } ## List the shelves by name, page by page.
 
 jobs:
   Fetch: { args: { item: Item, count: Count }, returns: { Fetched: { count: Count } } } ## Fetch items from the supplier.

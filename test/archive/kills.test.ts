@@ -7,8 +7,8 @@ import { sourceFlags } from "../support/node-flags.ts";
 import { operator } from "../support/operator-stage.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { ServiceProcess } from "../support/running-service.ts";
+import { describeWithS3, s3Server } from "../support/s3-server.ts";
 import { until } from "../support/until.ts";
-import { describeWithS3, s3Server } from "./s3-server.ts";
 
 /** Continuous backups of real processes that are killed: to a real server of S3, and from a cluster. */
 const launch = (settings: NodeJS.ProcessEnv) =>

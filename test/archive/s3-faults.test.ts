@@ -12,8 +12,8 @@ import { afterAll, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { Archive } from "../../runtime/server/archive/archive.ts";
 import { cleanup } from "../support/admin-stage.ts";
 import { order } from "../support/operator-stage.ts";
+import { describeWithS3, type S3Server, s3Server } from "../support/s3-server.ts";
 import { until } from "../support/until.ts";
-import { describeWithS3, type S3Server, s3Server } from "./s3-server.ts";
 import { at, commandsIn, freshStage, restore, saying, shiftClock, start } from "./stage.ts";
 
 /** A real server of S3, behind a proxy that misbehaves as providers and networks do. */

@@ -4,7 +4,7 @@ import { DevProject } from "../support/dev-project.ts";
 import { runHawser } from "../support/run-hawser.ts";
 
 const READY = "Ready in";
-const SHELF = "shelves: { fields: { item: Item, count: Count";
+const SHELF = "shelves: { row: Shelf, fields: { item: Item, count: Count";
 const HANDLERS = "src/warehouse.ts";
 
 async function started() {
@@ -59,4 +59,24 @@ test("a save after a release upgrades the store, and can be changed or taken bac
   await dev.prints(READY);
   expect(await rows()).toEqual({ ...row, place: "A1", grade: "Fair" });
   expect(await project.call("commands/v1/Add", { item: "plums", count: 1 })).toEqual({ type: "Done", count: 8 });
+});
+
+test("a worker runs beside the server, and starts again only for its own changes", async () => {
+  const project = await DevProject.create();
+  project.save("src/worker.ts", `${project.read("src/worker.ts")}console.log("worker 1");\n`);
+  const dev = project.dev(["--run", "src/worker.ts"]);
+  await dev.prints("worker 1");
+  project.edit(HANDLERS, "60_000", "50_000");
+  await dev.prints(READY);
+  await project.call("commands/Order", { item: "plums", count: 2 });
+  expect(await dev.prints("fetched 2 plums")).not.toContain("worker 1");
+  project.edit("src/worker.ts", 'console.log("worker 1")', 'console.lag("worker 2")');
+  expect(await dev.prints("The last good src/worker.ts keeps running.")).toContain("lag");
+  project.edit("src/worker.ts", 'console.lag("worker 2")', "process.exit(3)");
+  await dev.prints("src/worker.ts has ended with the exit code 3. The next save starts it again.");
+  project.edit("src/worker.ts", "process.exit(3)", 'console.log("worker 3")');
+  await dev.prints("worker 3");
+  // The output closes only when the worker has ended too.
+  dev.child.kill("SIGKILL");
+  await dev.closed;
 });

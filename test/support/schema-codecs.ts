@@ -10,6 +10,7 @@ import * as clientSession from "../../generated/client-session/codec.ts";
 import * as log from "../../generated/log/codec.ts";
 import * as memberSnapshots from "../../generated/member-snapshots/codec.ts";
 import * as messageHead from "../../generated/message-head/codec.ts";
+import * as pageCursor from "../../generated/page-cursor/codec.ts";
 import * as protocol from "../../generated/protocol/codec.ts";
 import * as tables from "../../generated/tables/codec.ts";
 import * as workExtension from "../../generated/work-extension/codec.ts";
@@ -75,6 +76,7 @@ export const codecs: readonly Codec[] = [
   ...codecsOf("schema/tables.yaml", tables),
   ...codecsOf("schema/client-session.yaml", clientSession),
   ...codecsOf("schema/message-head.yaml", messageHead),
+  ...codecsOf("schema/page-cursor.yaml", pageCursor),
   ...codecsOf("schema/work-extension.yaml", workExtension),
   ...codecsOf("examples/counter/counter.yaml", counter),
   ...codecsOf("examples/key-value/kv.yaml", keyValue),

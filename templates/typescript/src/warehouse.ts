@@ -1,4 +1,3 @@
-import { insert } from "hawser";
 import { type Service, service } from "./generated/server.ts";
 
 /**
@@ -13,6 +12,7 @@ export function warehouse(): Service {
       Reserve: ({ role }) => role === "Admin" || role === "Customer",
       Order: ({ role }) => role === "Admin",
       Read: () => true,
+      ListShelves: () => true,
       Fetch: ({ role }) => role === "Admin" || role === "Worker",
     },
     commands: {
@@ -25,7 +25,7 @@ export function warehouse(): Service {
         const available = shelves.get(item)?.count ?? 0;
         if (available < count) return { type: "TooFew", count: available };
         shelves.put({ item, count: available - count });
-        insert(reservations, { id, item, count });
+        reservations.insert({ id, item, count });
         timers.reservationEnds.set(id, atUnixMs + 60_000);
         return { id };
       },
@@ -54,6 +54,7 @@ export function warehouse(): Service {
     },
     queries: {
       Read: ({ item }, { tables: { shelves } }) => ({ count: shelves.get(item)?.count ?? 0 }),
+      ListShelves: (request, { tables: { shelves } }) => shelves.page(request),
     },
   });
 }

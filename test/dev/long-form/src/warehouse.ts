@@ -1,4 +1,4 @@
-import { insert, type Service, service } from "hawser";
+import { type Service, service } from "hawser";
 import { definition, type Types } from "./generated/service.ts";
 
 /**
@@ -25,7 +25,7 @@ export function warehouse(): Service<Types> {
         const available = shelves.get(item)?.count ?? 0;
         if (available < count) return { type: "TooFew", count: available };
         shelves.put({ item, count: available - count });
-        insert(reservations, { id, item, count });
+        reservations.insert({ id, item, count });
         timers.reservationEnds.set(id, atUnixMs + 60_000);
         return { type: "Reserved", id };
       },

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { CreateBucketCommand, S3Client } from "@aws-sdk/client-s3";
 import { describe, onTestFinished, vi } from "vitest";
 import { endWithThisProcess } from "../../examples/owned-process.ts";
-import { freePort } from "../support/child-server.ts";
-import { eventually } from "../support/until.ts";
+import { freePort } from "./child-server.ts";
+import { eventually } from "./until.ts";
 
 export interface S3Server {
   readonly address: string;

@@ -1,0 +1,146 @@
+/** The project of `hawser init --react`, installed from the packed package and used in Chromium. */
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Browser, Page } from "playwright-core";
+import { afterAll, beforeAll, expect, onTestFailed, onTestFinished, test } from "vitest";
+import { describeWithBrowser, launchBrowser } from "../support/browser.ts";
+import { freePort } from "../support/child-server.ts";
+import { copyClone } from "../support/copy-clone.ts";
+import { useRegistry } from "../support/registry.ts";
+
+describeWithBrowser("a new project with a page", () => {
+  const folder = mkdtempSync(join(tmpdir(), "hawser-react-"));
+  const project = join(folder, "shop");
+  let browser: Browser;
+
+  beforeAll(async () => {
+    useRegistry();
+    copyClone(join(folder, "clone"));
+    execFileSync("npm", ["run", "--silent", "hawser", "--", "init", project, "--react"], {
+      cwd: join(folder, "clone"),
+    });
+    execFileSync("npm", ["install", "--no-audit", "--no-fund", "--prefer-offline"], { cwd: project, stdio: "pipe" });
+    browser = await launchBrowser();
+  });
+  afterAll(async () => {
+    await browser?.close();
+    rmSync(folder, { recursive: true });
+  });
+
+  /** Runs a script of the project until `stop`, or the end of the test. */
+  async function run(script: string, more: NodeJS.ProcessEnv = {}) {
+    const [tcp, http, admin, page] = [await freePort(), await freePort(), await freePort(), await freePort()];
+    const addresses = {
+      ADDRESS: `tcp://127.0.0.1:${tcp}`,
+      HTTP_ADDRESS: `http://127.0.0.1:${http}`,
+      ADMIN_ADDRESS: `http://127.0.0.1:${admin}`,
+    };
+    const env = { ...process.env, ...addresses, PAGE_PORT: String(page), ...more };
+    const child = spawn("npm", ["run", "--silent", script], { cwd: project, env, detached: true });
+    const closed = once(child, "close");
+    let printed = "";
+    for (const stream of [child.stdout, child.stderr]) stream.on("data", (text) => (printed += text));
+    const stop = async () => {
+      if (child.exitCode === null && child.signalCode === null) process.kill(-(child.pid as number), "SIGINT");
+      await closed;
+    };
+    onTestFailed(() => console.log(printed));
+    onTestFinished(stop);
+    const prints = (text: string) => expect.poll(() => printed).toContain(text);
+    return { http: addresses.HTTP_ADDRESS, page: `http://localhost:${page}/`, prints, printed: () => printed, stop };
+  }
+
+  async function logIn(url: string, label: string, token: string): Promise<Page> {
+    const page = await browser.newPage();
+    page.setDefaultTimeout(120_000);
+    const problems: string[] = [];
+    page.on("pageerror", (error) => problems.push(error.message));
+    page.on(
+      "console",
+      (one) => one.type() === "error" && !/WebSocket|ERR_CONNECTION/.test(one.text()) && problems.push(one.text()),
+    );
+    onTestFinished(async () => {
+      await page.close();
+      expect(problems).toEqual([]);
+    });
+    await page.goto(url);
+    await page.getByLabel(label).fill(token);
+    await page.getByRole("button", { name: "Log in" }).click();
+    return page;
+  }
+
+  async function add(page: Page, item: string, count: number): Promise<void> {
+    await page.getByLabel("Item").fill(item);
+    await page.getByLabel("Count").fill(String(count));
+    await page.getByRole("button", { name: "Add" }).click();
+    await page.getByText(item, { exact: true }).waitFor();
+  }
+
+  const shelves = (page: Page) => expect.poll(() => page.locator("li span, li output").allTextContents());
+
+  test("npm run dev has a login, a form, a live list with pages, and a worker that follows its saves", async () => {
+    const dev = await run("dev");
+    await dev.prints(`page     ${dev.page}`);
+    const [ann, bob] = [await logIn(dev.page, "Your name", "Ann (Jürgens)"), await logIn(dev.page, "Your name", "bob")];
+    await ann.getByText("The shelves are empty.").waitFor();
+    await add(ann, "<b>apples</b>", 1);
+    await shelves(bob).toEqual(["<b>apples</b>", "1"]);
+    for (const _ of [1, 2]) await bob.getByRole("button", { name: "Reserve one" }).click();
+    await bob.getByText("None left").waitFor();
+    await bob.getByRole("button", { name: "Order ten" }).click();
+    await shelves(ann).toEqual(["<b>apples</b>", "10"]);
+
+    const worker = join(project, "src/worker.ts");
+    writeFileSync(
+      worker,
+      `${readFileSync(worker, "utf8").replace("return { count }", "return { count: 1 }")}console.log("new worker");\n`,
+    );
+    await dev.prints("new worker");
+    await bob.getByRole("button", { name: "Order ten" }).click();
+    await shelves(ann).toEqual(["<b>apples</b>", "11"]);
+
+    for (let at = 10; at < 25; at++) await add(ann, `item ${at}`, at);
+    await bob.reload();
+    await shelves(bob).toHaveLength(2 * 10);
+    await bob.getByRole("button", { name: "Show more" }).click();
+    await shelves(bob).toHaveLength(2 * 16);
+    expect(await bob.getByRole("button", { name: "Show more" }).count()).toBe(0);
+    await dev.stop();
+    expect(dev.printed().match(/page {5}http/g)).toHaveLength(1);
+    expect(dev.printed()).not.toMatch(/error|has ended/i);
+  });
+
+  test("npm start serves the built page, which needs a real token", async () => {
+    const token = "0123456789abcdef".repeat(2);
+    writeFileSync(join(project, "users"), `ann ${token}\n`);
+    writeFileSync(join(project, "claims.json"), '{ "user ann": { "role": "Admin" } }');
+    const server = await run("start", { HTTP_USERS: "users", CALLER_CLAIMS: "claims.json" });
+    await server.prints('"event":"serving"');
+    await (await logIn(server.http, "Your token", "ann")).getByText("failed", { exact: true }).waitFor();
+    const page = await logIn(server.http, "Your token", token);
+    await add(page, "pears", 3);
+    await shelves(page).toEqual(["pears", "3"]);
+  });
+
+  test("a command that is spread over a row does not compile, and patch does", () => {
+    const edit = (file: string, old: string, text: string) =>
+      writeFileSync(join(project, file), readFileSync(join(project, file), "utf8").replace(old, text));
+    const build = () =>
+      execFileSync("npm", ["run", "--silent", "build"], { cwd: project, stdio: "pipe", encoding: "utf8" });
+    edit("schema.yaml", "count: Count }, key: item", "count: Count, note: string? }, key: item");
+    edit("schema.yaml", "commands:\n", "commands:\n  Edit: { args: { item: Item, note: string? } }\n");
+    edit("src/warehouse.ts", "allow: {", "allow: { Edit: () => true,");
+    const spread = "shelves.put({ ...shelves.get(item)!, ...changes })";
+    edit(
+      "src/warehouse.ts",
+      "commands: {",
+      `commands: { Edit({ item, ...changes }, { tables: { shelves } }) { ${spread}; },`,
+    );
+    expect(build).toThrow(expect.objectContaining({ stdout: expect.stringContaining("spreadErasesFields") }));
+    edit("src/warehouse.ts", spread, "shelves.patch(item, changes)");
+    expect(build()).toBe("");
+  });
+});
