@@ -32,7 +32,9 @@ export function App() {
 function Login({ logIn }: { logIn: (token: string) => void }) {
   return (
     <main>
-      <h1>Warehouse</h1>
+      <header>
+        <h1>Warehouse</h1>
+      </header>
       <form action={(form) => logIn(String(form.get("token")).trim())}>
         <label>
           {isDev ? "Your name" : "Your token"}

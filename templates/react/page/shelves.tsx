@@ -10,7 +10,7 @@ export function Shelves() {
     <>
       <form action={submit}>
         <label>
-          Item <input name="item" required maxLength={60} />
+          Item <input name="item" size={14} required maxLength={60} />
         </label>
         <label>
           Count <input name="count" type="number" min={0} defaultValue={1} required />
