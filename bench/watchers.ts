@@ -9,6 +9,7 @@ import { readOptions } from "./options.ts";
 import { progress, report } from "./report.ts";
 import type { ChangeFigures, WatchCase } from "./show/watchers.ts";
 import { killPeersAtExit, Peer } from "./transport/process.ts";
+import { measureOwnWrites } from "./watchers/own-writes.ts";
 import type { CrowdAnswers, CrowdQuestion, ServerAnswers, ServerQuestion } from "./watchers/questions.ts";
 
 const options = readOptions({ watchers: "another number of watchers than 10000" });
@@ -39,7 +40,7 @@ const cases = {
   lone: medians("lone"),
   bare: medians("bare"),
 };
-report("watchers", { watchers, cases });
+report("watchers", { watchers, cases, ownWrites: await measureOwnWrites(directory, options.quick === true) });
 await writer.close();
 process.exit();
 

@@ -4,6 +4,19 @@ import type { Show } from "./show.ts";
 export interface WatchersFigures {
   readonly watchers: number;
   readonly cases: Readonly<Record<WatchCase, ChangeFigures>>;
+  /** Records from before `consistentWatches` lack it. */
+  readonly ownWrites?: OwnWritesFigures;
+}
+
+/** The server's processor time for a command in microseconds, and the median of the rounds' ratios. */
+export interface OwnWritesFigures {
+  readonly watchers: number;
+  readonly cases: readonly {
+    readonly label: string;
+    readonly plainUs: number;
+    readonly consistentUs: number;
+    readonly ratio: number;
+  }[];
 }
 
 export type WatchCase = "none" | "own" | "same" | "lone" | "bare";
@@ -21,14 +34,31 @@ export interface ChangeFigures {
 export const watchers: Show<WatchersFigures> = {
   result: ({ watchers, cases: { lone, bare } }) =>
     `telling ${count(watchers)} watchers of a change takes ${tenths(lone.cpuMs)} ms of processor time, ${factor(lone.cpuMs / bare.cpuMs)} times the bare writes`,
-  details({ watchers, cases }) {
+  details({ watchers, cases, ownWrites }) {
     const rows = labels.map(([name, label]) => {
       const { cpuMs, answers, commandP99Ms } = cases[name];
       return [label, `${tenths(cpuMs)} ms`, count(answers), commandP99Ms === 0 ? "" : `${tenths(commandP99Ms)} ms`];
     });
-    return table([`${count(watchers)} watchers`, "processor time for a change", "answers", "p99 of a command"], rows);
+    const first = table(
+      [`${count(watchers)} watchers`, "processor time for a change", "answers", "p99 of a command"],
+      rows,
+    );
+    return ownWrites === undefined ? first : `${first}\n\n${ownWritesTable(ownWrites)}`;
   },
 };
+
+function ownWritesTable({ watchers, cases }: OwnWritesFigures): string {
+  const rows = cases.map((one) => [
+    one.label,
+    `${tenths(one.plainUs)} µs`,
+    `${tenths(one.consistentUs)} µs`,
+    one.ratio.toFixed(2),
+  ]);
+  return table(
+    [`${count(watchers)} connections`, "processor time for a command", "with `consistentWatches`", "ratio"],
+    rows,
+  );
+}
 
 const labels: readonly (readonly [WatchCase, string])[] = [
   ["none", "a run of changes, no watchers"],

@@ -1,4 +1,4 @@
-/** Runs the watchers in their own process, each on a TCP connection of its own: `crowd.child.ts hawser|bare PORT COUNT`. */
+/** Runs the watchers in their own process, each on a TCP connection of its own: `crowd.child.ts hawser|consistent|bare PORT COUNT`. */
 import { once } from "node:events";
 import { createConnection } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -21,6 +21,11 @@ for (let from = 0; from < seen.length; from += AT_ONCE) {
 
 answerQuestions<CrowdQuestion>({}, async (question) => {
   if (question.kind === "await") return reached(question.change, question.watchers);
+  if (question.kind === "submit") {
+    const keyOf = (number: number) => Buffer.from(String({ own: number, same: 0, unwatched: -1 }[question.changes]));
+    const results = await Promise.all(clients.slice(0, question.writers).map((one, at) => one.submit(keyOf(at))));
+    return Math.max(...results.map((result) => Number(Buffer.from(result).toString())));
+  }
   for (const controller of watching) controller.abort();
   seen.fill(-1);
   if (question.keys === "none") return null;
@@ -46,7 +51,9 @@ async function openBare(number: number): Promise<void> {
 /** Keep-alives would add to the measured time, so they are rare. */
 async function open(): Promise<void> {
   const times = { sessionTimeoutMs: 3_600_000, keepAliveIntervalMs: 1_000_000, connectTimeoutMs: 300_000 };
-  clients.push(await connect({ members: { a: `tcp://127.0.0.1:${port}` }, ...times }));
+  clients.push(
+    await connect({ members: { a: `tcp://127.0.0.1:${port}` }, consistentWatches: kind === "consistent", ...times }),
+  );
 }
 
 function watch(client: Client, number: number, key: number): AbortController {

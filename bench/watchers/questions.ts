@@ -12,11 +12,15 @@ export interface ServerAnswers {
 export type CrowdQuestion =
   /** Replaces the watches. `same`: all watch key 0. `own`: each watches the key with its number. */
   | { readonly kind: "watch"; readonly keys: "same" | "own" | "none" }
+  /** So many clients submit one change each: of their own keys, of key 0, or of one that nobody watches. */
+  | { readonly kind: "submit"; readonly writers: number; readonly changes: "own" | "same" | "unwatched" }
   /** Waits until this many watchers have seen the change with this number. */
   | { readonly kind: "await"; readonly change: number; readonly watchers: number };
 
 export interface CrowdAnswers {
   readonly watch: null;
+  /** The number of the last change. */
+  readonly submit: number;
   /** Number of answers that have arrived so far. */
   readonly await: number;
 }
