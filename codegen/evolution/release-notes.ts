@@ -173,10 +173,18 @@ class Notes {
     const [was, is] = [this.#before.tables?.[former], this.#after.tables?.[name]].map(
       (table) => new Map(table && indexesOf(table).filter(([, { removed }]) => removed === undefined)),
     );
-    for (const [index, { unique }] of is ?? []) {
+    for (const [index, { unique, fields }] of is ?? []) {
       if (unique && !was?.get(index)?.unique)
         this.#add(`+ unique index ${name}.${index}`, "The upgrade is refused while two rows are alike in it.");
       else if (!was?.has(index)) this.#add(`+ index ${name}.${index}`);
+      else if (
+        fields.map((one) => this.#membersOf(this.#after.tables?.[name]?.row ?? "").kept.get(one)).join() !==
+        was.get(index)?.fields.join()
+      )
+        this.#add(
+          `~ index ${name}.${index}`,
+          "It changes when this code starts. Callers that page by it must start again.",
+        );
     }
     for (const index of was?.keys() ?? []) if (!is?.has(index)) this.#add(`- index ${name}.${index}`);
   }

@@ -97,6 +97,7 @@ class PageChain implements LiveList<PageAnswer> {
   #rowsWanted: number;
   #pagesMax = SPARE_PAGES;
   #mayRestart = false;
+  #isRestarting = false;
   #state: PagesState<PageAnswer> = FIRST_PAGES;
   /** The states of the pages that `#state` was made from. */
   #shown: readonly unknown[] = [];
@@ -141,7 +142,10 @@ class PageChain implements LiveList<PageAnswer> {
 
   #settle(): void {
     const change = this.#change;
-    if (change?.pages.every(({ watch }) => !watch.state.isLoading)) {
+    // A page beyond a quota is sent again, and must not take the rows that are shown.
+    const waits = ({ isLoading, error }: WatchState<unknown>) =>
+      isLoading || (this.#state.rows.length > 0 && isRequestError(error) && error.retryAfterMs !== undefined);
+    if (change?.pages.every(({ watch }) => !waits(watch.state))) {
       this.#change = undefined;
       for (const { watch } of this.#pages.splice(change.at, change.count, ...change.pages)) watch.stop();
     }
@@ -168,20 +172,25 @@ class PageChain implements LiveList<PageAnswer> {
       // From now on only an empty list loads more by itself.
       this.#rowsWanted = 1;
       this.#mayRestart = true;
+      this.#isRestarting = false;
     }
-    const isStale = states.some((one) => one.isStale);
-    this.#state = { ...FIRST_PAGES, rows: rows as never[], hasMore, isLoading, isStale };
+    // A stale page is of another moment than the others, so together they could have a row twice.
+    if (this.#isRestarting || states.some((one) => one.isStale)) this.#state = { ...this.#state, isStale: true };
+    else this.#state = { ...FIRST_PAGES, rows: rows as never[], hasMore, isLoading };
     for (const page of this.#pages) page.rowsMax = Math.max(page.rowsMax, countOf(page));
     if (this.#change === undefined) this.#improve(isLoading);
   }
 
   #showFailure({ data, error }: WatchState<PageAnswer>): void {
-    const { length } = this.#state.rows;
-    this.#state = { ...FIRST_PAGES, isLoading: false, refusal: data, error };
-    if (!this.#mayRestart || !isRequestError(error) || error.code !== "ERR_INVALID_REQUEST") return;
+    this.#isRestarting = this.#mayRestart && isRequestError(error) && error.code === "ERR_INVALID_REQUEST";
+    if (!this.#isRestarting) {
+      this.#state = { ...FIRST_PAGES, isLoading: false, refusal: data, error };
+      return;
+    }
     // A release may have changed the index, which then refuses the cursors.
     this.#mayRestart = false;
-    this.#rowsWanted = Math.max(length, this.#limit);
+    this.#state = { ...this.#state, isStale: true };
+    this.#rowsWanted = Math.max(this.#state.rows.length, this.#limit);
     this.#cutAt(0);
     this.#shown = [];
     this.#replace(0, 0, [undefined, undefined]);

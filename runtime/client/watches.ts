@@ -114,7 +114,10 @@ export class Watches {
 
   /** Ends a loop, which throws `error` if there is one. A subscription shows the error, and goes on if it `isKept`. */
   end(watchId: WatchId, error?: Error, isKept = false): void {
-    if (error !== undefined) this.#show(watchId, { ...SKIPPED, error });
+    const state = this.#subscribers.get(watchId)?.[0].state;
+    // A watch beyond a quota is sent again, and its last answer is better than none.
+    const waits = isKept && state?.data !== undefined && (error as RequestError).retryAfterMs !== undefined;
+    if (error !== undefined) this.#show(watchId, waits ? { ...state, isStale: true } : { ...SKIPPED, error });
     if (!isKept) this.#subscribers.delete(watchId);
     const reader = this.#readers.get(watchId);
     this.#readers.delete(watchId);

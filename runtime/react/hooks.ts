@@ -6,7 +6,6 @@ import {
   useContext,
   useEffect,
   useMemo,
-  useState,
   useSyncExternalStore,
 } from "react";
 import {
@@ -25,7 +24,7 @@ import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
 import { Connection, type ConnectionState } from "./connection.ts";
 import type { Source } from "./shared-watches.ts";
-import { hookParts, keyOf, useShared } from "./use-shared.ts";
+import { hookParts, keyOf, usePrevious, useShared } from "./use-shared.ts";
 
 /** Options of `createHooks`. They mean the same as for `connect`. */
 export type HooksOptions<Codec extends ClientCodec = BytesCodec> = Pick<
@@ -139,7 +138,9 @@ export function createHooks<Codec extends ClientCodec = BytesCodec>(options: Hoo
         start: (client, changed) => client.subscribe(query as never, changed),
       };
       const state = useShared(connection, keyOf(codec, query), source, SKIPPED);
-      return usePrevious(connection, state, keepPrevious) as WatchState<never>;
+      const previous = usePrevious(connection, state.data, state.isLoading, keepPrevious);
+      const shown = () => (previous === undefined ? state : { ...state, data: previous, isStale: true });
+      return useMemo(shown, [state, previous]) as WatchState<never>;
     },
   };
   hookParts.set(hooks, { codec, useProvided });
@@ -163,18 +164,6 @@ function useConnection(
     return () => connection.close();
   }, [connection, enabled]);
   return connection;
-}
-
-/** While `state` loads, adds the last answer that this component has got over the same connection. */
-function usePrevious(connection: Connection, state: WatchState<unknown>, isWanted: boolean): WatchState<unknown> {
-  const [last, setLast] = useState<{ readonly connection?: Connection; readonly data?: unknown }>({});
-  const kept = last.connection === connection ? last.data : undefined;
-  if (isWanted && !state.isLoading && !Object.is(state.data, kept)) setLast({ connection, data: state.data });
-  const previous = isWanted && state.isLoading ? kept : undefined;
-  return useMemo(
-    () => (previous === undefined ? state : { ...state, data: previous, isStale: true }),
-    [state, previous],
-  );
 }
 
 const OPTION_KEYS: readonly (keyof HooksOptions)[] = [

@@ -7,17 +7,20 @@ import type { Connection } from "./connection.ts";
 import type { Hooks } from "./hooks.ts";
 import { partsOf } from "./use-shared.ts";
 
-/** How a command has ended. Exactly one of the three is there, or none before the end. */
-export interface CommandOutcome<Result, Refusal> {
+/** How a command has ended. A `refusal` is an answer that the schema lists under `refuses`. */
+export type CommandOutcome<Result, Refusal> =
+  | { readonly result: Result; readonly refusal: undefined; readonly error: undefined }
+  | ([Refusal] extends [never]
+      ? never
+      : { readonly result: undefined; readonly refusal: Refusal; readonly error: undefined })
+  | { readonly result: undefined; readonly refusal: undefined; readonly error: Error };
+
+/** What `useCommand` returns. The outcome is that of the command that was sent last, once that has ended. */
+export interface CommandState<Args, Result, Refusal> {
   readonly result: Result | undefined;
-  /** An answer that the schema lists under `refuses`. The command has changed nothing. */
   readonly refusal: Refusal | undefined;
   /** Its `outcome` says whether the command may have been applied. */
   readonly error: Error | undefined;
-}
-
-/** What `useCommand` returns. The outcome is that of the command that was sent last. */
-export interface CommandState<Args, Result, Refusal> extends CommandOutcome<Result, Refusal> {
   /** Sends the command, and resolves when the watches show it. It never rejects, and stays the same function. */
   readonly send: (args: Args, options?: SubmitOptions) => Promise<CommandOutcome<Result, Refusal>>;
   /** Whether a command has not ended yet. */
@@ -69,7 +72,7 @@ export function commandHook<Codec extends ClientCodec, const Names extends Refus
   };
 }
 
-type Outcome = CommandOutcome<unknown, unknown>;
+type Outcome = Pick<CommandState<object, unknown, unknown>, "result" | "refusal" | "error">;
 
 class CommandStore {
   state: CommandState<object, unknown, unknown>;
@@ -88,7 +91,7 @@ class CommandStore {
     this.#refusals = refusals;
     this.state = {
       ...NO_OUTCOME,
-      send: (args, options) => this.#send(args, options),
+      send: (args, options) => this.#send(args, options) as never,
       isPending: false,
       optimistic: [],
     };
@@ -100,7 +103,7 @@ class CommandStore {
   };
 
   async #send(args: object, options: SubmitOptions | undefined): Promise<Outcome> {
-    const call = { args };
+    const call = { args: { ...args } };
     this.#last = call;
     this.#pendingCount += 1;
     this.#unshown.add(call);
@@ -108,8 +111,11 @@ class CommandStore {
     const onShown = () => this.#unshown.delete(call) && this.#show();
     let outcome: Outcome;
     try {
-      const client = this.#connection.state.client ?? (await firstClient(this.#connection));
-      const answer: unknown = await client.submit({ ...args, type: this.#type } as never, { ...options, onShown });
+      const known = this.#connection.state.client;
+      // The caller may change its arguments while the command waits.
+      const command = { ...(known ? args : structuredClone(args)), type: this.#type };
+      const client = known ?? (await firstClient(this.#connection));
+      const answer: unknown = await client.submit(command as never, { ...options, onShown });
       outcome = { ...NO_OUTCOME, [this.#refusals.includes(Object(answer).type) ? "refusal" : "result"]: answer };
     } catch (error) {
       outcome = { ...NO_OUTCOME, error: error as Error };

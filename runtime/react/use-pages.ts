@@ -1,9 +1,9 @@
 import { useId, useMemo } from "react";
 import type { AnswerOf, Asking, ClientCodec, QueryOf, QueryResultOf } from "../client/codec.ts";
 import { FIRST_PAGES, type LiveList, type PagesState, subscribePages } from "../client/pages.ts";
-import type { Hooks } from "./hooks.ts";
+import type { Hooks, UseWatchOptions } from "./hooks.ts";
 import type { Source } from "./shared-watches.ts";
-import { keyOf, partsOf, useShared } from "./use-shared.ts";
+import { keyOf, partsOf, usePrevious, useShared } from "./use-shared.ts";
 
 /**
  * Returns the first rows of a live list, and `more`, which loads another page. Another query begins with one page again, and
@@ -11,6 +11,7 @@ import { keyOf, partsOf, useShared } from "./use-shared.ts";
  */
 export type UsePages<Codec extends ClientCodec> = <Type extends string = string>(
   query: (Asking<QueryOf<Codec>, Codec["queryResult"], Type> & { cursor?: never; until?: never }) | undefined,
+  options?: UseWatchOptions,
 ) => PagesState<AnswerOf<Codec["queryResult"], Type, QueryResultOf<Codec>>> & { readonly more: () => void };
 
 /**
@@ -26,7 +27,7 @@ export type UsePages<Codec extends ClientCodec> = <Type extends string = string>
  */
 export function pagesHook<Codec extends ClientCodec>(hooks: Hooks<Codec>): UsePages<Codec> {
   const { codec, useProvided } = partsOf(hooks);
-  return function usePages(query) {
+  return function usePages(query, { keepPrevious = false } = {}) {
     const connection = useProvided("usePages");
     const bytes = keyOf(codec, query);
     // Each component has a list of its own, because `more` of one must not lengthen another.
@@ -37,10 +38,11 @@ export function pagesHook<Codec extends ClientCodec>(hooks: Hooks<Codec>): UsePa
       start: (client, changed) => subscribePages(client, query as never, changed),
     };
     const state = useShared(connection, key, source, NO_PAGES);
+    const rows = usePrevious(connection, state.rows, state.isLoading && state.rows.length === 0, keepPrevious);
     return useMemo(() => {
       const more = () => (connection.watches.subscriptionOf(String(key)) as LiveList<unknown> | undefined)?.more();
-      return { ...state, more } as never;
-    }, [connection, String(key), state]);
+      return { ...state, ...(rows && { rows, isStale: true }), more } as never;
+    }, [connection, String(key), state, rows]);
   };
 }
 

@@ -1,5 +1,5 @@
 /** What the hooks of one `createHooks` have in common. */
-import { useMemo, useSyncExternalStore } from "react";
+import { useMemo, useState, useSyncExternalStore } from "react";
 import { type ClientCodec, encoded } from "../client/codec.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import type { Connection } from "./connection.ts";
@@ -58,4 +58,17 @@ export function keyOf(codec: ClientCodec, query: unknown): string | Error | unde
   } catch (error) {
     return error as Error;
   }
+}
+
+/** While a query loads, returns the last `value` that this component has got over the same connection. */
+export function usePrevious<Value>(
+  connection: Connection,
+  value: Value,
+  isLoading: boolean,
+  isWanted: boolean,
+): Value | undefined {
+  const [last, setLast] = useState<{ readonly connection?: Connection; readonly value?: Value }>({});
+  const kept = last.connection === connection ? last.value : undefined;
+  if (isWanted && !isLoading && !Object.is(value, kept)) setLast({ connection, value });
+  return isWanted && isLoading ? kept : undefined;
 }

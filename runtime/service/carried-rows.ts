@@ -190,9 +190,12 @@ function seeing(index: AnyIndex, see: (row: Row) => void): AnyIndex {
     ...index,
     ...(get && { get: getSeen }),
     page(request, bounds) {
-      const found = page(request, bounds);
-      for (const row of found.rows) see(row);
-      return found;
+      const { map = (row: Row) => row as never } = bounds ?? {};
+      const seen = (row: Row) => {
+        see(row);
+        return map(row);
+      };
+      return page(request, { ...bounds, map: seen });
     },
     range(bounds) {
       const rows = range(bounds);

@@ -10,6 +10,12 @@ import type { RowText } from "./row-text.ts";
 import type { Row } from "./stored-table.ts";
 import type { Page, PageRange, PageRequest } from "./table-types.ts";
 
+export interface PageReader {
+  decode(text: RowText): Row;
+  /** The length of all rows that handlers have read so far. */
+  readBytes(): number;
+}
+
 export class Pager {
   readonly #order: RowOrder;
   readonly #tag: number;
@@ -22,42 +28,46 @@ export class Pager {
   }
 
   /**
-   * A page is full when it reaches its limit of rows, of scanned rows or of bytes. A page with `until` may hold four times as
-   * much, so that its client has time to split it while it still shows every row.
+   * A page is full when it reaches its limit of rows, of scanned rows or of bytes. One with `until` is due for a split at twice as
+   * much. It goes on up to four times the scan or the bytes, so that its client still shows every row meanwhile.
    */
   page(
     { cursor, until, limit = ROWS }: PageRequest,
-    given: PageRange<Row, unknown[]>,
+    given: PageRange<Row, unknown[], unknown>,
     query: RuleReader | undefined,
-    read: (text: RowText) => Row,
-  ): Page<Row> {
-    const { filter, scanMax, range } = checked(given);
+    reader: PageReader,
+  ): Page<unknown> {
+    const { filter, map, scanMax, range } = checked(given);
     // These come from the caller, so they are refusals and no bugs.
     if (!Number.isSafeInteger(limit) || limit < 1) throw new Error("the limit of a page must be a whole number from 1");
     const [first, last] = [cursor, until === "end" ? undefined : until].map((one) => this.#keyAt(one));
-    const cursorAfter = (key: TreeKey) => this.#cursorAt(range.reverse ? key : this.#order.keys.above(key));
-    const rows: Row[] = [];
-    let [scanned, byteLength, load] = [0, 0, 0];
-    let previous: TreeKey | undefined;
-    let middle: TreeKey | undefined;
+    const rows: unknown[] = [];
+    const keys: TreeKey[] = [];
+    let byteLength = 0;
+    const cost = () => Math.max(keys.length / scanMax, byteLength / BYTES);
+    const load = () => Math.max(rows.length / limit, cost());
     const isCut = this.#order.visit(range, range.reverse ? [last, first] : [first, last], query, (key, text) => {
-      const isFull = load >= (until === undefined ? 1 : LOAD_MAX) || byteLength + text.length > LOAD_MAX * BYTES;
-      if (isFull && previous !== undefined) return false;
-      if (load >= 1) middle ??= previous;
-      const row = read(text);
-      if (filter === undefined || filter(row)) {
-        rows.push(row);
-        byteLength += text.length;
-      }
-      scanned += 1;
-      load = Math.max(rows.length / limit, scanned / scanMax, byteLength / BYTES);
-      previous = key;
+      if (until === undefined ? load() >= 1 : cost() >= COST_MAX) return false;
+      const row = reader.decode(text);
+      const isWanted = filter === undefined || filter(row);
+      const readBefore = reader.readBytes();
+      const item = isWanted ? (map ? map(row) : row) : undefined;
+      // What `map` has read is the best guess at what it adds to the answer.
+      const grown = byteLength + (item === undefined ? 0 : text.length + reader.readBytes() - readBefore);
+      if (grown > COST_MAX * BYTES && keys.length > 0) return false;
+      if (item !== undefined) rows.push(item);
+      byteLength = grown;
+      keys.push(key);
       return true;
     });
+    const cursorAfter = (count: number) => {
+      const key = keys[count - 1] as TreeKey;
+      return this.#cursorAt(range.reverse ? key : this.#order.keys.above(key));
+    };
     return {
       rows,
-      ...(isCut && previous !== undefined && { next: cursorAfter(previous) }),
-      ...(load > LOAD_MAX / 2 && middle !== undefined && { split: cursorAfter(middle) }),
+      ...(isCut && { next: cursorAfter(keys.length) }),
+      ...(until !== undefined && load() > 2 && keys.length > 1 && { split: cursorAfter(keys.length >> 1) }),
     };
   }
 
@@ -91,10 +101,10 @@ export class Pager {
   }
 }
 
-function checked(given: PageRange<Row, unknown[]>) {
+function checked(given: PageRange<Row, unknown[], unknown>) {
   checkKeys(given, KEYS, "the range of a page");
-  const { filter, scanMax = SCANNED, ...range } = given;
-  if (Number.isSafeInteger(scanMax) && scanMax >= 1) return { filter, scanMax, range };
+  const { filter, map, scanMax = SCANNED, ...range } = given;
+  if (Number.isSafeInteger(scanMax) && scanMax >= 1) return { filter, map, scanMax, range };
   const problem = "it must be a whole number from 1";
   throw ownError(new RangeError(`scanMax is ${describe(scanMax)}, ${problem}`), `scanMax is wrong, ${problem}`);
 }
@@ -107,11 +117,12 @@ const KEYS: readonly (keyof PageRange<Row, unknown[]>)[] = [
   "before",
   "reverse",
   "filter",
+  "map",
   "scanMax",
 ];
 
 const ROWS = 20;
 const SCANNED = 1_000;
-/** `LOAD_MAX` times as much still leaves a quarter of an answer for what the handler adds. */
+/** `COST_MAX` times as much still leaves a quarter of an answer for the rest. */
 const BYTES = 192 * 1_024;
-const LOAD_MAX = 4;
+const COST_MAX = 4;

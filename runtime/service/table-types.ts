@@ -105,7 +105,7 @@ export type PagedTables<Types extends ServiceTypes> = {
 
 export interface Pages<Row, Key extends readonly unknown[]> {
   /** One page of a range. Pass the query's arguments as `request`: they choose a part of the range, and can never leave it. */
-  page(request: PageRequest, range?: PageRange<Row, Key>): Page<Row>;
+  page<Item = Row>(request: PageRequest, range?: PageRange<Row, Key, Item>): Page<NoInfer<Item>>;
 }
 
 /** The arguments that `pages` gives a query. */
@@ -114,13 +114,15 @@ export interface PageRequest {
   readonly cursor?: string | undefined;
   /** The most rows. Default: 20. */
   readonly limit?: number | undefined;
-  /** For live lists: a cursor or `"end"`, up to which the page goes. It may then have four times its limit. */
+  /** For live lists: a cursor or `"end"`, up to which the page goes. It may then exceed its limit. */
   readonly until?: string | undefined;
 }
 
-export interface PageRange<Row, Key extends readonly unknown[]> extends Omit<Range<Key>, "limit"> {
+export interface PageRange<Row, Key extends readonly unknown[], Item = Row> extends Omit<Range<Key>, "limit"> {
   /** A cursor can show the key of a row that the filter skips, so keep secret rows out of the range itself. */
   readonly filter?: ((row: Row) => boolean) | undefined;
+  /** Gives what the page has in place of a row, or `undefined` to skip it. The rows that it reads count for the page's size. */
+  readonly map?: ((row: Row) => Item | undefined) | undefined;
   /** The most rows to look at. A page can therefore be short or empty, and still have `next`. Default: 1,000. */
   readonly scanMax?: number | undefined;
 }

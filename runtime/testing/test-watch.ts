@@ -4,7 +4,10 @@ import type { QueryRun } from "./test-member.ts";
 
 /** A watch of a test. It has its answers as soon as the call that caused them has resolved, and skips none. */
 export interface TestWatch<Answer> {
-  /** The first answer and each different one since, oldest first. Throws `RequestError` once the query was refused. */
+  /**
+   * The first answer and each different one since, oldest first. Throws `RequestError` once the query was refused. In the short
+   * form a watch recovers like a subscription, and then has the answers since its recovery.
+   */
   readonly answers: readonly Answer[];
   /** The last of `answers`. */
   readonly latest: Answer;
@@ -16,11 +19,19 @@ export class Watch<Answer> implements TestWatch<Answer> {
   readonly close: () => void;
   readonly #run: () => QueryRun;
   readonly #answerOf: (run: QueryRun) => Answer;
-  readonly #runs: QueryRun[];
+  readonly #recovers: boolean;
+  #runs: QueryRun[];
   /** The last run that a server would have made. */
   #last: QueryRun;
 
-  constructor(first: QueryRun, run: () => QueryRun, answerOf: (run: QueryRun) => Answer, close: () => void) {
+  constructor(
+    first: QueryRun,
+    run: () => QueryRun,
+    answerOf: (run: QueryRun) => Answer,
+    close: () => void,
+    recovers: boolean,
+  ) {
+    this.#recovers = recovers;
     this.#runs = [first];
     this.#last = first;
     this.#run = run;
@@ -38,8 +49,12 @@ export class Watch<Answer> implements TestWatch<Answer> {
 
   entryApplied(changes: EntryChanges): void {
     const last = this.#last;
-    if (last.answer === undefined) return;
+    if (last.answer === undefined && !this.#recovers) return;
     const run = this.#run();
+    if (last.answer === undefined) {
+      [this.#last, this.#runs] = [run, [run]];
+      return;
+    }
     const isSame = run.answer !== undefined && Buffer.compare(run.answer, last.answer) === 0;
     if (meets(changes, last.dependencies)) {
       this.#last = run;

@@ -421,7 +421,7 @@ function commandTests(): void {
     await warehouse.stop();
     const { run, shows } = await openPage(warehouse.members, { program: program(warehouse.members.a) });
     await shows("", "");
-    await run('add.send({ item: "b", count: 1 }), 0');
+    await run('const args = { item: "b", count: 1 }; add.send(args); args.count = 5');
     await shows("", "pending");
     await warehouse.start();
     await shows("b2,c1", "2");

@@ -1,12 +1,14 @@
 /** The pages of a table, and the live list that a client makes of them. */
 import fc from "fast-check";
+import { startServer } from "hawser/server";
+import { memoryEngine } from "hawser/server/memory";
 import { expect, test } from "vitest";
 import { encodeCursorMessage } from "../../generated/page-cursor/codec.ts";
 import { Chance } from "../../verify/shared/chance.ts";
 import { post } from "../support/post.ts";
 import { anySeed } from "../support/seed.ts";
-import { type Card, card, startBoard } from "./board.ts";
-import type { Untyped } from "./project.ts";
+import { board, boardHandlers, type Card, card, startBoard } from "./board.ts";
+import { Project, type Untyped } from "./project.ts";
 
 const idsOf = (rows: readonly Card[]) => rows.map(({ id }) => id);
 const cards = (count: number, first = 1) => Array.from({ length: count }, (_, at) => card(first + at));
@@ -140,8 +142,51 @@ test("a list shows a refusal and recovers, and starts again when a release has c
   await client.apply({ remove: [0] });
   expect(await loaded(list)).toEqual([1, 2, 3, 4, 5, 6]);
 
-  await project.edit("[lane, rank]", "lane").release();
+  const lengths = new Set<number>();
+  const other = client.list.pages({ lane: "a", limit: 3 }, ({ rows }: Untyped) => lengths.add(rows.length));
+  await loaded(other);
+  expect(await project.edit("[lane, rank]", "lane").release()).toContain("~ index cards.byRank");
   await deploy();
   await client.apply({ put: [card(1, 99)] });
   await expect.poll(() => list.state.rows.map(({ rank }: Card) => rank)).toEqual([99, 2, 3, 4, 5, 6]);
+  expect([...lengths]).toEqual([3]);
+});
+
+test("a burst of rows pushes no loaded row out", async () => {
+  const client = await (await startBoard()).connect();
+  await client.apply({ put: cards(20) });
+  const list = client.list.pages({ lane: "a", limit: 10, reverse: true }, () => {});
+  await loaded(list);
+  list.more();
+  await loaded(list);
+  await client.apply({ put: cards(100, 21) });
+  const all = idsOf(cards(120)).reverse();
+  for (let count = 0; count < 30; count++) {
+    expect(idsOf(list.state.rows)).toEqual(all);
+    await client.count();
+  }
+});
+
+test("a rate limit delays a list, and takes none of its rows", async () => {
+  const build = await new Project(`${board}caller: { role: string }\n`).build();
+  const allow = Object.fromEntries(["Apply", "Edit", "Get", "Count", "List"].map((name) => [name, () => true]));
+  const admission = { perClient: { requestsPerSecond: 4 } };
+  const options = {
+    memberId: "a",
+    address: "tcp://127.0.0.1:0",
+    engine: memoryEngine(),
+    admission,
+    claims: () => ({ role: "a" }),
+  };
+  await using server = await startServer({ ...options, stateMachine: build.service({ ...boardHandlers, allow }) });
+  const client = await build.connect(server.address);
+  await client.apply({ put: cards(8) });
+  const lengths: number[] = [];
+  const list = client.list.pages({ lane: "a", limit: 2 }, ({ rows }: Untyped) => lengths.push(rows.length));
+  for (await loaded(list); list.state.hasMore; await loaded(list)) list.more();
+  await client.$client.disconnect();
+  await client.$client.connect();
+  await expect.poll(() => list.state.isStale).toBe(false);
+  await client.$close();
+  expect([lengths.at(-1), lengths]).toEqual([8, lengths.toSorted()]);
 });

@@ -52,6 +52,19 @@ test("a subscription recovers when its query stops throwing, and a loop ends", a
   expect(states).toEqual([failure, 7, failure, 7]);
 });
 
+test("a watch of a test recovers too", async () => {
+  const build = await (await startBoard()).project.build();
+  const machine: Untyped = await testService(() => build.service(boardHandlers) as Untyped, {
+    rows: { cards: [card(1)] },
+  } as Untyped);
+  const session = await machine.session();
+  const watch = await session.watch({ type: "Get", id: 1 });
+  await session.submit({ type: "Apply", remove: [1] });
+  expect(() => watch.latest).toThrow("no such card");
+  await session.submit({ type: "Apply", put: [card(1, 7)] });
+  expect(watch.latest.card.rank).toBe(7);
+});
+
 test("a client can tell that an older protocol gives no guarantee, and its subscriptions still work", async () => {
   const client = await (await startBoard()).connect({ protocolVersionMax: 3 });
   const count = client.count.subscribe({}, nothing);

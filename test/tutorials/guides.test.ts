@@ -51,6 +51,11 @@ test("a search finds the notes with all its words, and follows their changes", a
   await session.submit({ type: "Remove", id: 3 });
   expect([found(), machine.tables.words.size]).toEqual([[2], 3]);
   expect((await session.query({ type: "Search", text: "?!" })).rows).toEqual([]);
+  for (let id = 10; id < 30; id++) await session.submit({ type: "Save", note: { id, text: "long".padEnd(60_000) } });
+  expect(await session.query({ type: "Search", text: "long" })).toMatchObject({
+    rows: { length: 4 },
+    next: expect.any(String),
+  });
 });
 
 describeWithS3("files", () => {

@@ -46,7 +46,7 @@ export class SchemaFit {
     const { version = 1, layouts } = this.#parts[part] ?? {};
     const digest = layouts?.[name];
     if (typeof digest !== "number" || version > server.newest || server.layouts.includes(digest)) return undefined;
-    return `${name} is not the same in the server's version ${version} of the schema: reload or restart this client with the new code`;
+    return `${name} is not the same in the server's version ${version} of the schema: reload or restart this client with the new code, or see why hawser dev keeps the old server`;
   }
 
   /** The same for what the server sends by itself: server requests, and jobs for these capabilities. */
