@@ -35,6 +35,6 @@ messages:
       fields:
         order: Order
         key:
-          type: "list<v32, v32>"
+          type: "list<u32, u16>"
           example: [97, 0]
           doc: The code units of the string by which the key sorts. They need not be valid UTF-16.

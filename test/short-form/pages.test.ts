@@ -66,7 +66,6 @@ test("no cursor widens a range, and a damaged one is refused", async () => {
   const others = [
     encodeCursorMessage({ type: "NumberCursor", order, key: 1 }, 1),
     encodeCursorMessage({ type: "TextCursor", order: 7, key: [] }, 1),
-    encodeCursorMessage({ type: "TextCursor", order, key: [0x10000] }, 1),
   ].map((bytes) => Buffer.from(bytes).toString("base64url"));
   for (const cursor of ["", "end", `${next}=`, next.slice(0, -2), ...others])
     await expect(client.list({ lane: "a", cursor })).rejects.toThrow("the cursor is not one of this list");

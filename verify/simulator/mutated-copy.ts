@@ -22,6 +22,7 @@ const copied = [
   "generated/message-head",
   "generated/tables",
   "generated/work-extension",
+  "generated/page-cursor",
   "generated/web-work-extension",
   "test/support/deployed-client.ts",
   "test/support/deployed-server.ts",

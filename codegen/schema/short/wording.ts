@@ -15,20 +15,23 @@ export const shortWords: Readonly<Record<string, string>> = {
 /** Writes out the short words, and gives lists and maps their counts. Types of the long form stay as they are. */
 export function longType(text: string): string {
   const words = text.trim().replace(/\b[a-z]+\b(?! *[<[])/g, (word) => own(shortWords, word) ?? word);
+  const withComma = bracketsWithComma(words);
   return words.replace(/\b(list|map) *< */g, (opening, kind: string, at: number) => {
-    if (hasSeveralArguments(words.slice(at + opening.length))) return opening;
+    if (withComma.has(at + opening.indexOf("<"))) return opening;
     return kind === "list" ? "list<v32, " : "map<v32, string<v32>, ";
   });
 }
 
-function hasSeveralArguments(text: string): boolean {
-  let depth = 0;
-  for (const character of text) {
-    if ("<[".includes(character)) depth += 1;
-    else if (">]".includes(character) && --depth < 0) return false;
-    else if (character === "," && depth === 0) return true;
+/** The positions of the opening brackets that have several arguments. */
+function bracketsWithComma(text: string): ReadonlySet<number | undefined> {
+  const open: number[] = [];
+  const found = new Set<number | undefined>();
+  for (const { 0: mark, index } of text.matchAll(/[<[>\],]/g)) {
+    if (mark === ",") found.add(open.at(-1));
+    else if ("<[".includes(mark)) open.push(index);
+    else open.pop();
   }
-  return false;
+  return found;
 }
 
 /** The reverse of `longType`, also for a sentence that mentions types. */
