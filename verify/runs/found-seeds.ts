@@ -42,4 +42,6 @@ export const foundSeeds: readonly Step[] = [
   "npm run verify -- simulate --seed 611145215 --seeds 1",
   // An empty text with `when: rest` read back as absent if the field after it was absent too.
   "npm run verify -- schemas --seed 730067179 --count 1",
+  // The check of rates counted handshakes that a leader had turned away before it served.
+  "npm run verify -- simulate --seed 1068674823 --seeds 1",
 ];

@@ -69,6 +69,8 @@ export class MemberProcess extends SimulatedProcess {
   #manner: DeployedServerManner | undefined;
   /** The clients that were refused because of their rates in the current step. */
   #limited: (ServerReport & { type: "rateLimited" })[] = [];
+  /** Whether the current step has turned a handshake away, as a leader does until it serves. */
+  #hasRedirected = false;
   #role: Role = { role: "follower" };
   /** The newest term that the member knows. */
   #term = 0;
@@ -260,8 +262,9 @@ export class MemberProcess extends SimulatedProcess {
       this.leases.heard(link, message);
       this.#door?.heard(link, message);
       this.#limited = [];
+      this.#hasRedirected = false;
       this.step({ type: "received", connectionId: link.id, version, message, byteLength: frame.length });
-      if (this.leadsInTerm === undefined || this.core.phase !== "serving") return;
+      if (this.leadsInTerm === undefined || this.core.phase !== "serving" || this.#hasRedirected) return;
       this.#rates?.received(link.client.identity, message, frame.length, this.#limited, this.nowMs);
     });
   }
@@ -531,6 +534,7 @@ export class MemberProcess extends SimulatedProcess {
       return `${this.memberId} sends version ${version} to ${link.client.name}, which speaks ${link.client.versionMax}`;
     });
     this.world.checks.said(this, link, message);
+    if (message.type === "SessionRejected" && message.reason === "NotLeader") this.#hasRedirected = true;
     link.answeredIn.add(version);
     this.leases.said(link, message);
     link.sendDown(encodeServerMessage(message, version));
