@@ -739,8 +739,8 @@ messages:
       tag: 18
       since: 4
       doc: >-
-        After GroupWatches: the query or its rule has refused a watch. This uses up one credit. The watch goes on, and is
-        answered again when something changes that they have read.
+        After GroupWatches: the query or its rule has refused a watch. This uses up one credit. The watch goes on, and
+        is answered again when something changes that they have read.
       fields:
         watchId: WatchId
         reason: QueryFailure

@@ -18,7 +18,8 @@ types:
   Order:
     type: u32
     example: 2166136261
-    doc: The CRC-32 of a text that describes the table and the fields of its index, which finds a cursor of another list.
+    doc: >-
+      The CRC-32 of a text that describes the table and the fields of its index, which finds a cursor of another list.
 
 messages:
   cursor:
@@ -36,5 +37,6 @@ messages:
         order: Order
         key:
           type: "list<u32, u16>"
+          count: ..1048576
           example: [97, 0]
           doc: The code units of the string by which the key sorts. They need not be valid UTF-16.
