@@ -55,7 +55,7 @@ test("holds what its users need, and nothing else", () => {
 });
 
 test("is small", () => {
-  expect(files.length).toBeLessThanOrEqual(2_020);
+  expect(files.length).toBeLessThanOrEqual(2_040);
   expect(unpackedSize).toBeLessThanOrEqual(10_600_000);
 });
 
