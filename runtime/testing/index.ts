@@ -29,6 +29,6 @@ export {
   type TestServiceOptions,
   testService,
 } from "./test-service.ts";
-export type { TestSession } from "./test-session.ts";
+export type { TestSession, WithTakeJob } from "./test-session.ts";
 export type { TestWatch } from "./test-watch.ts";
 export type { PieceOf, TestAttempt } from "./test-work.ts";

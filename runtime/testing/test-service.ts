@@ -11,7 +11,7 @@ import { checkKeys, describe } from "../shell/check-options.ts";
 import { type Replay, type ReplayOptions, replayed } from "./replay.ts";
 import type { TestLog } from "./test-log.ts";
 import { beginTest, type TestMachine, type TestMachineOptions, type TestSessionOptions } from "./test-machine.ts";
-import type { TestSession } from "./test-session.ts";
+import type { TestSession, WithTakeJob } from "./test-session.ts";
 import { testTables } from "./test-tables.ts";
 
 /** Options of `testService`. */
@@ -26,7 +26,9 @@ export interface TestServiceOptions<Types extends ServiceTypes, Codec extends Cl
 /** A service under test: a state machine whose rows, jobs and timers the test can see and change. */
 export interface TestService<Types extends ServiceTypes, Codec extends ClientCodec = BytesCodec>
   extends TestMachine<Codec> {
-  session(options?: TestSessionOptions<Types["caller"]>): Promise<TestSession<Codec>>;
+  session(
+    options?: TestSessionOptions<Types["caller"]>,
+  ): Promise<TestSession<Codec> & (Types extends { readonly codec: object } ? WithTakeJob<Codec> : unknown)>;
   /** The tables as a query has them. They can be read during a migration too. */
   readonly tables: ReadTables<Types> & PagedTables<Types>;
   /** Needs `systemTables` in the schema. */
@@ -96,7 +98,7 @@ export async function testService<Types extends ServiceTypes, const Codec extend
 ): Promise<TestService<Types, Codec>> {
   const { machine, log, begun } = beginTest(make, options as TestMachineOptions<Codec>);
   await begun;
-  return Object.assign(machine, servicePartsOf<Types>(log));
+  return Object.assign(machine, servicePartsOf<Types>(log)) as TestService<Types, Codec>;
 }
 
 /**
@@ -122,7 +124,7 @@ export async function replayService<Types extends ServiceTypes, const Codec exte
   options: ReplayOptions<Codec>,
 ): Promise<TestService<Types, Codec> & Replay<Codec>> {
   const { machine, log } = await replayed(make, options);
-  return Object.assign(machine, servicePartsOf<Types>(log));
+  return Object.assign(machine, servicePartsOf<Types>(log)) as never;
 }
 
 function servicePartsOf<Types extends ServiceTypes>(log: TestLog): Omit<TestService<Types>, keyof TestMachine> {

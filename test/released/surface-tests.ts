@@ -1,5 +1,5 @@
 import { beforeAll, expect, test } from "vitest";
-import { allCommands } from "../../cli/all-commands.ts";
+import { commandNamed } from "../../cli/all-commands.ts";
 import { type Surface, surfaceOfServer } from "./programs/surface.ts";
 import { type Release, runReleased } from "./released-code.ts";
 
@@ -18,7 +18,7 @@ export function surfaceTests({ command: program }: Release, sources: () => strin
     expect(names).toContain("doctor");
     const gone = names.flatMap((name) => {
       const terms = termsIn(runReleased(sources(), program, name, "--help"));
-      const command = allCommands.find((candidate) => candidate.name === name);
+      const command = commandNamed(name);
       return missing(terms, termsIn(command?.usage ?? ""), `scripts use it with hawser ${name}`);
     });
     expect(gone).toEqual([]);
