@@ -24,7 +24,7 @@ export class FollowerQueries {
   }
 
   add(callId: number, query: Query): void {
-    if (this.#state === "lagging" || !this.#isAble || query.payload.length > sharedLimits.payloadBytesMax) {
+    if (this.#state === "lagging" || !this.#isAble() || query.payload.length > sharedLimits.payloadBytesMax) {
       this.#answer(callId, undefined);
       return;
     }
@@ -32,7 +32,7 @@ export class FollowerQueries {
     if (this.#state === "idle") this.#parts.member.procedures.run(this.#serve());
   }
 
-  get #isAble(): boolean {
+  #isAble(): boolean {
     const { member, guard, snapshots, changes, endpoint } = this.#parts;
     const { service } = member.replicated;
     if (!member.options.engine.hasFollowerBarrier || member.isLeader || member.phase !== "serving") return false;
@@ -51,7 +51,7 @@ export class FollowerQueries {
       const barrier = member.ask({ type: "followerBarrier" });
       yield* until(() => barrier.isOver() || member.isStopping, member.now + member.options.limits.followerWaitMaxMs);
       const hasPassed = barrier.outcome !== undefined && "value" in barrier.outcome;
-      const mayRun = hasPassed && this.#isAble;
+      const mayRun = hasPassed && this.#isAble();
       for (const { callId, query } of asked) this.#answer(callId, mayRun ? this.#run(query) : undefined);
       if (barrier.isOver()) continue;
       this.#state = "lagging";

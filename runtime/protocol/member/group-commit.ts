@@ -136,7 +136,7 @@ export class GroupCommit {
   /** Begins the next batch, unless one is in flight. */
   begin(): void {
     this.#beginsAt = NEVER;
-    if (!this.#inFlight && this.#isDue) this.#member.procedures.run(this.#run());
+    if (!this.#inFlight && this.#isDue()) this.#member.procedures.run(this.#run());
   }
 
   /**
@@ -191,7 +191,7 @@ export class GroupCommit {
     return member.indexBase + index;
   }
 
-  get #isDue(): boolean {
+  #isDue(): boolean {
     const isWanted = this.#dueSince !== undefined || this.#wantsWake;
     return isWanted && this.#holds === 0 && this.#member.phase !== "stopped";
   }
@@ -212,10 +212,10 @@ export class GroupCommit {
   *#run(): Procedure {
     const member = this.#member;
     this.#inFlight = true;
-    while (this.#isDue) {
+    while (this.#isDue()) {
       // On etcd an entry is applied a little after its commit. Waiting for that is cheaper than the barrier below.
       if (this.#entries.awaitsDecisions) yield* until(() => !this.#entries.awaitsDecisions, member.now + APPLY_WAIT_MS);
-      if (!this.#isDue) break;
+      if (!this.#isDue()) break;
       if (member.replicated.service.version < this.#queuedVersion) {
         this.#failOvertaken();
         continue;

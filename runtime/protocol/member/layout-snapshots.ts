@@ -23,7 +23,7 @@ export class LayoutSnapshots {
 
   /** A leader with changed commands must not serve yet, or the same code would be refused after a crash. */
   *prepare(): Procedure {
-    if (this.#layouts !== "changed") return;
+    if (this.#layouts() !== "changed") return;
     yield* this.#snapshots.save(yield* this.#commits.commit());
     this.#isDone = true;
   }
@@ -33,7 +33,7 @@ export class LayoutSnapshots {
     const { isLeader, options, procedures, replicated } = this.#member;
     if (this.#isDone || !(isLeader || options.engine.savesOnEveryMember)) return;
     if (!hasSystemTables(options.stateMachine, replicated.service.version)) return;
-    const layouts = this.#layouts;
+    const layouts = this.#layouts();
     this.#isDone = true;
     if (layouts === "stored") return;
     // A new store's snapshot is short, so its first commands can wait for it.
@@ -41,7 +41,7 @@ export class LayoutSnapshots {
     else this.#snapshots.request();
   }
 
-  get #layouts(): CommandLayouts {
+  #layouts(): CommandLayouts {
     return this.#isDone
       ? "stored"
       : (migratorOf(this.#member.options.stateMachine)?.system?.commandLayouts ?? "stored");

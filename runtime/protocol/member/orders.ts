@@ -49,11 +49,11 @@ export class Orders {
 
   /** Notes that the leader has applied an entry. */
   applied(): void {
-    if (this.#system === undefined || this.#isWritingZones || this.#nextZone === undefined) return;
+    if (this.#system === undefined || this.#isWritingZones || this.#nextZone() === undefined) return;
     this.#member.procedures.run(this.#writeZones());
   }
 
-  get #nextZone(): string | undefined {
+  #nextZone(): string | undefined {
     const { isLeader, isStopping, replicated } = this.#member;
     if (!isLeader || isStopping || replicated.service.isRetired) return undefined;
     return replicated.service.version < (this.#system?.since ?? 0)
@@ -65,10 +65,10 @@ export class Orders {
     const member = this.#member;
     const { zones } = member.options;
     this.#isWritingZones = true;
-    for (let zone = this.#nextZone; zone !== undefined; zone = this.#nextZone) {
+    for (let zone = this.#nextZone(); zone !== undefined; zone = this.#nextZone()) {
       const rules = zones?.rulesOf(zone, member.replicated.newestUnixMs);
       const outcome = yield* outcomeOf(this.give({ type: "PutZone", zone, rules }, "leader"));
-      if ("error" in outcome) yield* until(() => this.#nextZone === undefined, member.now + RETRY_MS);
+      if ("error" in outcome) yield* until(() => this.#nextZone() === undefined, member.now + RETRY_MS);
       else if (zone === this.#outdated.at(-1)) this.#outdated.pop();
     }
     this.#isWritingZones = false;

@@ -130,7 +130,7 @@ export class KeptKeys {
   }
 
   hasRoom({ bytes, factor }: KeyGroup): boolean {
-    return bytes < this.#freeBytes * factor;
+    return bytes < this.#freeBytes() * factor;
   }
 
   /**
@@ -138,7 +138,7 @@ export class KeptKeys {
    * the end of the last of these.
    */
   roomAt({ bytes, factor, has }: KeyGroup, countMax: number): number {
-    let excess = bytes - this.#freeBytes * factor;
+    let excess = bytes - this.#freeBytes() * factor;
     let atUnixMs = 0;
     let count = 0;
     for (const address of this.#order.ascending()) {
@@ -196,11 +196,11 @@ export class KeptKeys {
 
   /** Callers who belong to no tenant have nothing in common, so they share no quota. */
   #hasRoom(owner: string, tenant: string | undefined): boolean {
-    if (tenant) return this.#tenants.bytesOf(tenant) < this.#freeBytes;
-    return this.bytesOf(owner) < this.#freeBytes * factorOf(owner);
+    if (tenant) return this.#tenants.bytesOf(tenant) < this.#freeBytes();
+    return this.bytesOf(owner) < this.#freeBytes() * factorOf(owner);
   }
 
-  get #freeBytes(): number {
+  #freeBytes(): number {
     return this.#limits.idempotencyKeysBytesMax - this.#bytes;
   }
 

@@ -77,7 +77,7 @@ export class StagedChanges {
     const { work, limits } = this.#parts;
     checkStorableCapability(capability);
     const taken = this.#idsTaken;
-    if (this.#jobCount >= limits.workPendingMax) return undefined;
+    if (this.#jobCount() >= limits.workPendingMax) return undefined;
     const workId = work.lastWorkId + taken + 1;
     const payload = copyOfPayload(payloadOf(workId), "the payload of the work");
     if (this.#idsTaken !== taken)
@@ -94,7 +94,7 @@ export class StagedChanges {
   hasRoomForJob(byteLength: number): boolean {
     const { work, limits } = this.#parts;
     return (
-      this.#jobCount < limits.workPendingMax &&
+      this.#jobCount() < limits.workPendingMax &&
       work.bytes + this.#bytesChange + byteLength <= limits.workPendingBytesMax
     );
   }
@@ -206,7 +206,7 @@ export class StagedChanges {
     this.#timerBytesChange = 0;
   }
 
-  get #jobCount(): number {
+  #jobCount(): number {
     return this.#parts.work.size + this.#addedBytes.size - this.#ended.size;
   }
 

@@ -70,20 +70,20 @@ export class EntryClock {
 
   /** What a leader adds to the values of a record `Limits`. Earlier releases store the name and give it no meaning. */
   get note(): Readonly<Record<string, number>> {
-    return this.#leadMs === 0 ? {} : { [CLOCK_AHEAD]: this.#leadMs };
+    return this.#leadMs() === 0 ? {} : { [CLOCK_AHEAD]: this.#leadMs() };
   }
 
   /** Whether the log says something else than `note`. */
   get isNoteDue(): boolean {
-    return this.#isLarge(this.#leadMs - this.#notedLeadMs);
+    return this.#isLarge(this.#leadMs() - this.#notedLeadMs());
   }
 
   /** By how much the wall clock is ahead of the time. A clock that is behind cannot harm a start. */
-  get #leadMs(): number {
+  #leadMs(): number {
     return Math.max(0, -(this.aheadMs ?? 0));
   }
 
-  get #notedLeadMs(): number {
+  #notedLeadMs(): number {
     return this.#options.replicated.service.limits?.[CLOCK_AHEAD] ?? 0;
   }
 
@@ -144,7 +144,7 @@ export class EntryClock {
 
   #begin(wallUnixMs: number, now: number): void {
     const { limits, report } = this.#options;
-    const leadMs = this.#notedLeadMs;
+    const leadMs = this.#notedLeadMs();
     // A wrong clock may lose a little during a stop. One that was corrected meanwhile has lost all of its lead.
     const isStillAhead = wallUnixMs - this.#newestUnixMs >= leadMs - Math.min(leadMs / 2, limits.clockCatchUpMaxMs);
     const unixMs = isStillAhead ? wallUnixMs - leadMs : wallUnixMs;

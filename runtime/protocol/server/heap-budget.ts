@@ -73,12 +73,12 @@ export class HeapBudget {
   get load(): HeapLoad {
     const bytesMax = Math.floor(this.#heapBytes * STATE_SHARE);
     // The rest of the process shortens the room of the state only when it has filled the gap between the two rules.
-    return { bytes: Math.ceil(bytesMax - Math.min(this.#sharedRoom, this.#roomBelow(ENTRY_SHARE))), bytesMax };
+    return { bytes: Math.ceil(bytesMax - Math.min(this.#sharedRoom(), this.#roomBelow(ENTRY_SHARE))), bytesMax };
   }
 
   /** The room for watches. They are no part of the state, and end with the process. */
   get watchBytesMax(): number {
-    return Math.max(this.#heapBytes / 16, this.#sharedRoom);
+    return Math.max(this.#heapBytes / 16, this.#sharedRoom());
   }
 
   /** The room for sessions. They are stored, so a start needs their heap too. */
@@ -89,13 +89,13 @@ export class HeapBudget {
 
   /** Comes before the rules that give an entry more room. */
   readonly share: LimitRule = (given) => {
-    const free = this.#sharedRoom;
+    const free = this.#sharedRoom();
     // Keys lie outside the heap but for some bytes each. Their limit stands still, because it decides each owner's share.
     const limits = { ...given, idempotencyKeysBytesMax: Math.min(given.idempotencyKeysBytesMax, this.#heapBytes) };
     for (const part of this.#parts) {
       const room = (PART_FACTOR * free - part.heapBytes) / (PART_FACTOR + 1);
       const ratio = part.size > 0 ? part.heapBytes / part.size : part.firstRatio;
-      const limit = this.#shares[part.limit].limit(part.size, room / ratio, this.#slack / ratio);
+      const limit = this.#shares[part.limit].limit(part.size, room / ratio, this.#slack() / ratio);
       limits[part.limit] = Math.min(given[part.limit], limit);
     }
     return limits;
@@ -108,7 +108,7 @@ export class HeapBudget {
     for (const [position, part] of this.#parts.entries()) {
       const { limit: name, size, worstRatio } = part;
       const room = free / (this.#parts.length - position) / worstRatio;
-      const limit = this.#caps[name].limit(size, room, this.#slack / worstRatio);
+      const limit = this.#caps[name].limit(size, room, this.#slack() / worstRatio);
       limits[name] = Math.min(given[name], Math.max(limit, this.#copyLimit(part, entry)));
       free -= Math.min(free, Math.max(0, limits[name] - size) * worstRatio);
     }
@@ -128,7 +128,7 @@ export class HeapBudget {
     return size + Math.floor(this.#roomBelow(ENTRY_SHARE) / Math.max(usualRatio, (2 * heapBytes) / size));
   }
 
-  get #sharedRoom(): number {
+  #sharedRoom(): number {
     return this.#heapBytes * STATE_SHARE - PROCESS_BYTES - this.#stateBytes;
   }
 
@@ -138,7 +138,7 @@ export class HeapBudget {
   }
 
   /** A limit may be off by this much heap, so that it is not written anew with each entry when the room is small. */
-  get #slack(): number {
+  #slack(): number {
     return this.#heapBytes / 1024;
   }
 }

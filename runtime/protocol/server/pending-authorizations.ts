@@ -37,7 +37,7 @@ export class PendingAuthorizations {
 
   /** When `takeOverdue` returns the next handshake; `undefined` if none waits. */
   get nextDeadline(): number | undefined {
-    return this.#oldest?.until;
+    return this.#oldest()?.until;
   }
 
   /** Whether another handshake fits. */
@@ -78,7 +78,7 @@ export class PendingAuthorizations {
 
   /** Takes one handshake that has waited too long. */
   takeOverdue(now: number): PendingAuthorization | undefined {
-    const oldest = this.#oldest;
+    const oldest = this.#oldest();
     return oldest !== undefined && oldest.until <= now ? this.take(oldest.authorizationId) : undefined;
   }
 
@@ -91,7 +91,7 @@ export class PendingAuthorizations {
     return waiting;
   }
 
-  get #oldest(): PendingAuthorization | undefined {
+  #oldest(): PendingAuthorization | undefined {
     // Every step reads this, and the map is usually empty. This check avoids the cost of an iterator.
     if (this.#pending.size === 0) return undefined;
     for (const oldest of this.#pending.values()) return oldest;

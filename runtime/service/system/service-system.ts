@@ -22,17 +22,20 @@ export class ServiceSystem implements SystemPort {
 
   constructor(calls: () => Transactions) {
     this.#calls = calls;
-    this.since = this.#rules.since;
+    this.since = this.#rules().since;
   }
 
   get figures(): SystemFigures {
-    return this.#rules.tables.figures;
+    return this.#rules().tables.figures;
   }
 
   get stall(): string | undefined {
-    if (!this.#rules.isStalled) return undefined;
-    const text = this.#rules.tables.problems.get(REWRITE_TIMER)?.text.replace(/^Error: /, "") ?? "a batch has failed";
-    const { undoesTo } = this.#rules.migrations;
+    if (!this.#rules().isStalled) return undefined;
+    const text =
+      this.#rules()
+        .tables.problems.get(REWRITE_TIMER)
+        ?.text.replace(/^Error: /, "") ?? "a batch has failed";
+    const { undoesTo } = this.#rules().migrations;
     const undo = undoesTo === undefined ? "" : `. hawser upgrade --to ${undoesTo} calls it off`;
     return `${text}. The migration is tried again after pauses, and hawser rows can repair a row meanwhile${undo}`;
   }
@@ -42,7 +45,7 @@ export class ServiceSystem implements SystemPort {
   }
 
   modeOf(from: number, to: number): MigrationMode | undefined {
-    if (this.#rules.isStalled && this.#rules.migrations.undoesTo === to) return "Undo";
+    if (this.#rules().isStalled && this.#rules().migrations.undoesTo === to) return "Undo";
     return passesOf(this.#calls().code, from, to).length > 0 ? "Ordered" : undefined;
   }
 
@@ -66,11 +69,11 @@ export class ServiceSystem implements SystemPort {
   }
 
   get wantedZone(): string | undefined {
-    return this.#rules.tables.wantedZones.first()?.zone;
+    return this.#rules().tables.wantedZones.first()?.zone;
   }
 
   zonesOlderThan(release: string): readonly string[] {
-    return [...this.#rules.tables.zones.all()].flatMap(({ zone, rules }) => (rules.release < release ? [zone] : []));
+    return [...this.#rules().tables.zones.all()].flatMap(({ zone, rules }) => (rules.release < release ? [zone] : []));
   }
 
   encode(order: Order, version: number): EncodedOrder {
@@ -82,14 +85,14 @@ export class ServiceSystem implements SystemPort {
   }
 
   obey(payload: Uint8Array, context: ApplyContext): number {
-    return obey(this.#calls(), this.#rules, payload, context);
+    return obey(this.#calls(), this.#rules(), payload, context);
   }
 
   refuseEntries(indexes: ReadonlySet<number>): void {
     this.#calls().code.refusedEntries = indexes;
   }
 
-  get #rules(): SystemRules {
+  #rules(): SystemRules {
     return this.#calls().system as SystemRules;
   }
 }

@@ -99,7 +99,7 @@ export class EtcdCore {
     this.#appender = new LogAppender({
       ...parts,
       barriers: this.#barriers,
-      leaderHint: () => this.#leaderHint,
+      leaderHint: () => this.#leaderHint(),
       isLeading: (term) => this.#election.leading?.term === term,
       appended: (entry) => this.#follower.give([entry]),
       gaveUp: () => this.#stepDown(),
@@ -148,18 +148,18 @@ export class EtcdCore {
 
   /** When the next `deadline` event is due, in monotonic milliseconds; `undefined` if none is. */
   get nextDeadline(): number | undefined {
-    if (this.#isOver) return undefined;
+    if (this.#isOver()) return undefined;
     const namesLeader = this.#leadership.role === "follower" && this.#leadership.leader !== undefined;
     return earliest(
       this.#follower.nextDeadline,
       this.#election.nextDeadline,
       this.#appender.nextDeadline,
       this.#barriers.nextDeadline,
-      this.#mindsName ? this.#name.nextDeadline : undefined,
-      this.#mindsName && !this.#name.isTaken ? this.#keeper?.nextDeadline : undefined,
+      this.#mindsName() ? this.#name.nextDeadline : undefined,
+      this.#mindsName() && !this.#name.isTaken ? this.#keeper?.nextDeadline : undefined,
       this.#cutter?.nextDeadline,
       this.#state === "running" ? this.#handOver?.nextDeadline : undefined,
-      namesLeader ? this.#leaderSilentAtMs : undefined,
+      namesLeader ? this.#leaderSilentAtMs() : undefined,
     );
   }
 
@@ -174,7 +174,7 @@ export class EtcdCore {
     }
     if (this.#hasInvited && !this.#election.isInviting) {
       this.#hasInvited = false;
-      this.#output.push({ type: "invitationEnded", successor: this.#leaderHint });
+      this.#output.push({ type: "invitationEnded", successor: this.#leaderHint() });
     }
     return this.#output.take();
   }
@@ -187,7 +187,7 @@ export class EtcdCore {
     } else if (event.type === "invite") {
       this.#hasInvited = true;
       this.#election.invite(event.memberId, event.timeoutMs);
-    } else if (!this.#isOver) {
+    } else if (!this.#isOver()) {
       this.#handleWhileRunning(event);
     }
   }
@@ -275,16 +275,16 @@ export class EtcdCore {
   }
 
   #tick(): void {
-    if (this.#isOver || this.#state === "new") return;
+    if (this.#isOver() || this.#state === "new") return;
     this.#follower.tick();
-    if (this.#mindsName) this.#name.tick();
+    if (this.#mindsName()) this.#name.tick();
     if (this.#name.isTaken && this.#election.leading !== undefined) this.#stepDown();
     this.#election.tick();
     this.#appender.tick(this.#election.leading);
     this.#barriers.tick(this.#election.leading);
-    if (this.#mindsName && !this.#name.isTaken) this.#keeper?.tick();
+    if (this.#mindsName() && !this.#name.isTaken) this.#keeper?.tick();
     this.#cutter?.tick(this.#election.leading);
-    if (this.#leadership.role === "follower" && this.#leadership.leader !== this.#leaderHint) this.#announce();
+    if (this.#leadership.role === "follower" && this.#leadership.leader !== this.#leaderHint()) this.#announce();
     if (this.#state === "running" && this.#handOver !== undefined) this.#giveWay(this.#handOver);
     if (this.#state === "stopping") this.#wind();
   }
@@ -312,7 +312,7 @@ export class EtcdCore {
       case "failed":
         return new UnavailableError("the engine has failed; onFatal or start said why");
       default:
-        if (this.#election.leading === undefined) return new NotLeaderError(this.#leaderHint);
+        if (this.#election.leading === undefined) return new NotLeaderError(this.#leaderHint());
         return this.#handOver === undefined ? undefined : new UnavailableError("the engine is stopping");
     }
   }
@@ -366,11 +366,11 @@ export class EtcdCore {
     if (this.#handOver !== undefined) return false;
     const { committedIndex, appliedIndex } = this.#known;
     const isUpToDate = this.#follower.isLive && appliedIndex === committedIndex;
-    return this.#mindsName && !this.#name.isTaken && isUpToDate && !this.#appender.isAppending;
+    return this.#mindsName() && !this.#name.isTaken && isUpToDate && !this.#appender.isAppending;
   }
 
   /** Whether this member checks that its name is free, and defends it. */
-  get #mindsName(): boolean {
+  #mindsName(): boolean {
     return this.#state === "running" && this.#follower.hasStarted && this.#follower.isLive;
   }
 
@@ -378,19 +378,19 @@ export class EtcdCore {
     this.#election.follow();
     this.#announce();
     this.#appender.deposed();
-    this.#barriers.deposed(new NotLeaderError(this.#leaderHint));
+    this.#barriers.deposed(new NotLeaderError(this.#leaderHint()));
   }
 
-  get #leaderHint(): string | undefined {
+  #leaderHint(): string | undefined {
     const leader = this.#known.leader?.memberId;
-    return leader === this.#options.memberId || this.#output.now >= this.#leaderSilentAtMs ? undefined : leader;
+    return leader === this.#options.memberId || this.#output.now >= this.#leaderSilentAtMs() ? undefined : leader;
   }
 
   /**
    * When the last known leader no longer counts as leading: it has failed, or etcd has, or this member receives signs
    * of neither. By then a new leader would have been visible.
    */
-  get #leaderSilentAtMs(): number {
+  #leaderSilentAtMs(): number {
     // A full store takes no heartbeats and no claims, so the silence says nothing, and the leader stays.
     const signAtMs = Math.max(this.#known.signAtMs, this.#output.fullAtMs ?? 0);
     return signAtMs + SILENT_TIMEOUTS * this.#options.electionTimeoutMs;
@@ -400,7 +400,7 @@ export class EtcdCore {
     const { leading } = this.#election;
     const now: Leadership =
       leading === undefined || (this.#state !== "running" && this.#state !== "stopping")
-        ? { role: "follower", leader: this.#leaderHint }
+        ? { role: "follower", leader: this.#leaderHint() }
         : { role: "leader", term: leading.term };
     if (isSame(now, this.#leadership)) return;
     this.#leadership = now;
@@ -417,7 +417,7 @@ export class EtcdCore {
       if (!isBusy) this.#stopped();
       return;
     }
-    if (!this.#isSettled) return;
+    if (!this.#isSettled()) return;
     this.#state = "resigning";
     this.#announce();
     this.#output.call(this.#resignation(leading), () => this.#stopped());
@@ -426,14 +426,14 @@ export class EtcdCore {
   /** Resigns once every proposal is settled and applied, and then looks out for the successor. */
   #giveWay(handOver: HandOver): void {
     const { leading } = this.#election;
-    if (leading !== undefined && this.#isSettled) {
+    if (leading !== undefined && this.#isSettled()) {
       this.#stepDown();
       handOver.resign(this.#resignation(leading));
     }
-    handOver.tick(this.#leaderHint);
+    handOver.tick(this.#leaderHint());
   }
 
-  get #isSettled(): boolean {
+  #isSettled(): boolean {
     const { committedIndex, appliedIndex } = this.#known;
     return this.#appender.isIdle && this.#barriers.isIdle && appliedIndex >= committedIndex;
   }
@@ -448,7 +448,7 @@ export class EtcdCore {
   }
 
   #fail(error: Error): void {
-    if (this.#isOver) return;
+    if (this.#isOver()) return;
     this.#end("failed", new UnavailableError(error.message, { cause: error }));
     this.#output.push({ type: "fatal", error });
   }
@@ -464,7 +464,7 @@ export class EtcdCore {
     this.#handOver?.end(undefined);
   }
 
-  get #isOver(): boolean {
+  #isOver(): boolean {
     return this.#state === "stopped" || this.#state === "failed";
   }
 }

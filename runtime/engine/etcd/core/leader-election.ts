@@ -88,7 +88,7 @@ export class LeaderElection {
     const role = this.#role;
     switch (role.type) {
       case "following":
-        return this.#options.mayCampaign() ? this.#electionAtMs : undefined;
+        return this.#options.mayCampaign() ? this.#electionAtMs() : undefined;
       case "claiming":
         return role.retryAtMs;
       default:
@@ -102,7 +102,7 @@ export class LeaderElection {
     const role = this.#role;
     switch (role.type) {
       case "following":
-        if (this.#options.mayCampaign() && now >= this.#electionAtMs) this.#campaign();
+        if (this.#options.mayCampaign() && now >= this.#electionAtMs()) this.#campaign();
         return;
       case "claiming":
         if (role.retryAtMs !== undefined && now >= role.retryAtMs) this.#claim(role);
@@ -149,15 +149,15 @@ export class LeaderElection {
     role.confirmedAtMs = Math.max(role.confirmedAtMs, sentAtMs);
     // A heartbeat that must write changed hosts or an invitation is not postponed.
     if (isWrite && role.invitation === undefined && this.#options.hosts.unwritten === undefined)
-      role.beatAtMs = Math.max(role.beatAtMs, sentAtMs + this.#beatIntervalMs);
+      role.beatAtMs = Math.max(role.beatAtMs, sentAtMs + this.#beatIntervalMs());
   }
 
-  get #beatIntervalMs(): number {
+  #beatIntervalMs(): number {
     return this.#options.electionTimeoutMs / BEATS_PER_TIMEOUT;
   }
 
   /** When this member claims the leadership, if it receives no sign of a leader before. */
-  get #electionAtMs(): number {
+  #electionAtMs(): number {
     const { electionTimeoutMs, memberId } = this.#options;
     const { leader, hasHeardLeader, lastLeaderId, heartbeatRevision, term } = this.#known;
     if (this.#invitedRevision === heartbeatRevision && heartbeatRevision > term) return this.#notBeforeMs;
@@ -249,7 +249,7 @@ export class LeaderElection {
       term,
       guard: transactions.guard(storeId, term),
       confirmedAtMs: sentAtMs,
-      beatAtMs: sentAtMs + this.#beatIntervalMs,
+      beatAtMs: sentAtMs + this.#beatIntervalMs(),
       isBeating: false,
       invitation: undefined,
     };
@@ -267,7 +267,7 @@ export class LeaderElection {
     this.#output.call(transactions.heartbeat(role.guard, unwritten, invited), (reply) => {
       if (this.#role !== role) return;
       role.isBeating = false;
-      role.beatAtMs = now + this.#beatIntervalMs;
+      role.beatAtMs = now + this.#beatIntervalMs();
       if (role.invitation !== invitation) role.beatAtMs = now;
       else if (invited === undefined) role.invitation = undefined;
       else role.beatAtMs = Math.min(role.beatAtMs, invitation?.endsAtMs ?? now);

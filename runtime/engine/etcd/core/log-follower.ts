@@ -126,7 +126,7 @@ export class LogFollower {
   }
 
   get nextDeadline(): number | undefined {
-    const dueMs = this.#dueMs;
+    const dueMs = this.#dueMs();
     const endsAtMs = this.#patience?.endsAtMs;
     return dueMs === undefined || endsAtMs === undefined ? (dueMs ?? endsAtMs) : Math.min(dueMs, endsAtMs);
   }
@@ -464,7 +464,7 @@ export class LogFollower {
     this.#patience?.unmet(need, message, this.#output.now - forMs);
   }
 
-  get #dueMs(): number | undefined {
+  #dueMs(): number | undefined {
     if (this.#state.type === "watching") return this.#watch.nextDeadline;
     if (this.#state.type === "finding") return this.#finder?.nextDeadline;
     return this.#state.type === "pausing" ? this.#state.untilMs : undefined;

@@ -61,9 +61,9 @@ export class LogWatch {
       case "off":
         return undefined;
       case "opening":
-        return this.#silentAtMs;
+        return this.#silentAtMs();
       default:
-        return Math.min(this.#silentAtMs, this.#askAtMs, this.#resumeAtMs ?? Number.POSITIVE_INFINITY);
+        return Math.min(this.#silentAtMs(), this.#askAtMs(), this.#resumeAtMs ?? Number.POSITIVE_INFINITY);
     }
   }
 
@@ -117,22 +117,22 @@ export class LogWatch {
   tick(): void {
     const { now } = this.#output;
     if (this.#state === "off") return;
-    if (now >= this.#silentAtMs) {
+    if (now >= this.#silentAtMs()) {
       this.replace();
       return;
     }
-    if (this.#state !== "opening" && now >= this.#askAtMs) {
+    if (this.#state !== "opening" && now >= this.#askAtMs()) {
       this.#askedAtMs = now;
       this.#output.push({ type: "askProgress", watchId: this.#watchId });
     }
     if (this.#state === "verifying" && this.#resumeAtMs !== undefined && now >= this.#resumeAtMs) this.#verify();
   }
 
-  get #silentAtMs(): number {
+  #silentAtMs(): number {
     return this.#heardAtMs + limits.etcdWatchSilenceMaxMs;
   }
 
-  get #askAtMs(): number {
+  #askAtMs(): number {
     return Math.max(this.#heardAtMs, this.#askedAtMs) + limits.etcdProgressIntervalMs;
   }
 

@@ -57,7 +57,7 @@ export class SnapshotKeeper {
   }
 
   get nextDeadline(): number | undefined {
-    return !this.#isWriting && (this.#isDoubted || this.#due !== undefined) ? this.#retryAtMs : undefined;
+    return !this.#isWriting && (this.#isDoubted || this.#due() !== undefined) ? this.#retryAtMs : undefined;
   }
 
   /** Index of the snapshot that this member is known to promise; 0 if there is none. */
@@ -96,12 +96,12 @@ export class SnapshotKeeper {
   /** Writes the record that is due. Call this only while this member has its name. */
   tick(): void {
     if (this.#isWriting || this.#options.output.now < this.#retryAtMs) return;
-    const next = this.#due;
+    const next = this.#due();
     if (next !== undefined) this.#promise(next);
     else if (this.#isDoubted) this.#withdraw();
   }
 
-  get #due(): Promised | undefined {
+  #due(): Promised | undefined {
     const isDue = this.#next !== undefined && this.#options.known.appliedIndex >= this.#next.dueIndex;
     return isDue ? this.#next : undefined;
   }

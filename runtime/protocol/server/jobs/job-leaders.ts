@@ -29,27 +29,27 @@ export class JobLeaders {
   }
 
   start(now: number): void {
-    this.dispatcher = this.#hasFormat3 ? new Dispatcher(this.#parts) : undefined;
-    this.old = this.#hasFormat3 ? undefined : new LeaderWork(this.#parts);
+    this.dispatcher = this.#hasFormat3() ? new Dispatcher(this.#parts) : undefined;
+    this.old = this.#hasFormat3() ? undefined : new LeaderWork(this.#parts);
     this.present.start(now);
   }
 
   /** Call this before the effects of an entry. A new store gets its format after its leader has started. */
   applying(effects: readonly StateEffect[], now: number): void {
-    if (this.#hasFormat3 !== (this.dispatcher !== undefined)) this.start(now);
+    if (this.#hasFormat3() !== (this.dispatcher !== undefined)) this.start(now);
     this.old?.applying(effects, now);
   }
 
   /** See `ServerEndpoint.holdsDeadlines`. Format 3 has no time limits among its deadlines, and so never holds them. */
   holdsDeadlines(now: number, records: readonly LogRecord[], isLeader: boolean, hasStalled: boolean): boolean {
     const { old } = this;
-    if (old === undefined || this.#hasFormat3) return false;
+    if (old === undefined || this.#hasFormat3()) return false;
     // A member also writes entries before it serves, and after it has sent its clients away. No worker can report then.
     const holds = isLeader ? old.holdsDeadlines(now, hasStalled) : old.hasOverdueAttempt;
     return holds && (!records.some(({ type }) => type === "Commands") || !old.hasDueTimer);
   }
 
-  get #hasFormat3(): boolean {
+  #hasFormat3(): boolean {
     return this.#parts.replicated.service.format > 2;
   }
 }

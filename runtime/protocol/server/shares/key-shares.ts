@@ -51,9 +51,9 @@ export class KeyShares {
     const bytes = this.#groups.heldBy(account);
     const has = (key: KeyRecord) => this.#groupByOwner.get(key.owner) === account;
     const known = Math.max(own, waitMs(account, { bytes, factor: 1, has }));
-    if (this.#unknownBytes === 0) return known;
+    if (this.#unknownBytes() === 0) return known;
     const mayHave = (key: KeyRecord) => has(key) || !this.#groupByOwner.has(key.owner);
-    const atWorst = waitMs(`worst ${account}`, { bytes: bytes + this.#unknownBytes, factor: 1, has: mayHave });
+    const atWorst = waitMs(`worst ${account}`, { bytes: bytes + this.#unknownBytes(), factor: 1, has: mayHave });
     const gained = { bytes: this.#gains.heldBy(account), factor: GAIN_FACTOR, has: () => false };
     return Math.max(known, Math.min(atWorst, waitMs(`gain ${account}`, gained)));
   }
@@ -67,7 +67,7 @@ export class KeyShares {
     this.#forecasts.clear();
   }
 
-  get #unknownBytes(): number {
+  #unknownBytes(): number {
     return this.#keys.bytes - this.#knownBytes;
   }
 
@@ -84,7 +84,7 @@ export class KeyShares {
   }
 
   #gain(group: string, bytes: number): void {
-    if (this.#unknownBytes > 0) this.#gains.add(group, bytes);
+    if (this.#unknownBytes() > 0) this.#gains.add(group, bytes);
   }
 
   #waitMs(name: string, group: KeyGroup, nowUnixMs: number): number {
