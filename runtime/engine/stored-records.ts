@@ -7,7 +7,7 @@ import {
   encodeEntryMessageInto,
   encodeMemberMessage,
 } from "../../generated/write-ahead/codec.ts";
-import { crc32 as shortCrc32 } from "../wire/index.ts";
+import { continuedCrc32 } from "../wire/index.ts";
 import type { Entry } from "./consensus.ts";
 
 /**
@@ -116,15 +116,14 @@ export function encodeWriteAheadEntry(
 }
 
 export function decodeWriteAheadEntry(bytes: Uint8Array): SummedEntry {
-  const entry = readWriteAheadEntry(bytes);
-  verify(entry.checksum, summed(entry).checksum);
-  return entry;
+  const { index, term, checksum, payload } = explained(() => decodeEntryMessage(bytes));
+  verify(checksum, checksumOf([index, term], payload));
+  return { index, term, payload, checksum };
 }
 
-/** Decodes a record that never left this process, so its checksum is not computed again. */
-export function readWriteAheadEntry(bytes: Uint8Array): SummedEntry {
-  const { index, term, checksum, payload } = explained(() => decodeEntryMessage(bytes));
-  return { index, term, payload, checksum };
+/** The payload within a record that this process has just written. Only the byte `end` follows it. */
+export function writeAheadPayloadOf(record: Uint8Array, payloadLength: number): Uint8Array {
+  return record.subarray(record.length - 1 - payloadLength, record.length - 1);
 }
 
 export function encodeSnapshot(header: SnapshotHeader): Uint8Array {
@@ -244,9 +243,10 @@ function checksumOf(numbers: readonly number[], bytes?: Uint8Array): number {
     scratch.setUint32(8 * position + 4, number % 2 ** 32);
   }
   // A call of zlib takes longer than these few bytes do.
-  const checksum = shortCrc32(scratchBytes.subarray(0, 8 * numbers.length));
-  // For an empty array without memory, zlib in Node 20 returns 0 instead of the sum so far.
-  return bytes === undefined || bytes.length === 0 ? checksum : crc32(bytes, checksum);
+  const checksum = continuedCrc32(scratchViews[numbers.length] as Uint8Array, 0);
+  if (bytes === undefined) return checksum;
+  // Besides, zlib in Node 20 returns 0 instead of the sum so far for an empty array without memory.
+  return bytes.length <= loopedBytesMax ? continuedCrc32(bytes, checksum) : crc32(bytes, checksum);
 }
 
 /** The bytes of an id in hexadecimal digits. */
@@ -261,4 +261,6 @@ function textBytes(text: string): Uint8Array {
 const utf8 = new TextEncoder();
 /** Room for the four numbers of the longest header. */
 const scratchBytes = new Uint8Array(32);
+const scratchViews = [0, 8, 16, 24, 32].map((length) => scratchBytes.subarray(0, length));
+const loopedBytesMax = 192;
 const scratch = new DataView(scratchBytes.buffer);

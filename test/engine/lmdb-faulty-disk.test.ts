@@ -1,7 +1,6 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, type TestContext, test } from "vitest";
-import { FlushPolicy } from "../../runtime/engine/lmdb/flush-policy.ts";
+import { expect, type TestContext, test } from "vitest";
 import { makeDirectory, startEngine, writeAheadFilesOf } from "./data-directory.ts";
 import { compiledLibrary, Holder } from "./holder.ts";
 
@@ -61,73 +60,6 @@ test("a quota that leaves no room for a write-ahead file refuses commands, until
   await child.ask("stop");
   await during("no-sockets", async () => {
     expect(await child.ask(`start ${directory}`)).toMatch(/^refused ERR_DATA_DIRECTORY_UNUSABLE .*Unix socket/);
-  });
-});
-
-describe("the event loop flushes", () => {
-  /** Flushes that follow each other at once. Returns whether each was on the event loop. */
-  function run(
-    policy: FlushPolicy,
-    clock: { now: number },
-    count: number,
-    diskMs: (number: number) => number,
-    turnMs = 0,
-  ): boolean[] {
-    return Array.from({ length: count }, (_, number) => {
-      const isOnLoop = policy.isOnLoop(100, clock.now);
-      const busyMs = isOnLoop ? 0 : turnMs;
-      const ms = Math.max(diskMs(number), busyMs);
-      policy.flushed(clock.now, clock.now + ms, busyMs);
-      clock.now += ms + 0.1;
-      return isOnLoop;
-    });
-  }
-
-  function running(): readonly [FlushPolicy, { now: number }] {
-    const [policy, clock] = [new FlushPolicy(), { now: 0 }];
-    expect(run(policy, clock, 100, () => 0.2).indexOf(true)).toBe(64);
-    return [policy, clock];
-  }
-
-  test("only short records, and none after a pause", () => {
-    const [policy, clock] = running();
-    expect([16_384, 16_385].map((length) => policy.isOnLoop(length, clock.now))).toEqual([true, false]);
-    clock.now += 20;
-    expect(run(policy, clock, 60, () => 0.2)).not.toContain(true);
-  });
-
-  test("nothing while clients query", () => {
-    const [policy, clock] = running();
-    policy.queried(clock.now);
-    expect(run(policy, clock, 5_000, () => 0.2)).not.toContain(true);
-    expect(run(policy, clock, 5_000, () => 0.2)).toContain(true);
-  });
-
-  test.each([1, 5, 1_000])(
-    "only the first stall if every %i. flush takes 2 s, and again when the disk is well",
-    (period) => {
-      const [policy, clock] = running();
-      const onLoop = run(policy, clock, 12 * period, (number) => (number % period === 0 ? 2_000 : 0.2));
-      expect(onLoop.lastIndexOf(true)).toBe(0);
-      clock.now += 600_000;
-      expect(run(policy, clock, 200, () => 0.2)).toContain(true);
-    },
-  );
-
-  test("nothing on a disk that is always a little slow", () => {
-    expect(run(new FlushPolicy(), { now: 0 }, 500, () => 2)).not.toContain(true);
-    expect(run(new FlushPolicy(), { now: 0 }, 500, () => 2, 1)).not.toContain(true);
-  });
-
-  test("on a quick disk, although a busy loop sees the end of each thread's flush late", () => {
-    const [policy, clock] = [new FlushPolicy(), { now: 0 }];
-    run(policy, clock, 500, () => 2);
-    expect(run(policy, clock, 500, () => 0.2, 3).slice(250)).not.toContain(false);
-  });
-
-  test("seldom on a slow disk that a busy loop hides", () => {
-    const onLoop = run(new FlushPolicy(), { now: 0 }, 2_000, () => 2, 3);
-    expect(onLoop.filter(Boolean).length).toBeLessThan(120);
   });
 });
 

@@ -10,6 +10,9 @@ export class DirectoryWatch {
   /** A file system's clock has steps. A change after this instant certainly gets another time than the one that was seen. */
   #certainAt = 0;
   #hasPassed = false;
+  /** When the last call of `passes` began, and how many calls in a row have followed each other closely. */
+  #askedAt = Number.NEGATIVE_INFINITY;
+  #closeCalls = 0;
 
   constructor(directory: string) {
     this.#directory = directory;
@@ -18,11 +21,18 @@ export class DirectoryWatch {
   /** Returns the result of `check`, but calls it only if the directory may have changed since it last returned true. */
   passes(check: () => boolean): boolean {
     const now = performance.now();
+    this.#closeCalls = now - this.#askedAt < justNowMs ? this.#closeCalls + 1 : 0;
+    this.#askedAt = now;
     if (this.#hasChanged()) this.#hasPassed = false;
     if (this.#hasPassed) return true;
     const passes = check();
     this.#hasPassed = passes && now >= this.#certainAt;
     return passes;
+  }
+
+  /** Whether the server is so busy that the check after one write may serve as the check before the next. */
+  hasJustPassed(now: number): boolean {
+    return this.#hasPassed && this.#closeCalls >= closeCallsMin && now - this.#askedAt < justNowMs;
   }
 
   /** Makes the next call check, whatever the directory shows. */
@@ -50,3 +60,5 @@ export class DirectoryWatch {
 /** More than a step of the clock, on file systems whose times have only whole seconds, and on all others. */
 const coarseStepMs = 2_100;
 const fineStepMs = 30;
+const justNowMs = 2;
+const closeCallsMin = 64;

@@ -1,23 +1,26 @@
 import { lmdbLimits } from "./limits.ts";
 
 /**
- * Decides whether a record is flushed on the event loop or by a thread. It has no clock: times are monotonic milliseconds.
+ * Decides whether the event loop or a thread flushes a record. It has no clock: times are monotonic milliseconds.
  *
- * A thread makes a quick flush half as dear again. But a flush on the event loop holds up queries, keep-alives and probes
- * for as long as the disk takes. So the event loop flushes only where that pays and is unlikely to hurt: in a long run
- * of short records that follow each other at once, on a disk that is quick and has not stalled, while nobody queries.
+ * A thread makes each flush longer, because two threads must wake up. But a flush on the event loop holds up queries, heartbeats
+ * and probes for as long as the disk takes. So the policy measures the disk, and keeps a balance of the recent past: each flush adds
+ * what the event loop would save, and each query subtracts the flush that it might wait for. The event loop flushes while the
+ * balance is positive and the disk is quick.
+ *
+ * So a service with mostly commands flushes on the event loop, whether or not it gets some queries. A service with many queries
+ * uses threads, and answers queries while the disk works, which is the faster way for it.
  */
 export class FlushPolicy {
   /** About half of the recent flushes took longer. */
   #medianMs = 0.1;
-  /** Number of flushes since the last pause, and when the last one ended. */
-  #runLength = 0;
+  #balanceMs = -balanceMaxMs;
   #endedAt = Number.NEGATIVE_INFINITY;
   /** Only threads flush before this instant. */
   #threadsUntil = Number.NEGATIVE_INFINITY;
 
   isOnLoop(byteLength: number, now: number): boolean {
-    if (now - this.#endedAt > pauseMs || this.#runLength < runLengthMin || now < this.#threadsUntil) return false;
+    if (this.#balanceAt(now) <= 0 || now < this.#threadsUntil) return false;
     return byteLength <= lmdbLimits.flushOnLoopBytesMax && this.#medianMs <= lmdbLimits.flushOnLoopMaxMs;
   }
 
@@ -30,24 +33,28 @@ export class FlushPolicy {
     const ms = ended - began;
     if (ms <= this.#medianMs) this.#medianMs *= 0.8;
     else this.#medianMs *= ms - busyMs > this.#medianMs ? 1.25 : 0.99;
-    this.#runLength = began - this.#endedAt > pauseMs ? 1 : this.#runLength + 1;
+    this.#balanceMs = Math.min(balanceMaxMs, this.#balanceAt(began) + threadCostMs);
     this.#endedAt = ended;
-    if (ms > stallMs) this.#keepToThreads(ended + restPerStall * ms);
+    // A busy loop is no slow disk.
+    if (ms - busyMs > stallMs) this.#threadsUntil = Math.max(this.#threadsUntil, ended + restPerStall * ms);
   }
 
-  queried(now: number): void {
-    this.#keepToThreads(now + restAfterQueryMs);
+  /** Notes a query, or several that share a read barrier. */
+  queried(): void {
+    this.#balanceMs = Math.max(-balanceMaxMs, this.#balanceMs - Math.max(this.#medianMs, threadCostMs));
   }
 
-  #keepToThreads(until: number): void {
-    this.#threadsUntil = Math.max(this.#threadsUntil, until);
+  #balanceAt(now: number): number {
+    return Math.max(-balanceMaxMs, this.#balanceMs - worthwhileShare * (now - this.#endedAt));
   }
 }
 
-/** A client that sends its next command as soon as it has an answer needs less time than this. */
-const pauseMs = 5;
-const runLengthMin = 64;
+/** What a thread adds to a flush, as measured on a virtual machine with two cores. */
+const threadCostMs = 0.1;
+/** The balance forgets anything older than about twenty flushes or queries. */
+const balanceMaxMs = 2;
+/** Saving less than this share of the time is not worth the risk that a sudden stall of the disk holds up the event loop. */
+const worthwhileShare = 0.01;
 /** A longer flush is a stall. Threads then flush for `restPerStall` times as long, so stalls hold the loop 1 % of the time at most. */
 const stallMs = 10;
 const restPerStall = 100;
-const restAfterQueryMs = 2_000;

@@ -29,8 +29,8 @@ export class LmdbLimits {
   readonly transferBytesMax: number = MiB / 4;
   /**
    * A record of at most this length may be flushed on the event loop, which saves two changes of thread, if recent flushes
-   * took at most `flushOnLoopMaxMs`. Everything else waits meanwhile, so this happens only in an unbroken run of commands
-   * without queries. With 0 a thread does every flush.
+   * took at most `flushOnLoopMaxMs`. Everything else waits meanwhile, so this happens only while the server flushes more
+   * often than it reads. With 0 a thread does every flush.
    */
   readonly flushOnLoopBytesMax: number = 16_384;
   readonly flushOnLoopMaxMs: number = 0.5;

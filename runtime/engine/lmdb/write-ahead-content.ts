@@ -1,13 +1,11 @@
 import { randomBytes } from "node:crypto";
 import { frameLengthOfEntryMessage } from "../../../generated/write-ahead/codec.ts";
 import { WireError } from "../../wire/index.ts";
-import type { Entry } from "../consensus.ts";
 import {
   DamagedRecordError,
   decodeWriteAheadEntry,
   encodeWriteAheadEntry,
   type SummedEntry,
-  summed,
 } from "../stored-records.ts";
 
 /**
@@ -44,8 +42,8 @@ export class WriteAheadContent {
   }
 
   /** Writes an entry into `file` from `at` on, and returns these bytes. */
-  record(entry: Entry, file: Buffer, at: number): Uint8Array {
-    return file.subarray(at, encodeWriteAheadEntry(this.#mark, summed(entry), file, at));
+  record(entry: SummedEntry, file: Buffer, at: number): Uint8Array {
+    return file.subarray(at, encodeWriteAheadEntry(this.#mark, entry, file, at));
   }
 
   /** Returns the entries of a file. Throws `DamagedRecordError` unless a crash explains everything that is wrong. */

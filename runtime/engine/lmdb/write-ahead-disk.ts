@@ -1,4 +1,4 @@
-import { constants, fdatasyncSync, readSync, statSync, writeSync } from "node:fs";
+import { constants, fdatasyncSync, readSync, statSync, write, writeSync } from "node:fs";
 import { type FileHandle, open, readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { errorCodeOf, syncDirectory } from "../data-directory.ts";
@@ -59,7 +59,7 @@ export class DirectoryDisk implements WriteAheadDisk {
   }
 
   queried(): void {
-    this.#flushes.queried(performance.now());
+    this.#flushes.queried();
   }
 }
 
@@ -137,12 +137,18 @@ async function fill(handle: FileHandle, content: Buffer): Promise<void> {
   }
 }
 
-async function writeByThread(handle: FileHandle, bytes: Uint8Array, position: number): Promise<void> {
-  // A write that meets a limit is short, and only the next one tells the reason.
-  for (let done = 0; done < bytes.length; ) {
-    done += (await handle.write(bytes, done, bytes.length - done, position + done)).bytesWritten;
-  }
-  if (flushingFlag === 0) await handle.datasync();
+/** The handle's own `write` would add five promises to each entry. */
+function writeByThread(handle: FileHandle, bytes: Uint8Array, position: number): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const writeFrom = (done: number): void =>
+      write(handle.fd, bytes, done, bytes.length - done, position + done, (error, count) => {
+        if (error) reject(error);
+        // A write that meets a limit is short, and only the next one tells the reason.
+        else if (done + count < bytes.length) writeFrom(done + count);
+        else resolve(flushingFlag === 0 ? handle.datasync() : undefined);
+      });
+    writeFrom(0);
+  });
 }
 
 /** How long the event loop has waited since the process began. 0 means unknown, and a flush then counts in full. */

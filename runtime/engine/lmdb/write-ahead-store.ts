@@ -6,9 +6,9 @@ import { type LogStore, type StoredLog, type StoreListener, StoreWriteError, unk
 import {
   DamagedRecordError,
   envelopeBytesMax,
-  readWriteAheadEntry,
   type SummedEntry,
   summed,
+  writeAheadPayloadOf,
 } from "../stored-records.ts";
 import { DirectoryWatch } from "./directory-watch.ts";
 import { lmdbLimits } from "./limits.ts";
@@ -219,18 +219,20 @@ export class WriteAheadStore implements LogStore {
   // ---------------------------------------------------------------- new entries
 
   async #append(entry: Entry): Promise<void> {
-    this.#writing = { since: performance.now(), isReported: false };
+    const since = performance.now();
+    this.#writing = { since, isReported: false };
     try {
       if (this.#rescuing !== undefined) await this.#rescuing;
       if (this.#failure !== undefined) throw this.#failure;
       // The fence is the look after the write. This one spares the entry an unknown outcome.
-      const displaced = this.#displacedFile();
+      const displaced = this.#directory.hasJustPassed(since) ? undefined : this.#displacedFile();
       if (displaced !== undefined) await this.#rescue(displaced).catch(notWritten);
       let current = this.#current;
       if (current === undefined || current.used + entry.payload.length + envelopeBytesMax > current.image.length) {
         current = await this.#turnOver();
       }
-      await (current === undefined ? this.#appendToStore(entry) : this.#appendToFile(entry, current));
+      const appending = current === undefined ? this.#appendToStore(entry) : this.#appendToFile(summed(entry), current);
+      if (appending !== undefined) await appending;
       this.#isFull = false;
     } catch (error) {
       this.#isFull = error instanceof StoreWriteError && error.lacksSpace;
@@ -240,25 +242,44 @@ export class WriteAheadStore implements LogStore {
     }
   }
 
-  async #appendToFile(entry: Entry, current: CurrentFile): Promise<void> {
+  /** Returns no promise if the event loop has flushed the entry. */
+  #appendToFile(entry: SummedEntry, current: CurrentFile): void | Promise<void> {
     const record = current.content.record(entry, current.image, current.used);
+    let flushed: void | Promise<void>;
     try {
-      const flushed = current.file.write(record, current.used);
-      if (flushed !== undefined) await flushed;
+      flushed = current.file.write(record, current.used);
     } catch (error) {
-      const text = `${cannotWrite(this.#disk.directory, error)}, then restart the server`;
-      throw new StoreWriteError("unknown", true, text, { cause: error });
+      this.#writeFailed(error);
     }
+    if (flushed === undefined) return this.#written(entry, record, current);
+    return flushed.then(
+      () => this.#written(entry, record, current),
+      (error) => this.#writeFailed(error),
+    );
+  }
+
+  #writeFailed(error: unknown): never {
+    const text = `${cannotWrite(this.#disk.directory, error)}, then restart the server`;
+    throw new StoreWriteError("unknown", true, text, { cause: error });
+  }
+
+  /** Checks that the record has reached a file which the next start will read. */
+  #written(
+    { index, term, payload, checksum }: SummedEntry,
+    record: Uint8Array,
+    current: CurrentFile,
+  ): void | Promise<void> {
+    let displaced: string | undefined;
     try {
-      const displaced = current.file.wasOverwritten ? current.content.id : this.#displacedFile();
+      displaced = current.file.wasOverwritten ? current.content.id : this.#displacedFile();
       this.#store.assertNotOverwritten();
-      current.used += record.length;
-      this.#unsettled.push(readWriteAheadEntry(record));
-      this.#lastIndex = entry.index;
-      if (displaced !== undefined) return await this.#rescue(displaced);
     } catch (error) {
       throw unknownOutcome(error);
     }
+    current.used += record.length;
+    this.#unsettled.push({ index, term, payload: writeAheadPayloadOf(record, payload.length), checksum });
+    this.#lastIndex = index;
+    if (displaced !== undefined) return this.#rescue(displaced).catch((error) => Promise.reject(unknownOutcome(error)));
     if (current.used > current.image.length / 4 && !this.#waitsToRetry()) void this.#prepareNext();
   }
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { WriteAheadContent } from "../../../runtime/engine/lmdb/write-ahead-content.ts";
+import { summed } from "../../../runtime/engine/stored-records.ts";
 
 // A sector has 512 bytes. The records lie across several of them, so that some begin or end close to a border.
 
@@ -31,9 +32,9 @@ describe("a write-ahead file", () => {
     for (let start = 480; start <= 512; start++) {
       const content = new WriteAheadContent(WriteAheadContent.newId());
       const file = content.unwritten(Buffer.alloc(fileBytes));
-      const overhead = content.record({ index: 1, term: 1, payload: new Uint8Array() }, file, 0).length;
-      content.record({ index: 1, term: 1, payload: new Uint8Array(start - overhead) }, file, 0);
-      content.record({ index: 2, term: 1, payload: new Uint8Array(3) }, file, start);
+      const overhead = content.record(summed({ index: 1, term: 1, payload: new Uint8Array() }), file, 0).length;
+      content.record(summed({ index: 1, term: 1, payload: new Uint8Array(start - overhead) }), file, 0);
+      content.record(summed({ index: 2, term: 1, payload: new Uint8Array(3) }), file, start);
       expect(content.entriesOf(file).length).toBe(2);
       for (let at = start; at < start + overhead + 3; at++) {
         file[at] = (file[at] ?? 0) ^ 0x80;
@@ -79,7 +80,7 @@ describe("a write-ahead file", () => {
     const other = fileOf(new WriteAheadContent(WriteAheadContent.newId()), 3);
     const content = new WriteAheadContent(WriteAheadContent.newId());
     const file = content.unwritten(Buffer.alloc(fileBytes));
-    content.record({ index: 1, term: 1, payload: other.file.subarray(0, other.ends[2]) }, file, 0);
+    content.record(summed({ index: 1, term: 1, payload: other.file.subarray(0, other.ends[2]) }), file, 0);
     expect(content.entriesOf(file).length).toBe(1);
     content.unwritten(Buffer.alloc(512)).copy(file, 512);
     expect(content.entriesOf(file)).toEqual([]);
@@ -92,7 +93,11 @@ function fileOf(content: WriteAheadContent, count: number): { file: Buffer; ends
   const ends: number[] = [];
   let at = 0;
   for (const [position, length] of lengths.slice(0, count).entries()) {
-    const record = content.record({ index: position + 1, term: 3, payload: Buffer.alloc(length, position) }, file, at);
+    const record = content.record(
+      summed({ index: position + 1, term: 3, payload: Buffer.alloc(length, position) }),
+      file,
+      at,
+    );
     at += record.length;
     ends.push(at);
   }
