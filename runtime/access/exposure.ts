@@ -83,8 +83,7 @@ export function exposureProblem(
   if (peer.address === undefined && given.user === undefined && !given.insecure) {
     return "the API has no users and does not know who calls: the program must give it the caller's address, or the option user";
   }
-  const isForwarded = PROXY_HEADERS.some((name) => headers[name] !== undefined);
-  const isLocal = !isForwarded && isLoopback(peer.address ?? "::1") && namesThisMachine(headers.host);
+  const isLocal = !isForwarded(headers) && areLocal(peer.address ?? "::1", headers.host);
   const missing = missingProtection({ isLocal, isEncrypted: peer.isEncrypted === true }, given);
   return (
     missing && `the request comes from another machine, by a proxy or by another name than localhost, so ${missing}`
@@ -101,4 +100,16 @@ export function strayProblem(socketAddress: string | undefined, serverAddress: s
   return `${problem}: give it the address at which clients reach your HTTP server`;
 }
 
-const PROXY_HEADERS = ["forwarded", "via", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip"];
+function isForwarded(headers: IncomingHttpHeaders): boolean {
+  const named = headers["x-forwarded-for"] ?? headers["x-forwarded-host"] ?? headers["x-forwarded-proto"];
+  return (named ?? headers.forwarded ?? headers["via"] ?? headers["x-real-ip"]) !== undefined;
+}
+
+/** Most requests have the address and the host of the one before, so the last answer is kept. */
+function areLocal(address: string, host: string | undefined): boolean {
+  if (last?.address !== address || last.host !== host)
+    last = { address, host, areLocal: isLoopback(address) && namesThisMachine(host) };
+  return last.areLocal;
+}
+
+let last: { readonly address: string; readonly host: string | undefined; readonly areLocal: boolean } | undefined;

@@ -5,7 +5,7 @@ import { BlockList, isIPv4, isIPv6 } from "node:net";
  * spelling, IPv6 with or without brackets. A name never counts, because a resolver decides where it leads.
  */
 export function isLoopback(host: string): boolean {
-  // Each HTTP request asks twice, and `BlockList` makes an object for each question.
+  // HTTP requests ask this, and `BlockList` makes an object for each question.
   if (isIPv4(host)) return host.startsWith("127.");
   const bare = host.startsWith("[") && host.endsWith("]") ? host.slice(1, -1) : host;
   return isIPv6(bare) && loopback.check(bare, "ipv6");

@@ -246,11 +246,11 @@ export function checkConnectOptions(options: ConnectOptions<ClientCodec> & AnyWo
 /** Checks an optional text that travels with a length of one byte. */
 export function shortText(name: string, value: string | undefined, bytesMin: 0 | 1): string | undefined {
   if (value === undefined) return undefined;
-  // UTF-8 has no bytes for half of a surrogate pair.
-  if (typeof value === "string" && value.length >= bytesMin && !/\p{Cs}/u.test(value)) {
-    // A code unit takes three bytes at most, so usual keys need no encoding, which would cost a twentieth of a call.
-    if (3 * value.length <= SHORT_TEXT_BYTES_MAX || new TextEncoder().encode(value).length <= SHORT_TEXT_BYTES_MAX)
-      return value;
+  if (typeof value === "string" && value.length >= bytesMin && value.length <= SHORT_TEXT_BYTES_MAX) {
+    // Most texts are ASCII and need no encoding, which would cost a twentieth of a call.
+    if (!/[^ -~]/.test(value)) return value;
+    // UTF-8 has no bytes for half of a surrogate pair.
+    if (!/\p{Cs}/u.test(value) && new TextEncoder().encode(value).length <= SHORT_TEXT_BYTES_MAX) return value;
   }
   throw wrongOption(
     name,

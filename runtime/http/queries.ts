@@ -4,14 +4,17 @@ import { givenBytes, isBytes } from "../protocol/shared/own-bytes.ts";
 import type { GatewayRoute } from "../server/gateway-door.ts";
 
 /** Lets this member answer a query as a follower if it can, and otherwise the leader. Both ways reject with the same errors. */
-export async function answerQuery(
+export function answerQuery(
   route: GatewayRoute,
   client: Client,
   query: Uint8Array,
   options: { readonly caller: string; readonly timeoutMs: number },
 ): Promise<Uint8Array> {
-  const answer = await route.queryAsFollower(query, client.sessionId, options.caller);
-  if (answer === undefined) return client.query(query, options);
-  if (isBytes(answer)) return givenBytes(answer);
-  throw refusedError("query", answer);
+  const asFollower = route.queryAsFollower(query, client.sessionId, options.caller);
+  if (asFollower === undefined) return client.query(query, options);
+  return asFollower.then((answer) => {
+    if (answer === undefined) return client.query(query, options);
+    if (isBytes(answer)) return givenBytes(answer);
+    throw refusedError("query", answer);
+  });
 }

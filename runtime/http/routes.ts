@@ -1,4 +1,5 @@
 import { requestPath } from "../network/request-path.ts";
+import { RecentMap } from "../protocol/collections/recent-map.ts";
 import { type FlowDefinition, namesOf } from "../service/definition.ts";
 import { Problem, tooNew, tooOld } from "./problem.ts";
 
@@ -17,12 +18,20 @@ export type Route =
   | { readonly type: "command" | "query" | "watch" | "take" | BatchVerb; readonly flow: FlowDefinition }
   | { readonly type: AttemptVerb; readonly flow: FlowDefinition; readonly attempt: Attempt };
 
+interface TargetParts {
+  /** Without the base path and the version. */
+  readonly path: string;
+  readonly version: number | undefined;
+}
+
 /** Finds what a request asks for, by the paths of a service's flows. */
 export class Routes {
   readonly #basePath: string;
   readonly #flows: readonly FlowDefinition[];
   readonly #versions: readonly number[];
   readonly #fixed = new Map<string, Route>([["/openapi.json", { type: "openApi" }]]);
+  /** Each request asks for its parts several times, and most have one of a few targets. */
+  readonly #recentTargets = new RecentMap<string, TargetParts>(RECENT_TARGETS_MAX);
 
   /** `versions`: those that a path may name. */
   constructor(flows: readonly FlowDefinition[], basePath: string, hasBatches: boolean, versions: readonly number[]) {
@@ -43,14 +52,13 @@ export class Routes {
 
   /** Whether a target belongs to the API, even if no flow has its name. */
   owns(target: string): boolean {
-    return /^\/(?:(?:commands|queries|watch|work)\/|openapi\.json$)/.test(this.#pathOf(target));
+    return /^\/(?:(?:commands|queries|watch|work)\/|openapi\.json$)/.test(this.#partsOf(target).path);
   }
 
   /** The version of the schema that a target names. Throws a `Problem` if this code lacks it. */
   versionOf(target: string): number | undefined {
-    const [, inFolder, inFile] = VERSION.exec(this.#wholePathOf(target)) ?? [];
-    if ((inFolder ?? inFile) === undefined) return undefined;
-    const version = Number(inFolder ?? inFile);
+    const { version } = this.#partsOf(target);
+    if (version === undefined) return undefined;
     if (this.#versions.length === 0)
       throw new Problem(
         404,
@@ -65,7 +73,7 @@ export class Routes {
 
   /** Throws a `Problem` if there is no such route, or if it takes another method. */
   find(method: string, target: string): Route {
-    const path = this.#pathOf(target);
+    const path = this.#partsOf(target).path;
     const route = this.#fixed.get(path) ?? this.#aboutAttempt(path);
     if (route === undefined) throw new Problem(404, "ERR_NO_ROUTE", `there is no such route; ${this.#hint(path)}`);
     const methods = METHODS[route.type] ?? POST;
@@ -78,19 +86,20 @@ export class Routes {
 
   /** The path of a target as the OpenAPI document has it; `undefined` if there is no such route. */
   templateOf(target: string): string | undefined {
-    const path = this.#pathOf(target);
+    const path = this.#partsOf(target).path;
     if (this.#fixed.has(path)) return path;
     return this.#aboutAttempt(path) && path.replace(/\/\d+\/\d+\//, "/{workId}/{attempt}/");
   }
 
-  /** Without the version. */
-  #pathOf(target: string): string {
-    return this.#wholePathOf(target).replace(VERSION, "");
-  }
-
-  #wholePathOf(target: string): string {
-    const path = requestPath(target.startsWith("/") ? target : target.replace(wholeUrl, ""));
-    return path.startsWith(this.#basePath) ? path.slice(this.#basePath.length) : "";
+  #partsOf(target: string): TargetParts {
+    const known = this.#recentTargets.get(target);
+    if (known !== undefined) return known;
+    const whole = requestPath(target.startsWith("/") ? target : target.replace(wholeUrl, ""));
+    const own = whole.startsWith(this.#basePath) ? whole.slice(this.#basePath.length) : "";
+    const [, inFolder, version = inFolder] = VERSION.exec(own) ?? [];
+    const parts = { path: own.replace(VERSION, ""), version: version === undefined ? undefined : Number(version) };
+    if (whole === target && this.#fixed.has(parts.path)) this.#recentTargets.set(target, parts);
+    return parts;
   }
 
   #aboutAttempt(path: string): Route | undefined {
@@ -122,6 +131,7 @@ const METHODS: Readonly<Partial<Record<Route["type"], readonly string[]>>> = {
   openApi: ["GET", "HEAD"],
   watch: ["GET", "HEAD"],
 };
+const RECENT_TARGETS_MAX = 2_048;
 const POST = ["POST"];
 const BATCH_VERBS = ["reserve", "begin", "report"] as const;
 

@@ -69,8 +69,11 @@ export class UnsentAnswers {
   /** Negative amounts are given back. */
   add(name: string, reservedBytes: number, unsentBytes: number): void {
     if (reservedBytes === 0 && unsentBytes === 0) return;
-    const account = this.#accounts.get(name) ?? { heldBytes: 0, unsentBytes: 0, waiting: new Set(), timer: undefined };
-    this.#accounts.set(name, account);
+    let account = this.#accounts.get(name);
+    if (account === undefined) {
+      account = { heldBytes: 0, unsentBytes: 0, waiting: new Set(), timer: undefined };
+      this.#accounts.set(name, account);
+    }
     this.#hold(account, reservedBytes + unsentBytes);
     account.unsentBytes += unsentBytes;
     this.#unsentBytes += unsentBytes;

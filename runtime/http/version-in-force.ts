@@ -13,15 +13,17 @@ export class VersionInForce {
   readonly #machine: GatewayRoute["stateMachine"] & { schemaVersionOf?(machineVersion: number): number };
   readonly #link: ClusterLink;
   readonly #gate: GatewayRoute["gate"];
+  readonly #activeVersion: GatewayRoute["activeVersion"];
   readonly #catchUp: CatchUp;
 
   constructor(
     options: CheckedHttpApiOptions,
-    { stateMachine, gate }: GatewayRoute,
+    { stateMachine, gate, activeVersion }: GatewayRoute,
     link: ClusterLink,
     catchUp: CatchUp,
   ) {
     this.#gate = gate;
+    this.#activeVersion = activeVersion;
     this.#catchUp = catchUp;
     this.#options = options;
     this.#machine = stateMachine;
@@ -30,11 +32,10 @@ export class VersionInForce {
 
   /** `undefined` while the member starts. A state machine that `service()` has not made gets the newest version. */
   get known(): number | undefined {
-    const { server, api } = this.#options;
-    const { versions } = api.definition;
+    const { versions } = this.#options.api.definition;
     if (versions.length === 1 || this.#machine.schemaVersionOf === undefined) return versions.at(-1);
-    const { phase, appliedIndex, version = 1 } = server.status();
-    const isKnown = phase !== "starting" && appliedIndex > 0 && version >= (this.#machine.oldestVersion ?? 1);
+    const version = this.#activeVersion();
+    const isKnown = version !== undefined && version >= (this.#machine.oldestVersion ?? 1);
     return isKnown ? this.#machine.schemaVersionOf(version) : undefined;
   }
 

@@ -50,7 +50,10 @@ export class JsonWriter {
         if (typeof value !== "number") throw invalidValue(path, 0, value, "a number");
         return floatText(value, shape.bits);
       case "text":
-        return JSON.stringify(readText(value, path));
+        // Most texts need no escapes, and this test is faster than the two calls.
+        return typeof value === "string" && !NEEDS_CARE.test(value)
+          ? `"${value}"`
+          : JSON.stringify(readText(value, path));
       case "uuid":
       case "ipv4":
       case "ipv6":
@@ -68,8 +71,7 @@ export class JsonWriter {
       case "nullable":
         return value === null ? "null" : this.#value(value, shape.item, path, deciders);
       case "list":
-        if (!Array.isArray(value)) throw invalidValue(path, 0, value, "an array");
-        return `[${Array.from(value, (item, index) => this.#inner(item, shape.item, `${path}[${index}]`, deciders))}]`;
+        return this.#list(value, shape.item, path, deciders);
       case "map":
         return this.#map(value, shape.item, path, deciders);
       case "record":
@@ -105,6 +107,15 @@ export class JsonWriter {
     return text;
   }
 
+  #list(value: unknown, item: JsonShape, path: string, deciders: Deciders): string {
+    if (!Array.isArray(value)) throw invalidValue(path, 0, value, "an array");
+    const texts: string[] = [];
+    for (let index = 0; index < value.length; index++)
+      texts.push(this.#inner(value[index], item, `${path}[${index}]`, deciders));
+    // A joined text is flat, whereas a long list of concatenations would take many times its length of heap.
+    return `[${texts.join(",")}]`;
+  }
+
   #map(value: unknown, item: JsonShape, path: string, deciders: Deciders): string {
     const entries = Object.entries(objectOf(value, path)).map(([key, entry]) => {
       const inner = `${path}[${JSON.stringify(shortened(key))}]`;
@@ -127,7 +138,7 @@ export class JsonWriter {
 
   #record(value: unknown, record: JsonRecordShape, type: string | undefined, path: string, outer: Deciders): string {
     const values = objectOf(value, path);
-    const texts = type === undefined ? [] : [`"type":"${type}"`];
+    let members = type === undefined ? "" : `"type":"${type}"`;
     let deciders = withConstants(record, outer);
     for (const one of record.fields) {
       const { name, isOptional, decides } = one;
@@ -136,10 +147,10 @@ export class JsonWriter {
       const isLeftOut =
         key === undefined || (field === undefined && (isOptional || one.versions?.removed !== undefined));
       const text = isLeftOut ? undefined : this.#field(field, one, `${path}.${name}`, deciders);
-      if (text !== undefined) texts.push(`"${key}":${text}`);
+      if (text !== undefined) members += `${members === "" ? '"' : ',"'}${key}":${text}`;
       if (decides) deciders = { name, value: field, outer: deciders };
     }
-    return `{${texts}}`;
+    return `{${members}}`;
   }
 
   /** A default of a field with `by` has one of its types, whatever the other fields say. If they choose another, it is left out. */
@@ -163,3 +174,6 @@ export class JsonWriter {
     }
   }
 }
+
+/** Matches the characters that JSON escapes, and surrogates, which may be unpaired. */
+const NEEDS_CARE = /[^ !#-[\]-\ud7ff]/;
