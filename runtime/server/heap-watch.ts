@@ -46,7 +46,9 @@ export class HeapWatch {
 
   /** Notes that the state has changed. The limits change only here, so the trial of an entry has those of the entry. */
   changed(): void {
+    const { revision } = this.budget;
     this.#update();
+    if (this.budget.revision === revision) return;
     const { bytes, bytesMax } = this.budget.load;
     const share = bytes / bytesMax;
     if (share < FIRST_REPORT_AT - REPORT_STEP) this.#reportAt = FIRST_REPORT_AT;

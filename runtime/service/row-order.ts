@@ -15,7 +15,11 @@ export class RowOrder {
   /** Names the order in errors, and is the topic that watches of its rows depend on. */
   readonly name: string;
   readonly keys: KeyForm;
+  /** Change it only by the methods of this class. */
   tree: sortedBtree.default<TreeKey, RowText>;
+  /** The last key that was read or written, and its row. Most handlers read a row and then replace it, which needs the old row again. */
+  #lastKey: TreeKey | undefined;
+  #lastText: RowText | undefined;
 
   constructor(name: string, fields: readonly KeyField[]) {
     this.name = name;
@@ -23,15 +27,33 @@ export class RowOrder {
     this.tree = new Tree(undefined, compareKeys, NODE_KEYS);
   }
 
+  get(key: TreeKey): RowText | undefined {
+    if (key !== this.#lastKey) {
+      this.#lastText = this.tree.get(key);
+      this.#lastKey = key;
+    }
+    return this.#lastText;
+  }
+
+  /** `undefined` deletes the row. */
+  set(key: TreeKey, text: RowText | undefined): void {
+    if (text === undefined) this.tree.delete(key);
+    else this.tree.set(key, text);
+    this.#lastKey = key;
+    this.#lastText = text;
+  }
+
   /** Takes the rows of another order, in constant time. Later changes of either do not reach the other. */
   copyFrom(other: RowOrder): void {
     this.tree = other.tree.clone();
+    this.#lastKey = undefined;
   }
 
   /** Adds rows whose keys are sorted, and above all that the order has. */
   append(keys: TreeKey[], texts: RowText[]): void {
     const added = bulkLoad(keys, texts, NODE_KEYS, compareKeys);
     this.tree = union<typeof added, TreeKey, RowText>(this.tree, added, (_, text) => text);
+    this.#lastKey = undefined;
   }
 
   /** Returns the rows of a range, and tells a query which keys it has looked at. */
@@ -66,7 +88,7 @@ export class RowOrder {
   ): boolean {
     const { reverse = false } = range;
     const bounds = this.#bounds(range);
-    let [low, high] = [sorted([bounds.low, within[0]]).at(-1), sorted([bounds.high, within[1]])[0]];
+    let [low, high] = [higher(bounds.low, within[0]), lower(bounds.high, within[1])];
     try {
       for (const [key, text] of reverse ? this.tree.entriesReversed(high, undefined, true) : this.tree.entries(low)) {
         if (reverse ? low !== undefined && key < low : high !== undefined && key >= high) break;
@@ -133,14 +155,18 @@ export class RowOrder {
       return key === undefined ? undefined : this.keys.above(key);
     };
     return {
-      low: sorted([start(prefix), start(from), end(after)]).at(-1),
-      high: sorted([end(prefix), end(to), start(before)])[0],
+      low: higher(higher(start(prefix), start(from)), end(after)),
+      high: lower(lower(end(prefix), end(to)), start(before)),
     };
   }
 }
 
-function sorted(keys: readonly (TreeKey | undefined)[]): TreeKey[] {
-  return keys.filter((key) => key !== undefined).sort(compareKeys);
+function higher(one: TreeKey | undefined, other: TreeKey | undefined): TreeKey | undefined {
+  return one === undefined || (other !== undefined && other > one) ? other : one;
+}
+
+function lower(one: TreeKey | undefined, other: TreeKey | undefined): TreeKey | undefined {
+  return one === undefined || (other !== undefined && other < one) ? other : one;
 }
 
 function limitOf(range: Range<unknown[]>): number {
@@ -161,6 +187,8 @@ function* rowsWhile(pairs: Iterable<[TreeKey, RowText]>, holds: (key: TreeKey) =
 }
 
 function compareKeys(a: TreeKey, b: TreeKey): number {
+  // With one comparison for both types, V8 would call its slow function for any two values.
+  if (typeof a === "number") return a - (b as number);
   return a < b ? -1 : a === b ? 0 : 1;
 }
 

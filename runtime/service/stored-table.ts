@@ -118,23 +118,23 @@ export class StoredTable {
     if (text !== undefined) sums.count(text, 1);
     sums.heapBytes += rowBytes(text) - rowBytes(old);
     if ((old === undefined) !== (text === undefined)) sums.heapBytes += (old === undefined ? 1 : -1) * placeBytes(key);
-    if (text === undefined) this.rows.tree.delete(key);
-    else this.rows.tree.set(key, text);
+    this.rows.set(key, text);
     listener?.changed(this.rows.name, keyText(key));
     if (old === undefined || text === undefined) listener?.changed(this.sizeTopic);
     if (this.indexes.size === 0) return;
     const before = old === undefined ? undefined : this.decode(old);
     const after = text === undefined ? undefined : (row ?? this.decode(text));
-    for (const { keys, tree, name } of this.indexes.values()) {
+    for (const index of this.indexes.values()) {
+      const { keys, name } = index;
       const from = before && keys.ofRow(before);
       const to = after && keys.ofRow(after);
       if (from !== to) sums.heapBytes += placeBytes(to) - placeBytes(from);
       if (from !== undefined && from !== to) {
-        tree.delete(from);
+        index.set(from, undefined);
         listener?.changed(name, keyText(from));
       }
       if (to !== undefined && text !== undefined) {
-        tree.set(to, text);
+        index.set(to, text);
         listener?.changed(name, keyText(to));
       }
     }

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { refusePromise } from "../protocol/replicated/application-bytes.ts";
 import type { ApplyContext } from "../protocol/replicated/state-machine.ts";
 import { ownError } from "../protocol/shared/own-errors.ts";
@@ -64,7 +65,12 @@ export class Transactions implements Transactor {
 
   followChanges(own: Context): void {
     for (let round = 1; this.database.hasFollowedChanges; round++) {
-      for (const { table, before, after } of this.database.takeChanges()) {
+      for (const { table: stored, old, text } of this.database.takeChanges()) {
+        const table = stored.definition.name;
+        const before = old === undefined ? undefined : stored.decode(old);
+        const after = text === undefined ? undefined : stored.decode(text);
+        // The same row has other bytes in another version.
+        if (before !== undefined && after !== undefined && areEqual(before, after)) continue;
         if (round > ROUNDS_MAX)
           throw ownError(
             new RangeError(`changed.${table} is called again and again, because handlers of changes change its rows`),
@@ -86,6 +92,12 @@ export class Transactions implements Transactor {
       context.discard();
     }
   }
+}
+
+/** Most changes show in a number or a text, which is found ten times as fast as by the full comparison. */
+function areEqual(one: Row, other: Row): boolean {
+  for (const name in one) if (typeof one[name] !== "object" && !Object.is(one[name], other[name])) return false;
+  return isDeepStrictEqual(one, other);
 }
 
 /** A tree whose rows each sum up their children needs one round for each level. */

@@ -27,6 +27,8 @@ export class Deadlines<Key> {
 
   /** When to check next; `undefined` if no key has a deadline. */
   get next(): number | undefined {
+    // A server asks nine of these after each step, and most are empty.
+    if (this.#size === 0) return undefined;
     this.#dropStale();
     return this.#heap[0]?.at;
   }

@@ -34,6 +34,10 @@ export class RequestIdSet {
     if (last >= 0 && this.#ends[last] === requestId) {
       this.#ends[last] = requestId + 1;
       this.#size += 1;
+    } else if (last < 0) {
+      this.#starts.push(requestId);
+      this.#ends.push(requestId + 1);
+      this.#size = 1;
     } else this.#insert(requestId);
   }
 
@@ -91,6 +95,12 @@ export class RequestIdSet {
   }
 
   #remove(range: number): void {
+    // `splice` makes an array, and most sessions have one range.
+    if (range === this.#starts.length - 1) {
+      this.#starts.pop();
+      this.#ends.pop();
+      return;
+    }
     this.#starts.splice(range, 1);
     this.#ends.splice(range, 1);
   }

@@ -1,4 +1,5 @@
 import type { JobDecisions, LogRecord, ServiceRecord } from "../../../generated/log/messages.ts";
+import type { LoggedValues } from "../replicated/limits-in-force.ts";
 import { needsFormat2 } from "../replicated/machine-versions.ts";
 import { migratorOf } from "../replicated/migrator.ts";
 import type { LogFormat } from "../replicated/service-state.ts";
@@ -8,7 +9,7 @@ import type { ServerEndpoint } from "../server/server-endpoint.ts";
 import type { MemberContext } from "./member-context.ts";
 import type { MemberRequest } from "./member-events.ts";
 import { entryHead } from "./release-rules.ts";
-import { ReportRoom, reportsApart } from "./report-room.ts";
+import { isCommands, ReportRoom, reportsApart } from "./report-room.ts";
 import { roomForMigration } from "./version-trial.ts";
 
 /** Decides what a leader's entry holds besides the records of sessions: its time, format, check, limits, epoch and decisions about jobs. */
@@ -22,6 +23,8 @@ export class EntryMaker {
   readonly #reportRoom: ReportRoom;
   /** Marks the entries of the present leadership, so that clients can tell them from those of a restored store. */
   #epoch: number;
+  /** What the rules for limits saw at the last entry, if that had only commands and needed no record `Limits`. */
+  #steady: { readonly heapRevision: unknown; readonly logged: unknown; readonly own: LoggedValues } | undefined;
 
   constructor(member: MemberContext, clock: EntryClock, endpoint: ServerEndpoint | undefined) {
     const { replicated, stateMachine, serviceNames, heap, newEpoch } = member.options;
@@ -87,11 +90,29 @@ export class EntryMaker {
     const { replicated, versions, clocks } = this.#member.options;
     const proposedAt = this.#clock.next(...clocks());
     const firstFormat = replicated.appliedIndex === 0 ? this.firstFormat : 1;
-    const limitsOf = () => this.limits.next({ records, service: own });
+    const limitsOf = () => this.#nextLimits(records, own);
     const { format, check, service } = entryHead(replicated, versions, firstFormat, own, limitsOf);
     const epoch = format === 1 ? undefined : this.#epoch;
     const entry = { type: "LogEntry", proposedAt, records, check, service, epoch, decisions } as const;
     return { type: "append", entry, format };
+  }
+
+  /** Like `LeaderLimits.next`. Most entries have only commands, and nothing has changed that the rules read. */
+  #nextLimits(
+    records: readonly LogRecord[],
+    service: readonly ServiceRecord[] | undefined,
+  ): ReturnType<LeaderLimits["next"]> {
+    const { replicated, heap } = this.#member.options;
+    const isUsual =
+      service === undefined && records.every(isCommands) && !replicated.isRewriting && !this.holdsDeadlines(records);
+    const heapRevision = heap?.budget.revision;
+    const logged = replicated.service.limits;
+    const last = isUsual ? this.#steady : undefined;
+    const isSame = last !== undefined && last.heapRevision === heapRevision && last.logged === logged;
+    if (isSame && replicated.limits.hasOwn(last.own) && !this.#clock.isNoteDue) return undefined;
+    const values = this.limits.next({ records, service });
+    this.#steady = isUsual && values === undefined ? { heapRevision, logged, own: replicated.limits.own } : undefined;
+    return values;
   }
 }
 

@@ -63,7 +63,7 @@ export class FollowerQueries {
 
   #run(query: Query): Answers["query"] {
     const { member, endpoint } = this.#parts;
-    const { outcome } = runQuery(member.replicated, member, query.payload, query, 0);
+    const { outcome } = runQuery(member.replicated, member, query.payload, query);
     // The gateway's client waits for a closed table, and renews a session that has ended.
     if (!isBytes(outcome) && outcome.type !== "InvalidRequest") return undefined;
     endpoint?.countQuery(isBytes(outcome) ? "answered" : "refused");

@@ -50,7 +50,7 @@ export function* outcomeOf<Result>(procedure: Procedure<Result> | Pending<Result
 
 /** The procedures of a core that wait. There are only a few, so each step asks all of them. */
 export class Procedures {
-  readonly #waiting: { readonly procedure: Procedure; readonly wait: Wait }[] = [];
+  readonly #waiting: Waiting[] = [];
 
   get nextDeadline(): number {
     let first = Number.POSITIVE_INFINITY;
@@ -73,11 +73,22 @@ export class Procedures {
 
   /** Continues the oldest procedure whose wait is over, or ends by `dueAt`. Returns false if there is none. */
   resumeOne(dueAt: number): boolean {
-    const position = this.#waiting.findIndex(({ wait }) => wait.endsAt <= dueAt || wait.isOver());
-    const due = position < 0 ? undefined : this.#waiting.splice(position, 1)[0];
-    if (due !== undefined) this.run(due.procedure);
-    return due !== undefined;
+    const waiting = this.#waiting;
+    for (let position = 0; position < waiting.length; position++) {
+      const { procedure, wait } = waiting[position] as Waiting;
+      if (wait.endsAt > dueAt && !wait.isOver()) continue;
+      if (position === waiting.length - 1) waiting.pop();
+      else waiting.splice(position, 1);
+      this.run(procedure);
+      return true;
+    }
+    return false;
   }
+}
+
+interface Waiting {
+  readonly procedure: Procedure;
+  readonly wait: Wait;
 }
 
 function* settling<Result>(pending: Pending<Result>, procedure: Procedure<Result>): Procedure {

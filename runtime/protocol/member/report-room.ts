@@ -20,11 +20,12 @@ export class ReportRoom {
   }
 
   readonly rule: LimitRule = (limits, { records }) =>
-    records.some(isReport) && !records.some(isCommand) ? (this.#raised(limits) ?? limits) : limits;
+    records.some(isReport) && !records.some(isCommands) ? (this.#raised(limits) ?? limits) : limits;
 
   /** Divides a batch into entries. `limitsOf` gives the limits for commands. */
   entriesOf(records: readonly LogRecord[], limitsOf: () => LoggedValues): readonly (readonly LogRecord[])[] {
-    if (!records.some(isReport) || !records.some(isCommand) || this.#raised(limitsOf()) === undefined) return [records];
+    if (!records.some(isReport) || !records.some(isCommands) || this.#raised(limitsOf()) === undefined)
+      return [records];
     return reportsApart(records);
   }
 
@@ -56,7 +57,7 @@ export function reportsApart(records: readonly LogRecord[]): readonly (readonly 
   const positions = new Map<string, number>();
   for (const record of records) {
     let position = positions.get(record.sessionId) ?? 0;
-    if (position % 2 === 0 ? isCommand(record) : isReport(record)) position += 1;
+    if (position % 2 === 0 ? isCommands(record) : isReport(record)) position += 1;
     positions.set(record.sessionId, position);
     entries[position] ??= [];
     entries[position]?.push(record);
@@ -68,7 +69,7 @@ function isReport({ type }: LogRecord): boolean {
   return type === "FinishWork";
 }
 
-function isCommand({ type }: LogRecord): boolean {
+export function isCommands({ type }: LogRecord): boolean {
   return type === "Commands";
 }
 

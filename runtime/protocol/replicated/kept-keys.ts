@@ -129,7 +129,7 @@ export class KeptKeys {
     return { bytes: this.#tenants.bytesOf(tenant), factor: 1, has: (key) => key.tenant === tenant };
   }
 
-  hasRoom({ bytes, factor }: KeyGroup): boolean {
+  hasRoom({ bytes, factor }: Pick<KeyGroup, "bytes" | "factor">): boolean {
     return bytes < this.#freeBytes() * factor;
   }
 

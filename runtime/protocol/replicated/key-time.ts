@@ -10,7 +10,7 @@ export function keptMsOf(name: string, keptMs: number): number {
 }
 
 export function askedSecondsOf(name: string): number | undefined {
-  return ASKS.test(name) ? Number.parseInt(name.slice(PREFIX.length), 10) : undefined;
+  return name.startsWith(PREFIX) && ASKS.test(name) ? Number.parseInt(name.slice(PREFIX.length), 10) : undefined;
 }
 
 const PREFIX = "hawser-ttl-";

@@ -34,6 +34,11 @@ export class LoggedLimits {
     return valuesOf(this.#own, (value) => value);
   }
 
+  /** Whether `own` still has these values. Programs may change the limits at any time. */
+  hasOwn(values: LoggedValues): boolean {
+    return areSame(this.#own, values);
+  }
+
   /** The values that the log has put in force. */
   get logged(): LoggedValues {
     return valuesOf(this.#first, storable, this.#service.limits);
@@ -64,11 +69,20 @@ export function storableValues(values: LoggedValues): LoggedValues {
   return valuesOf(values, storable);
 }
 
+/** A leader asks this for each entry, and a loop over the names would take several times as long. */
 export function areSame(one: LoggedValues, other: LoggedValues): boolean {
-  return NAMES.every((name) => one[name] === other[name]);
+  return (
+    one.workPendingMax === other.workPendingMax &&
+    one.workPendingBytesMax === other.workPendingBytesMax &&
+    one.timerNameBytesMax === other.timerNameBytesMax &&
+    one.timersBytesMax === other.timersBytesMax &&
+    one.deadlinesPerEntryMax === other.deadlinesPerEntryMax &&
+    one.idempotencyKeysBytesMax === other.idempotencyKeysBytesMax &&
+    one.tablesBytesMax === other.tablesBytesMax &&
+    one.rowsRewrittenPerEntryMax === other.rowsRewrittenPerEntryMax
+  );
 }
 
-/** A leader does this several times for each entry, and a loop over the names would take a twentieth of a lone command's time. */
 function valuesOf(
   base: LoggedValues,
   convert: (value: number) => number,

@@ -54,20 +54,35 @@ export class HeapBudget {
   #stateBytes = 0;
   /** The heap besides the state after the last two collections. One may have met the garbage of an entry. */
   #otherBytes: readonly number[] = [];
+  /** The sizes of the last update that counted, if the heap was at most half full then. */
+  #roomySizes: StateSizes | undefined;
+  #revision = 0;
 
   /** `heapBytes`: the greatest size of V8's old generation. */
   constructor(heapBytes: number) {
     this.#heapBytes = heapBytes;
   }
 
-  /** Takes the sizes after an entry or a snapshot. `liveBytes`: what a full collection has left, if there was one meanwhile. */
+  /** While this number stays the same, so do `load` and the limits that the rules give an entry of commands. */
+  get revision(): number {
+    return this.#revision;
+  }
+
+  /**
+   * Takes the sizes after an entry or a snapshot. `liveBytes`: what a full collection has left, if there was one meanwhile.
+   * Far from the limits, small changes count only when they have added up, so that most entries need no new computation.
+   */
   update(sizes: StateSizes, liveBytes?: number): void {
+    const roomy = this.#roomySizes;
+    if (liveBytes === undefined && roomy !== undefined && changedBytes(roomy, sizes) < this.#slack() / 16) return;
+    this.#revision += 1;
     this.#parts = partsOf(sizes);
     const unusedRoom = failureRoom(sizes) - (sizes.tables?.failureHeapBytes ?? 0);
     this.#stateBytes = sizes.keys * KEY_BYTES + Math.max(0, -unusedRoom);
     for (const { heapBytes } of this.#parts) this.#stateBytes += heapBytes;
-    if (liveBytes === undefined) return;
-    this.#otherBytes = [...this.#otherBytes.slice(-1), liveBytes - this.#stateBytes + Math.max(0, unusedRoom)];
+    if (liveBytes !== undefined)
+      this.#otherBytes = [...this.#otherBytes.slice(-1), liveBytes - this.#stateBytes + Math.max(0, unusedRoom)];
+    this.#roomySizes = this.#roomBelow(0.5) > 0 ? { ...sizes, tables: sizes.tables && { ...sizes.tables } } : undefined;
   }
 
   get load(): HeapLoad {
@@ -180,6 +195,18 @@ function partsOf(sizes: StateSizes): readonly Part[] {
   if (tables === undefined) return parts;
   const { bytes: size, heapBytes, worstRatio, usualRatio } = tables;
   return [...parts, { limit: "tablesBytesMax", size, heapBytes, firstRatio: 1, worstRatio, usualRatio }];
+}
+
+/** By how much heap the parts of the state differ. It is infinite if the state machine has got or lost its tables. */
+function changedBytes(one: StateSizes, other: StateSizes): number {
+  if (one.tables?.worstRatio !== other.tables?.worstRatio) return Number.POSITIVE_INFINITY;
+  return (
+    Math.abs((one.tables?.heapBytes ?? 0) - (other.tables?.heapBytes ?? 0)) +
+    Math.abs((one.tables?.failureHeapBytes ?? 0) - (other.tables?.failureHeapBytes ?? 0)) +
+    Math.abs(one.timerHeapBytes - other.timerHeapBytes) +
+    Math.abs(one.jobs - other.jobs) * JOB_BYTES +
+    Math.abs(one.keys - other.keys) * KEY_BYTES
+  );
 }
 
 /** All timers may fail at once, and each then needs a row that cannot be refused. A job that fails frees more than its row takes. */

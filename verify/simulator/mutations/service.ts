@@ -43,7 +43,7 @@ const ofTables: readonly Mutation[] = [
     name: "index-keeps-old-entry",
     doc: "an index keeps a row at its former place",
     file: storedTable,
-    original: "        tree.delete(from);\n",
+    original: "        index.set(from, undefined);\n",
     mutated: "",
   },
   {

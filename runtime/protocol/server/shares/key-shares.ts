@@ -43,11 +43,14 @@ export class KeyShares {
 
   /** In milliseconds; 0 if the tenant has room. Without a tenant, the owner and its account must have some. */
   waitMs(owner: string, { account, keyTenant }: HeldCommand, nowUnixMs: number): number {
+    const hasGroup = !keyTenant && account !== undefined && account !== owner;
+    if (hasGroup && !this.#groupByOwner.has(owner)) this.#join(owner, account);
+    // No group can lack room while all keys together would fit into the smallest quota.
+    if (this.#keys.hasRoom({ bytes: this.#keys.bytes, factor: 1 })) return 0;
     const waitMs = (name: string, group: KeyGroup) => this.#waitMs(name, group, nowUnixMs);
     if (keyTenant) return waitMs(`tenant ${keyTenant}`, this.#keys.groupOfTenant(keyTenant));
     const own = waitMs(`owner ${owner}`, this.#keys.groupOf(owner));
-    if (account === undefined || account === owner) return own;
-    if (!this.#groupByOwner.has(owner)) this.#join(owner, account);
+    if (!hasGroup) return own;
     const bytes = this.#groups.heldBy(account);
     const has = (key: KeyRecord) => this.#groupByOwner.get(key.owner) === account;
     const known = Math.max(own, waitMs(account, { bytes, factor: 1, has }));
