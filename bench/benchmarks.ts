@@ -9,6 +9,7 @@ import { type SessionsFigures, sessions } from "./show/sessions.ts";
 import { type SharesFigures, shares } from "./show/shares.ts";
 import type { Show } from "./show/show.ts";
 import { type SnapshotsFigures, snapshots } from "./show/snapshots.ts";
+import { type StartFigures, start } from "./show/start.ts";
 import { type StateFigures, state } from "./show/state.ts";
 import { type SystemFigures, system } from "./show/system.ts";
 import { type TablesFigures, tables } from "./show/tables.ts";
@@ -26,6 +27,7 @@ export interface Figures {
   readonly languages: LanguagesFigures;
   readonly bundle: BundleFigures;
   readonly codegen: CodegenFigures;
+  readonly start: StartFigures;
   readonly editing: EditingFigures;
   readonly transport: TransportFigures;
   readonly sessions: SessionsFigures;
@@ -56,6 +58,7 @@ export const benchmarks: { readonly [Each in Name]: Benchmark<Figures[Each]> } =
   languages: { show: languages },
   bundle: { show: bundle },
   codegen: { show: codegen, runsBuild: true },
+  start: { show: start, runsBuild: true },
   editing: { show: editing, runsBuild: true },
   transport: { show: transport },
   sessions: { show: sessions, runsBuild: true },

@@ -4,28 +4,22 @@
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
 import { median } from "./measure.ts";
+import { HAWSER, newProject } from "./new-project.ts";
 import { readOptions } from "./options.ts";
 import { report } from "./report.ts";
 import type { EditFigures } from "./show/editing.ts";
 
 const SAVES = readOptions().quick ? 3 : 9;
 const ROWS = 1_000;
-const root = join(import.meta.dirname, "..");
-const folder = mkdtempSync(join(tmpdir(), "hawser-editing-"));
+const folder = newProject();
 const at = (name: string) => join(folder, name);
 
-cpSync(join(root, "templates/typescript"), folder, { recursive: true });
-renameSync(at("package.json.template"), at("package.json"));
-mkdirSync(at("node_modules"));
-symlinkSync(root, at("node_modules/hawser"));
-for (const name of ["typescript", "@types"]) symlinkSync(join(root, "node_modules", name), at(`node_modules/${name}`));
 writeFileSync(at("shelves.jsonl"), Array.from({ length: ROWS }, (_, row) => `{"item":"${row}","count":0}\n`).join(""));
 
 let query: object = { item: "0" };
@@ -37,7 +31,7 @@ const env = {
   ADMIN_ADDRESS: "http://127.0.0.1:0",
   HTTP_ADDRESS: url,
 };
-const args = [join(root, "dist/cli/main.js"), "dev", "--seed", "shelves.jsonl"];
+const args = [HAWSER, "dev", "--seed", "shelves.jsonl"];
 const dev = spawn(process.execPath, args, { cwd: folder, env, stdio: ["ignore", "pipe", "inherit"] });
 const lines = createInterface(dev.stdout)[Symbol.asyncIterator]();
 try {

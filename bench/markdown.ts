@@ -21,4 +21,4 @@ export function factor(value: number): string {
 }
 
 /** Stands in the place of figures that are newer than the recording. */
-export const MISSING = "`npm run bench -- all` records these figures.";
+export const MISSING = "These figures are not recorded yet.";

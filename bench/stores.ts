@@ -1,10 +1,7 @@
-/**
- * `npm run bench -- stores` compares hawser with durable stores, in transfers and jobs. `--help` lists its options. See
- * bench/README.md.
- */
+/** `npm run bench -- stores` compares hawser with durable stores. `--help` lists its options. See bench/README.md. */
 import { tmpdir } from "node:os";
 import { progress, report } from "./report.ts";
-import type { Cell, IdleShares, Ratio, StoresFigures, Tail } from "./stores/figures.ts";
+import type { Cell, Ratio, Tail } from "./stores/figures.ts";
 import { Heat, type Player } from "./stores/heat.ts";
 import { flushCount } from "./stores/meters.ts";
 import { measureTails } from "./stores/open-loop.ts";
@@ -12,8 +9,8 @@ import { type Contest, type Options, parseOptions, usage } from "./stores/option
 import { hasShape, type NamedShape, type WorkloadName } from "./stores/plan.ts";
 import { versionsOf } from "./stores/programs.ts";
 import { ratiosOf } from "./stores/ratios.ts";
-import { idleLine, shapeTables } from "./stores/tables.ts";
-import { type Effort, measureIdle, measureShape, warmUp } from "./stores/turns.ts";
+import { shapeTables } from "./stores/tables.ts";
+import { type Effort, measureShape, warmUp } from "./stores/turns.ts";
 
 const results = { cells: [] as Cell[], tails: [] as Tail[], ratios: [] as Ratio[] };
 let heat: Heat | undefined;
@@ -36,44 +33,26 @@ try {
 }
 
 async function run(options: Options): Promise<void> {
-  const { contests, idleMs, nodeFlags } = options;
-  const effort = options.effortOf();
-  const needed = new Set(contests.flatMap(({ stacks }) => stacks.map(({ server }) => server)));
-  const versions = versionsOf(idleMs > 0 ? needed.add("cluster") : needed);
+  const versions = versionsOf(new Set(options.contests.flatMap(({ stacks }) => stacks.map(({ server }) => server))));
   if (flushCount(tmpdir()) === undefined) {
     const problem = `The disk of ${tmpdir()} counts no flushes, so durability cannot be verified. Set TMPDIR to another one.`;
     if (options.isFull) throw new Error(problem);
     console.error(problem);
   }
 
-  for (const contest of withStacks(contests, "on one machine")) {
-    heat = new Heat(nodeFlags);
-    await measure(heat, contest, options, effort.warmUpMs);
+  for (const contest of options.contests) {
+    heat = new Heat(options.nodeFlags);
+    await measure(heat, contest, options);
     await heat.end();
   }
-  // Even an idle cluster flushes and computes. So it runs alone, where it disturbs no other stack.
-  heat = new Heat(nodeFlags);
-  for (const [at, contest] of withStacks(contests, "on the cluster").entries()) {
-    // The first workload has warmed most of the servers' code.
-    await measure(heat, contest, options, at === 0 ? effort.warmUpMs : effort.warmUpMs / 5);
-  }
-  let idle: { idle: IdleShares } | undefined;
-  if (idleMs > 0) {
-    idle = { idle: await measureIdle(await heat.cluster(), idleMs) };
-    if (!options.hasAllCells) console.log(`${idleLine(idle)}\n`);
-  }
-  await heat.end();
-
-  const figures: StoresFigures = { versions, rounds: effort.rounds, turnMs: effort.turnMs, ...results, ...idle };
   progress("all checks have passed");
-  if (options.hasAllCells) report("stores", figures);
+  if (options.hasAllCells) report("stores", { versions, ...results });
 }
 
-async function measure(heat: Heat, contest: Contest, options: Options, warmUpMs: number): Promise<void> {
-  const { workload, stacks, shapes } = contest;
-  const shortKeyMs = workload === "open" ? options.effortOf().shortKeyMs : undefined;
+async function measure(heat: Heat, { workload, stacks, shapes }: Contest, options: Options): Promise<void> {
+  const paced = shapes.find(({ perSecond }) => perSecond !== undefined);
+  const shortKeyMs = paced && options.effortOf(paced).shortKeyMs;
   const players = await Promise.all(stacks.map((stack) => heat.start(workload, stack, shortKeyMs)));
-  await warmUp(workload, players, warmUpMs);
   for (const shape of options.sabotage ? [] : shapes) {
     const able = players.filter(({ stack }) => hasShape(stack, shape));
     if (able.length === 0) continue;
@@ -84,25 +63,17 @@ async function measure(heat: Heat, contest: Contest, options: Options, warmUpMs:
     results.tails.push(...found.tails);
     results.ratios.push(...found.ratios);
   }
-  for (const { stack, client } of players) {
+  for (const { stack, client } of options.sabotage ? players : []) {
     await client.call("check");
-    if (options.sabotage) console.log(`${workload} on ${stack.name}, noticed: ${await client.call("sabotage")}`);
+    console.log(`${workload} on ${stack.name}, noticed: ${await client.call("sabotage")}`);
   }
-  await Promise.all(players.map(({ client }) => client.stop()));
 }
 
 async function resultsOf(workload: WorkloadName, shape: NamedShape, players: readonly Player[], effort: Effort) {
-  if (shape.perSecond === undefined) {
-    const measured = await measureShape(workload, shape, players, effort);
-    return { cells: measured.map(({ summary }) => summary), tails: [], ratios: ratiosOf(measured) };
+  await warmUp(shape, players, effort);
+  if (shape.perSecond !== undefined) {
+    return { cells: [], tails: await measureTails(shape, shape.perSecond, players, effort), ratios: [] };
   }
-  const measured = await measureTails(shape, shape.perSecond, players, effort);
-  return { cells: [], tails: measured.map(({ summary }) => summary), ratios: ratiosOf(measured) };
-}
-
-function withStacks(contests: readonly Contest[], where: "on one machine" | "on the cluster"): Contest[] {
-  const isThere = ({ server }: Contest["stacks"][number]) => (server === "cluster") === (where === "on the cluster");
-  return contests
-    .map((contest) => ({ ...contest, stacks: contest.stacks.filter(isThere) }))
-    .filter(({ stacks }) => stacks.length > 0);
+  const measured = await measureShape(workload, shape, players, effort);
+  return { cells: measured.map(({ summary }) => summary), tails: [], ratios: ratiosOf(measured) };
 }

@@ -5,14 +5,16 @@ import { chosen, readOptions } from "./options.ts";
 import { progress, report } from "./report.ts";
 import { KEPT, type KeptFigures, type MigrationFigures } from "./show/system.ts";
 
-const parts = [...KEPT, "migration"] as const;
-const options = readOptions({ items: "other numbers than 100000,1000000", only: `some of: ${parts.join(",")}` });
-const { quick, items = quick ? "10000" : "100000,1000000", only } = options;
+const parts = [...KEPT, "migration", "rollback"] as const;
+const options = readOptions({ items: "other numbers than 1000000", only: `some of: ${parts.join(",")}` });
+const { quick, items = quick ? "10000" : "1000000", only } = options;
 const wanted = chosen(only, parts);
 const measureAll = <Figures>(part: string) => items.split(",").flatMap((count) => measure<Figures>(part, count));
+// A rollback needs the migration before it, and measures that too.
+const change = (["rollback", "migration"] as const).find((part) => wanted.includes(part));
 report("system", {
-  kept: wanted.flatMap((part) => (part === "migration" ? [] : measureAll<KeptFigures>(part))),
-  migrations: wanted.includes("migration") ? measureAll<MigrationFigures>("migration") : [],
+  kept: KEPT.filter((part) => wanted.includes(part)).flatMap((part) => measureAll<KeptFigures>(part)),
+  migrations: change === undefined ? [] : measureAll<MigrationFigures>(change),
 });
 
 function measure<Figures>(part: string, count: string): readonly Figures[] {

@@ -2,21 +2,22 @@ import { describe, expect, test } from "vitest";
 import { contestTable } from "../bench/show/contests.ts";
 import { callAt, poissonTimes } from "../bench/stores/arrivals.ts";
 import type { Cell, Position } from "../bench/stores/figures.ts";
-import { tpcbContests, worstLoss } from "../bench/stores/headline.ts";
+import { mainContests, worstLoss } from "../bench/stores/headline.ts";
 import { type Load, transfers } from "../bench/stores/loads.ts";
-import { ratioTable } from "../bench/stores/ratio-tables.ts";
+import { zipfNumbers } from "../bench/stores/random.ts";
 import { ratiosOf } from "../bench/stores/ratios.ts";
-import { type Item, rowReads } from "../bench/stores/rows.ts";
-import { storesResults } from "../bench/stores/tables.ts";
-import { ACCOUNTS, OPENING_BALANCE, REFUSED, range } from "../bench/stores/task.ts";
-import { type Book, tpcb } from "../bench/stores/tpcb.ts";
+import { mixedCalls } from "../bench/stores/service/load.ts";
+import { type Account, CallError, type Calls, newAccount, type User } from "../bench/stores/service/task.ts";
+import { userOf } from "../bench/stores/service/tokens.ts";
+import { shapeTables, storesResults } from "../bench/stores/tables.ts";
+import { OPENING_BALANCE, REFUSED, range } from "../bench/stores/task.ts";
 
 describe("the model of the benchmark stores", () => {
   type Fault = "forgets keys" | "allows overdrafts" | "loses credits" | "answers the old balance";
 
   /** A bank that applies the waiting transfers in reverse order. */
   function loadOn(fault?: Fault): Promise<Load> {
-    const balances = range(ACCOUNTS).map(() => OPENING_BALANCE);
+    const balances = range(1_000).map(() => OPENING_BALANCE);
     const answers = new Map<string, number>();
     const waiting: (() => void)[] = [];
     function apply(key: string, from: number, to: number, amount: number): number {
@@ -33,7 +34,8 @@ describe("the model of the benchmark stores", () => {
         waiting.push(() => resolve(apply(...call)));
         setImmediate(() => waiting.pop()?.());
       });
-    return transfers({ connect: async () => ({ transfer, close: async () => {} }), balances: async () => balances });
+    const bank = { connect: async () => ({ transfer, close: async () => {} }), balances: async () => balances };
+    return transfers(bank, { exponent: 1.5 });
   }
 
   async function run(inFlight: number, fault?: Fault): Promise<void> {
@@ -57,69 +59,80 @@ describe("the model of the benchmark stores", () => {
   });
 });
 
-describe("the model of TPC-B", () => {
-  type Fault = "loses the teller's amount" | "keeps no history" | "answers the old balance";
+describe("the model of the service", () => {
+  type Fault = "lets viewers pay" | "mixes tenants" | "takes any key again" | "trusts any token" | "lists backwards";
 
-  /** The store applies the waiting transactions in reverse order. */
-  async function run(inFlight: number, fault?: Fault): Promise<void> {
-    const rows = { accounts: [0, 0, 0], tellers: [0, 0], branches: [0] };
-    const history = { count: 0, sum: 0 };
-    const waiting: (() => void)[] = [];
-    function apply(...[account, teller, branch, delta]: Parameters<Book>): number {
-      rows.accounts[account]! += delta;
-      if (fault !== "loses the teller's amount") rows.tellers[teller]! += delta;
-      rows.branches[branch]! += delta;
-      if (fault !== "keeps no history") Object.assign(history, { count: history.count + 1, sum: history.sum + delta });
-      return rows.accounts[account]! - (fault === "answers the old balance" ? delta : 0);
+  function storeWith(fault?: Fault) {
+    const accounts: Account[] = [];
+    const answers = new Map<string, { readonly asked: string; readonly answer: number }>();
+    const counts = { get: 0, list: 0, transfer: 0 };
+    function own({ tenant }: User, id: number): Account {
+      if (accounts[id]?.tenant !== tenant && fault !== "mixes tenants") throw new CallError("ERR_FORBIDDEN");
+      return accounts[id]!;
     }
-    const book: Book = (...call) =>
-      new Promise((resolve) => {
-        waiting.push(() => resolve(apply(...call)));
-        setImmediate(() => waiting.pop()?.());
-      });
-    const load = await tpcb(
-      {
-        connect: async () => ({ book, close: async () => {} }),
-        balances: async (name) => rows[name],
-        history: async () => history,
+    function move(payer: Account, payee: Account | undefined, amount: number): number {
+      if (payee === undefined || payer.balance < amount) return REFUSED;
+      accounts[payer.id] = { ...payer, balance: payer.balance - amount };
+      accounts[payee.id] = { ...payee, balance: payee.balance + amount };
+      return payer.balance - amount;
+    }
+    const callsOf = (user: User): Calls => ({
+      open: async (first, count) => accounts.push(...range(count).map((at) => newAccount(first + at, user.tenant))),
+      async transfer(key, from, to, amount) {
+        counts.transfer++;
+        if (user.role !== "Teller" && fault !== "lets viewers pay") throw new CallError("ERR_FORBIDDEN");
+        const asked = `${from} ${to} ${amount}`;
+        const stored = answers.get(key) ?? { asked, answer: move(own(user, from), accounts[to], amount) };
+        if (stored.asked !== asked && fault !== "takes any key again")
+          throw new CallError("ERR_IDEMPOTENCY_KEY_REUSED");
+        answers.set(key, stored);
+        return stored.answer;
       },
-      { accounts: 3, tellers: 2, branches: 1 },
-    );
-    const { operate } = await load.connect({ connections: 1, inFlight });
-    await Promise.all(range(inFlight).map(operate));
-    await load.check();
+      async get(id) {
+        counts.get++;
+        return own(user, id);
+      },
+      async list(from, limit) {
+        counts.list++;
+        const found = accounts.slice(from, from + limit);
+        return fault === "lists backwards" ? found.reverse() : found;
+      },
+    });
+    async function connect(token: string) {
+      const claims = () => JSON.parse(Buffer.from(token.split(".")[1]!, "base64url").toString());
+      return { ...callsOf(fault === "trusts any token" ? claims() : await userOf(token)), close: async () => {} };
+    }
+    return { connect, counts };
   }
 
-  test("accepts transactions that were applied in another order", async () => {
-    await expect(run(100)).resolves.toBeUndefined();
+  test("sends nine queries to one command, and accepts a store without bugs", async () => {
+    const { connect, counts } = storeWith();
+    const load = await mixedCalls(connect);
+    const { operate } = await load.connect({ connections: 1, inFlight: 100 });
+    await Promise.all(range(100).map(operate));
+    expect(counts).toEqual({ get: 80, list: 10, transfer: 10 });
+    await load.check();
   });
 
   test.each([
-    ["loses the teller's amount", "of the tellers"],
-    ["keeps no history", "the length of the history"],
-    ["answers the old balance", "the answer for account"],
+    ["lets viewers pay", "a viewer's transfer"],
+    ["mixes tenants", "from another tenant"],
+    ["takes any key again", "with the same key"],
+    ["trusts any token", "another signature"],
+    ["lists backwards", "account 0 is {"],
   ] as const)("notices a store that %s", async (fault, message) => {
-    await expect(run(1, fault)).rejects.toThrow(message);
+    const load = await mixedCalls(storeWith(fault).connect);
+    await expect(load.check()).rejects.toThrow(message);
   });
 });
 
-describe("the model of reads", () => {
-  async function readRange(spoil: (found: Item[]) => Item[]): Promise<void> {
-    const items: Item[] = [];
-    const connection = {
-      get: async (id: number) => items[id],
-      list: async (from: number, limit: number) => spoil(items.slice(from, from + limit)),
-      close: async () => {},
-    };
-    const load = await rowReads({ connect: async () => connection, put: async (more) => items.push(...more) }, "range");
-    await (await load.connect({ connections: 1, inFlight: 1 })).operate();
-  }
-
-  test("accepts the stored rows, and notices a missing row and another order", async () => {
-    await expect(readRange((found) => found)).resolves.toBeUndefined();
-    await expect(readRange((found) => found.slice(0, -1))).rejects.toThrow("the number of rows");
-    await expect(readRange((found) => found.toReversed())).rejects.toThrow("it must be {");
-  });
+test.each([
+  [0, [0.25, 0.25, 0.25, 0.25]],
+  [1.5, [0.598, 0.212, 0.115, 0.075]],
+])("accounts are chosen by Zipf's law with the exponent %d", (exponent, shares) => {
+  const drawn = range(100_000).map(zipfNumbers(4, exponent, 1));
+  const found = range(4).map((account) => drawn.filter((each) => each === account).length / drawn.length);
+  expect(found).toEqual(shares.map((share) => expect.closeTo(share, 2)));
 });
 
 describe("an open loop", () => {
@@ -152,11 +165,11 @@ describe("the pages of the benchmark stores", () => {
       const others = { perSecondMin: perSecond, perSecondMax: perSecond, p50Ms: 1, p99Ms: 2, serverUs: 3, clientUs: 4 };
       return { workload: "transfers", shape: "1x1", stack, perSecond, ...others, ...where };
     });
-    return { versions: {}, rounds: 1, turnMs: 1, cells };
+    return { versions: {}, cells, tails: [], ratios: [] };
   }
 
   test("name a loss, and mark the winner", () => {
-    const figures = figuresOf({ "hawser-tables": 100, valkey: 200, sqlite: 400, fastify: 900 });
+    const figures = figuresOf({ hawser: 100, valkey: 200, sqlite: 400 });
     expect(contestTable(worstLoss(figures)).split("\n").slice(2)).toEqual([
       "| Transfers, one at a time | 100 | 400 (SQLite) | 4.0 times slower |",
     ]);
@@ -164,23 +177,29 @@ describe("the pages of the benchmark stores", () => {
   });
 
   test("name no loss if there is none", () => {
-    expect(worstLoss(figuresOf({ "hawser-tables": 300, valkey: 200 }))).toEqual([]);
+    expect(worstLoss(figuresOf({ hawser: 300, valkey: 200 }))).toEqual([]);
   });
 
-  test("compare TPC-B with the faster form of PostgreSQL", () => {
-    const rates = { "hawser-tables": 900, "postgres-statements": 100, "postgres-function": 300 };
-    expect(contestTable(tpcbContests(figuresOf(rates, { workload: "tpcb-hot", shape: "64x1" })))).toContain(
-      "| TPC-B with a hot row, 64 clients | 900 | 300 (PostgreSQL, a stored function) | 3.0 times faster |",
+  test("compare the service with its fastest rival", () => {
+    const rates = { hawser: 900, "fastify-postgres": 100, "fastify-valkey": 300 };
+    expect(contestTable(mainContests(figuresOf(rates, { workload: "http", shape: "64x1" })))).toContain(
+      "| Calls of a service over HTTP, 64 connections | 900 | 300 (Fastify with Valkey) | 3.0 times faster |",
     );
   });
 
-  test("give the median of the rounds' ratios to the fastest rival", () => {
-    const rates = { "hawser-tables": [10, 20, 90], valkey: [1, 1, 1], postgres: [20, 5, 30] };
-    const measured = Object.entries(rates).map(([stack, own]) => ({
-      summary: { workload: "row", shape: "64x1", stack } as const,
-      rounds: own.map((perSecond) => ({ perSecond })),
-    }));
-    expect(ratioTable(ratiosOf(measured))).toContain("| A row by key, 64 callers | PostgreSQL | 3.00 (0.50 to 4.00) |");
+  test("give the median of the rounds' ratios, to a rival and to hawser's usual stack", () => {
+    const rates = [
+      [10, 20, 90],
+      [20, 5, 30],
+      [20, 40, 180],
+    ];
+    const { cells } = figuresOf({ hawser: 1, valkey: 1, "hawser-no-keys": 1 }, { workload: "zipf-0", shape: "64x40" });
+    const ratios = ratiosOf(
+      cells.map((summary, at) => ({ summary, rounds: rates[at]!.map((perSecond) => ({ perSecond, serverUs: 1 })) })),
+    );
+    const text = shapeTables({ cells, tails: [], ratios });
+    expect(text).toContain("| hawser / Valkey | 3.00 (0.50 to 4.00) | 1.00 (1.00 to 1.00) |");
+    expect(text).toContain("| hawser without keys / hawser | 2.00 (2.00 to 2.00) |");
   });
 
   test.each([

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { names } from "../bench/benchmarks.ts";
 import { type BarChart, drawBars } from "../bench/charts/bar-chart.ts";
-import { readRecording } from "../bench/recording/figures.ts";
+import { readRecording, writeRecording } from "../bench/recording/figures.ts";
 import { pagesOf } from "../bench/recording/pages.ts";
 import { record } from "../bench/recording/record.ts";
 
@@ -19,11 +19,18 @@ describe("bench/figures.json", () => {
     expect(text).not.toMatch(/NaN|undefined|Infinity|∞/);
   });
 
-  test("names one commit and one machine for all figures", () => {
-    const text = readFileSync(join(root, "bench/figures.json"), "utf8");
-    expect(text.match(/"(commit|machine)":/g)).toEqual(['"commit":', '"machine":']);
-    expect(recording.commit).toMatch(/^[0-9a-f]{7,}$/);
+  test("names one machine, and the commit of each benchmark's figures", () => {
+    expect(Object.keys(recording)).toEqual(["machine", "commits", "figures"]);
+    expect(Object.keys(recording.commits)).toEqual(Object.keys(recording.figures));
     expect(names).toEqual(expect.arrayContaining(Object.keys(recording.figures)));
+    for (const commit of Object.values(recording.commits)) expect(commit).toMatch(/^[0-9a-f]{7,}$/);
+  });
+
+  test("is shown with these commits", () => {
+    const other = { ...recording, commits: { stores: "1111111", codec: "2222222", start: "1111111" } };
+    expect(pagesOf(root, other).get("bench/README.md")).toContain(
+      "| `1111111` | stores, start |\n| `2222222` | codec |",
+    );
   });
 
   test("decides what the pages show", () => {
@@ -52,9 +59,10 @@ describe("a recording", () => {
     git("add", ".");
     commit();
     const ran: string[] = [];
-    const run = (during: (name: string) => unknown = () => true) =>
+    const run = (during: (name: string) => unknown = () => true, chosen = ["one", "two"]) =>
       record(folder, {
         names: ["one", "two"],
+        chosen,
         prepare() {},
         measure(name, file) {
           ran.push(name);
@@ -62,7 +70,8 @@ describe("a recording", () => {
         },
         tell() {},
       });
-    return { folder, git, commit, ran, run };
+    const head = () => git("rev-parse", "--short=7", "HEAD");
+    return { folder, git, head, commit, ran, run };
   }
 
   test("refuses files that are not committed", () => {
@@ -73,16 +82,39 @@ describe("a recording", () => {
   });
 
   test("goes on after a failure, writes nothing, and next time runs only what is missing", () => {
-    const { folder, git, ran, run } = repository();
+    const { folder, head, ran, run } = repository();
     expect(() => run((name) => name !== "one")).toThrow("failed: one.");
     expect(existsSync(join(folder, "bench/figures.json"))).toBe(false);
     run();
     expect(ran).toEqual(["one", "two", "one"]);
     expect(readRecording(folder)).toEqual({
-      commit: git("rev-parse", "--short=7", "HEAD"),
+      commits: { one: head(), two: head() },
       machine: expect.objectContaining({ node: process.version }),
       figures: { one: { rows: [{ turn: 3 }] }, two: { rows: [{ turn: 2 }] } },
     });
+  });
+
+  test("of one benchmark keeps the figures of the other, with their commit", () => {
+    const { folder, git, head, commit, run } = repository();
+    run();
+    const first = head();
+    git("add", ".");
+    commit();
+    run(undefined, ["two"]);
+    expect(readRecording(folder)).toMatchObject({
+      commits: { one: first, two: head() },
+      figures: { one: { rows: [{ turn: 1 }] }, two: { rows: [{ turn: 3 }] } },
+    });
+  });
+
+  test("of one benchmark refuses to join the figures of another machine", () => {
+    const { folder, git, commit, ran, run } = repository();
+    writeRecording(folder, { ...readRecording(root), machine: { ...readRecording(root).machine, cores: 0 } });
+    git("add", ".");
+    commit();
+    expect(() => run(undefined, ["two"])).toThrow("record all");
+    run();
+    expect(ran).toEqual(["one", "two"]);
   });
 
   test("takes no result of another commit", () => {

@@ -1,10 +1,11 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Figures } from "../benchmarks.ts";
 
 /** The content of bench/figures.json. */
 export interface Recording<Measured = Partial<Figures>> {
-  readonly commit: string;
+  /** The commit on which each benchmark has run. */
+  readonly commits: Readonly<Record<string, string>>;
   readonly machine: Machine;
   /** A benchmark that is newer than the recording has none. */
   readonly figures: Measured;
@@ -16,6 +17,10 @@ export interface Machine {
   readonly memoryGibibytes: number;
   readonly system: string;
   readonly node: string;
+}
+
+export function hasRecording(root: string): boolean {
+  return existsSync(join(root, FILE));
 }
 
 export function readRecording(root: string): Recording {

@@ -5,7 +5,7 @@ import { drawBars } from "../charts/bar-chart.ts";
 import { MISSING, table } from "../markdown.ts";
 import { codecHeadline } from "../show/codec.ts";
 import { contestTable } from "../show/contests.ts";
-import { tpcbContests, worstLoss } from "../stores/headline.ts";
+import { mainContests, worstLoss } from "../stores/headline.ts";
 import { storesCeilings, storesChart } from "../stores/tables.ts";
 import { type Recording, readRecording } from "./figures.ts";
 
@@ -36,9 +36,7 @@ function headline(recording: Recording): string {
   const { stores, codec } = recording.figures;
   if (stores === undefined || codec === undefined) return MISSING;
   const method = `[Measured side by side](bench/README.md#results) on ${machineText(recording)}.`;
-  const tpcb = tpcbContests(stores);
-  const contests = contestTable([...tpcb, codecHeadline(codec), ...worstLoss(stores)]);
-  return `${contests}\n\n${method}${tpcb.length === 0 ? ` TPC-B: ${MISSING}` : ""}`;
+  return `${contestTable([...mainContests(stores), codecHeadline(codec), ...worstLoss(stores)])}\n\n${method}`;
 }
 
 function growth(recording: Recording): string {
@@ -48,16 +46,24 @@ function growth(recording: Recording): string {
 }
 
 function benchParts(recording: Recording): Parts {
-  const { commit, figures } = recording;
+  const { figures } = recording;
   const others = names.filter((name) => !FIRST.includes(name));
   const rows = others.map((name) => [`[${name}](#${name})`, shown(figures, name, "result")]);
   return {
-    run: `All figures on this page come from commit \`${commit}\`, on ${machineText(recording)}.`,
+    run: `All figures on this page were measured on ${machineText(recording)}.\n\n${commitTable(recording)}`,
     ...Object.fromEntries(FIRST.map((name) => [`${name}-result`, shown(figures, name, "result")])),
     chart: figures.stores === undefined ? MISSING : `![${storesChart(figures.stores).title}](${CHART})`,
     others: table(["benchmark", "result"], rows, 2),
     ...Object.fromEntries(names.map((name) => [name, shown(figures, name, "details")])),
   };
+}
+
+function commitTable({ commits }: Recording): string {
+  const rows = [...new Set(Object.values(commits))].map((commit) => {
+    const measured = Object.keys(commits).filter((name) => commits[name] === commit);
+    return [`\`${commit}\``, measured.length === names.length ? "all" : measured.join(", ")];
+  });
+  return table(["on the commit", "benchmarks"], rows, 2);
 }
 
 function shown<Each extends Name>(figures: Partial<Figures>, name: Each, part: "result" | "details"): string {

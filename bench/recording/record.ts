@@ -3,11 +3,15 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { cpus, hostname, totalmem, type } from "node:os";
 import { join, relative } from "node:path";
-import { type Machine, writeRecording } from "./figures.ts";
+import { isDeepStrictEqual } from "node:util";
+import { hasRecording, type Machine, type Recording, readRecording, writeRecording } from "./figures.ts";
 
 /** What a recording runs. */
 export interface Plan<Name extends string> {
+  /** All benchmarks. */
   readonly names: readonly Name[];
+  /** Those to run. The others keep their figures, with the commits that these came from. */
+  readonly chosen: readonly Name[];
   /** Called once, before the first benchmark. */
   prepare(): void;
   /** Runs a benchmark. It has succeeded if it has written its figures to the file, as JSON. */
@@ -19,16 +23,17 @@ export interface Plan<Name extends string> {
 export class RecordingError extends Error {}
 
 /**
- * Runs all benchmarks on the commit that is checked out at `root`, and writes bench/figures.json if all succeed. The result of
+ * Runs the chosen benchmarks on the commit that is checked out at `root`, and writes bench/figures.json if all succeed. The result of
  * each is kept for its commit and machine, so that another call runs only those that are missing.
  */
 export function record<Name extends string>(root: string, plan: Plan<Name>): void {
   const commit = cleanCommit(root);
   if (commit === undefined) throw new RecordingError("figures belong to a commit: commit or remove your changes first");
   const machine = thisMachine();
+  const earlier = earlierRecording(root, plan, machine);
   const folder = join(root, "bench/.results", `${commit}-${idOf(machine)}`);
   const fileOf = (name: Name): string => join(folder, `${name}.json`);
-  const missing = (): readonly Name[] => plan.names.filter((name) => !existsSync(fileOf(name)));
+  const missing = (): readonly Name[] => plan.chosen.filter((name) => !existsSync(fileOf(name)));
   mkdirSync(folder, { recursive: true });
   plan.tell(`results are kept in ${relative(root, folder)}`);
   if (missing().length > 0) plan.prepare();
@@ -46,8 +51,29 @@ export function record<Name extends string>(root: string, plan: Plan<Name>): voi
   if (missing().length > 0) {
     throw new RecordingError(`failed: ${missing().join(", ")}. Nothing is recorded; another call runs only these`);
   }
-  const results = plan.names.map((name) => [name, JSON.parse(readFileSync(fileOf(name), "utf8"))]);
-  writeRecording(root, { commit, machine, figures: Object.fromEntries(results) });
+  const parts = plan.names.flatMap((name) => {
+    if (plan.chosen.includes(name)) return { name, commit, figures: JSON.parse(readFileSync(fileOf(name), "utf8")) };
+    const from = earlier?.commits[name];
+    return from === undefined ? [] : { name, commit: from, figures: earlier?.figures[name] };
+  });
+  writeRecording(root, {
+    machine,
+    commits: Object.fromEntries(parts.map((part) => [part.name, part.commit])),
+    figures: Object.fromEntries(parts.map((part) => [part.name, part.figures])),
+  });
+}
+
+/** The recording of which some figures stay. The pages name one machine, so that must be this one. */
+function earlierRecording(
+  root: string,
+  { names, chosen }: Plan<string>,
+  machine: Machine,
+): Recording<Readonly<Record<string, unknown>>> | undefined {
+  if (names.every((name) => chosen.includes(name)) || !hasRecording(root)) return undefined;
+  const earlier = readRecording(root);
+  if (isDeepStrictEqual(earlier.machine, machine)) return earlier;
+  const [there, here] = [earlier.machine, machine].map((each) => JSON.stringify(each));
+  throw new RecordingError(`the other figures come from ${there}, and this is ${here}: record all`);
 }
 
 /** `undefined` if the files differ from the commit. */

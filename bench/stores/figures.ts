@@ -4,19 +4,9 @@ import type { WorkloadName } from "./plan.ts";
 export interface StoresFigures {
   /** The programs and libraries of the other stacks, by their names. */
   readonly versions: Readonly<Record<string, string>>;
-  readonly rounds: number;
-  readonly turnMs: number;
   readonly cells: readonly Cell[];
-  /** A recording that is older than a part of the benchmark lacks that part. */
-  readonly tails?: readonly Tail[];
-  readonly ratios?: readonly Ratio[];
-  /** The share of one core that a cluster uses without clients: its three servers, and its three members of etcd. */
-  readonly idle?: IdleShares;
-}
-
-export interface IdleShares {
-  readonly hawser: number;
-  readonly etcd: number;
+  readonly tails: readonly Tail[];
+  readonly ratios: readonly Ratio[];
 }
 
 /** One stack in one shape of one workload. */
@@ -34,13 +24,11 @@ export interface Cell extends Position {
   readonly perSecondMax: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
-  /** All processes of the store, in a cluster with those of etcd. */
+  /** All processes of the stack but its client: also Fastify, or a cluster's etcd. */
   readonly serverUs: number;
   readonly clientUs: number;
   /** Left out if the disk does not count its flushes. */
   readonly flushes?: number;
-  /** The size of the pool that was fastest, for a stack that has one. */
-  readonly poolSize?: number;
 }
 
 /** The figures of an open loop. Times count from the moment at which a call was due. */
@@ -65,13 +53,13 @@ export interface TailPercentiles {
   readonly lateP99Ms: number;
 }
 
-export type Field = "perSecond" | "p50Ms" | "p99Ms" | "serverUs";
-
-/** A figure of `stack`, divided by that of `rival` in the same round: the median of the rounds, and their quartiles. */
+/** The figures of `stack`, divided by those of the stack `other` in the same round. */
 export interface Ratio extends Position {
-  readonly field: Field;
-  readonly rival: string;
-  readonly median: number;
-  readonly low: number;
-  readonly high: number;
+  readonly other: string;
+  readonly perSecond: Spread;
+  /** Left out if the other stack has no server. */
+  readonly serverUs?: Spread;
 }
+
+/** The median of the rounds, and their quartiles. */
+export type Spread = readonly [median: number, low: number, high: number];

@@ -1,13 +1,16 @@
-/** The README's comparisons. They are about tables, which is the usual kind of service and the slower one. */
-import { count } from "../markdown.ts";
+/** The README's comparisons. */
 import type { Contest } from "../show/contests.ts";
 import type { StoresFigures } from "./figures.ts";
-import { CONTESTED, cellOf, fastest, isOurs, stackTitle } from "./lookup.ts";
+import { CONTESTED, cellOf, fastest, isOurs, shapeTitle, stackTitle } from "./lookup.ts";
 import { type WorkloadName, workloads } from "./plan.ts";
 
-/** TPC-B with and without a hot row, beside the faster form of PostgreSQL. */
-export function tpcbContests(figures: StoresFigures): readonly Contest[] {
-  return [...contest(figures, "tpcb-hot", "64x1"), ...contest(figures, "tpcb-spread", "64x1")];
+/** The real service, directly and over HTTP, and transfers with hot accounts. Each is beside its fastest rival. */
+export function mainContests(figures: StoresFigures): readonly Contest[] {
+  return [
+    ...contest(figures, "service", "64x1"),
+    ...contest(figures, "http", "64x1"),
+    ...contest(figures, "zipf-1.5", "64x40"),
+  ];
 }
 
 /** The shape in which hawser's rate is furthest behind that of another store. Empty if it loses none. */
@@ -23,10 +26,15 @@ export function worstLoss(figures: StoresFigures): readonly Contest[] {
 /** The contest with the fastest other store. Empty if one of the two was not measured. */
 function contest(figures: StoresFigures, workload: WorkloadName, shape: string): readonly Contest[] {
   const { title, stacks } = workloads[workload];
-  const rivals = stacks.filter((stack) => !isOurs(stack) && !stack.isEmpty);
-  const [ours, theirs] = [cellOf(figures, workload, "hawser-tables", shape), fastest(figures, workload, shape, rivals)];
+  const rivals = stacks.filter(({ name }) => !isOurs(name));
+  const [ours, theirs] = [cellOf(figures, workload, "hawser", shape), fastest(figures, workload, shape, rivals)];
   if (ours === undefined || theirs === undefined) return [];
-  const [clients = 1, calls = 1] = shape.split("x").map(Number);
-  const load = clients > 1 ? `${count(clients)} clients` : `${calls > 1 ? count(calls) : "one"} at a time`;
-  return [{ task: `${title}, ${load}`, ours: ours.perSecond, rival: stackTitle(theirs), theirs: theirs.perSecond }];
+  return [
+    {
+      task: `${title}, ${shapeTitle(ours)}`,
+      ours: ours.perSecond,
+      rival: stackTitle(theirs),
+      theirs: theirs.perSecond,
+    },
+  ];
 }

@@ -27,7 +27,6 @@ export class Heat {
   readonly #clients: ClientProcess[] = [];
   readonly #stops: (() => Promise<unknown>)[] = [];
   readonly #starts: Promise<unknown>[] = [];
-  #cluster: Promise<RunningServer> | undefined;
   #ending: Promise<void> | undefined;
 
   constructor(flags: NodeFlags) {
@@ -36,20 +35,13 @@ export class Heat {
     chmodSync(this.#directory, 0o711);
   }
 
-  /** Each stack gets a new server, except that all share the cluster. */
+  /** Each stack gets a new server. */
   async start(workload: WorkloadName, stack: Stack, shortKeyMs?: number): Promise<Player> {
     const client = new ClientProcess(`${workload} on ${stack.name}`, this.#flags.client);
     this.#clients.push(client);
-    const server = await (stack.server === "cluster"
-      ? this.cluster()
-      : this.#startServer(stack.server, stack.name, shortKeyMs));
+    const server = await this.#startServer(stack, shortKeyMs);
     await client.call("open", workload, stack.name, { ...server.place, shortKeyMs });
     return { stack, server, client };
-  }
-
-  cluster(): Promise<RunningServer> {
-    this.#cluster ??= this.#startServer("cluster", "cluster");
-    return this.#cluster;
   }
 
   /** You may call it twice. */
@@ -66,7 +58,7 @@ export class Heat {
     this.#keepDirectory();
   }
 
-  #startServer(server: Stack["server"], name: string, shortKeyMs?: number): Promise<RunningServer> {
+  #startServer({ server, name }: Stack, shortKeyMs?: number): Promise<RunningServer> {
     const directory = join(this.#directory, name);
     mkdirSync(directory);
     const started = servers[server]({

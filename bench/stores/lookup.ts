@@ -21,12 +21,12 @@ export function fastest(
   return cells.toSorted((a, b) => b.perSecond - a.perSecond)[0];
 }
 
-export function isAt(one: Position, other: Position): boolean {
+function isAt(one: Position, other: Position): boolean {
   return one.workload === other.workload && one.shape === other.shape && one.stack === other.stack;
 }
 
-export function isOurs({ name }: Stack): boolean {
-  return name.startsWith("hawser");
+export function isOurs(stack: string): boolean {
+  return stack.startsWith("hawser");
 }
 
 export function shapeTitle({ workload, shape }: Position): string {
@@ -38,4 +38,4 @@ export function stackTitle({ workload, stack }: Position): string {
 }
 
 /** The workloads in which hawser's rate is compared with those of other stores. */
-export const CONTESTED: readonly WorkloadName[] = ["tpcb-hot", "tpcb-spread", "transfers", "jobs", "row", "range"];
+export const CONTESTED: readonly WorkloadName[] = ["service", "http", "zipf-0", "zipf-1.5", "transfers", "jobs"];

@@ -4,28 +4,23 @@ import type { PacedTurn } from "./client.child.ts";
 import type { Tail } from "./figures.ts";
 import type { Player } from "./heat.ts";
 import type { NamedShape } from "./plan.ts";
-import type { Measured } from "./ratios.ts";
 import { type Effort, inOrderOf, timeOf } from "./turns.ts";
 
-/** Goes on beyond `rounds` until each server that counts snapshots has stored enough of them. Throws if a result is wrong. */
+/** Throws if a result is wrong. */
 export async function measureTails(
   shape: NamedShape,
   perSecond: number,
   players: readonly Player[],
   effort: Effort,
-): Promise<Measured<Tail>[]> {
+): Promise<Tail[]> {
   const turns = new Map(players.map((player) => [player, [] as MeteredTurn[]]));
-  const counted = players.filter(({ server }) => server.read !== undefined);
-  const fewestSnapshots = () => Math.min(...counted.map((player) => sumOf(turns.get(player) ?? [], "snapshots")));
-  for (const { client } of players) await client.call("connect", shape);
-  for (let round = 0; round < effort.rounds || fewestSnapshots() < effort.snapshots; round++) {
+  for (let round = 0; round < effort.rounds; round++) {
     for (const player of inOrderOf(round, players)) {
       turns.get(player)?.push(await meteredTurn(player, perSecond, round, effort));
     }
-    const snapshots = counted.length > 0 ? `, ${fewestSnapshots()} snapshots of at least ${effort.snapshots}` : "";
-    progress(`${shape.title}: round ${round + 1}${snapshots}`);
+    progress(`${shape.title}: round ${round + 1}`);
   }
-  const tails: Measured<Tail>[] = [];
+  const tails: Tail[] = [];
   for (const [{ stack, client, server }, own] of turns) {
     const p99s = own.map(({ p99Ms }) => p99Ms);
     const summary: Tail = {
@@ -41,7 +36,7 @@ export async function measureTails(
     };
     await client.call("disconnect");
     await client.call("check");
-    tails.push({ summary, rounds: own.map(({ p99Ms }) => ({ p99Ms })) });
+    tails.push(summary);
   }
   return tails;
 }

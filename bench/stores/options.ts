@@ -5,11 +5,8 @@ import type { Effort } from "./turns.ts";
 
 export interface Options {
   readonly contests: readonly Contest[];
-  /** Without a shape, the effort of most shapes. */
-  effortOf(shape?: NamedShape): Effort;
+  effortOf(shape: NamedShape): Effort;
   readonly nodeFlags: NodeFlags;
-  /** 0 leaves the idle cluster out. */
-  readonly idleMs: number;
   readonly sabotage: boolean;
   /** Whether no option has changed the run, so that it may be recorded. */
   readonly isFull: boolean;
@@ -30,7 +27,7 @@ export function parseOptions(args: string[]): Options | undefined {
   if (values.help) return undefined;
   const isShort = values.quick || values.sabotage;
   const all = Object.values(workloads);
-  const workloadNames = chosen("workloads", values.workloads, [...Object.keys(workloads), "idle"]);
+  const workloadNames = chosen("workloads", values.workloads, Object.keys(workloads));
   const stackNames = chosen("stacks", values.stacks, namesOf(all.flatMap(({ stacks }) => stacks)));
   const shapeNames = chosen("shapes", values.shapes, namesOf(all.flatMap(({ shapes }) => shapes)));
   const contests = (Object.keys(workloads) as WorkloadName[])
@@ -41,25 +38,22 @@ export function parseOptions(args: string[]): Options | undefined {
       return { workload, shapes, stacks: workloads[workload].stacks.filter(isChosen) };
     })
     .filter(({ stacks }) => stacks.length > 0);
-  const hasIdle = values.workloads === undefined ? !values.stacks && !values.sabotage : workloadNames.includes("idle");
-  if (contests.length === 0 && !hasIdle) throw new Error("None of these stacks has one of these workloads and shapes.");
-  const [rounds, turnMs, warmUpMs, snapshots, shortKeyMs] = (
-    ["rounds", "turn-ms", "warm-up-ms", "snapshots", "key-ms"] as const
-  ).map((option) => count(option, values[option]));
+  if (contests.length === 0) throw new Error("None of these stacks has one of these workloads and shapes.");
+  const [rounds, turnMs, warmUpMs, shortKeyMs] = (["rounds", "turn-ms", "warm-up-ms", "key-ms"] as const).map(
+    (option) => count(option, values[option]),
+  );
   return {
     contests,
     effortOf(shape) {
-      const usual = isShort ? SHORT : { ...FULL, ...shape?.turns };
+      const usual = isShort ? SHORT : { ...FULL, ...shape.turns, warmUpMs: shape.warmUpMs ?? FULL.warmUpMs };
       return {
         rounds: rounds ?? usual.rounds,
         turnMs: turnMs ?? usual.turnMs,
         warmUpMs: warmUpMs ?? usual.warmUpMs,
-        snapshots: snapshots ?? usual.snapshots,
         shortKeyMs: shortKeyMs ?? usual.shortKeyMs,
       };
     },
     nodeFlags: { server: values["server-flag"] ?? [], client: values["client-flag"] ?? [] },
-    idleMs: hasIdle ? (isShort ? 500 : 6_000) : 0,
     sabotage: values.sabotage ?? false,
     isFull: args.length === 0,
     hasAllCells: !(values.workloads ?? values.stacks ?? values.shapes ?? values.sabotage),
@@ -83,8 +77,8 @@ function namesOf(things: readonly { readonly name: string }[]): string[] {
   return [...new Set(things.map(({ name }) => name))];
 }
 
-const FULL: Effort = { rounds: 31, turnMs: 200, warmUpMs: 75_000, snapshots: 20, shortKeyMs: 5_000 };
-const SHORT: Effort = { rounds: 1, turnMs: 100, warmUpMs: 300, snapshots: 0, shortKeyMs: 1_000 };
+const FULL: Effort = { rounds: 21, turnMs: 200, warmUpMs: 8_000, shortKeyMs: 5_000 };
+const SHORT: Effort = { rounds: 1, turnMs: 100, warmUpMs: 300, shortKeyMs: 1_000 };
 
 const OPTIONS = {
   workloads: { type: "string" },
@@ -93,7 +87,6 @@ const OPTIONS = {
   rounds: { type: "string" },
   "turn-ms": { type: "string" },
   "warm-up-ms": { type: "string" },
-  snapshots: { type: "string" },
   "key-ms": { type: "string" },
   "server-flag": { type: "string", multiple: true },
   "client-flag": { type: "string", multiple: true },
@@ -104,20 +97,18 @@ const OPTIONS = {
 
 export const usage: string = `npm run bench -- stores [OPTIONS]    compares hawser with durable stores
 
-  --workloads A,B      ${Object.keys(workloads).join(", ")}, idle
+  --workloads A,B      ${Object.keys(workloads).join(", ")}
   --stacks A,B         ${Object.entries(workloads)
     .map(([workload, { stacks }]) => `of ${workload}: ${namesOf(stacks).join(", ")}`)
     .join(`\n${" ".repeat(23)}`)}
-  --shapes A,B         connections, and calls on each: ${namesOf(workloads.transfers.shapes).join(", ")}
-                       of open, connections and transfers a second: ${namesOf(workloads.open.shapes).join(", ")}
+  --shapes A,B         connections, and calls on each or a second: ${namesOf(Object.values(workloads).flatMap(({ shapes }) => shapes)).join(", ")}
   --rounds N           turns of each stack in each shape
   --turn-ms N          the length of a turn
-  --warm-up-ms N       the longest time for the lone operations of a warm-up
-  --snapshots N        the open loop goes on until hawser has stored so many
+  --warm-up-ms N       the length of the warm-up in each shape
   --key-ms N           how long the stores keep a key in the open loop. Longer keys make a larger state
-  --server-flag=FLAG   a flag for the Node of hawser's servers, such as --cpu-prof; may be repeated
+  --server-flag=FLAG   a flag for the Node of hawser and Fastify, such as --cpu-prof; may be repeated
   --client-flag=FLAG   the same for all clients
   --quick              one short turn each, which only shows that everything works
   --sabotage           changes each store behind its model, and fails unless the check notices
 
-Programs are found on the PATH, or by VALKEY_SERVER, REDIS_SERVER, NATS_SERVER, ETCD and POSTGRES_BIN. Data goes to TMPDIR.`;
+Programs are found on the PATH, or by VALKEY_SERVER, ETCD and POSTGRES_BIN. Data goes to TMPDIR.`;

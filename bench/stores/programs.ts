@@ -7,7 +7,7 @@ import { findPostgres } from "../../examples/postgresql/postgres-server.ts";
 import type { ServerName } from "./plan.ts";
 
 /** The path of a server's program. Throws an error that says how to get it. */
-export function findProgram(server: "valkey" | "redis" | "nats" | "postgres"): string {
+export function findProgram(server: "valkey" | "postgres"): string {
   const name = server === "postgres" ? server : `${server}-server`;
   const variable = server === "postgres" ? "POSTGRES_BIN" : `${server.toUpperCase()}_SERVER`;
   const folders = (process.env["PATH"] ?? "").split(delimiter);
@@ -35,13 +35,11 @@ export function versionsOf(servers: ReadonlySet<ServerName>): Record<string, str
 }
 
 const VERSIONS: Partial<Record<ServerName, () => Record<string, string>>> = {
-  http: () => libraries("undici"),
-  fastify: () => libraries("fastify", "undici"),
+  "fastify-valkey": () => ({ ...VERSIONS.valkey?.(), ...libraries("fastify", "undici") }),
+  "fastify-postgres": () => ({ ...VERSIONS.postgres?.(), ...libraries("fastify", "undici") }),
   cluster: () => ({ etcd: versionOf(findEtcd()) }),
   valkey: () => ({ Valkey: versionOf(findProgram("valkey")), ...libraries("ioredis", "bullmq") }),
-  redis: () => ({ Redis: versionOf(findProgram("redis")), ...libraries("ioredis") }),
   postgres: () => ({ PostgreSQL: versionOf(findProgram("postgres")), ...libraries("postgres") }),
-  nats: () => ({ NATS: versionOf(findProgram("nats")), ...libraries("@nats-io/jetstream") }),
   sqlite: () => ({ SQLite: compiledSqlite(), ...libraries("better-sqlite3") }),
 };
 

@@ -1,6 +1,6 @@
 /** Starts the stores on free ports of loopback. Each flushes to the disk before it answers. */
 import { execFile } from "node:child_process";
-import { chownSync, writeFileSync } from "node:fs";
+import { chownSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
@@ -15,9 +15,8 @@ import { HOST, type Place } from "./task.ts";
 
 export interface RunningServer {
   readonly place: Place;
+  /** All processes of the stack but its client. */
   readonly pids: readonly number[];
-  /** The processes of the etcd below a cluster, which are not among `pids`. */
-  readonly etcdPids?: readonly number[];
   /** Only a server of hawser with metrics has this. */
   read?(): Promise<Readings>;
   /** Resolves when the server has done the work that it begins by a timer, and not at once. */
@@ -30,30 +29,39 @@ export interface Site {
   readonly directory: string;
   /** See `Place`. */
   readonly shortKeyMs: number | undefined;
-  /** More flags for the Node of hawser's servers. */
+  /** More flags for the Node of the servers. */
   readonly nodeFlags: readonly string[];
   /** Takes the function that stops a process. */
   defer(stop: () => Promise<unknown>): void;
 }
 
 export const servers: Readonly<Record<ServerName, (site: Site) => Promise<RunningServer>>> = {
-  map: (site) => hawserOnLmdb(site, "map"),
-  tables: (site) => hawserOnLmdb(site, "tables"),
-  http: hawserByHttp,
+  service,
+  bank: (site) => hawserOnLmdb(site, "tables"),
   metered: (site) => hawserWithMetrics(site),
   backup: hawserWithBackup,
   claims: (site) => hawserOnLmdb(site, "claims"),
-  rules: (site) => hawserOnLmdb(site, "rules"),
   hooks: (site) => hawserOnLmdb(site, "hooks"),
-  shop: (site) => hawserOnLmdb(site, "shop"),
-  fastify,
   cluster,
-  valkey: (site) => redis(site, findProgram("valkey")),
-  redis: (site) => redis(site, findProgram("redis")),
+  valkey,
   postgres,
-  nats,
+  "fastify-valkey": async (site) => fastify(site, "valkey", await valkey(site)),
+  "fastify-postgres": async (site) => fastify(site, "postgres", await postgres(site)),
   sqlite: async ({ directory }) => ({ place: { ports: [], directory }, pids: [] }),
 };
+
+async function service(site: Site): Promise<RunningServer> {
+  const { directory } = site;
+  const ports = await unusedPorts(1);
+  const settings = {
+    data: directory,
+    address: `tcp://${HOST}:0`,
+    "admin-address": `http://${HOST}:0`,
+    "http-address": `http://${HOST}:${ports[0]}`,
+  };
+  const pid = await startNode(site, "service/hawser.child.ts", flagsOf(settings), "hawser is ready");
+  return { place: { ports, directory }, pids: [pid] };
+}
 
 async function hawserOnLmdb(
   site: Site,
@@ -64,12 +72,6 @@ async function hawserOnLmdb(
   const ports = await unusedPorts(1);
   const setup = { memberId: "s0", members: membersAt(ports), state, store: { directory }, shortKeyMs, ...more };
   return { place: { ports, directory }, pids: [await hawser(site, setup)] };
-}
-
-async function hawserByHttp(site: Site): Promise<RunningServer> {
-  const ports = await unusedPorts(1);
-  const { place, pids } = await hawserOnLmdb(site, "tables", { httpAddress: `http://${HOST}:${ports[0]}` });
-  return { place: { ...place, ports }, pids };
 }
 
 async function hawserWithMetrics(site: Site, more: Partial<HawserSetup> = {}) {
@@ -93,10 +95,11 @@ async function hawserWithBackup(site: Site): Promise<RunningServer> {
   return { ...server, catchUp };
 }
 
-async function fastify(site: Site): Promise<RunningServer> {
+async function fastify(site: Site, storeName: string, { place, pids }: RunningServer): Promise<RunningServer> {
   const ports = await unusedPorts(1);
-  const command = [process.execPath, ...process.execArgv, join(import.meta.dirname, "fastify.child.ts"), `${ports[0]}`];
-  return { place: { ports, directory: site.directory }, pids: [await start(site, command, "Fastify is ready")] };
+  const args = [String(ports[0]), storeName, String(place.ports[0])];
+  const pid = await startNode(site, "service/fastify.child.ts", args, "Fastify is ready");
+  return { place: { ...place, ports }, pids: [pid, ...pids] };
 }
 
 async function cluster(site: Site): Promise<RunningServer> {
@@ -109,27 +112,25 @@ async function cluster(site: Site): Promise<RunningServer> {
   const pids = await Promise.all(
     Object.keys(members).map((memberId) => hawser(site, { memberId, members, state: "tables", store })),
   );
-  for (const { metricsUrl, clientUrl } of etcd.members) {
-    if (!/^etcd_server_is_leader 1$/m.test(await (await fetch(`${metricsUrl}/metrics`)).text())) continue;
-    const place = { ports, directory, etcdPort: Number(new URL(clientUrl).port) };
-    return { place, pids, etcdPids: etcd.members.map(({ pid }) => pid ?? 0) };
-  }
-  throw new Error("No member of etcd leads.");
+  return { place: { ports, directory }, pids: [...pids, ...etcd.members.map(({ pid }) => pid ?? 0)] };
 }
 
 function hawser(site: Site, setup: HawserSetup): Promise<number> {
-  const script = join(import.meta.dirname, "hawser", "server.child.ts");
-  const args = [...process.execArgv, ...site.nodeFlags, script, JSON.stringify(setup)];
-  return start(site, [process.execPath, ...args], "hawser is ready", { showsLaterOutput: true });
+  return startNode(site, "hawser/server.child.ts", [JSON.stringify(setup)], "hawser is ready");
 }
 
-/** The manuals advise threads for I/O only with four cores or more. The clients read the settings back. */
-async function redis(site: Site, program: string): Promise<RunningServer> {
+function startNode(site: Site, script: string, args: readonly string[], readyText: string): Promise<number> {
+  const node = [process.execPath, ...process.execArgv, ...site.nodeFlags];
+  return start(site, [...node, join(import.meta.dirname, script), ...args], readyText, { showsLaterOutput: true });
+}
+
+/** The manual advises threads for I/O only with four cores or more. The clients read the settings back. */
+async function valkey(site: Site): Promise<RunningServer> {
   const { directory } = site;
   const ports = await unusedPorts(1);
   const settings = { bind: HOST, port: ports[0], dir: directory, appendonly: "yes", appendfsync: "always", save: "" };
-  const args = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, String(value)]);
-  return { place: { ports, directory }, pids: [await start(site, [program, ...args], "Ready to accept connections")] };
+  const pid = await start(site, [findProgram("valkey"), ...flagsOf(settings)], "Ready to accept connections");
+  return { place: { ports, directory }, pids: [pid] };
 }
 
 async function postgres(site: Site): Promise<RunningServer> {
@@ -158,16 +159,8 @@ async function postgres(site: Site): Promise<RunningServer> {
   return { place: { ports, directory }, pids: [pid] };
 }
 
-async function nats(site: Site): Promise<RunningServer> {
-  const { directory } = site;
-  const ports = await unusedPorts(2);
-  const [listen, http] = ports.map((port) => `${HOST}:${port}`);
-  const file = join(directory, "nats.conf");
-  writeFileSync(file, JSON.stringify({ listen, http, jetstream: { store_dir: directory, sync_interval: "always" } }));
-  const pid = await start(site, [findProgram("nats"), "-c", file], "Server is ready");
-  const { config } = (await (await fetch(`http://${http}/jsz`)).json()) as { config: { sync_always?: boolean } };
-  if (config.sync_always !== true) throw new Error("This NATS does not flush each message. It needs 2.10 or later.");
-  return { place: { ports, directory }, pids: [pid] };
+function flagsOf(settings: object): string[] {
+  return Object.entries(settings).flatMap(([name, value]) => [`--${name}`, String(value)]);
 }
 
 interface StartOptions {

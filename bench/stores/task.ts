@@ -5,8 +5,6 @@ export interface Shape {
   readonly connections: number;
   /** Calls on each connection. */
   readonly inFlight: number;
-  /** For a stack whose callers share a pool: its number of connections. Default: 1. */
-  readonly poolSize?: number;
 }
 
 /** Where a client finds its store. */
@@ -15,8 +13,6 @@ export interface Place {
   readonly ports: readonly number[];
   /** A directory for a store that runs in the client's process. */
   readonly directory: string;
-  /** The port of etcd's leader, if the store is a cluster. */
-  readonly etcdPort?: number;
   /** How long the store keeps the key of a transfer, if that is less than `KEY_LIFETIME_MS`. */
   readonly shortKeyMs?: number | undefined;
 }
@@ -27,8 +23,10 @@ export interface Place {
  */
 export type Transfer = (key: string, from: number, to: number, amount: number) => Promise<number>;
 
-/** The client of a store with `ACCOUNTS` accounts. */
+/** The client of a store whose accounts have ids from 0. */
 export interface Bank {
+  /** Whether `transfer` ignores its key. */
+  readonly hasNoKeys?: boolean;
   /** Opens one of the shape's connections. */
   connect(shape: Shape): Promise<BankConnection>;
   balances(): Promise<readonly number[]>;
@@ -60,7 +58,6 @@ export function range(count: number): number[] {
 }
 
 export const HOST = "127.0.0.1";
-export const ACCOUNTS = 1_000;
 /** So high that no transfer of a run is refused, in whichever order they are applied. */
 export const OPENING_BALANCE = 1_000_000_000;
 export const REFUSED = -1;

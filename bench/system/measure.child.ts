@@ -30,7 +30,7 @@ const address = "memory://club";
 const clientOptions = { members: { a: address }, transport, codec: clientCodec(1) };
 
 try {
-  console.log(JSON.stringify(part === "migration" ? await migrate() : [await keep(part as keyof typeof KINDS)]));
+  console.log(JSON.stringify(part in KINDS ? [await keep(part as keyof typeof KINDS)] : await migrate()));
 } finally {
   rmSync(directory, { recursive: true });
 }
@@ -63,7 +63,7 @@ async function migrate(): Promise<readonly MigrationFigures[]> {
   await using server = await start();
   await server.upgrade({ version: 1 });
   await add("Member", () => true);
-  return [await change(server, 2), await change(server, 1)];
+  return [await change(server, 2), ...(part === "rollback" ? [await change(server, 1)] : [])];
 }
 
 async function change(server: Server, version: number): Promise<MigrationFigures> {

@@ -1,9 +1,9 @@
 import { Queue as BullQueue, Worker } from "bullmq";
 import { HOST, type JobHandlers, type Place, type Queue, range } from "../task.ts";
-import { connectToDurableRedis } from "./redis.ts";
+import { connectToDurableValkey } from "./valkey.ts";
 
 export async function bullQueue(place: Place, { handle, completed }: JobHandlers): Promise<Queue> {
-  await (await connectToDurableRedis(place)).quit();
+  await (await connectToDurableValkey(place)).quit();
   const connection = { host: HOST, port: place.ports[0] ?? 0 };
   const queue = new BullQueue("jobs", { connection });
   for (const _ of range(WORKERS)) {

@@ -2,7 +2,6 @@ import { type Client, connect } from "hawser/client";
 import { clientCodec } from "../hawser/generated/codec.ts";
 import type { Moved, Overdraft } from "../hawser/generated/messages.ts";
 import {
-  ACCOUNTS,
   type Bank,
   HOST,
   type JobHandlers,
@@ -13,19 +12,26 @@ import {
   WORKER_CONCURRENCY,
 } from "../task.ts";
 
-export async function hawserBank(place: Place): Promise<Bank> {
-  const reader = await connectTo(place);
+export async function hawserBank(place: Place, accounts: number, hasKeys: boolean): Promise<Bank> {
+  const admin = await connectTo(place);
+  const pages = range(accounts / PAGE_ROWS).map((page) => ({ first: page * PAGE_ROWS, count: PAGE_ROWS }));
+  for (const page of pages) await admin.submit({ type: "Open", ...page });
   return {
+    hasNoKeys: !hasKeys,
     async connect() {
       const client = await connectTo(place);
       return {
         transfer: (idempotencyKey, from, to, amount) =>
-          client.submit({ type: "Transfer", from, to, amount }, { idempotencyKey }).then(balanceOf),
+          client
+            .submit({ type: "Transfer", from, to, amount }, hasKeys ? { idempotencyKey } : undefined)
+            .then(balanceOf),
         close: () => client.close(),
       };
     },
-    balances: () =>
-      Promise.all(range(ACCOUNTS).map(async (id) => (await reader.query({ type: "GetBalance", id })).balance)),
+    async balances() {
+      const answers = await Promise.all(pages.map((page) => admin.query({ type: "ListBalances", ...page })));
+      return answers.flatMap(({ balances }) => balances);
+    },
   };
 }
 
@@ -66,7 +72,7 @@ export async function hawserQueue(place: Place, { handle, completed }: JobHandle
   };
 }
 
-export function connectTo(place: Place): Promise<Client<ReturnType<typeof clientCodec>>> {
+function connectTo(place: Place): Promise<Client<ReturnType<typeof clientCodec>>> {
   return connect({ members: membersAt(place.ports), codec });
 }
 
@@ -74,8 +80,9 @@ export function membersAt(ports: readonly number[]): Record<string, string> {
   return Object.fromEntries(ports.map((port, at) => [`s${at}`, `tcp://${HOST}:${port}`]));
 }
 
-export function balanceOf(answer: Moved | Overdraft): number {
+function balanceOf(answer: Moved | Overdraft): number {
   return answer.type === "Moved" ? answer.balance : REFUSED;
 }
 
 const codec = clientCodec(1);
+const PAGE_ROWS = 1_000;

@@ -1,7 +1,6 @@
 /** PostgreSQL by postgres.js, which prepares its statements and pipelines them. */
 import postgres, { type Sql } from "postgres";
 import {
-  ACCOUNTS,
   type Bank,
   HOST,
   type JobHandlers,
@@ -10,47 +9,29 @@ import {
   type Queue,
   REFUSED,
   range,
-  type Transfer,
   WORKER_CONCURRENCY,
 } from "../task.ts";
 import { gather } from "./gather.ts";
 
-/**
- * Each transfer is a transaction. A connection commits one at a time, and each connection is a process of the
- * server. So many callers share a pool, unless each of a few has its own connection.
- */
-export async function postgresBank(place: Place): Promise<Bank> {
-  const balances = await createBank(place);
-  const pool = sharedPool(place);
-  return {
-    async connect({ connections, inFlight }) {
-      const hasOwn = inFlight === 1 && connections <= OWN_CONNECTIONS_MAX;
-      const { sql, close } = await (hasOwn ? sharedPool(place)(1) : pool(POOL_SIZE));
-      return {
-        transfer: async (key, from, to, amount) =>
-          (await sql`select transfer(${key}, ${from}, ${to}, ${amount})`.values())[0]?.[0],
-        close,
-      };
-    },
-    balances,
-  };
-}
-
-/** All transfers that wait are one transaction. */
-export async function gatheredPostgresBank(place: Place): Promise<Bank> {
-  const balances = await createBank(place);
+/** Each transfer is a transaction. */
+export async function postgresBank(place: Place, accounts: number): Promise<Bank> {
+  const admin = await connect(place, 1);
+  // Free room in each page lets an update leave the index alone.
+  await admin.unsafe(`
+    create table accounts (id int primary key, balance bigint not null) with (fillfactor = 20);
+    insert into accounts select id, ${OPENING_BALANCE} from generate_series(0, ${accounts - 1}) id;
+    analyze accounts;
+    ${BANK}`);
   return {
     async connect() {
       const sql = await connect(place, 1);
-      const gathered = gather<Parameters<Transfer>, number>(async (calls) => {
-        const rows = await sql`
-          select transfer(c->>0, (c->>1)::int, (c->>2)::int, (c->>3)::int)
-          from jsonb_array_elements(${sql.json(calls)}) c`.values();
-        return rows.map((row) => row[0]);
-      });
-      return { transfer: (...call) => gathered(call), close: () => sql.end() };
+      return {
+        transfer: async (key, from, to, amount) =>
+          (await sql`select transfer(${key}, ${from}, ${to}, ${amount})`.values())[0]?.[0],
+        close: () => sql.end(),
+      };
     },
-    balances,
+    balances: async () => (await admin`select balance from accounts order by id`.values()).map(Number),
   };
 }
 
@@ -92,28 +73,6 @@ export async function postgresQueue(place: Place, { handle, completed }: JobHand
   };
 }
 
-async function createBank(place: Place): Promise<Bank["balances"]> {
-  const sql = await connect(place, 1);
-  await sql.unsafe(BANK);
-  return async () => (await sql`select balance from accounts order by id`.values()).map(Number);
-}
-
-/** Returns a function that gives every caller the same pool, until one of them closes it. */
-export function sharedPool(place: Place): (size: number) => Promise<{ sql: Sql; close(): Promise<void> }> {
-  let pool: Promise<Sql> | undefined;
-  return async (size) => {
-    pool ??= connect(place, size);
-    const sql = await pool;
-    return {
-      sql,
-      close() {
-        pool = undefined;
-        return sql.end();
-      },
-    };
-  };
-}
-
 /** Opens `max` connections, and makes sure that their commits are flushed. */
 export async function connect({ ports: [port = 0] }: Place, max: number): Promise<Sql> {
   const sql = postgres({ host: HOST, port, user: "bench", database: "postgres", max });
@@ -126,16 +85,9 @@ export async function connect({ ports: [port = 0] }: Place, max: number): Promis
   return sql;
 }
 
-const OWN_CONNECTIONS_MAX = 64;
-/** Smaller pools share fewer flushes, and greater ones are no faster. */
-const POOL_SIZE = 16;
-
 /** A transfer changes its rows in the order of their ids, so that no two transfers deadlock. */
 const BANK = `
-  create table accounts (id int primary key, balance bigint not null) with (fillfactor = 20);
   create table answers (key text primary key, answer bigint not null);
-  insert into accounts select id, ${OPENING_BALANCE} from generate_series(0, ${ACCOUNTS - 1}) id;
-  analyze accounts;
   create function transfer(k text, payer int, payee int, amount int) returns float8 language plpgsql as $$
   declare rest bigint;
   begin

@@ -1,14 +1,14 @@
 /** SQLite in the client's process, by better-sqlite3. */
 import { join } from "node:path";
 import Database from "better-sqlite3";
-import { ACCOUNTS, type Bank, OPENING_BALANCE, type Place, REFUSED, range, type Transfer } from "../task.ts";
+import { type Bank, OPENING_BALANCE, type Place, REFUSED, range, type Transfer } from "../task.ts";
 import { gather } from "./gather.ts";
 
 type Call = Parameters<Transfer>;
 
-/** Each transfer is a transaction, or all that wait are one. */
-export async function sqliteBank({ directory }: Place, commits: "single" | "gathered"): Promise<Bank> {
-  const db = open(join(directory, "bank.db"));
+/** A lone transfer is a transaction. With more in flight, all that wait are one. */
+export async function sqliteBank({ directory }: Place, accounts: number): Promise<Bank> {
+  const db = open(join(directory, "bank.db"), accounts);
   const kept = db.prepare<[string], number>("select answer from answers where key = ?").pluck();
   const balance = db.prepare<[number], number>("select balance from accounts where id = ?").pluck();
   const add = db.prepare("update accounts set balance = balance + ? where id = ?");
@@ -26,16 +26,16 @@ export async function sqliteBank({ directory }: Place, commits: "single" | "gath
   }
   const single = db.transaction(apply).immediate;
   const gathered = gather(db.transaction((calls: Call[]) => calls.map(apply)).immediate);
-  // A call waits for those before it, so that this time is part of its latency.
-  const transfer: Transfer =
-    commits === "single" ? (...call) => Promise.resolve(call).then(single) : (...call) => gathered(call);
   return {
-    connect: async () => ({ transfer, close: async () => {} }),
+    connect: async ({ inFlight }) => ({
+      transfer: inFlight === 1 ? async (...call) => single(call) : (...call) => gathered(call),
+      close: async () => {},
+    }),
     balances: async () => db.prepare<[], number>("select balance from accounts order by id").pluck().all(),
   };
 }
 
-function open(file: string): Database.Database {
+function open(file: string, accounts: number): Database.Database {
   const db = new Database(file);
   // In WAL mode better-sqlite3 defaults to `synchronous = NORMAL`, which does not flush a commit. 2 is FULL.
   for (const [name, value] of Object.entries({ journal_mode: "wal", synchronous: 2, cache_size: -262_144 })) {
@@ -46,6 +46,6 @@ function open(file: string): Database.Database {
   db.exec(`
     create table accounts (id integer primary key, balance integer not null);
     create table answers (key text primary key, answer integer not null) without rowid;
-    insert into accounts values ${range(ACCOUNTS).map((id) => `(${id}, ${OPENING_BALANCE})`)}`);
+    insert into accounts values ${range(accounts).map((id) => `(${id}, ${OPENING_BALANCE})`)}`);
   return db;
 }

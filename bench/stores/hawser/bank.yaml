@@ -9,9 +9,9 @@ frame: { version: u8, tag: u8, maxSize: 64KiB }
 systemTables: { since: 1 }
 
 types:
-  AccountId: { type: u16, example: 7, doc: "Identifies an account." }
+  AccountId: { type: u32, example: 7, doc: "Identifies an account." }
   Amount: { type: u53, example: 50, doc: "An amount of money." }
-  Count: { type: u53, example: 3, doc: "A number of jobs." }
+  Count: { type: u53, example: 3, doc: "A number of jobs or accounts." }
   Key: { type: string<u8>, example: k1, doc: "The caller's key of a job." }
   Text: { type: string<u16>, length: 0..1024, example: x, doc: "The data of a job." }
   QueueId: { type: u8, example: 0, doc: "Identifies a queue." }
@@ -25,25 +25,27 @@ types:
     struct: { id: QueueId, completed: Count }
 
 tables:
-  accounts: { tag: 1, row: Account, key: [id], doc: "The accounts that a transfer has changed." }
+  accounts: { tag: 1, row: Account, key: [id], doc: "The accounts." }
   queues: { tag: 2, row: Queue, key: [id], doc: "One row, for the only queue." }
 
 messages:
   command:
     Transfer: { tag: 1, doc: "Moves money.", fields: { from: AccountId, to: AccountId, amount: Amount } }
     Enqueue: { tag: 2, doc: "Adds a job.", fields: { key: Key, text: Text } }
+    Open: { tag: 3, doc: "Adds accounts.", fields: { first: AccountId, count: Count } }
 
   result:
     Moved: { tag: 1, doc: "The payer's balance after the transfer.", fields: { balance: Amount } }
     Overdraft: { tag: 2, doc: "The payer has too little." }
     Enqueued: { tag: 3, doc: "The job waits for a worker." }
+    Opened: { tag: 4, doc: "The accounts exist." }
 
   query:
-    GetBalance: { tag: 1, doc: "Asks for the balance of an account.", fields: { id: AccountId } }
+    ListBalances: { tag: 1, doc: "Asks for the balances of accounts.", fields: { first: AccountId, count: Count } }
     GetProgress: { tag: 2, doc: "Asks how many jobs are completed." }
 
   queryResult:
-    Balance: { tag: 1, doc: "The balance.", fields: { balance: Amount } }
+    Balances: { tag: 1, doc: "The balances.", fields: { balances: { type: "list<u16, Amount>", doc: "By their ids." } } }
     Progress: { tag: 2, doc: "The number of completed jobs.", fields: { completed: Count } }
 
   work:
@@ -55,6 +57,7 @@ messages:
 flows:
   transfer: { ask: Transfer, answer: [Moved], refusal: [Overdraft] }
   enqueue: { ask: Enqueue, answer: [Enqueued] }
-  balance: { ask: GetBalance, answer: [Balance] }
+  open: { ask: Open, answer: [Opened] }
+  balances: { ask: ListBalances, answer: [Balances] }
   progress: { ask: GetProgress, answer: [Progress] }
   job: { ask: Job, answer: [Handled] }

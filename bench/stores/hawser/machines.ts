@@ -1,16 +1,15 @@
-/** The bank as hawser's two kinds of state machine. */
-import { type StateMachine, typed } from "hawser/server";
+/** The service of bank.yaml. */
+import type { StateMachine } from "hawser/server";
 import { type ServiceContext, service } from "hawser/service";
 import { OPENING_BALANCE } from "../task.ts";
-import { rowMessageCodec, serverCodec } from "./generated/codec.ts";
 import type {
   Account,
-  Balance,
-  GetBalance,
+  Balances,
+  ListBalances,
   Moved,
+  Open,
+  Opened,
   Overdraft,
-  QueryResultMessage,
-  ResultMessage,
   Transfer,
 } from "./generated/messages.ts";
 import { definition, type Types } from "./generated/service.ts";
@@ -20,6 +19,7 @@ export function bankOnTables(hooks: "with a hook" | "without hooks"): StateMachi
   return service(definition, {
     ...(hooks === "with a hook" && { changed: { accounts: ({ row }) => assertCovered(row) } }),
     commands: {
+      Open: open,
       Transfer: transfer,
       Enqueue({ key, text }, { work }) {
         work.add({ type: "Job", key, text });
@@ -37,62 +37,35 @@ export function bankOnTables(hooks: "with a hook" | "without hooks"): StateMachi
       },
     },
     queries: {
-      GetBalance: getBalance,
+      ListBalances: listBalances,
       GetProgress: (_, { tables }) => ({ type: "Progress", completed: tables.queues.get(0)?.completed ?? 0 }),
     },
   });
 }
 
+export function open({ first, count }: Open, { tables }: Context): Opened {
+  for (let id = first; id < first + count; id++) tables.accounts.put({ id, balance: OPENING_BALANCE });
+  return { type: "Opened" };
+}
+
 export function transfer({ from, to, amount }: Transfer, { tables: { accounts } }: Context): Moved | Overdraft {
-  const balance = (accounts.get(from)?.balance ?? OPENING_BALANCE) - amount;
+  const balance = (accounts.get(from)?.balance ?? 0) - amount;
   if (balance < 0) return { type: "Overdraft" };
   accounts.put({ id: from, balance });
-  accounts.put({ id: to, balance: (accounts.get(to)?.balance ?? OPENING_BALANCE) + amount });
+  accounts.put({ id: to, balance: (accounts.get(to)?.balance ?? 0) + amount });
   return { type: "Moved", balance };
 }
 
-export function getBalance({ id }: GetBalance, { tables }: Context<"get">): Balance {
-  return { type: "Balance", balance: tables.accounts.get(id)?.balance ?? OPENING_BALANCE };
+export function listBalances({ first, count }: ListBalances, { tables }: Context<"range">): Balances {
+  const accounts = tables.accounts.range({ from: [first], limit: count });
+  return { type: "Balances", balances: accounts.map(({ balance }) => balance) };
 }
 
 /** What a handler needs of its context. The bank with claims has that too. */
-interface Context<Method extends "get" | "put" = "get" | "put"> {
+interface Context<Method extends "get" | "put" | "range" = "get" | "put"> {
   readonly tables: { readonly accounts: Pick<ServiceContext<Types>["tables"]["accounts"], Method> };
-}
-
-/** A state machine by hand, which does only transfers. */
-export function bankOnMap(): StateMachine {
-  const balances = new Map<number, number>();
-  return typed(
-    { ...serverCodec(1), snapshot: rowMessageCodec(1) },
-    {
-      apply(command): ResultMessage {
-        if (command.type !== "Transfer") throw new Error("this bank has no jobs");
-        const { from, to, amount } = command;
-        const balance = (balances.get(from) ?? OPENING_BALANCE) - amount;
-        if (balance < 0) return { type: "Overdraft" };
-        balances.set(from, balance);
-        balances.set(to, (balances.get(to) ?? OPENING_BALANCE) + amount);
-        return { type: "Moved", balance };
-      },
-      query(query): QueryResultMessage {
-        if (query.type !== "GetBalance") throw new Error("this bank has no jobs");
-        return { type: "Balance", balance: balances.get(query.id) ?? OPENING_BALANCE };
-      },
-      snapshot: () => rowsOf(balances),
-      snapshotView: () => rowsOf(balances),
-      async restore(rows) {
-        balances.clear();
-        for await (const row of rows) if (row.type === "RowOfAccounts") balances.set(row.row.id, row.row.balance);
-      },
-    },
-  );
 }
 
 function assertCovered({ id, balance }: Account): void {
   if (balance < 0) throw new Error(`account ${id} is overdrawn`);
-}
-
-function rowsOf(balances: ReadonlyMap<number, number>) {
-  return Array.from(balances, ([id, balance]) => ({ type: "RowOfAccounts", row: { id, balance } }) as const);
 }

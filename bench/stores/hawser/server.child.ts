@@ -1,24 +1,20 @@
 /** One hawser server in a process of its own. Its argument is a `HawserSetup` as JSON. */
 import { randomBytes } from "node:crypto";
 import { createServer } from "node:http";
-import { httpApi } from "hawser/http";
 import { prometheus } from "hawser/prometheus";
 import { limits, type StateMachine, startServer } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { HOST, KEY_LIFETIME_MS } from "../task.ts";
-import { api } from "./generated/http.ts";
-import { bankWithClaims, bankWithRules, CLAIMS } from "./guarded/machines.ts";
-import { bankOnMap, bankOnTables } from "./machines.ts";
+import { bankWithClaims, CLAIMS } from "./guarded/machines.ts";
+import { bankOnTables } from "./machines.ts";
 import { readingsOf } from "./readings.ts";
-import { shop } from "./shop/machine.ts";
 
 export interface HawserSetup {
   readonly memberId: string;
   readonly members: Readonly<Record<string, string>>;
-  readonly state: "map" | "tables" | "claims" | "rules" | "hooks" | "shop";
+  readonly state: "tables" | "claims" | "hooks";
   readonly store: { readonly directory: string } | { readonly endpoints: readonly string[] };
-  readonly httpAddress?: string;
   /** Switches the metrics on. The server answers with its `Readings` there. */
   readonly metricsPort?: number;
   readonly shortKeyMs?: number | undefined;
@@ -27,16 +23,13 @@ export interface HawserSetup {
 }
 
 const MACHINES: Readonly<Record<HawserSetup["state"], () => StateMachine>> = {
-  map: bankOnMap,
   tables: () => bankOnTables("without hooks"),
   hooks: () => bankOnTables("with a hook"),
   claims: bankWithClaims,
-  rules: bankWithRules,
-  shop,
 };
 
 const setup: HawserSetup = JSON.parse(process.argv[2] ?? "");
-const { memberId, members, state, store, httpAddress, metricsPort, shortKeyMs, archive } = setup;
+const { memberId, members, state, store, metricsPort, shortKeyMs, archive } = setup;
 // No key of a day expires during a run, which can make more than the two million that fit by default.
 Object.assign(limits, { idempotencyKeysBytesMax: 2 * 1_024 ** 3 });
 const metrics = metricsPort === undefined ? undefined : prometheus();
@@ -46,17 +39,14 @@ const server = await startServer({
   members,
   engine: "directory" in store ? lmdbEngine(store) : etcdEngine({ memberId, ...store }),
   stateMachine: MACHINES[state](),
-  claims: state === "claims" || state === "rules" ? () => CLAIMS : undefined,
+  claims: state === "claims" ? () => CLAIMS : undefined,
   idempotencyKeptMs: shortKeyMs ?? KEY_LIFETIME_MS,
-  continuousBackup: archive === undefined ? undefined : { to: archive, key: randomBytes(32).toString("hex") },
+  continuousBackup:
+    archive === undefined ? undefined : { to: archive, key: randomBytes(32).toString("hex"), allowSameDisk: true },
   telemetry: metrics,
 });
 if (metrics !== undefined) {
   createServer((_, response) => response.end(JSON.stringify(readingsOf(metrics.figures())))).listen(metricsPort, HOST);
-}
-if (httpAddress !== undefined) {
-  // All load comes from one address, and so from one caller.
-  await httpApi({ server, api, requestsPerSecond: Number.POSITIVE_INFINITY }).listen({ address: httpAddress });
 }
 // The data is thrown away, so it needs no last snapshot. An exit, unlike the signal itself, lets Node write a profile.
 process.on("SIGTERM", () => process.exit(0));

@@ -5,12 +5,13 @@ doc: The transfers of the benchmark `stores`, for callers with claims.
 imports:
   ../bank.yaml:
     - Account
-    - AccountId
+    - command.Open
     - command.Transfer
     - result.Moved
+    - result.Opened
     - result.Overdraft
-    - query.GetBalance
-    - queryResult.Balance
+    - query.ListBalances
+    - queryResult.Balances
 
 versions:
   1: { status: draft, packing: byte, doc: "The only version." }
@@ -31,10 +32,6 @@ types:
       Visitor: { tag: 2, doc: "May do nothing." }
 
   Claims: { doc: "What is proven about a caller.", struct: { role: Role, tenant: Tenant } }
-  Suspension: { doc: "A tenant that is shut out.", struct: { tenant: Tenant } }
-  Freeze: { doc: "An account that may not pay.", struct: { id: AccountId } }
 
 tables:
   accounts: { tag: 1, row: Account, key: [id] }
-  suspensions: { tag: 2, row: Suspension, key: [tenant] }
-  freezes: { tag: 3, row: Freeze, key: [id] }
