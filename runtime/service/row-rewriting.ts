@@ -7,6 +7,7 @@ import { rowIn, type StoredTable } from "./stored-table.ts";
 /** A row to look at. */
 interface Place {
   readonly table: StoredTable;
+  readonly key: TreeKey;
   readonly text: RowText;
 }
 
@@ -25,15 +26,15 @@ export function rewriteRows(
   let count = 0;
   let problem: Error | undefined;
   database.followsChanges = false;
-  for (const { table, text } of placesAfter(database, codec)) {
-    const { removed = Number.POSITIVE_INFINITY } = table.definition;
-    const own = rewriteRow(database, table, text, version, version >= removed);
+  for (const place of placesAfter(database, codec)) {
+    const { removed = Number.POSITIVE_INFINITY } = place.table.definition;
+    const own = rewriteRow(database, place, version, version >= removed);
     problem ??= own;
     // Nothing undoes a way back, and the heap may not hold all rows in both versions.
     if (countMax === Number.POSITIVE_INFINITY) database.keepChanges();
     count += 1;
     if (count < countMax) continue;
-    database.rewrittenUpTo = text;
+    database.rewrittenUpTo = place.text;
     return problem;
   }
   database.rewrittenUpTo = undefined;
@@ -43,21 +44,18 @@ export function rewriteRows(
 /** Writes a row in a version, or deletes it with its table. The result is the error if the row must stay as it is. */
 export function rewriteRow(
   database: Database,
-  table: StoredTable,
-  text: RowText,
+  { table, key, text }: Place,
   version: number,
   isRemoved: boolean,
 ): Error | undefined {
-  const { name, key } = table.definition;
+  if (isRemoved) {
+    database.deleteAt(table, key);
+    return undefined;
+  }
+  const { name } = table.definition;
   const stored = (database.definition.codecs.row as FamilyCodec).decode(bytesOf(text));
-  const row = rowIn(stored.message);
   try {
-    if (isRemoved)
-      database.delete(
-        table,
-        key.map((field) => row[field.name]),
-      );
-    else if (stored.version !== version) database.put(table, row);
+    if (stored.version !== version) database.put(table, rowIn(stored.message));
     return undefined;
   } catch (cause) {
     const problem = `rows of ${name} stay in version ${stored.version} of the schema, because version ${version} cannot hold them`;
@@ -75,7 +73,7 @@ function* placesAfter({ stored, rewrittenUpTo }: Database, codec: FamilyCodec): 
     for (let page = pageFrom(table, from); page.length > 0; page = pageFrom(table, from)) {
       for (const [key, text] of page) {
         from = table.rows.keys.above(key);
-        yield { table, text };
+        yield { table, key, text };
       }
     }
   }

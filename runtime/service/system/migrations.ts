@@ -11,7 +11,7 @@ import type { TreeKey } from "../keys.ts";
 import { rewriteRow } from "../row-rewriting.ts";
 import { bytesOf, type RowText } from "../row-text.ts";
 import type { Context } from "../service-code.ts";
-import { keyPartsOf, type StoredTable } from "../stored-table.ts";
+import type { StoredTable } from "../stored-table.ts";
 import type { Transactor } from "../transactor.ts";
 import type { Failures } from "./failures.ts";
 import type { KeptJobs } from "./kept-jobs.ts";
@@ -219,8 +219,8 @@ export class Migrations {
       const { tree } = table.rows;
       const last = at === 0 ? lastKey(migration, table) : undefined;
       for (let pair = tree.nextHigherPair(last); pair !== undefined; pair = tree.nextHigherPair(pair[0])) {
-        if (step.type === "Forget") database.delete(table, keyPartsOf(table, pair[1]));
-        else if (pass === undefined) this.#rewrite(table, pair[1]);
+        if (step.type === "Forget") database.deleteAt(table, pair[0]);
+        else if (pass === undefined) this.#rewrite(table, pair[0], pair[1]);
         else runPass(this.#calls, pass, pair[0], own, close);
         count -= table === this.#tables.undoLog.stored ? ROWS_PER_UNDO_PART : 1;
         if (count <= 0) return { ...migration, step, after: bytesOf(pair[1]), closed: [...closed] };
@@ -245,13 +245,18 @@ export class Migrations {
       if (existsIn(schemaVersion, definition)) closed.delete(definition.tag);
   }
 
-  #rewrite(table: StoredTable, text: RowText): void {
+  #rewrite(table: StoredTable, key: TreeKey, text: RowText): void {
     const { database, schemaVersion, context } = this.#calls;
     if (table.isSystem) {
       database.put(table, this.#jobs.reword(table.decode(text) as { readonly piece: Uint8Array }));
       return;
     }
-    const problem = rewriteRow(database, table, text, schemaVersion, !existsIn(schemaVersion, table.definition));
+    const problem = rewriteRow(
+      database,
+      { table, key, text },
+      schemaVersion,
+      !existsIn(schemaVersion, table.definition),
+    );
     if (problem !== undefined) systemCallsOf(context).report(TIMER_FIRED, problem);
   }
 

@@ -38,13 +38,25 @@ export function rowVersionsAt(definition: ServiceDefinition, place: PassPlace): 
   const { pass, isWriter } = place;
   return {
     stored: (table, given) =>
-      existsIn(pass.target, table.definition) && !losesFields(definition, table.definition, pass.from, pass.target)
-        ? undefined
-        : storedVersion(definition, place, table, given),
+      isStoredAsUsual(definition, pass, table.definition) ? undefined : storedVersion(definition, place, table, given),
     // The later pass mends the rows that are alike.
     unique: (table) => (isWriter && laterPass(pass, table.definition) ? pass.to : undefined),
   };
 }
+
+/** A migration step asks this for each of its rows, so the answers are kept. */
+function isStoredAsUsual(definition: ServiceDefinition, pass: Pass, table: TableDefinition): boolean {
+  let answers = storedAsUsual.get(pass);
+  if (answers === undefined) {
+    const isUsual = (one: TableDefinition) =>
+      existsIn(pass.target, one) && !losesFields(definition, one, pass.from, pass.target);
+    answers = new Set(definition.tables.filter(isUsual));
+    storedAsUsual.set(pass, answers);
+  }
+  return answers.has(table);
+}
+
+const storedAsUsual = new WeakMap<Pass, ReadonlySet<TableDefinition>>();
 
 /** Returns `undefined` if the row is to be written as usual, and throws if a pass would miss a value of it. */
 function storedVersion(

@@ -20,7 +20,7 @@ export function runPass(calls: Transactor, pass: Pass, key: TreeKey, own: Contex
   const { database, schemaVersion, context } = calls;
   const { definition } = database;
   const table = database.tableTagged(pass.table.tag) as StoredTable;
-  const text = table.rows.tree.get(key);
+  const text = table.rows.get(key);
   if (text === undefined) return;
   const guard = new PassGuard(table, key, text, onPut);
   database.guard = guard;
@@ -31,7 +31,7 @@ export function runPass(calls: Transactor, pass: Pass, key: TreeKey, own: Contex
     const id = systemCallsOf(context).nextId();
     refusePromise(pass.run(table.decode(text), { ...own, id, version: pass.inForce }), "a migration");
     const isLastChance = !existsIn(schemaVersion, pass.table) && laterPass(pass, pass.table) === undefined;
-    if (!guard.hasPut && isLastChance && table.rows.tree.has(key))
+    if (!guard.hasPut && isLastChance && table.rows.get(key) !== undefined)
       throw new Error("the row would be lost with its table: put a copy into another table, or delete it");
   } catch (cause) {
     throw new Error(`${pass.name} fails at ${rowName(table, table.decode(text))}: ${textOfThrown(cause)}`, { cause });
@@ -47,30 +47,41 @@ class PassGuard implements RowGuard {
   hasPut = false;
   readonly #table: StoredTable;
   readonly #key: TreeKey;
-  readonly #seen: Set<RowText>;
+  /** The rows that the step has read or written. Most steps replace no row, so the set is made only when one does. */
+  readonly #listed: RowText[];
+  #seen: Set<RowText> | undefined;
   readonly #onPut: PutListener;
 
   constructor(table: StoredTable, key: TreeKey, text: RowText, onPut: PutListener) {
     this.#table = table;
     this.#key = key;
-    this.#seen = new Set([text]);
+    this.#listed = [text];
     this.#onPut = onPut;
   }
 
   read(text: RowText): void {
-    this.#seen.add(text);
+    if (this.#seen !== undefined) this.#seen.add(text);
+    // A step that reads the same rows again and again must not fill the heap.
+    else if (this.#listed.push(text) > LISTED_MAX) this.#seen = new Set(this.#listed);
   }
 
   put(table: StoredTable, key: TreeKey, old: RowText | undefined, text: RowText, given: Row): void {
     // The pass would meet a row with a later key again.
     if (table === this.#table && key !== this.#key)
       throw new Error("it puts a row with another key into the same table: a new key needs a new table");
-    if (old !== undefined && !this.#seen.has(old)) {
+    if (old !== undefined && !this.#hasSeen(old)) {
       const advice = "give the rows different keys, or call has() or get() before a put that is meant to replace a row";
       throw new Error(`it replaces ${rowName(table, table.decode(old))}, which would be lost: ${advice}`);
     }
     this.#onPut(table, key, text, given);
-    this.#seen.add(text);
+    this.read(text);
     this.hasPut = true;
   }
+
+  #hasSeen(text: RowText): boolean {
+    this.#seen ??= new Set(this.#listed);
+    return this.#seen.has(text);
+  }
 }
+
+const LISTED_MAX = 16;

@@ -3,6 +3,7 @@ import { limitsOf } from "../../protocol/replicated/limits-in-force.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
 import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
 import type { FamilyCodec } from "../definition.ts";
+import type { TreeKey } from "../keys.ts";
 import { bytesOf, type RowText, textOf } from "../row-text.ts";
 import { keyPartsOf, rowIn, type StoredTable } from "../stored-table.ts";
 import { keyInJson, keyOfJson } from "../timer-names.ts";
@@ -39,14 +40,18 @@ export class UndoLog {
 
   /** Adds the rows that the running transaction has changed so far. `follow` calls the handlers `changed`. */
   recordRows(follow: () => void): void {
-    const changes = [...this.#calls.database.replacedRows()].flatMap(([table, rows]) =>
-      [...rows].flatMap(([key, old]) => {
-        const text = table.rows.tree.get(key);
-        return old === text ? [] : { table, key, old, text };
-      }),
-    );
+    const { database } = this.#calls;
+    const changes: (Replaced & { readonly key: TreeKey })[] = [];
+    for (const [table, rows] of database.replacedRows()) {
+      for (const [key, old] of rows) {
+        const text = table.rows.get(key);
+        if (old !== text) changes.push({ table, key, old, text });
+      }
+    }
+    const { changeCount } = database;
     follow();
-    const isFollowed = ({ table, key, text }: (typeof changes)[number]) => table.rows.tree.get(key) !== text;
+    const isFollowed = ({ table, key, text }: (typeof changes)[number]) =>
+      database.changeCount !== changeCount && table.rows.get(key) !== text;
     // A row that `changed` has also written is put back last, when that handler has taken back its own part.
     this.#addBatch(changes.filter(isFollowed));
     this.#addBatch(changes.filter((change) => !isFollowed(change)));
