@@ -23,3 +23,17 @@ export async function countWork(run: () => unknown, folder = "runtime/protocol")
     .flatMap(({ functions }) => functions.flatMap(({ ranges }) => ranges.map(({ count }) => count)))
     .reduce((sum, count) => sum + count, 0);
 }
+
+/** How often the functions of each file were called since the last count. Only files in these folders of the project count. */
+export async function takeCalls(folders: readonly string[]): Promise<Record<string, number>> {
+  const { result } = await profiler.post("Profiler.takePreciseCoverage");
+  const root = new URL("../../", import.meta.url).href;
+  const calls: Record<string, number> = {};
+  for (const { url, functions } of result) {
+    if (!folders.some((folder) => url.startsWith(`${root}${folder}/`))) continue;
+    // The compiler adds `__name` to keep the names of functions.
+    const own = functions.filter(({ functionName }) => functionName !== "__name");
+    calls[url.slice(root.length)] = own.reduce((sum, { ranges }) => sum + (ranges[0]?.count ?? 0), 0);
+  }
+  return calls;
+}
