@@ -1,8 +1,8 @@
 /** `npm run bench -- codec` compares hawser's generated codec with other libraries. See bench/README.md. */
 import { checkLibrary } from "./codec/check.ts";
 import { compileSchemas } from "./codec/compiled.ts";
-import { type LibraryName, libraries, libraryNames } from "./codec/library.ts";
 import { worksOf } from "./codec/library-work.ts";
+import { type LibraryName, libraries, libraryNames } from "./codec/load-library.ts";
 import { cases } from "./codec/messages.ts";
 import { protocols } from "./codec/protocols/all.ts";
 import { checkProtocol } from "./codec/protocols/check.ts";

@@ -5,8 +5,8 @@ import { measureScale } from "./sessions/scale.ts";
 import type { ScaleFigures } from "./show/sessions.ts";
 import { killPeersAtExit } from "./transport/process.ts";
 
-const { quick, sessions = quick ? "1000" : "10000,50000" } = readOptions({
-  sessions: "other numbers of sessions than 10000,50000",
+const { quick, sessions = quick ? "1000" : "10000" } = readOptions({
+  sessions: "other numbers of sessions than 10000",
 });
 killPeersAtExit();
 const rows: ScaleFigures[] = [];

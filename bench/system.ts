@@ -6,15 +6,19 @@ import { progress, report } from "./report.ts";
 import { KEPT, type KeptFigures, type MigrationFigures } from "./show/system.ts";
 
 const parts = [...KEPT, "migration", "rollback"] as const;
-const options = readOptions({ items: "other numbers than 1000000", only: `some of: ${parts.join(",")}` });
-const { quick, items = quick ? "10000" : "1000000", only } = options;
+const options = readOptions({
+  items: "other numbers than 100000 system rows, and 1000000 rows in a migration",
+  only: `some of: ${parts.join(",")}`,
+});
+const { quick, items = quick ? "10000" : undefined, only } = options;
 const wanted = chosen(only, parts);
-const measureAll = <Figures>(part: string) => items.split(",").flatMap((count) => measure<Figures>(part, count));
+const measureAll = <Figures>(part: string, usual: string) =>
+  (items ?? usual).split(",").flatMap((count) => measure<Figures>(part, count));
 // A rollback needs the migration before it, and measures that too.
 const change = (["rollback", "migration"] as const).find((part) => wanted.includes(part));
 report("system", {
-  kept: KEPT.filter((part) => wanted.includes(part)).flatMap((part) => measureAll<KeptFigures>(part)),
-  migrations: change === undefined ? [] : measureAll<MigrationFigures>(change),
+  kept: KEPT.filter((part) => wanted.includes(part)).flatMap((part) => measureAll<KeptFigures>(part, "100000")),
+  migrations: change === undefined ? [] : measureAll<MigrationFigures>(change, "1000000"),
 });
 
 function measure<Figures>(part: string, count: string): readonly Figures[] {

@@ -3,8 +3,8 @@ import { readOptions } from "./options.ts";
 import { progress, report } from "./report.ts";
 import { measureEchoes } from "./transport/echo.ts";
 import { measureHandshakes } from "./transport/handshakes.ts";
+import { stackNames } from "./transport/load-stack.ts";
 import { killPeersAtExit } from "./transport/process.ts";
-import { stackNames } from "./transport/stack.ts";
 
 const cells = [
   { payloadBytes: 64, inFlight: 1 },

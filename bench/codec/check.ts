@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { type Family, type LibraryName, libraries } from "./library.ts";
+import type { Family } from "./library.ts";
+import { type LibraryName, libraries } from "./load-library.ts";
 import { cases, everyMessage, type FamilyMessage } from "./messages.ts";
 import { messageOf } from "./plain.ts";
 

@@ -1,6 +1,7 @@
 import type { ClientMessage, ServerMessage } from "hawser/protocol";
 import type { Strictness } from "../show/codec.ts";
-import { type Family, type LibraryName, libraries } from "./library.ts";
+import type { Family } from "./library.ts";
+import { type LibraryName, libraries } from "./load-library.ts";
 import { everyMessage } from "./messages.ts";
 
 export async function strictnessOf(name: LibraryName): Promise<Strictness> {

@@ -1,4 +1,4 @@
-import { loadStack } from "../transport/stack.ts";
+import { loadStack } from "../transport/load-stack.ts";
 import type { Paced } from "./pace.ts";
 
 /** Opens connections to a bare `node:net` server that returns all bytes. */

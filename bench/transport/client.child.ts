@@ -1,7 +1,8 @@
 /** Runs the client of one stack in its own process: `client.child.ts STACK PORT`. */
 import { percentile } from "../measure.ts";
+import { loadStack, type StackName } from "./load-stack.ts";
 import { answerQuestions, type Round, type RoundFigures, stuckMs } from "./question.ts";
-import { loadStack, type Send, type StackName } from "./stack.ts";
+import type { Send } from "./stack.ts";
 
 const [, , name, portText] = process.argv;
 const stack = await loadStack(name as StackName);

@@ -1,9 +1,9 @@
 import { median } from "../measure.ts";
 import { progress } from "../report.ts";
 import type { EchoFigures } from "../show/transport.ts";
+import type { StackName } from "./load-stack.ts";
 import { Peer } from "./process.ts";
 import type { Round, RoundFigures } from "./question.ts";
-import type { StackName } from "./stack.ts";
 
 export interface EchoPlan {
   readonly stacks: readonly StackName[];

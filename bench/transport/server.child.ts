@@ -1,6 +1,7 @@
 /** Runs the server of one stack in its own process: `server.child.ts STACK`. */
+
+import { loadStack, type StackName } from "./load-stack.ts";
 import { answerQuestions } from "./question.ts";
-import { loadStack, type StackName } from "./stack.ts";
 
 const stack = await loadStack(process.argv[2] as StackName);
 const port = await stack.serve();
