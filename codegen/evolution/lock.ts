@@ -1,5 +1,5 @@
-import { Ajv2020, type ValidateFunction } from "ajv/dist/2020.js";
 import { jsonLines } from "../json-lines.ts";
+import { shapeChecker } from "../json-shape.ts";
 import { withoutUndefined } from "../model/lower-step.ts";
 import type { SchemaDocument } from "../schema/document.ts";
 import { mergeConflictIn } from "../text-file.ts";
@@ -156,7 +156,7 @@ export function withRetiredVersionsOf(lock: Lock | undefined, baseline: Baseline
   };
 }
 
-let compiled: ValidateFunction | undefined;
+const shapeErrors = shapeChecker(lockShape);
 
 function parseShape(text: string): Lock {
   let data: unknown;
@@ -171,17 +171,10 @@ function parseShape(text: string): Lock {
   const format: unknown = Object(data).lock;
   if (Number.isInteger(format) && Number(format) > 2)
     throw new LockError(`it has format ${format}, which a later hawser wrote; upgrade hawser`);
-  // Checking and optimizing the shape itself would slow down every command.
-  compiled ??= new Ajv2020({
-    strict: true,
-    allowUnionTypes: true,
-    validateSchema: false,
-    code: { optimize: false },
-  }).compile(lockShape);
-  if (!compiled(data)) {
-    const [error] = compiled.errors ?? [];
-    const place = error?.instancePath === "" ? "it" : error?.instancePath;
-    throw new LockError(`${place} ${error?.message}; ${wayOut("N")}`);
+  const [error] = shapeErrors(data);
+  if (error !== undefined) {
+    const place = error.instancePath === "" ? "it" : error.instancePath;
+    throw new LockError(`${place} ${error.message}; ${wayOut("N")}`);
   }
   return data as Lock;
 }

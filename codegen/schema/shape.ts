@@ -1,5 +1,6 @@
 import { createRequire } from "node:module";
-import { Ajv2020, type ErrorObject, type ValidateFunction } from "ajv/dist/2020.js";
+import type { ErrorObject } from "ajv/dist/2020.js";
+import { shapeChecker } from "../json-shape.ts";
 import type { DiagnosticSink } from "./diagnostics.ts";
 import type { SchemaDocument, SchemaValue } from "./document.ts";
 import { child, type SchemaSource } from "./schema-source.ts";
@@ -76,26 +77,14 @@ const onlyVersion: SchemaDocument["versions"] = { 1: { status: "draft", packing:
 
 /** The actual errors of the validation, without those of surrounding conditions. */
 function shapeErrors(data: SchemaValue, form: Form = "longForm"): ErrorObject[] {
-  const validate = validator(form);
-  if (validate(withoutBigints(data))) return [];
-  return (validate.errors ?? []).filter(({ keyword }) => keyword !== "if" && keyword !== "propertyNames");
+  const { $defs } = metaSchema() as { readonly $defs: Readonly<Record<Form, object>> };
+  checkers[form] ??= shapeChecker({ ...$defs[form], $defs }, { allErrors: true, verbose: true });
+  return checkers[form](withoutBigints(data)).filter(({ keyword }) => keyword !== "if" && keyword !== "propertyNames");
 }
 
 type Form = "longForm" | "shortForm";
 
-const compiled: Partial<Record<Form, ValidateFunction>> = {};
-
-function validator(form: Form): ValidateFunction {
-  const options = { strict: true, allErrors: true, verbose: true, allowUnionTypes: true } as const;
-  const { $defs } = metaSchema() as { readonly $defs: Readonly<Record<Form, object>> };
-  // A process validates only one schema, so checking the meta-schema and optimising the code would take longer than
-  // it saves. A test checks the meta-schema.
-  compiled[form] ??= new Ajv2020({ ...options, validateSchema: false, code: { optimize: false } }).compile({
-    ...$defs[form],
-    $defs,
-  });
-  return compiled[form];
-}
+const checkers: Partial<Record<Form, ReturnType<typeof shapeChecker>>> = {};
 
 /** The JSON Schema for schemas, in this module's own package, whether the module is compiled or not. */
 export function metaSchema(): object {
