@@ -1,8 +1,11 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { buildSync } from "esbuild";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { sourceFlags } from "../support/node-flags.ts";
 import { useRegistry } from "../support/registry.ts";
 
 /** Tests the npm package: packs it, runs the usual checkers, installs it and uses it. */
@@ -10,10 +13,15 @@ useRegistry();
 const root = join(import.meta.dirname, "../..");
 const folder = mkdtempSync(join(tmpdir(), "hawser-package-"));
 const consumer = join(folder, "consumer");
-const { exports: exported, dependencies }: Manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+const {
+  exports: exported,
+  dependencies,
+  peerDependencies,
+}: Manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 interface Manifest {
   readonly exports: Readonly<Record<string, string | { readonly default: string }>>;
   readonly dependencies: Readonly<Record<string, string>>;
+  readonly peerDependencies: Readonly<Record<string, string>>;
 }
 interface Packed {
   readonly filename: string;
@@ -55,23 +63,142 @@ test("holds what its users need, and nothing else", () => {
 });
 
 test("is small", () => {
-  expect(files.length).toBeLessThanOrEqual(2_040);
+  expect(files.length).toBeLessThanOrEqual(1_150);
   expect(unpackedSize).toBeLessThanOrEqual(10_600_000);
 });
 
-test("holds nothing that an example has left in the clone", () => {
-  const left = join(root, "examples/python-client/venv/left-by-a-test.py");
-  mkdirSync(dirname(left), { recursive: true });
-  writeFileSync(left, "");
-  try {
-    const args = ["pack", "--dry-run", "--ignore-scripts", "--json"];
-    const listed = execFileSync("npm", args, { cwd: root, encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] });
-    const [packed]: readonly Packed[] = JSON.parse(listed);
-    expect(packed?.files.filter(({ path }) => path.includes("/venv/"))).toEqual([]);
-  } finally {
-    rmSync(left);
-    if (readdirSync(dirname(left)).length === 0) rmSync(dirname(left), { recursive: true });
+test("has only files of version control, and what the build makes", () => {
+  const listed = execFileSync("git", ["ls-files", "--cached", "--others", "--exclude-standard"], { cwd: root });
+  const known = new Set(listed.toString().split("\n"));
+  expect(files.filter((file) => !known.has(file) && !file.startsWith("dist/"))).toEqual([
+    "generated/protocol/zraft.lua",
+  ]);
+});
+
+test("has the same files whatever lies in the clone", () => {
+  const copy = join(folder, "littered");
+  cpSync(join(consumer, "node_modules/hawser"), copy, { recursive: true });
+  const { scripts: _, ...manifest } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+  writeFileSync(join(copy, "package.json"), JSON.stringify(manifest));
+  const outputs = ["generated", "dist", "node_modules", "venv", "__pycache__", "data", "shop-data", ".hawser"];
+  const litter = ["docs", "examples/seats", "schema", "templates/python", "templates/react/src"].flatMap((place) =>
+    [...outputs.map((name) => `${name}/deep/left.md`), "left.tgz", "left.backup"].map((name) => `${place}/${name}`),
+  );
+  for (const file of [...litter, "NOTES.md", "generated/protocol/left.html", "bench/.results/left.md"]) {
+    mkdirSync(dirname(join(copy, file)), { recursive: true });
+    writeFileSync(join(copy, file), "");
   }
+  const listed = execFileSync("npm", ["pack", "--dry-run", "--json", "--silent"], { cwd: copy, encoding: "utf8" });
+  const [packed]: readonly Packed[] = JSON.parse(listed);
+  expect(packed?.files.map(({ path }) => path)).toEqual(files);
+});
+
+describe("the chunks of the build", () => {
+  const entryPoints = Object.keys(exported).flatMap((name) =>
+    typeof exported[name] === "string" ? [] : `hawser${name.slice(1)}`,
+  );
+  const run = (cwd: string, program: string, flags: readonly string[] = []) =>
+    execFileSync(process.execPath, [...flags, "--input-type=module", "--eval", program], { cwd, encoding: "utf8" });
+  /** Prints the URLs of all scripts that the process has loaded, when it exits. */
+  const LIST_SCRIPTS = `import { Session } from "node:inspector";
+    process.on("exit", () => {
+      const session = new Session();
+      session.connect();
+      session.on("Debugger.scriptParsed", ({ params }) => console.log(params.url)).post("Debugger.enable");
+    });`;
+  const ownScripts = (output: string) => output.split("\n").filter((url) => url.includes("/hawser/dist/"));
+  function scriptsOfCommand(...args: readonly string[]): string {
+    const bin = join(consumer, "node_modules/hawser/dist/cli/main.js");
+    const flags = ["--import", `data:text/javascript,${LIST_SCRIPTS}`];
+    return execFileSync(process.execPath, [...flags, bin, ...args], { cwd: root, encoding: "utf8" });
+  }
+
+  test("export what the sources export, under the same names, and each class once", () => {
+    const program = `const first = new Map();
+      for (const entryPoint of ${JSON.stringify(entryPoints)}) {
+        for (const [name, value] of Object.entries(await import(entryPoint))) {
+          if (!first.has(value)) first.set(value, entryPoint + " " + name);
+          // In a chunk for pages, a function that shares its name with another one has a number.
+          const own = typeof value === "function" && (/^[a-z]/.test(name) ? value.name.replace(/\\d+$/, "") : value.name);
+          console.log(entryPoint, name, own, first.get(value));
+        }
+      }`;
+    expect(run(root, program).split("\n")).toEqual(run(root, program, sourceFlags).split("\n"));
+  });
+
+  test("have each module once, and all that they import from each other", () => {
+    const scripts = files.filter((file) => /^dist\/.*\.js$/.test(file));
+    const texts = scripts.map((file) => readFileSync(join(root, file), "utf8"));
+    const joined = texts.flatMap((text) => [...new Set(text.match(/(?<=^\/\/ )dist\/.*\.js$/gm))]);
+    expect(joined.length).toBeGreaterThan(500);
+    expect(new Set(joined).size).toBe(joined.length);
+    const rests = joined.flatMap((file) => texts[scripts.indexOf(file)] ?? []);
+    expect(rests.filter((text) => !/^export \{[^}]*\} from "[^"]+";\n$/.test(text))).toEqual([]);
+    const contents = scripts.map((file) => `import("./${file}");`).join("\n");
+    const options = { bundle: true, format: "esm", platform: "node", packages: "external", write: false } as const;
+    expect(buildSync({ ...options, stdin: { contents, resolveDir: root }, logLevel: "silent" }).errors).toEqual([]);
+  });
+
+  test("give stack traces with real names, and lines that can be read", () => {
+    const program = `import { createServer } from "hawser/server";
+      try { createServer({ memberId: 7 }); } catch ({ stack }) { console.log(stack); }`;
+    const [, file = "", line] = /at createServer \(file:\/\/(.*):(\d+):\d+\)/.exec(run(consumer, program)) ?? [];
+    expect(file).toMatch(/runtime-server\.js$/);
+    const lines = readFileSync(file, "utf8").split("\n").slice(0, Number(line));
+    expect(lines.at(-1)?.length).toBeLessThan(200);
+    expect(lines.findLast((each) => each.startsWith("// dist/"))).toBe("// dist/runtime/server/server.js");
+  });
+
+  test("let a server start from few files", () => {
+    const program = `${LIST_SCRIPTS}
+      import "hawser/client";
+      import "hawser/service";
+      import { startService } from "hawser/run";
+      const stateMachine = { apply: (command) => command, query: (query) => query, snapshot: () => [], restore: async () => {} };
+      const places = { address: "tcp://127.0.0.1:0", httpAddress: "http://127.0.0.1:0", adminAddress: "http://127.0.0.1:0" };
+      await (await startService({ stateMachine, webSocket: true, settings: places })).stop();`;
+    const { length } = ownScripts(run(consumer, program));
+    expect(length).toBeGreaterThan(0);
+    expect(length).toBeLessThanOrEqual(70);
+  });
+
+  test("let hawser check run from few files, and without Ajv", () => {
+    const output = scriptsOfCommand("check", "examples/tickets/tickets.yaml");
+    expect(ownScripts(output).length).toBeLessThanOrEqual(50);
+    expect(output).toContain("/node_modules/yaml/");
+    expect(output).not.toContain("/node_modules/ajv/");
+  });
+
+  test.each(entryPoints)("give %s no package that its sources do not import", (entryPoint) => {
+    const [built, sources] = [[], ["hawser-source"]].map((conditions) => {
+      const options = { bundle: true, format: "esm", platform: "node", write: false, metafile: true } as const;
+      const stdin = { contents: `export * from "${entryPoint}";`, resolveDir: root };
+      const external = Object.keys({ ...dependencies, ...peerDependencies });
+      const { inputs } = buildSync({ ...options, stdin, conditions, external }).metafile;
+      const paths = Object.values(inputs).flatMap(({ imports }) => imports.map(({ path }) => path));
+      return external.filter((name) => paths.includes(name));
+    });
+    expect(built).toEqual(sources);
+  });
+
+  test("give a command no package that it does not need", () => {
+    expect(scriptsOfCommand("--version")).not.toContain("/node_modules/yaml/");
+    expect(scriptsOfCommand("lint", "examples/key-value/kv.yaml")).not.toContain("/node_modules/esbuild/");
+  });
+
+  test("let a bundler drop what a page does not use", () => {
+    function page(names: string, entryPoint: string): string {
+      const stdin = { contents: `export ${names} from "${entryPoint}";`, resolveDir: consumer };
+      const options = { bundle: true, minify: true, format: "esm", target: "es2022", write: false } as const;
+      return buildSync({ ...options, stdin, external: ["react"] }).outputFiles[0]?.text ?? "";
+    }
+    // The same ceiling as in page-size.test.ts, which bundles the sources.
+    for (const entryPoint of ["hawser", "hawser/client"])
+      expect(gzipSync(page("{ connect }", entryPoint), { level: 9 }).length).toBeLessThanOrEqual(34_000);
+    expect(page("{ WireError }", "hawser/wire").length).toBeLessThan(500);
+    // A module of Node would fail these builds.
+    for (const name of ["react", "protocol", "transport/websocket"]) page("*", `hawser/${name}`);
+  });
 });
 
 test("has an existing file behind each of its entry points", () => {
@@ -308,6 +435,8 @@ export { ${names.join(", ")} };
     ["explain", "--schema", schema, "57 00000001 61"],
     // hawser's own protocol is part of the package.
     ["explain", "7a72616674 01 03 000000000000002a"],
+    // The generator finds the runtimes of other languages beside one of its modules.
+    ["generate", schema, "--out", join(consumer, "python"), "--emit", "python"],
     ["keygen", "server", "--directory", join(consumer, "keys")],
     [
       "generate",
