@@ -61,6 +61,7 @@ function stemOf(variable: string): string {
 
 /** Whether one letter is missing, added or wrong, or two neighbours are swapped. */
 function isOneSlipApart(one: string, other: string): boolean {
+  if (Math.abs(one.length - other.length) > 1) return false;
   let at = 0;
   while (at < one.length && one[at] === other[at]) at += 1;
   const restsAgree = (skipped: number, otherSkipped: number) =>
