@@ -1,5 +1,5 @@
 import { typeNamed } from "../../../model/measure.ts";
-import type { ChoiceStep, Extent, Part, Scale, Step, VersionModel } from "../../../model/model.ts";
+import type { Extent, Part, Scale, Step, VersionModel } from "../../../model/model.ts";
 import { namesIn } from "../../../model/recursion.ts";
 import { stepSearch } from "../../../model/step-search.ts";
 import { stepsIn } from "../../../model/steps-in.ts";
@@ -12,13 +12,14 @@ export function hasByteConditions(step: Step, version: VersionModel): boolean {
   return hasOwnConditions(step, version) || hasOpenType(step, version, new Set());
 }
 
-/** Whether a step has a type whose values depend on where they are: by outer fields, or by a depth. */
+/** Whether a step has a type whose values depend on where they are: by outer fields, a depth, or the version. */
 function hasOpenType(step: Step, version: VersionModel, seen: Set<string>): boolean {
   return namesIn(step).some((name) => {
     if (seen.has(name)) return false;
     seen.add(name);
-    const type = typeNamed(name, version);
-    return type.outer !== undefined || type.depth !== undefined || hasOpenType(type.step, version, seen);
+    const { outer, depth, earlier = [], step: own } = typeNamed(name, version);
+    const hasGrown = earlier.some((form) => form.step !== undefined);
+    return outer !== undefined || depth !== undefined || hasGrown || hasOpenType(own, version, seen);
   });
 }
 
@@ -27,22 +28,15 @@ const hasOwnConditions = stepSearch((step) => {
   if (step.kind === "padding") return step.isKept === true || step.to > 1;
   if (step.kind === "bytes" && step.encoding !== undefined) return true;
   if (step.kind === "sequence") return step.parts.some(dependsOnOthers) || sharesSize(step.parts);
-  if (step.kind === "choice" && step.by.kind === "part") return hasUnwritableCases(step);
-  if (step.kind === "choice") return step.size !== undefined && (refusesSizes(step.size) || hasShortPrefix(step.size));
-  if (step.kind === "scope" && hasShortPrefix(step.extent)) return true;
+  // No rule checks the example of an own function, and a field with cases has one example for all of them.
+  if (step.kind === "function") return true;
+  // A number can lack a case.
+  if (step.kind === "choice" && step.by.kind === "part") return step.otherwise === undefined;
+  if (step.kind === "choice") return step.size !== undefined && (refusesSizes(step.size) || canOverflow(step.size));
+  if (step.kind === "scope" && canOverflow(step.extent)) return true;
   if (step.kind === "list" && step.extent.kind === "stop") return true;
-  if (step.kind === "list" && step.item.kind === "scope" && step.item.extent.kind === "part") return true;
   return "extent" in step && refusesSizes(step.extent);
 });
-
-/** A number can lack a case. And a field has one example, which the own function of another case need not accept. */
-function hasUnwritableCases({ cases, otherwise }: ChoiceStep): boolean {
-  return otherwise === undefined || [otherwise, ...cases.map(({ step }) => step)].some(isOwnFunction);
-}
-
-function isOwnFunction(step: Step): boolean {
-  return step.kind === "scope" ? isOwnFunction(step.step) : step.kind === "function";
-}
 
 /** Whether the sizes of other fields decide that a part can be written. */
 function dependsOnOthers({ role, step }: Part): boolean {
@@ -54,11 +48,12 @@ function dependsOnOthers({ role, step }: Part): boolean {
 
 /** Random values can exceed a short length. */
 function isShort(step: Step): boolean {
-  return step.kind === "number" && step.coding === "fixed" && step.bits < 16;
+  return step.kind === "number" && (step.bytesMax === undefined ? step.bits : step.bytesMax * 7) < 16;
 }
 
-function hasShortPrefix(extent: Extent): boolean {
-  return extent.kind === "prefix" && isShort(extent.number);
+/** Whether content that is drawn freely can be too long for its length. An earlier field can have any width. */
+function canOverflow(extent: Extent): boolean {
+  return extent.kind === "part" || (extent.kind === "prefix" && isShort(extent.number));
 }
 
 /** Whether several fields have one length. Texts that are cut to one length can still differ in their bytes. */

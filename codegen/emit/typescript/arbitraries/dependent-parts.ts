@@ -100,7 +100,9 @@ export class DependentParts {
     if (inVersion === "never") return undefined;
     const inner = withoutOptional(step);
     const isChoice = inner.kind === "choice" && inner.by.kind === "part";
-    const content = isChoice ? this.#chosen(inner, `more.${name}`) : this.#sharedSize(part, inner, `more.${name}`);
+    const content = isChoice
+      ? this.#chosen(inner, `more.${name}${canBeAbsent(part) ? "?." : ""}`)
+      : this.#sharedSize(part, inner, `more.${name}`);
     const condition = step.kind === "optional" ? this.#condition(step.by, part) : undefined;
     if (content === undefined && condition === undefined) return undefined;
     const value = content ?? `more.${name}`;

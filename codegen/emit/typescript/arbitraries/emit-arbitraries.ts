@@ -266,8 +266,12 @@ class ArbitrariesFile {
       const { name = "", step } = part;
       // A header's length that other messages pass on to their types is a property here too.
       const uses = needed.has(name) || part.place === "head" ? usesOfField(name, parts, this.#model.all) : undefined;
-      if (uses !== undefined && (needed.has(name) || uses.isSize))
-        draw(name, step, this.#needed(part, uses, this.#context(family, parts)));
+      if (uses === undefined || !(needed.has(name) || uses.isSize)) continue;
+      const present = () => this.#needed(part, uses, this.#context(family, parts));
+      const lacking = () => `fc.constant(${this.#fallback(part, family)})`;
+      const condition = this.#condition(part, owner);
+      if (condition === "always") draw(name, step, present());
+      else draw(name, step, condition === "never" ? lacking() : `fc.oneof(${condition} ? ${present()} : ${lacking()})`);
     }
     const object = this.#object({ parts, tag }, owner, family, indentation);
     this.#drawn = around;
