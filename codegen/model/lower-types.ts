@@ -11,12 +11,13 @@ import { numberStep } from "./integers.ts";
 import { type LoweringContext, lifetimeOf, outerPartsOf, PartLowering, unitOf, withAlias } from "./lower-parts.ts";
 import { withoutUndefined } from "./lower-step.ts";
 import type { Case, ChoiceStep, NamedType, NumberStep, SequenceStep, Step } from "./model.ts";
+import { namesIn } from "./recursion.ts";
 import { parseFieldType } from "./type-expression.ts";
 
 /** The named types of a version, in the order of the schema. */
 export function lowerNamedTypes(context: LoweringContext): NamedType[] {
   const definitions: SchemaDocument["types"] = context.document.types;
-  return Object.entries(definitions).flatMap(([name, definition]) => {
+  const types = Object.entries(definitions).flatMap(([name, definition]) => {
     const { isPresent, lifetime } = lifetimeOf(definition, 1, context.version);
     if (!isPresent) return [];
     const type = withoutUndefined<NamedType>({
@@ -33,6 +34,14 @@ export function lowerNamedTypes(context: LoweringContext): NamedType[] {
     });
     return [type];
   });
+  return types.length === Object.keys(definitions).length ? types : withoutIncomplete(types);
+}
+
+/** Leaves out the types that contain one which the version lacks. V008 says that no message of the version uses them. */
+function withoutIncomplete(types: NamedType[]): NamedType[] {
+  const names = new Set(types.map(({ name }) => name));
+  const complete = types.filter(({ step }) => namesIn(step).every((name) => names.has(name)));
+  return complete.length === types.length ? types : withoutIncomplete(complete);
 }
 
 function lowerDefinition(

@@ -17,6 +17,7 @@ import { stepsIn } from "../../model/steps-in.ts";
 import { isLibrary } from "../document.ts";
 import { BitOrderRule } from "./bit-order-rule.ts";
 import { type FieldSequence, fieldSequences } from "./field-sequences.ts";
+import { laterTypes } from "./later-types.ts";
 import type { Problem } from "./number-rules.ts";
 import type { Field, RuleContext } from "./rule-context.ts";
 
@@ -33,7 +34,8 @@ export function checkBits(context: RuleContext): void {
   );
   for (const number of context.versions) {
     const { packing = "byte" } = document.versions[String(number)] ?? {};
-    if (hasBits || packing === "bit")
+    // A retired version can lack a type that it uses, and then has no positions.
+    if ((hasBits || packing === "bit") && laterTypes(context, number).length === 0)
       new BitRule(context, lowerVersion(document, { number, packing, doc: "" })).check();
   }
 }

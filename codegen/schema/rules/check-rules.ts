@@ -12,6 +12,7 @@ import { checkForms } from "./form-rules.ts";
 import { checkFrame } from "./frame-rules.ts";
 import { checkGrowth, checkHistory } from "./history-rules.ts";
 import { checkKeys } from "./key-rules.ts";
+import { checkLaterTypes } from "./later-types.ts";
 import { checkLayout } from "./layout-rules.ts";
 import { checkNames } from "./name-rules.ts";
 import { checkNumbers } from "./number-rules.ts";
@@ -41,7 +42,8 @@ export function checkRules({ document, damaged }: ShapeResult, source: SchemaSou
     checkDefinitions(new RuleContext(earlier, source, sink, damaged, changed));
   }
   if (changes.length > 0 && sink.diagnostics.length === 0) checkGrowth(context);
-  // The positions of bits need a valid schema.
+  // The way through all types, and the positions of bits, need a valid schema.
+  if (sink.diagnostics.length === 0) checkLaterTypes(context);
   if (sink.diagnostics.length === 0) checkBits(context);
 }
 

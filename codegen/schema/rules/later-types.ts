@@ -1,0 +1,60 @@
+import type { TypeExpression } from "../../model/type-expression.ts";
+import type { AliasDefinition, FieldDefinition } from "../document.ts";
+import { formIn } from "../earlier-forms.ts";
+import type { FieldGroup, RuleContext, TypeSite } from "./rule-context.ts";
+
+/** A type that the messages of a version would need, but that only a later version has. */
+export interface LaterType {
+  readonly site: TypeSite;
+  readonly part: TypeExpression & { readonly kind: "named" };
+  readonly since: number;
+}
+
+/** V008 for the cases of a `by` and for aliases. Released schemas may have such a type where no version in use reaches it. */
+export function checkLaterTypes(context: RuleContext): void {
+  const reported = new Set<TypeExpression>();
+  for (const version of context.versions) {
+    if (context.document.versions[String(version)]?.status === "retired") continue;
+    for (const { site, part, since } of laterTypes(context, version)) {
+      if (reported.has(part)) continue;
+      reported.add(part);
+      const message = `version ${version} uses ${part.name} here, which is there only since version ${since}`;
+      context.reportType("V008", site, part, message, "write an older since on the type");
+    }
+  }
+}
+
+/** Follows the fields of a version's messages through all types. */
+export function laterTypes(context: RuleContext, version: number): readonly LaterType[] {
+  const sinceOf = (name: string) => context.typeNamed(name)?.since ?? 1;
+  if (Object.keys(context.document.types).every((name) => sinceOf(name) <= version)) return [];
+  const hasOtherType = (definition: AliasDefinition | FieldDefinition) =>
+    formIn(definition, version).type !== definition.type;
+  const sitesIn = (name: string) => {
+    const [alias, definition] = [context.aliases.get(name), context.typeNamed(name)];
+    if (alias === undefined || definition === undefined) return context.groupsOf(name).flatMap(sitesOf);
+    return "type" in definition && hasOtherType(definition) ? [] : [alias.site];
+  };
+  const sitesOf = ({ fields }: FieldGroup) =>
+    fields
+      .filter(({ lifetime }) => lifetime.since <= version && version < lifetime.removed)
+      .flatMap(({ site, cases, definition }) => (hasOtherType(definition) ? cases : [site, ...cases]));
+  const sites = new Set(context.groups.filter(({ typeName }) => typeName === undefined).flatMap(sitesOf));
+  const found: LaterType[] = [];
+  for (const site of sites)
+    for (const part of namesIn(context, site.type)) {
+      const since = sinceOf(part.name);
+      if (since > version) found.push({ site, part, since });
+      else for (const inner of sitesIn(part.name)) sites.add(inner);
+    }
+  return found;
+}
+
+/** The names that stay in the model. It has what the alias of a length, or that in `null<n, T>`, stands for. */
+function namesIn(context: RuleContext, type: TypeExpression): readonly LaterType["part"][] {
+  if (type.kind === "named") return [type];
+  if (type.kind === "list") return namesIn(context, type.element);
+  if (type.kind === "map") return [type.key, type.value].flatMap((one) => namesIn(context, one));
+  if (type.kind === "null") return namesIn(context, context.baseOf(type.content)?.type ?? type.content);
+  return "content" in type ? namesIn(context, type.content) : [];
+}
