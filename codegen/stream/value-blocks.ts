@@ -2,7 +2,7 @@ import { wholeByte } from "../model/bit-layout.ts";
 import type { Values } from "../model/conditions.ts";
 import { isUtf16 } from "../model/encodings.ts";
 import { bodyOf as fieldsBeforeTrailer } from "../model/frame.ts";
-import { baseOf, leastEntryBits, typeNamed } from "../model/measure.ts";
+import { baseOf, fieldsOf, fixedBits, leastEntryBits, typeNamed } from "../model/measure.ts";
 import type {
   BytesStep,
   ChoiceStep,
@@ -52,8 +52,33 @@ export class ValueBlocks {
     const walked = lengthAt === -1 ? parts : parts.slice(0, lengthAt + 1);
     return merged([
       ...walked.flatMap((part) => this.part(part, owner, prefixes)),
-      ...(lengthAt === -1 ? [] : [takeBytes]),
+      ...(lengthAt === -1 ? [] : this.#counted(parts.slice(lengthAt + 1), owner, prefixes)),
     ]);
+  }
+
+  /** Passes over the parts after a length, which is the number. It reads those that fields after the struct use. */
+  #counted(parts: readonly Part[], owner: string, prefixes: readonly string[]): Block {
+    const lastUsed = parts.findLastIndex((part) => this.#prefixesUsing(part, prefixes).length > 0);
+    if (lastUsed === -1) return [takeBytes];
+    const bitsOf = (count: number) => fixedBits({ kind: "sequence", parts: parts.slice(0, count) }, this.#version);
+    const last = parts.findIndex((_, index) => index >= lastUsed && (bitsOf(index + 1) ?? 1) % 8 === 0);
+    if (last === -1) return this.parts(parts, owner, prefixes);
+    // The length finds the end also where the last field reaches to it.
+    const name = `length of ${owner}`;
+    return [
+      { op: "store", name },
+      ...parts.slice(0, last + 1).flatMap((part) => this.part(part, owner, prefixes)),
+      { op: "load", name },
+      { op: "scale", times: 1, more: (bitsOf(last + 1) ?? 0) / 8, path: owner },
+      takeBytes,
+    ];
+  }
+
+  /** The names of a struct under which later parts use one of its parts, or a field in that part. */
+  #prefixesUsing(part: Part, prefixes: readonly string[]): readonly string[] {
+    const fields = fieldsOf({ kind: "sequence", parts: [part] });
+    const isUsed = (name: string) => this.#references.has(name) || this.#isLookedInto(name);
+    return prefixes.filter((prefix) => fields.some(({ name }) => isUsed(`${prefix}.${name}`)));
   }
 
   /** After a length the number says how many bytes follow. */
@@ -66,8 +91,9 @@ export class ValueBlocks {
     return merged([...block, { op: "skip", bits: rest }]);
   }
 
-  #part({ name, role, step, place }: Part, owner: string, prefixes: readonly string[]): Block {
-    if (name === undefined) return this.#value(step, owner, []);
+  #part(part: Part, owner: string, prefixes: readonly string[]): Block {
+    const { name, role, step, place } = part;
+    if (name === undefined) return this.#value(step, owner, this.#prefixesUsing(part, prefixes));
     const path = `${place === "head" ? "frame" : owner}.${name}`;
     const base = baseOf(step, this.#version);
     if (role?.kind === "length" && base.kind === "number")
