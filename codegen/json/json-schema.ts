@@ -1,7 +1,7 @@
 import { type AcceptedValues, acceptedValues, integerBounds } from "../model/accepted-values.ts";
 import { isAmong, type Values } from "../model/conditions.ts";
-import { isTag } from "../model/frame.ts";
-import { baseOf, fieldsOf, isProperty, leastBits } from "../model/measure.ts";
+import { bodyOf, isTag } from "../model/frame.ts";
+import { baseOf, fieldsOf, isProperty } from "../model/measure.ts";
 import type {
   BytesStep,
   ChoiceStep,
@@ -283,15 +283,15 @@ function presenceRules(part: Part, record: JsonRecord): readonly JsonSchema[] {
   const { by } = step;
   const lasting = propertiesOf(record.step).filter((one) => one.default === undefined);
   const earlier = lasting.slice(0, lasting.indexOf(part));
-  const before = earlier.findLast(
+  const alike = earlier.filter(
     ({ step: other }) => other.kind === "optional" && JSON.stringify(other.by, noSteps) === JSON.stringify(by, noSteps),
   );
   const isThere = present(part, record);
   if (by.kind === "rest") {
-    // Only the encoder knows whether it may leave out an earlier value that can take no bytes.
-    const isNeeded = before !== undefined && leastBits(presentStep(before.step, record.all), record.all) > 0;
-    return isNeeded ? [{ anyOf: [{ not: isThere }, present(before, record)] }] : [];
+    const needed = alike.findLast((other) => endsBytesOf(other, part, record));
+    return needed === undefined ? [] : [{ anyOf: [{ not: isThere }, present(needed, record)] }];
   }
+  const before = alike.at(-1);
   const isAny = by.is === undefined && by.ranges === undefined;
   const condition = conditionSchema(isAny ? { is: [0] } : by, by, record);
   if (condition !== undefined) return [{ oneOf: [isAny || by.isNot ? condition : { not: condition }, isThere] }];
@@ -305,6 +305,21 @@ function presenceRules(part: Part, record: JsonRecord): readonly JsonSchema[] {
   const base = flag && presentStep(flag.step, record.all);
   const isFlag = base?.kind === "number" && base.value === "boolean";
   return before === undefined || !isFlag ? [] : [{ oneOf: [{ not: present(before, record) }, isThere] }];
+}
+
+/**
+ * Whether no bytes are left for `part` if an earlier field with `when: rest` is absent. A function can read no bytes, and an inlined
+ * struct with a length has an end of its own.
+ */
+function endsBytesOf(earlier: Part, part: Part, { step, all }: JsonRecord): boolean {
+  const isApart = (parts: readonly Part[]): boolean =>
+    parts.some((one) => {
+      if (one.step.kind !== "scope" || one.step.step.kind !== "sequence" || one.name !== undefined) return false;
+      const fields = fieldsOf(one.step.step);
+      const hasEnded = bodyOf(one) === undefined && fields.includes(earlier) && !fields.includes(part);
+      return hasEnded || isApart(one.step.step.parts);
+    });
+  return presentStep(earlier.step, all).kind !== "function" && !isApart(step.parts);
 }
 
 /** Says that a value which reaches to the end is empty if the bytes end before an earlier field with `when: rest`. */
