@@ -19,6 +19,8 @@ export class FrameCursor {
   bit = 0;
   /** Where the innermost scope ends, in bytes. */
   end: number;
+  /** Whether a pending problem has taken the place of an earlier one. */
+  hasHiddenProblem = false;
   #copy = new Uint8Array(0);
 
   constructor(frame: Uint8Array) {
@@ -42,6 +44,7 @@ export class FrameCursor {
     const { end } = this;
     if (first === undefined || first.totalSize <= end - start) return undefined;
     return () => {
+      this.hasHiddenProblem = true;
       let [run, offset] = [first, start];
       while (run.size <= end - offset && run.next !== undefined) {
         offset += run.size;

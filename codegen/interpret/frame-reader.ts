@@ -1,3 +1,4 @@
+import { leastCounted } from "../model/accepted-values.ts";
 import { deciderText } from "../model/conditions.ts";
 import { baseOf, caseTagged, checksOf, fixedBits, isProperty, keepsTag, leastEntryBits } from "../model/measure.ts";
 import type {
@@ -29,7 +30,7 @@ import { Nesting } from "./nesting.ts";
 import { meaningOf } from "./number-meaning.ts";
 import { UnusedNumbers } from "./unused-numbers.ts";
 import type { Value, ValueRecord } from "./value.ts";
-import { checkedAfter, type Place, scaled, type TypedPlace, ValueReader } from "./value-reader.ts";
+import { checkedAfter, leastOf, type Place, scaled, type TypedPlace, ValueReader } from "./value-reader.ts";
 import {
   countOutOfRange,
   invalidValue,
@@ -151,7 +152,7 @@ export class FrameReader {
       this.#cursor.note(from, { path, doc: this.#values.docOf(place) }, count === null ? "null" : countText(count));
     if (count === null) return null;
     if (isCounted) {
-      if (count < 0) throw countOutOfRange(path, at, count, "the smallest is 0");
+      if (count < leastOf(extent)) throw countOutOfRange(path, at, count, `the smallest is ${leastOf(extent)}`);
       this.#values.check(place, { value: undefined, size: count });
       const countMax = ((this.#cursor.end - this.#cursor.byte) * 8) / leastEntryBits(step, this.#version);
       if (count > countMax) throw truncatedEntries(path, at, count, countMax);
@@ -439,7 +440,8 @@ export class FrameReader {
     }
     if (role.kind === "length") {
       const count = scaled(Number(read.number), role.scale);
-      if (count < 0) throw lengthOutOfRange(path, at, count, "the smallest is 0");
+      const least = leastCounted(role.scale);
+      if (count < least) throw lengthOutOfRange(path, at, count, `the smallest is ${least}`);
       const start = this.#cursor.byte;
       if (start + count > this.#cursor.end) throw truncatedValue(path, at, this.#cursor.end, start - at + count);
       this.#cursor.end = start + count;

@@ -19,6 +19,8 @@ export interface FrameReading {
   readonly parts: readonly FramePart[];
   /** Why the frame is not a valid message. A generated decoder throws the same error. */
   readonly problem: WireProblem | undefined;
+  /** A field before `problem` is wrong too. A reader that checks one field at a time reports that one. */
+  readonly hasHiddenProblem?: boolean;
 }
 
 /** Reads a frame and explains every bit of it. It accepts any bytes. With `isEncoder` it also applies `check: encode`. */
@@ -43,7 +45,8 @@ export function readFrame(
     return { family, version, message: reader.message, value, parts, problem: undefined };
   } catch (problem) {
     if (!(problem instanceof WireProblem)) throw problem;
-    return { family, version, message: reader?.message, value: undefined, parts, problem };
+    const { hasHiddenProblem } = cursor;
+    return { family, version, message: reader?.message, value: undefined, parts, problem, hasHiddenProblem };
   }
 }
 

@@ -1,3 +1,4 @@
+import { leastCounted } from "../model/accepted-values.ts";
 import { endOfText, unitSize } from "../model/encodings.ts";
 import { endsAtZero, typeNamed } from "../model/measure.ts";
 import type {
@@ -157,8 +158,9 @@ export class ValueReader {
       const text = amount.count === null ? "null" : lengthText(amount.count);
       this.#cursor.note(from, { path: place.path, doc: this.docOf(place) }, text);
     }
-    if (amount.count !== null && amount.count < 0)
-      throw lengthOutOfRange(place.path, place.at, amount.count, "the smallest is 0");
+    const least = leastOf(extent);
+    if (amount.count !== null && amount.count < least)
+      throw lengthOutOfRange(place.path, place.at, amount.count, `the smallest is ${least}`);
     return amount;
   }
 
@@ -229,6 +231,11 @@ function contentOf(all: Uint8Array, step: BytesStep): Uint8Array {
     return end === -1 ? all : all.subarray(0, end);
   }
   return all.subarray(0, all.findLastIndex((byte) => byte !== step.fill) + 1);
+}
+
+/** The smallest length or count that an extent can have. */
+export function leastOf(extent: Extent): number {
+  return "scale" in extent ? leastCounted(extent.scale) : 0;
 }
 
 /** What a number on the wire counts. */

@@ -79,6 +79,11 @@ function sizeBounds(extent: Extent, isFilled: boolean, numberNamed: (name: strin
   return countedBy(integerBounds(number), extent.scale);
 }
 
+/** The smallest length or count that a scale allows. A smaller one would need a negative number on the wire. */
+export function leastCounted({ more }: Scale): number {
+  return Math.max(0, -more);
+}
+
 /** The lengths or counts that some numbers on the wire can say. */
 export function countedBy({ min, max }: Bounds, { times, more }: Scale): Bounds {
   const counted = (number: bigint) => number * BigInt(times) - BigInt(more);

@@ -1,4 +1,4 @@
-import { numberRange, takenTags } from "./measure.ts";
+import { numberRange, otherCase, takenTags } from "./measure.ts";
 import type { BytesStep, ChoiceStep, NumberStep, Plain } from "./model.ts";
 
 /** An unused tag: the one after the greatest if possible. Returns `undefined` if all tags are used. */
@@ -13,7 +13,7 @@ export function unusedTag(used: readonly number[], step: NumberStep): number | u
 }
 
 /** An unused tag of a message, which can be a text. */
-export function unusedPlain(used: readonly Plain[], step: NumberStep | BytesStep): Plain | undefined {
+function unusedPlain(used: readonly Plain[], step: NumberStep | BytesStep): Plain | undefined {
   if (step.kind === "number") return unusedTag(used.map(Number), step);
   const isFitting = (text: string) => step.extent.kind !== "fixed" || text.length <= step.extent.count;
   return ["NONE", "NONE2", "?", "~"].find((text) => isFitting(text) && !used.includes(text));
@@ -27,4 +27,9 @@ export function greatest(step: NumberStep): number {
 /** A tag for the message of unlisted tags. */
 export function unlistedTag(choice: ChoiceStep): Plain | undefined {
   return choice.by.kind === "prefix" ? unusedPlain(takenTags(choice), choice.by.tag) : undefined;
+}
+
+/** A tag that decoders refuse; `undefined` if every tag has a message. */
+export function refusedTag(choice: ChoiceStep): Plain | undefined {
+  return otherCase(choice) === undefined ? unlistedTag(choice) : undefined;
 }

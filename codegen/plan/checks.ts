@@ -1,4 +1,4 @@
-import { integerBounds } from "../model/accepted-values.ts";
+import { integerBounds, leastCounted } from "../model/accepted-values.ts";
 import { baseOf, checksOf, leastEntryBits } from "../model/measure.ts";
 import type { ListStep, NumberStep, Range, Scale, Step, VersionModel } from "../model/model.ts";
 
@@ -61,9 +61,15 @@ export function sizeChecks(number: NumberStep, scale: Scale, unit: Unit): readon
   return [
     // No program has a value of 2^53 bytes.
     ...(max < Number.MAX_SAFE_INTEGER ? [{ kind: "tooLarge", unit, max } as const] : []),
-    ...(more < 0 ? [limit("size", "<", BigInt(-more), error, `the smallest is ${-more}`)] : []),
+    ...leastSizeChecks(scale, unit),
     ...(times === 1 ? [] : [{ kind: "multiple", scale, error, reason } as const]),
   ];
+}
+
+/** The checks that a size needs no negative number on the wire. */
+export function leastSizeChecks(scale: Scale, unit: Unit): readonly Check[] {
+  const least = leastCounted(scale);
+  return least === 0 ? [] : [limit("size", "<", BigInt(least), sizeError(unit), `the smallest is ${least}`)];
 }
 
 /** The checks that a number fits a varint with fewer bytes than its type allows. */

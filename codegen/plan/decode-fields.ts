@@ -218,7 +218,7 @@ export class FieldPlanner {
       base.extent.kind === "fixed"
     ) {
       const { value } = part.role;
-      body.need({ path, size: base.extent.count });
+      body.need({ path, size: base.extent.count }, following);
       body.skip(base.extent.count);
       const [found, expected] = [
         { kind: "slice", from: at, to: body.at },

@@ -1,3 +1,4 @@
+import { leastCounted } from "../model/accepted-values.ts";
 import type { BitOrder } from "../model/bit-layout.ts";
 import { isUtf16 } from "../model/encodings.ts";
 import { baseOf, endsAtZero } from "../model/measure.ts";
@@ -453,7 +454,8 @@ export class ValuePlanner {
     const type = extent.kind === "prefix" ? extent.number : this.earlierField(extent.part).type;
     const number = typeof type === "string" ? undefined : baseOf(type, this.version);
     if (number?.kind === "number" && !number.isSigned && extent.scale.more <= 0) return;
-    this.fail(compare(length, "<", literal(0)), name, path, at, length, literal("the smallest is 0"));
+    const least = leastCounted(extent.scale);
+    this.fail(compare(length, "<", literal(least)), name, path, at, length, literal(`the smallest is ${least}`));
   }
 
   /** Plans the end of `length` bytes from here on. The value began at `at`. */

@@ -13,6 +13,7 @@ import {
   emptyElementCheck,
   exactSizeCheck,
   hasEmptyElements,
+  leastSizeChecks,
   refusedSizeCheck,
   sizeChecks,
   type Unit,
@@ -131,7 +132,7 @@ function lengthChecks(
 function setSize(field: string, scale: Scale, unit: Unit, around: Surroundings): readonly ValueOperation[] {
   const { sizeFields, givenFields } = around;
   if (!Object.hasOwn(sizeFields, field))
-    return givenFields.has(field) ? [{ kind: "requireSize", field, scale, unit }] : [];
+    return givenFields.has(field) ? [...leastSizeChecks(scale, unit), { kind: "requireSize", field, scale, unit }] : [];
   const { step, isSetOnce } = sizeFields[field] as SizeField;
   return [...sizeChecks(step, scale, unit), { kind: "setSize", field, scale, isSetOnce }];
 }

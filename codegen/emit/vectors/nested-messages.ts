@@ -1,9 +1,10 @@
 import { BitWriter } from "../../interpret/bits.ts";
 import { isRecord, type ValueRecord, WrittenMessage } from "../../interpret/value.ts";
 import { writeNested } from "../../interpret/write-frame.ts";
-import type { BytesStep, NumberStep, VersionModel } from "../../model/model.ts";
+import type { BytesStep, NumberStep, Plain, VersionModel } from "../../model/model.ts";
 import { holdsMessages } from "../../model/step-search.ts";
-import { unusedPlain } from "../../model/unused-tag.ts";
+import { refusedTag } from "../../model/unused-tag.ts";
+import { choiceOf } from "../../plan/frame-parts.ts";
 import { type BrokenValue, brokenValue } from "./broken-values.ts";
 import type { RefusalRule } from "./refusal-rules.ts";
 import type { ValueSite } from "./variations.ts";
@@ -57,7 +58,9 @@ export class NestedMessages {
     const holder = messages.find(({ parts }) => parts.some(({ step }) => holdsMessages(step, version)));
     const example = holder && examples.ofMessage(family, holder.name)[0]?.value;
     const nested = example && this.#asHeld(family, example);
-    const tag = by?.kind === "prefix" ? unusedTagBytes(by.tag, messages) : undefined;
+    const choice = found && choiceOf(found.frame);
+    const unused = choice && refusedTag(choice);
+    const tag = by?.kind === "prefix" && unused !== undefined ? tagBytes(by.tag, unused) : undefined;
     const none = "A tag that no message has.";
     const holds = "A message that holds messages cannot be inside of one.";
     return [
@@ -82,14 +85,7 @@ function endsInRest({ parts }: VectorMessage, version: VersionModel): boolean {
   return (base?.kind === "bytes" || base?.kind === "list") && base.extent.kind === "end";
 }
 
-/** The bytes of a tag that no message has. */
-export function unusedTagBytes(
-  step: NumberStep | BytesStep,
-  messages: readonly VectorMessage[],
-): Uint8Array | undefined {
-  const tags = messages.map(({ tag }) => tag);
-  const tag = unusedPlain(tags, step);
-  if (tag === undefined) return undefined;
+export function tagBytes(step: NumberStep | BytesStep, tag: Plain): Uint8Array {
   const writer = new BitWriter();
   if (step.kind === "number") writer.integer(BigInt(tag), step.bits, step.order);
   else {

@@ -5,12 +5,13 @@ import { hexOf, type ValueRecord } from "../../interpret/value.ts";
 import type { WrittenFrame } from "../../interpret/write-frame.ts";
 import { deciderText } from "../../model/conditions.ts";
 import { baseOf, fixedBits } from "../../model/measure.ts";
-import type { BytesStep, Model, NumberStep, VersionModel } from "../../model/model.ts";
-import { greatest, unusedTag } from "../../model/unused-tag.ts";
+import type { Model, VersionModel } from "../../model/model.ts";
+import { greatest, refusedTag, unusedTag } from "../../model/unused-tag.ts";
+import { choiceOf } from "../../plan/frame-parts.ts";
 import { refusedValues } from "./broken-values.ts";
 import { type DamagedFrame, damagedFrames, withLastBit, withNumber } from "./damaged-frames.ts";
 import { deepMessages } from "./deep-messages.ts";
-import { NestedMessages, unusedTagBytes } from "./nested-messages.ts";
+import { NestedMessages, tagBytes } from "./nested-messages.ts";
 import { type RefusalRule, refusalRules } from "./refusal-rules.ts";
 import { sampleSizeMax } from "./sample-values.ts";
 import { TypeHomes } from "./type-homes.ts";
@@ -99,15 +100,10 @@ class RefusedVectors {
     const parts = frame.parts.slice(0, headerLength(frame));
     const cut = parts.flatMap((part) => damagedFrames(frame, part, version));
     const empty = { id: "/empty", rule: "truncated" as const, bytes: new Uint8Array(0), note: "Nothing." };
-    return [...cut, empty, ...parts.flatMap((part) => this.#wrongHeader(frame, part, family, messages))];
+    return [...cut, empty, ...parts.flatMap((part) => this.#wrongHeader(frame, part, family))];
   }
 
-  #wrongHeader(
-    frame: WrittenFrame,
-    part: WrittenPart,
-    family: string,
-    messages: readonly VectorMessage[],
-  ): readonly DamagedFrame[] {
+  #wrongHeader(frame: WrittenFrame, part: WrittenPart, family: string): readonly DamagedFrame[] {
     const { kind, bit, bitCount } = part;
     const start = bit / 8;
     const end = start + bitCount / 8;
@@ -121,18 +117,15 @@ class RefusedVectors {
       return [replace("/magic", "magic", magic, "The last byte of the magic is another.")];
     }
     if (kind === "version") return this.#wrongVersions(frame, part, family);
-    const step = kind === "tag" ? this.#tagStep(family) : undefined;
-    if (step === undefined) return [];
+    const found = this.#source.version.families.find(({ name }) => name === family);
+    const choice = kind === "tag" && found !== undefined ? choiceOf(found.frame) : undefined;
+    const tag = choice && refusedTag(choice);
+    if (choice?.by.kind !== "prefix" || tag === undefined) return [];
+    const step = choice.by.tag;
     const note = "A tag that no message has.";
-    if (step.kind === "number" && step.bits % 8 !== 0) {
-      const tag = unusedTag(
-        messages.map((message) => Number(message.tag)),
-        step,
-      );
-      return tag === undefined ? [] : [{ id: "/tag", rule: "tag", bytes: withNumber(frame, part, step, tag), note }];
-    }
-    const tag = unusedTagBytes(step, messages);
-    return tag === undefined ? [] : [replace("/tag", "tag", tag, note)];
+    if (step.kind === "number" && step.bits % 8 !== 0)
+      return [{ id: "/tag", rule: "tag", bytes: withNumber(frame, part, step, Number(tag)), note }];
+    return [replace("/tag", "tag", tagBytes(step, tag), note)];
   }
 
   #wrongVersions(frame: WrittenFrame, part: WrittenPart, family: string): readonly DamagedFrame[] {
@@ -146,13 +139,6 @@ class RefusedVectors {
       const note = retired.includes(number) ? "A version that is retired." : "A version that is none.";
       return { id: `/version-${number}`, rule: "version", bytes: withNumber(frame, part, step, number), note };
     });
-  }
-
-  /** The tag that tells the messages of a family apart. */
-  #tagStep(family: string): NumberStep | BytesStep | undefined {
-    const found = this.#source.version.families.find(({ name }) => name === family);
-    const choice = found?.frame.parts.find(({ step }) => step.kind === "choice")?.step;
-    return choice?.kind === "choice" && choice.by.kind === "prefix" ? choice.by.tag : undefined;
   }
 
   #bodies(family: string, message: VectorMessage): readonly DamagedFrame[] {
@@ -242,8 +228,8 @@ class RefusedVectors {
   /** Returns `undefined` if the frame is valid after all, or breaks another rule too. */
   #vector(family: string, { id, rule, bytes, note }: DamagedFrame): RefusedVector | undefined {
     const { model, functions, version } = this.#source;
-    const { problem } = readFrame(bytes, model, family, functions);
-    if (problem?.code !== refusalRules[rule]) return undefined;
+    const { problem, hasHiddenProblem } = readFrame(bytes, model, family, functions);
+    if (problem?.code !== refusalRules[rule] || hasHiddenProblem) return undefined;
     const { code, path, offset } = problem;
     const frame = { id: family + id, family, version: version.number, hex: hexOf(bytes) };
     return { ...frame, code, path, offset, rule, note };

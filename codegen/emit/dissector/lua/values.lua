@@ -163,7 +163,15 @@ function readers.float(walk, node, tree, path)
   if node.unit then walk.item:append_text(" " .. node.unit) end
 end
 
-local size_form, count_form = "has a length of %.0f bytes, the smallest is 0", "has %.0f entries, the smallest is 0"
+local size_form, count_form = "has a length of %.0f bytes, the smallest is %d", "has %.0f entries, the smallest is %d"
+
+-- What a number on the wire counts. Neither of the two may be negative.
+local function counted_by(number, scale, path, at, form)
+  local more = scale.more or 0
+  local count, least = number * (scale.times or 1) - more, math.max(0, -more)
+  if count < least then problem("ERR_WIRE_OUT_OF_RANGE", path, at, form:format(count, least)) end
+  return count
+end
 
 -- The number of bytes or entries that a length prefix or an earlier field gives; nil for null.
 local function declared_size(walk, extent, path, at, form)
@@ -173,9 +181,7 @@ local function declared_size(walk, extent, path, at, form)
     number = as_number(walk.values[extent.part].value)
   else number = as_number(walk:number(extent.number, path)) end
   if extent.null and number == extent.null then return nil end
-  local count = number * (extent.times or 1) - (extent.more or 0)
-  if count < 0 then problem("ERR_WIRE_OUT_OF_RANGE", path, at, form:format(count)) end
-  return count
+  return counted_by(number, extent, path, at, form)
 end
 
 -- The size of a value and that of its terminator; nil for null.
@@ -495,8 +501,7 @@ end
 
 -- The bytes that follow a number which says how many do. Of a frame in a stream that may be all that is asked for.
 function Walk:length_of(role, value, path, at)
-  local size = as_number(value) * (role.times or 1) - (role.more or 0)
-  if size < 0 then problem("ERR_WIRE_OUT_OF_RANGE", path, at, size_form:format(size)) end
+  local size = counted_by(as_number(value), role, path, at, size_form)
   if self.is_measuring and self.values == self.own_values then error({ frame_bytes = self.at + size }, 0) end
   return size
 end
