@@ -1,10 +1,12 @@
 import { describe, expect, test } from "vitest";
+import { refusedVectors } from "../../codegen/emit/vectors/refused-vectors.ts";
 import { readFrame } from "../../codegen/interpret/read-frame.ts";
 import { hexOf, jsonOfValue, type ValueRecord } from "../../codegen/interpret/value.ts";
 import { writeFrame } from "../../codegen/interpret/write-frame.ts";
 import { jsonSchemaDefinitions } from "../../codegen/json/json-schema.ts";
 import type { VersionModel } from "../../codegen/model/model.ts";
-import type { Subject } from "../../verify/conformance/json-streams/subjects.ts";
+import { validatorOf } from "../../verify/conformance/json-streams/properties.ts";
+import { outcome, type Subject } from "../../verify/conformance/json-streams/subjects.ts";
 import { Examined, load } from "../../verify/conformance/random-schemas/examined.ts";
 import { rightBytes } from "../support/right-bytes.ts";
 import { completed } from "../support/short-schema.ts";
@@ -81,6 +83,58 @@ test("the size of a case does not grow where it would move padding", () => {
 test("an empty value is refused where it would read as absent", () => {
   const { codec } = subjectOf("an empty text comes before another field at the end");
   expect(() => codec.encode({ type: "M", text: "" }, 1)).toThrow("M.last is missing, expected a value, as text says");
+});
+
+test("a signed length is never negative, also if its offset would make up for that", () => {
+  const { codec, schema } = subjectOf("signed lengths have an offset");
+  for (const frame of [1, 2, 3, 4, 5].map((tag) => Uint8Array.of(tag, 0xff))) {
+    const { problem } = readFrame(frame, schema.model, "m");
+    expect(problem?.message).toMatch(/has (a length of 0 bytes|0 entries), the smallest is 1$/);
+    expect(outcome(() => codec.decode(frame))).toMatchObject({ message: problem?.message, offset: problem?.offset });
+  }
+  expect(() => codec.encode({ type: "Given", given: -1, s: { b: new Uint8Array() } }, 1)).toThrow("the smallest is 1");
+});
+
+test("a stream reader finds a field that decides behind the length of its struct", () => {
+  const name = "a field behind the length of a struct decides";
+  const { stream } = subjectOf(name);
+  const frames = rightBytes[name]?.frames ?? [];
+  const decoder = stream!.decoder();
+  decoder.push(Buffer.from(frames.map(([hex]) => hex.replaceAll(" ", "")).join(""), "hex"));
+  expect([...decoder]).toEqual(frames.map(([, message]) => message));
+});
+
+test("the vector of an unknown tag has a tag that no message has", () => {
+  const hexOfVector = (text: string) =>
+    Examined.of(completed(text))!
+      .subjects.flatMap(({ schema: { model } }) => refusedVectors(model, model.versions[0]!))
+      .find(({ rule }) => rule === "tag")?.hex;
+  expect(hexOfVector("messages: { M: { tag: 5..7 } }")).toBe("08");
+  const other = `{ types: { E: { enum: u8, values: { A: { tag: 0 } } } },
+    messages: { M: { tag: 1, fields: { n: u8 } }, Other: { unknown: keep, fields: { e: E } } } }`;
+  expect(hexOfVector(other)).toBeUndefined();
+});
+
+test("the interpreter reports what decoders do if a constant is wrong and the frame too short", () => {
+  const { codec, schema } = subjectOf("a trailer begins with constant bytes");
+  const frame = Uint8Array.of(1, 9, 9);
+  const { problem, hasHiddenProblem } = readFrame(frame, schema.model, "m");
+  expect([problem?.code, hasHiddenProblem]).toEqual(["ERR_WIRE_TRUNCATED", true]);
+  expect(() => codec.decode(frame)).toThrow(problem?.message);
+});
+
+test("the JSON Schema refuses a field at the end without the one before it, also if that can be empty", () => {
+  const isValid = validatorOf(subjectOf("an empty text comes before another field at the end"));
+  expect(['{"type":"M","text":"","last":7}', '{"type":"M","last":7}'].map(isValid)).toEqual([true, false]);
+});
+
+test("a retired version may use a type that only later versions have", () => {
+  const written =
+    completed(`{ versions: [byte, byte], frame: { version: u8, tag: u8 }, types: { N: { type: u8, since: 2 } },
+    messages: { M: { tag: 1, fields: { a: u4, k: u4, x: { type: u8, by: k, cases: { 2: N } } } } } }`);
+  expect(load(written)).toMatchObject({ diagnostics: [{ rule: "V008" }] });
+  Object.assign((written["versions"] as Record<string, object>)["1"]!, { status: "retired" });
+  expect(load(written)).toMatchObject({ ok: true });
 });
 
 test("with `trailing: ignore` decoders pass over bytes before the trailer", () => {

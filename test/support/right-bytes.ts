@@ -337,4 +337,63 @@ export const rightBytes: Readonly<Record<string, RightBytes>> = {
       messages: { M: { tag: 1, fields: { l: "list<u8, S>", t: bytes<rest> } } } }`,
     frames: [["01 02 01 02 03", { type: "M", l: [{ a: 1, b: 2 }, { a: 3 }], t: bytes() }]],
   },
+  "signed lengths have an offset": {
+    schema: `{ types: { S: { struct: { b: bytes<given-1> } } }, messages: {
+      Prefix: { tag: 1, fields: { s: string<i8-1> } }, Count: { tag: 2, fields: { l: "list<i8-1, u8>" } },
+      Used: { tag: 3, fields: { n: i8, b: bytes<n-1> } }, Length: { tag: 4, fields: { size: length<i8-1>, b: bytes<rest> } },
+      Given: { tag: 5, fields: { given: { type: i8, example: 1 }, s: S } } } }`,
+    frames: [
+      ["01 00 61", { type: "Prefix", s: "a" }],
+      ["02 00 07", { type: "Count", l: [7] }],
+      ["03 00 07", { type: "Used", b: bytes(7) }],
+      ["04 00 07", { type: "Length", b: bytes(7) }],
+      ["05 00 07", { type: "Given", given: 0, s: { b: bytes(7) } }],
+    ],
+  },
+  "a field behind the length of a struct decides": {
+    schema: `{ types: { Rest: { struct: { size: length<u8>, k: u8, b: bytes<rest> } }, Text: { struct: { size: length<u8>, t: string<u8>, k: u8 } },
+        Inner: { struct: { k: u8 } }, Outer: { struct: { i: { type: "sized<u8, Inner>", inline: true } } } },
+      messages: { A: { tag: 1, fields: { s: Rest, x: { type: u8, when: s.k=1 } } }, B: { tag: 2, fields: { s: Text, x: { type: u8, when: s.k=1 } } },
+        C: { tag: 3, fields: { s: Outer, x: { type: u8, when: s.k=1 } } } } }`,
+    frames: [
+      ["01 02 01 09 07", { type: "A", s: { k: 1, b: bytes(9) }, x: 7 }],
+      ["01 01 00", { type: "A", s: { k: 0, b: bytes() } }],
+      ["02 03 0161 01 07", { type: "B", s: { t: "a", k: 1 }, x: 7 }],
+      ["03 01 01 07", { type: "C", s: { k: 1 }, x: 7 }],
+    ],
+  },
+  "a field with cases is optional": {
+    schema: `messages: { M: { tag: 1, fields: { k: u8, x: { type: "u8?", by: k, cases: { 0: u16 } } } } }`,
+    frames: [
+      ["01 00 00", { type: "M", k: 0 }],
+      ["01 00 01 0007", { type: "M", k: 0, x: 7 }],
+    ],
+  },
+  "a later field decides in a struct": {
+    schema: `{ versions: [byte, byte], frame: { version: u8, tag: u8 }, types: { S: { struct: { x: { type: u8, when: k=2 } } } },
+      messages: { M: { tag: 1, fields: { k: { type: u8, since: 2, default: 1, ignorable: true }, s: { type: "S?", since: 2 } } } } }`,
+    frames: [["02 01 02 01 07", { type: "M", k: 2, s: { x: 7 } }, 2]],
+  },
+  "a few bits have the size of a value": {
+    schema: `messages: { M: { tag: 1, fields: { n: u3, a: u5, s: { type: "sized<n, string<rest>>", example: ab } } } }`,
+    frames: [["01 41 6162", { type: "M", a: 1, s: "ab" }]],
+  },
+  "a number that decides is beyond the earlier range of its type": {
+    schema: `{ versions: [byte, byte], frame: { version: u8, tag: u8 }, types: { K: { type: u8, before: { 2: { range: 1..2 } } } },
+      messages: { M: { tag: 1, fields: { k: K, x: { type: u8, when: k=3 } } } } }`,
+    frames: [["02 01 03 07", { type: "M", k: 3, x: 7 }, 2]],
+  },
+  "only later messages use an alias of a later type": {
+    schema: `{ versions: [byte, byte], frame: { version: u8, tag: u8 }, types: { N: { type: u8, since: 2 }, L: { type: "list<u8, N>" } },
+      messages: { Old: { tag: 1 }, New: { tag: 2, since: 2, fields: { l: L } } } }`,
+    frames: [["02 02 01 07", { type: "New", l: [7] }, 2]],
+  },
+  "the tag after the first of a range has a message": {
+    schema: `messages: { M: { tag: 5..7, fields: { n: u8 } } }`,
+    frames: [["06 07", { type: "M", tag: 6, n: 7 }]],
+  },
+  "a trailer begins with constant bytes": {
+    schema: `{ frame: { tag: u8, trailer: { stop: { type: "bytes[2]", value: ok }, last: u8 } }, messages: { M: { tag: 1, fields: { b: bytes<rest> } } } }`,
+    frames: [["01 09 6f6b 07", { type: "M", b: bytes(9), last: 7 }]],
+  },
 };

@@ -44,4 +44,12 @@ export const foundSeeds: readonly Step[] = [
   "npm run verify -- schemas --seed 730067179 --count 1",
   // The check of rates counted handshakes that a leader had turned away before it served.
   "npm run verify -- simulate --seed 1068674823 --seeds 1",
+  // Arbitraries gave the example of an own function, which that function refuses, to one case of a field.
+  "npm run verify -- schemas --seed 102749 --count 1",
+  // The law of round trips did not know that with `invalid: keep` a tag and valid bytes are read as their case.
+  "npm run verify -- schemas --seed 128099 --count 1",
+  // The law of JSON did not know that JSON Schema accepts a removed field beside a value that only later versions have.
+  "npm run verify -- schemas --seed 148972 --count 1",
+  // The law of damaged frames did not know that ignored bytes can be what makes a length a multiple of its unit.
+  "npm run verify -- schemas --seed 156996 --count 1",
 ];

@@ -24,7 +24,10 @@ export function checkJson(subject: Subject, frames: readonly Uint8Array[], rando
       if (read instanceof WireError) {
         const { model } = subject.schema;
         const isBeyond =
-          beyondJsonSchema.test(read.message) || !isSelfContained(model) || dependsOnVersion(read, model);
+          beyondJsonSchema.test(read.message) ||
+          !isSelfContained(model) ||
+          dependsOnVersion(read, model) ||
+          mixesVersions(subject, changed, read);
         ok(isBeyond || !isValid(changed), `the JSON Schema accepts ${changed}, but ${read.message}`);
       } else {
         ok(isValid(changed), `the JSON Schema refuses ${changed}`);
@@ -50,6 +53,15 @@ function dependsOnVersion({ path, message }: WireError, { all }: Model): boolean
       step.parts.some((part) => part.default !== undefined && path.endsWith(`.${part.name}`)),
   );
   return /expected (a|no) value, as/.test(message) && all.families.some(({ frame }) => has(frame, all));
+}
+
+/** JSON Schema accepts fields that no version has together: a removed one, and a value that only a later form of another has. */
+function mixesVersions({ json, schema: { model } }: Subject, text: string, { code }: WireError): boolean {
+  const hasGrown = stepSearch((step) => step.kind === "sequence" && step.parts.some(({ earlier }) => earlier));
+  const { types, families } = model.all;
+  if (!types.some(({ earlier }) => earlier) && !families.some(({ frame }) => hasGrown(frame, model.all))) return false;
+  const newest = outcome(() => json.fromJson(text, { version: model.versions.at(-1)?.number }));
+  return code === "ERR_WIRE_OUT_OF_RANGE" && newest instanceof WireError && newest.problem.startsWith("is no field");
 }
 
 /** JSON Schema knows nothing of functions, and of fields around a type. */

@@ -94,7 +94,7 @@ class CodecLaws {
       version?: number;
     };
     for (const frame of [...this.#samples.written.map((one) => one.frame), ...this.#samples.damaged]) {
-      const [read, { value, problem }] = [
+      const [read, { value, problem, parts }] = [
         outcome(() => codec.decode(frame)),
         readFrame(frame, schema.model, family.name, functions),
       ];
@@ -109,6 +109,9 @@ class CodecLaws {
       // Overlong varints get shorter, which can leave less space for the padding that was kept.
       // And encoders omit the trailing zeros that a frame had, so a size that the message gives no longer fits.
       if (again instanceof WireError && this.#padded.has(again.path.split(".").at(-1))) continue;
+      // With `trailing: ignore` the skipped bytes can be what made a length a multiple of its unit, or long enough.
+      const hasSkipped = parts.some(({ text }) => text === "ignored");
+      if (again instanceof WireError && hasSkipped && again.problem.startsWith("has a length of")) continue;
       this.#requireBack(
         read,
         accepted(again, "the encoder refuses what the decoder gave", () => hexOf(frame)),
@@ -165,6 +168,7 @@ class CodecLaws {
     if (one instanceof Uint8Array && other instanceof Uint8Array) return hexOf(one) === hexOf(other);
     if (typeof one !== "object" || typeof other !== "object" || one === null || other === null)
       return Object.is(one, other);
+    if (this.#isCaseOfBytes(one as Definition, other as Definition)) return true;
     return Object.keys({ ...one, ...other }).every((key) => {
       const [a, b] = [Reflect.get(one, key), Reflect.get(other, key)];
       // A struct that takes no bytes at the end of a frame is the same as none.
@@ -177,6 +181,17 @@ class CodecLaws {
         return true;
       return (this.#defaulted.has(key) && (a === undefined || b === undefined)) || this.#isSame(a, b);
     });
+  }
+
+  /** With `invalid: keep` encoders write any tag with any bytes. If the bytes are valid, they are read as the case of that tag. */
+  #isCaseOfBytes(read: Definition, { unknown, bytes }: Definition): boolean {
+    const cases = this.#subject.schema.model.all.types.flatMap(({ step }) =>
+      step.kind === "choice" && step.keepsInvalid ? step.cases : [],
+    );
+    return (
+      bytes instanceof Uint8Array &&
+      cases.some(({ is, step }) => is[0] === unknown && step.kind === "sequence" && step.type?.name === read["type"])
+    );
   }
 
   #mixed(one: unknown, other: unknown, random: () => number): unknown {
