@@ -1,12 +1,11 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { generate } from "../../../codegen/generate.ts";
 import { loadSchema } from "../../../codegen/schema/load.ts";
 import { pythonTools } from "./python/tools.ts";
-import { root } from "./schemas.ts";
 
 /** The typed calls and workers in the packages for Python and Go. */
 const folder = mkdtempSync(join(tmpdir(), "hawser-flows-"));
@@ -27,10 +26,39 @@ flows:
   import: { ask: Import, answer: [DoWork, None] }
 `;
 
-const tickets = join(root, "examples/tickets/tickets.yaml");
+/** The tests spell out its frames, so it is no example, whose bytes can change. */
+const tickets = `
+protocol: tickets
+doc: A ticket shop.
+versions: { 1: { status: draft, packing: byte, doc: The first. } }
+frame: { version: u8, tag: u8 }
+types:
+  Seat: { type: string<u8>, example: C7, doc: A seat. }
+  Whole: { type: u32, example: 7, doc: An id or a price. }
+  Receipt: { type: string<u16>, example: r7, doc: A receipt. }
+messages:
+  command:
+    Hold: { tag: 1, doc: Keeps a seat., fields: { seat: Seat } }
+    Buy: { tag: 3, doc: Buys a seat., fields: { seat: Seat } }
+  result:
+    Held: { tag: 1, doc: Kept. }
+    Ordered: { tag: 3, doc: Bought. }
+    SeatTaken: { tag: 4, doc: Not free. }
+    TooManyHeld: { tag: 5, doc: Too many. }
+    NotHeld: { tag: 6, doc: Not kept. }
+  query: { GetSeats: { tag: 1, doc: Asks for the seats. } }
+  queryResult: { SeatMap: { tag: 1, doc: The seats., fields: { taken: { type: "list<u8, Seat>", doc: Not free. } } } }
+  work: { Charge: { tag: 1, doc: Collects a payment., fields: { orderId: Whole, price: Whole } } }
+  workResult: { Charged: { tag: 1, doc: Paid., fields: { receipt: Receipt } } }
+flows:
+  hold: { ask: Hold, answer: [Held], refusal: [SeatTaken, TooManyHeld] }
+  buy: { ask: Buy, answer: [Ordered], refusal: [NotHeld] }
+  getSeats: { ask: GetSeats, answer: [SeatMap] }
+  charge: { ask: Charge, answer: [Charged] }
+`;
 
-for (const schema of [readFileSync(tickets, "utf8"), awkward]) {
-  const loaded = loadSchema(schema, schema === awkward ? "schema.yaml" : tickets);
+for (const schema of [tickets, awkward]) {
+  const loaded = loadSchema(schema, "schema.yaml");
   if (!loaded.ok) throw new Error(loaded.diagnostics[0]?.message);
   const options = {
     emit: ["python", "go"],
