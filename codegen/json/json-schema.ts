@@ -1,7 +1,7 @@
 import { type AcceptedValues, acceptedValues, integerBounds } from "../model/accepted-values.ts";
 import { isAmong, type Values } from "../model/conditions.ts";
 import { bodyOf, isTag } from "../model/frame.ts";
-import { baseOf, fieldsOf, isProperty } from "../model/measure.ts";
+import { baseOf, fieldsOf, isProperty, leastBits } from "../model/measure.ts";
 import type {
   BytesStep,
   ChoiceStep,
@@ -289,7 +289,8 @@ function presenceRules(part: Part, record: JsonRecord): readonly JsonSchema[] {
   const isThere = present(part, record);
   if (by.kind === "rest") {
     const needed = alike.findLast((other) => endsBytesOf(other, part, record));
-    return needed === undefined ? [] : [{ anyOf: [{ not: isThere }, present(needed, record)] }];
+    if (needed === undefined) return [];
+    return [{ anyOf: [{ not: isThere }, present(needed, record)] }, ...emptyRules(needed, part, record)];
   }
   const before = alike.at(-1);
   const isAny = by.is === undefined && by.ranges === undefined;
@@ -305,6 +306,17 @@ function presenceRules(part: Part, record: JsonRecord): readonly JsonSchema[] {
   const base = flag && presentStep(flag.step, record.all);
   const isFlag = base?.kind === "number" && base.value === "boolean";
   return before === undefined || !isFlag ? [] : [{ oneOf: [{ not: present(before, record) }, isThere] }];
+}
+
+/** Says that `part` follows an empty value with `when: rest`, which would otherwise read as absent. */
+function emptyRules(earlier: Part, part: Part, record: JsonRecord): readonly JsonSchema[] {
+  const base = presentStep(earlier.step, record.all);
+  const hasSize = base.kind === "bytes" || (base.kind === "list" && base.key === undefined);
+  const fields = propertiesOf(record.step);
+  // In some versions a field with a default follows the value instead.
+  const between = fields.slice(fields.indexOf(earlier) + 1, fields.indexOf(part));
+  if (!hasSize || leastBits(base, record.all) > 0 || between.some((one) => one.default !== undefined)) return [];
+  return [{ anyOf: [present(part, record), { properties: { [earlier.name ?? ""]: { not: { enum: ["", []] } } } }] }];
 }
 
 /**

@@ -123,9 +123,10 @@ test("the interpreter reports what decoders do if a constant is wrong and the fr
   expect(() => codec.decode(frame)).toThrow(problem?.message);
 });
 
-test("the JSON Schema refuses a field at the end without the one before it, also if that can be empty", () => {
+test("the JSON Schema refuses a gap between fields at the end, and an empty value that would read as absent", () => {
   const isValid = validatorOf(subjectOf("an empty text comes before another field at the end"));
-  expect(['{"type":"M","text":"","last":7}', '{"type":"M","last":7}'].map(isValid)).toEqual([true, false]);
+  const texts = ['"text":"","last":7', '"text":"a"', '"last":7', '"text":""'];
+  expect(texts.map((fields) => isValid(`{"type":"M",${fields}}`))).toEqual([true, true, false, false]);
 });
 
 test("a retired version may use a type that only later versions have", () => {
