@@ -1,7 +1,7 @@
 import type { Values } from "../../model/conditions.ts";
-import { type BaseStep, baseOf } from "../../model/measure.ts";
-import type { Decider, NumberStep, Plain, Scale, VersionModel } from "../../model/model.ts";
-import { fieldId } from "./names.ts";
+import { type BaseStep, baseOf, fieldsOf } from "../../model/measure.ts";
+import type { Decider, NumberStep, Part, Plain, Scale, VersionModel } from "../../model/model.ts";
+import { fieldId, UniqueNames } from "./names.ts";
 
 /** An attribute that later ones use. */
 interface Known {
@@ -52,6 +52,11 @@ export class KnownNumbers {
     this.#known.set(name, known);
   }
 
+  /** Makes the attributes of a type in this one known, by way of the attribute `id` that has it. */
+  adopt(inner: KnownNumbers, id: string): void {
+    for (const [name, known] of inner.#known) this.#known.set(name, { ...known, id: `${id}.${known.id}` });
+  }
+
   /** The number of an earlier attribute. */
   number(name: string): string {
     return numberOf(this.#find(name));
@@ -88,7 +93,7 @@ export class KnownNumbers {
     if (decider === undefined) return found;
     const step = baseOf(decider, version);
     const isNamed = step.kind === "number" && hasEnum(step) && !step.keepsUnknown && !isOwnNumber(step);
-    return { ...found, step, isNamed, path: [found.path, ...path.map((name) => fieldId(name))].join(".") };
+    return { ...found, step, isNamed, path: [found.path, ...idsAlong(found.step, path, version)].join(".") };
   }
 
   #find(name: string): Found {
@@ -98,6 +103,28 @@ export class KnownNumbers {
     const outer = this.#outer.#find(name);
     return { ...outer, path: `_parent.${outer.path}` };
   }
+}
+
+/** The attributes that lead from a struct to the value at a path. */
+function idsAlong(step: BaseStep, [name, ...rest]: readonly string[], version: VersionModel): readonly string[] {
+  if (name === undefined) return [];
+  const field = step.kind === "sequence" ? fieldsOf(step).find((part) => part.name === name) : undefined;
+  if (step.kind !== "sequence" || field === undefined) return [name, ...rest].map((one) => fieldId(one));
+  return [...bodiesAround(field, step.parts), fieldId(name), ...idsAlong(baseOf(field.step, version), rest, version)];
+}
+
+/** What a length counts, and an inlined struct with a length, are in an attribute `body` with a type of its own. */
+function bodiesAround(field: Part, parts: readonly Part[]): readonly string[] {
+  const names = new UniqueNames();
+  for (const [index, part] of parts.entries()) {
+    if (part === field) break;
+    const { name, role, step } = part;
+    if (role?.kind === "length") return [names.take("body"), ...bodiesAround(field, parts.slice(index + 1))];
+    if (name !== undefined || step.kind !== "scope" || step.step.kind !== "sequence") continue;
+    const id = names.take("body");
+    if (fieldsOf(step.step).includes(field)) return [id, ...bodiesAround(field, step.step.parts)];
+  }
+  return [];
 }
 
 /** An attribute, with the way to it from the present type. */

@@ -179,7 +179,9 @@ class Tags {
       const type = numberType(this.#file, step);
       if (this.isOwn && !this.#isOpen)
         return [{ id: "tag", type, valid: { expr: tags.map((tag) => `_.value == ${tag}`).join(" or ") } }];
-      return [{ id: "tag", type, ...(this.isNamed ? { enum: messageEnum } : {}), ...valid }];
+      // Without tags, `valid` is a range that no number is in, and Kaitai cannot compare an enum with that.
+      const isEnum = this.isNamed && tags.length > 0;
+      return [{ id: "tag", type, ...(isEnum ? { enum: messageEnum } : {}), ...valid }];
     }
     const text = { id: "tag", type: "str" } as const;
     const { extent, fill } = step;

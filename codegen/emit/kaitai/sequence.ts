@@ -1,6 +1,8 @@
 import { type BitPlace, bitFormOf, orderAt, placeAfter, wholeByte } from "../../model/bit-layout.ts";
 import { bodyOf } from "../../model/frame.ts";
+import { fieldsOf } from "../../model/measure.ts";
 import type { ChoiceStep, Part, Presence, Role, Scale, VersionModel } from "../../model/model.ts";
+import { referencesWithin } from "../../plan/references.ts";
 import { constantBytes } from "../constant-bytes.ts";
 import { BitAttributes } from "./bit-attributes.ts";
 import { isOwnNumber, type KnownNumbers, scaledText } from "./known-numbers.ts";
@@ -55,7 +57,7 @@ export class Sequence {
         continue;
       }
       if (part.name === undefined) {
-        this.#unnamed(part);
+        this.#unnamed(part, parts.slice(index + 1));
         continue;
       }
       this.#named(part);
@@ -198,7 +200,7 @@ export class Sequence {
     this.seq.push({ id: "message", ...(isSized ? { size } : {}), type });
   }
 
-  #unnamed({ step }: Part): void {
+  #unnamed({ step }: Part, later: readonly Part[]): void {
     if (step.kind === "sequence") {
       this.add(step.parts);
       return;
@@ -207,22 +209,31 @@ export class Sequence {
     const id = this.#bodyNames.take("body");
     const { sizes, where } = sizeOf(this.#file, this.#known, { id: `len_${id}`, extent: step.extent, checks: [] });
     this.seq.push(...sizes);
-    if (step.trimmed !== undefined) this.seq.push({ id, doc: trimmedNote(step.trimmed.size), ...where });
-    else this.#body({ id, doc: "The fields up to a known end.", ...where }, step.step.parts);
+    if (step.trimmed === undefined) {
+      this.#body({ id, doc: "The fields up to a known end.", ...where }, step.step.parts);
+      return;
+    }
+    this.seq.push({ id, doc: trimmedNote(step.trimmed.size), ...where });
+    const used = referencesWithin(later);
+    this.#isClosed = fieldsOf(step.step).some(({ name = "" }) => used.has(name));
+    if (this.#isClosed) this.seq.push({ id: this.#bodyNames.take("body"), doc: afterTrimmed, "size-eos": true });
   }
 
   #body(place: KsyAttribute, parts: readonly Part[]): void {
     const owner = { key: `${this.#owner.key} ${place.id}`, name: `${this.#owner.name}_${place.id}` };
+    const known = this.#known.inner(true);
     const type = this.#file.type(owner.key, owner.name, () => ({
       seq: [
-        ...this.#file.attributes({ parts, known: this.#known.inner(true), owner, isMessage: true }),
+        ...this.#file.attributes({ parts, known, owner, isMessage: true }),
         ...(this.#file.version.trailing === "refuse" ? [surplus] : []),
       ],
     }));
+    this.#known.adopt(known, place.id);
     this.seq.push({ ...place, type });
   }
 }
 
+const afterTrimmed = "From here on these are plain bytes. They depend on a field in the plain bytes before them.";
 const withinByte = "They begin within a byte, where Kaitai Struct reads only numbers.";
 
 /** Parts from one whole byte to the next. */
