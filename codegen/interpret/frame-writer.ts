@@ -64,8 +64,6 @@ export class FrameWriter {
   readonly #computed: (Computed | undefined)[] = [];
   /** Indexes in `#computed` that only flags have said so far. */
   readonly #flags = new Set<number>();
-  /** The later numbers that are the length or count of something. */
-  readonly #counting = new Set<number>();
   /** Give a number to the size fields that nothing has set. */
   readonly #unused: (() => void)[] = [];
   /** Bytes that are still to follow the last field of the message. */
@@ -428,15 +426,10 @@ export class FrameWriter {
         this.#out.part("version", () => this.#plain(step, role.value));
         break;
       case "used": {
-        const number = numberOf(baseOf(step, this.#version));
-        const later = this.#reserve("used", number);
+        const later = this.#reserve("used", numberOf(baseOf(step, this.#version)));
         sources.set(name, { later });
         this.#unused.push(() => {
-          const unused = unusedNumber(name, sources.parts, this.#version);
-          this.#computed[later] ??= unused;
-          // Encoders set a number only for what it counts, and never to announce a field.
-          if (number.value !== "boolean" && !this.#counting.has(later) && unused === 0n && this.#computed[later] !== 0n)
-            throw new NotEncodable(`${name} counts nothing, so it announces nothing`);
+          this.#computed[later] ??= unusedNumber(name, sources.parts, this.#version);
         });
         break;
       }
@@ -529,10 +522,7 @@ export class FrameWriter {
     if (source === undefined) throw new NotEncodable(`${this.#out.id} needs ${name}, which does not come before it`);
     if ("later" in source) {
       if (isFlag) this.#setFlag(source.later, number);
-      else {
-        this.#counting.add(source.later);
-        this.#setNumber(source.later, number);
-      }
+      else this.#setNumber(source.later, number);
       return;
     }
     const given = BigInt(source.number ?? 0);

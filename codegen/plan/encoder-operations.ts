@@ -109,14 +109,15 @@ export type WriteOperation =
       /** Fields with a common extent. `value.step` is the scope, which `planValue` takes. */
       | { op: "scope"; value: WireValue; extent: Extent; body: readonly WriteOperation[] }
       /**
-       * Completes a size field. If nothing has set it, it is `unused`. Then the number must pass `checks`, and each of `announces`
-       * must be present if and only if the number is not 0. Errors name the offset of the size field.
+       * Completes a size field. If nothing has set it, it is `unused`, or 1 if `setBy` is present. Then the number must pass `checks`,
+       * and each of `announces` must be present if and only if the number is not 0. Errors name the offset of the size field.
        */
       | (OfField & {
           op: "setSize";
           step: NumberStep;
           isSetOnce: boolean;
           unused: bigint;
+          setBy: Part | undefined;
           checks: readonly Check[];
           announces: readonly OfField[];
         })

@@ -322,12 +322,14 @@ class EncoderPlanner {
     const step = this.#numberOf(part);
     const announced = fieldsWhen(name, this.#fields);
     if (step.value === "boolean") return { op: "flag", ...field, step, source: flagSource(announced) };
-    const { count, isConditional, isInElements } = usesOf(name, this.#owner.parts);
+    const { count, isConditional, isCertain, isInElements } = usesOf(name, this.#owner.parts);
     const checks = constraintChecks(part.step, this.#version, "encode");
     const isSetOnce = count === 1 && !isConditional && !isInElements && checks.length === 0;
     const unused = unusedNumber(name, this.#owner.parts, this.#version);
+    // In a frame in which the number counts nothing, it is a flag for what it announces.
+    const setBy = unused === 0n && !isCertain ? flagSource(announced) : undefined;
     const announces = announced.map((one) => this.#of(one));
-    this.#sizes.push({ op: "setSize", ...field, step, isSetOnce, unused, checks, announces });
+    this.#sizes.push({ op: "setSize", ...field, step, isSetOnce, unused, setBy, checks, announces });
     return { op: "reserveSize", ...field, step, isSetOnce };
   }
 

@@ -272,6 +272,7 @@ export const rightBytes: Readonly<Record<string, RightBytes>> = {
       messages: { A: { tag: 1, fields: { l: { type: "list<n, u8>", when: more } } }, B: { tag: 2, fields: { l: "list<more, u8>" } } } }`,
     frames: [
       ["00 00 01", { type: "A", l: undefined }],
+      ["01 01 01 07", { type: "A", l: [7] }],
       ["00 01 02 07", { type: "B", l: [7] }],
     ],
   },
@@ -361,6 +362,16 @@ export const rightBytes: Readonly<Record<string, RightBytes>> = {
       ["02 03 0161 01 07", { type: "B", s: { t: "a", k: 1 }, x: 7 }],
       ["03 01 01 07", { type: "C", s: { k: 1 }, x: 7 }],
     ],
+  },
+  "a field of an inlined struct with a length decides after its end": {
+    schema: `{ types: { S: { struct: { k: u8 } } }, messages: {
+      A: { tag: 1, fields: { s: { type: "sized<u8, S>", inline: true }, x: { type: u8, when: k=1 } } } } }`,
+    frames: [["01 01 01 07", { type: "A", k: 1, x: 7 }]],
+  },
+  "a field that can lack its zeros decides": {
+    schema: `{ types: { S: { struct: { k: u8 } } }, messages: {
+      A: { tag: 1, fields: { s: { type: "sized<u8, S>", inline: true, trailingZeros: omit }, x: { type: u8, when: k=0 } } } } }`,
+    frames: [["01 00 07", { type: "A", k: 0, x: 7 }]],
   },
   "a field with cases is optional": {
     schema: `messages: { M: { tag: 1, fields: { k: u8, x: { type: "u8?", by: k, cases: { 0: u16 } } } } }`,

@@ -316,10 +316,11 @@ class Printer {
     return { local: this.#variables.fields.get(name) ?? "", path, at: this.#offsets.get(name) ?? "", index };
   }
 
-  #setSize({ value, isSetOnce, unused, checks, announces }: WriteOperationOf<"setSize">): void {
+  #setSize({ value, isSetOnce, unused, setBy, checks, announces }: WriteOperationOf<"setSize">): void {
     if (isSetOnce) return;
     const { local, path, at } = this.#reserved(value);
-    this.#writer.block(`if ${local} == -1`, () => this.#writer.line(`${local} = ${unused}`));
+    const otherwise = setBy === undefined ? unused : `0 if ${this.#localOf(setBy)} is None else 1`;
+    this.#writer.block(`if ${local} == -1`, () => this.#writer.line(`${local} = ${otherwise}`));
     emitChecks(this.#context.file, this.#writer, checks, { value: local, path, at });
     for (const one of announces)
       this.#requirePresence(one, `(${this.#localOf(one.part)} is None) != (${local} == 0)`, value.name, at);
