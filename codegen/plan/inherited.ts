@@ -2,6 +2,7 @@ import { canEndEarly } from "../model/early-ends.ts";
 import { baseOf, fieldsOf, typeNamed } from "../model/measure.ts";
 import type { Decider, NamedType, SequenceStep, Step, VersionModel } from "../model/model.ts";
 import { circleOf } from "../model/recursion.ts";
+import { stepSearch } from "../model/step-search.ts";
 import { stepsIn } from "../model/steps-in.ts";
 import { referencesOf } from "./references.ts";
 
@@ -53,6 +54,14 @@ export function depthsIn(step: Step, version: VersionModel): readonly string[] {
 /** Whether some type of a version contains itself. */
 export function hasDepths({ types }: VersionModel): boolean {
   return types.some(({ depth }) => depth !== undefined);
+}
+
+/** Whether some message has a type that contains itself. A field can be in no message, if their tags decide against it. */
+export function usesDepths(version: VersionModel): boolean {
+  const hasCircle = stepSearch((step) =>
+    version.types.some((type) => type.depth && baseOf(type.step, version) === step),
+  );
+  return hasDepths(version) && version.families.some(({ frame }) => hasCircle(frame, version));
 }
 
 /** How many values of a type are around a place: those that a parameter counts, if the function has one, and `more`. */

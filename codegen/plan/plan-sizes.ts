@@ -10,12 +10,12 @@ import { messageWriting } from "./framed-messages.ts";
 import { type FunctionName, familyFunction, messageFunction, valueFunction } from "./function-names.ts";
 import {
   type GivenFields,
-  hasDepths,
   type Inherited,
   inheritedByAll,
   innerSteps,
   Nesting,
   nothingInherited,
+  usesDepths,
 } from "./inherited.ts";
 import { literalOf } from "./literals.ts";
 import { numberSizeMax } from "./numbers.ts";
@@ -68,7 +68,7 @@ class SizePlanner {
     const { held } = familyIn(version, family.name);
     const messages = isHeld && held !== undefined ? messagesOf(held) : messagesIn(version, family);
     const name = familyFunction(model, version, family, isHeld);
-    const head = { value: this.#variable("message", { kind: "held" }), resetsTooDeep: !isHeld && hasDepths(version) };
+    const head = { value: this.#variable("message", { kind: "held" }), resetsTooDeep: !isHeld && usesDepths(version) };
     return this.#define(name, head, nothingInherited, (place) => {
       const cases = messages.map(({ type }) => {
         const into = variable("message", "", { kind: "record", name: type.typeName });
