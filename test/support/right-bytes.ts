@@ -373,6 +373,21 @@ export const rightBytes: Readonly<Record<string, RightBytes>> = {
       A: { tag: 1, fields: { s: { type: "sized<u8, S>", inline: true, trailingZeros: omit }, x: { type: u8, when: k=0 } } } } }`,
     frames: [["01 00 07", { type: "A", k: 0, x: 7 }]],
   },
+  "null is inside a length or a case, and the field can be absent": {
+    schema: `{ types: { N: { type: "null<255, u8>", example: 1 } }, messages: {
+      A: { tag: 1, fields: { x: { type: "sized<u8, N>?", example: 1 } } },
+      B: { tag: 2, fields: { k: u8, x: { type: "u16?", by: k, cases: { 0: N, 2: "null<-1, string<i8>>" } } } } } }`,
+    frames: [
+      ["01 00", { type: "A" }],
+      ["01 01 01 ff", { type: "A", x: null }],
+      ["02 00 01 ff", { type: "B", k: 0, x: null }],
+    ],
+  },
+  "the tag decides against the only field with a type that contains itself": {
+    schema: `{ frame: { header: { kind: tag<u8> } }, types: { T: { depth: 2, struct: { next: "T?" } } },
+      messages: { M: { tag: 1, fields: { t: { type: T, when: kind=2 } } } } }`,
+    frames: [["01", { type: "M" }]],
+  },
   "a field with cases is optional": {
     schema: `messages: { M: { tag: 1, fields: { k: u8, x: { type: "u8?", by: k, cases: { 0: u16 } } } } }`,
     frames: [

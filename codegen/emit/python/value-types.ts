@@ -1,6 +1,7 @@
 import { baseOf } from "../../model/measure.ts";
 import type { Extent, Family, Step, VersionModel } from "../../model/model.ts";
 import { isRecursive } from "../../model/recursion.ts";
+import { stepsIn } from "../../model/steps-in.ts";
 import { propertiesOf } from "../../plan/fields.ts";
 import { type Literal, literalOf } from "../../plan/literals.ts";
 import { nullOf, type Shape, shapesOf } from "../../plan/shapes.ts";
@@ -42,8 +43,9 @@ export function typeText(shape: Shape, context: TypeContext): string {
       return `${need("Mapping")}[str, ${inner(shape.of)}]`;
     case "option": {
       const type = inner(shape.of);
-      if (shape.none === "absent" && shapes.resolved(shape.of).kind === "option")
-        return `${type.replace(/ \| None$/, "")} | ${need("Null")} | None`;
+      const among = shape.of.kind === "chosen" ? shape.of.among : [shape.of];
+      if (shape.none === "absent" && among.some((one) => shapes.resolved(one).kind === "option"))
+        return `${type.replace(/ \| None(?= \| [^\]]*$|$)/, "")} | ${need("Null")} | None`;
       return type.split(" | ").includes("None") ? type : `${type} | None`;
     }
     case "chosen":
@@ -67,7 +69,9 @@ const plainTypes = {
 
 /** Whether null is a value of a step. If such a value can also be absent, `None` says that it is absent, and `NULL` that it is null. */
 export function canBeNull(step: Step, version: VersionModel): boolean {
-  return nullOf(baseOf(step, version)) !== undefined;
+  const base = baseOf(step, version);
+  const isWrapper = base.kind === "scope" || (base.kind === "choice" && base.by.kind === "part");
+  return nullOf(base) !== undefined || (isWrapper && stepsIn(base).some((inner) => canBeNull(inner, version)));
 }
 
 /** Whether the values of a step are lists, maps or dataclasses. */

@@ -70,8 +70,9 @@ export class GoValues {
   #value(value: Value, step: Step, known: ReadonlyMap<string, Known>): GoValue {
     const { all, names, family, typeOf } = this.#context;
     const base = baseOf(step, all);
-    // A value that is there and null is behind one more pointer than an absent one.
-    if (value === null && base.kind !== "choice") return base.kind === "optional" ? { null: null } : null;
+    // A value that is there and null is behind one more pointer than an absent one. In an interface it has the type of its case.
+    const isChosen = base.kind === "choice" || (base.kind === "optional" && typeOf(step, family) === "any");
+    if (value === null && !isChosen) return base.kind === "optional" ? { null: null } : null;
     if (base.kind === "optional" || base.kind === "scope" || base.kind === "lacking")
       return this.#value(value, base.step, known);
     if (base.kind === "held") return this.message(value as ValueRecord);
