@@ -13,14 +13,14 @@ export interface CallExtras {
   readonly idempotencyKey?: string | undefined;
   /** The client that a gateway acts for. */
   readonly caller?: string | undefined;
-  /** A request about work that takes the place of the command. */
+  /** A job request that is sent instead of a command. */
   readonly request?:
     | Omit<FinishWork, "requestId" | "lowestPendingRequestId">
     | Omit<TakeWork, "requestId" | "lowestPendingRequestId">
     | undefined;
   /** @internal The trace of the request that a gateway passes on. */
   readonly trace?: TraceContext | undefined;
-  /** Tells the caller that the result was kept under the key. Only the shell uses this. */
+  /** Tells the caller that the result is the stored one of its idempotency key. Only the shell uses this. */
   readonly repeated?: (() => void) | undefined;
 }
 
@@ -62,7 +62,7 @@ export class Call {
   sent = 0;
   /** Number of times a server answered that it is overloaded. */
   refusals = 0;
-  /** Whether the call has outlived a session. */
+  /** Whether the call was carried over from an ended session into a renewed one. */
   isCarriedOver = false;
 
   constructor(

@@ -2,7 +2,7 @@ import type { ClientSessionLimits } from "./limits.ts";
 
 /**
  * Whether the client tries a member. `closed`: yes. `open`: not until a pause has passed. `half-open`: one trial
- * attempt is under way.
+ * attempt is in progress.
  */
 export type CircuitState = "closed" | "half-open" | "open";
 

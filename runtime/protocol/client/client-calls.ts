@@ -45,7 +45,7 @@ export class ClientCalls {
   readonly #order: CommandOrder;
   readonly #reserve: RequestIdReserve;
   #isConnected = false;
-  /** The reason for having no connection. */
+  /** Why there is no connection. */
   #trouble: string | undefined;
   /** The error for every later call, set when the client or its session has ended. */
   #end: { readonly code: SessionErrorCode | "ERR_CLOSED"; readonly message: string } | undefined;
@@ -64,13 +64,13 @@ export class ClientCalls {
     this.#reserve = new RequestIdReserve(options.savesSession ? options.firstRequestId : undefined, options.limits);
   }
 
-  /** When a call or the reserve of request ids needs attention; `undefined` if neither does. */
+  /** When a call or the reservation of request ids needs attention; `undefined` if neither does. */
   get nextDeadline(): number | undefined {
     const resumeAt = this.#isConnected ? this.#order.resumeAt : undefined;
     return earliest(this.#pending.nextDeadline, this.#reserve.nextDeadline, resumeAt);
   }
 
-  /** The same for the calls alone. */
+  /** Like `nextDeadline`, for the calls alone. */
   get nextCallDeadline(): number | undefined {
     return this.#pending.nextDeadline;
   }
@@ -91,16 +91,16 @@ export class ClientCalls {
   }
 
   /**
-   * Number of further calls that fit, even if their payloads have the greatest length, after some calls with payloads of
-   * this length in total.
+   * Number of further calls that fit, even if their payloads have the greatest length. `calls` and `payloadBytes`
+   * describe calls that will be added first.
    */
   roomBeside(calls: number, payloadBytes: number): number {
     return this.#pending.room(sharedLimits.payloadBytesMax, calls, payloadBytes);
   }
 
   /**
-   * Takes a call, or fails it at once if there is no room. A query is sent immediately if there is a connection, after
-   * the commands before it. Commands wait for `sendCommands`, so that they can share frames.
+   * Takes a call, or fails it at once if there is no capacity. A query is sent immediately if there is a connection,
+   * after the commands before it. Commands wait for `sendCommands`, so that they can share frames.
    */
   add(call: Call, now: number): void {
     const { payload } = call;
@@ -175,7 +175,7 @@ export class ClientCalls {
     }
   }
 
-  /** Leaves the request ids below this one to other clients. */
+  /** Skips the request ids below this one, because other clients may have used them. */
   skipTo(requestId: RequestId): void {
     this.#pending.skipTo(requestId);
   }
@@ -199,7 +199,7 @@ export class ClientCalls {
   saved(now: number): void {
     this.#reserve.saved();
     this.sendCommands(now);
-    // A token of the session before a renewal reserves nothing.
+    // A token that was saved for the session before a renewal reserves no ids.
     if (this.#reserve.allows(this.#pending.lowestPendingRequestId)) this.#output.report({ type: "sessionSaved" });
   }
 
@@ -216,12 +216,12 @@ export class ClientCalls {
     this.#pending.hold();
   }
 
-  /** Notes that a long frame is under way. Requests and answers may wait behind it, so nothing is sent again. */
+  /** Notes that a long frame is in transit. Requests and answers may wait behind it, so nothing is sent again. */
   progressed(now: number): void {
     this.#progressedAt = now;
   }
 
-  /** The report about a job that waits for this answer, if there is one. */
+  /** The job report that this response answers, if any. */
   reportOf({ requestId }: ClientResponse): Pick<FinishWork, "workId" | "attempt"> | undefined {
     const request = this.#pending.command(requestId)?.extras?.request;
     return request?.type === "FinishWork" ? request : undefined;
@@ -278,7 +278,8 @@ export class ClientCalls {
       case "SessionExpired": // The call fails together with all others when the session ends.
         return;
       default: {
-        // This refusal is not in the log, so another copy of the command may meet a store that is upgraded.
+        // This refusal is not in the log, so another copy of the command may still be applied after the store is
+        // upgraded.
         const isInDoubt = reason.type === "Unsupported" && call.inDoubt > 1;
         this.#settle(call);
         this.#output.reject(
@@ -366,8 +367,8 @@ export class ClientCalls {
   }
 
   /**
-   * Whether a call or its answer probably waits in a slow link, which a repetition would only fill further. That is so
-   * while data keeps arriving, unless a much younger call has overtaken this one.
+   * Whether a call or its answer is probably still in transit on a slow link, so that resending it would only add to
+   * the backlog. That is assumed while data keeps arriving, unless a much newer call has overtaken this one.
    */
   #isUnderWay({ sent, createdAt }: Call, now: number): boolean {
     const { resendAfterMs } = this.#options;

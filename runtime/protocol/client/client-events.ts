@@ -37,11 +37,11 @@ export interface ClientSessionOptions {
    * the address.
    */
   readonly openingVersion?: ProtocolVersion | undefined;
-  /** How long the session should survive after the last sign of life; `undefined` leaves this to the server. */
+  /** How long the session should survive after the last contact; `undefined` leaves this to the server. */
   readonly sessionTimeoutMs: number | undefined;
   /**
-   * Time between two signs of life. `undefined` stands for a third of the session timeout, or for the default if that
-   * is shorter.
+   * Time between two keep-alives. `undefined` stands for a third of the session timeout, or for the default if that is
+   * shorter.
    */
   readonly keepAliveIntervalMs: number | undefined;
   /** Time limit for one attempt at one member, and for the answer to a keep-alive. */
@@ -67,20 +67,23 @@ export interface ClientSessionOptions {
   readonly firstFreeId?: ((sessionId: SessionId) => RequestId) | undefined;
   /** Whether the client begins a new session when the cluster has ended its session. */
   readonly renewSession?: boolean;
-  /** Whether the watches change together, and commands resolve only when the watches show them. */
+  /** Whether the watches update together, and commands resolve only when the watches show them. */
   readonly consistentWatches?: boolean | undefined;
   /**
-   * How many jobs the application handles at once. Without it the client is no worker, and `startWork` passes
-   * on every job that arrives, as a gateway needs it.
+   * How many jobs the application handles at once. Without it the client is not a worker, and `startWork` passes on
+   * every job that arrives, which is what a gateway needs.
    */
   readonly workMax?: number | undefined;
   /** @internal The versions of the application's schema in which a worker reads its jobs. */
   readonly workVersions?: readonly number[] | undefined;
-  /** @internal Whether the client is a gateway that follows the notices about work. It confirms each job by a keep-alive. */
+  /** @internal Whether the client is a gateway that understands job notices. It confirms each job by a keep-alive. */
   readonly takesNotices?: boolean | undefined;
-  /** @internal A gateway brings this part itself, so that web pages do not load it. */
+  /** @internal Creates a gateway's job handling. The gateway supplies it, so that browser bundles leave it out. */
   readonly gatewayWork?: ((start: (job: Arrival) => void) => GatewayWork) | undefined;
-  /** Whether the shell performs the effects `ask` and `stopAsking`. Without them a silent leader costs half a minute. */
+  /**
+   * Whether the shell performs the effects `ask` and `stopAsking`. Without them the client needs half a minute to give
+   * up on a silent leader.
+   */
   readonly asksForLeader?: boolean;
   /** The limits of this session; by default those of the exported `limits`. */
   readonly limits?: ClientSessionLimits | undefined;
@@ -101,7 +104,7 @@ export type ClientEvent =
   | { readonly type: "calls"; readonly calls: readonly Call[] }
   /** The application aborts a call. */
   | { readonly type: "abort"; readonly call: Call; readonly cause: unknown }
-  /** The application took a delivered server request, which makes room for another. */
+  /** The application took a delivered server request, which frees buffer space for another. */
   | { readonly type: "taken" }
   /** The application has handled every server request up to this one. */
   | { readonly type: "acknowledge"; readonly requestId: number }
@@ -126,7 +129,7 @@ export type ClientEvent =
   | { readonly type: "unwatch"; readonly watchId: WatchId }
   /** The handler of a job from `startWork` has ended. */
   | { readonly type: "workEnded"; readonly request: WorkRequest; readonly outcome: WorkOutcome }
-  /** The application wants no more work: close the client when the running jobs are reported. */
+  /** The application wants no more jobs: close the client when the running jobs are reported. */
   | { readonly type: "drain" }
   /** A message from the server has arrived. */
   | { readonly type: "received"; readonly version: ProtocolVersion; readonly message: ServerMessage }
@@ -134,7 +137,9 @@ export type ClientEvent =
   | { readonly type: "tooLong"; readonly answer: AnswerHead; readonly frame: FrameLengths }
   /** More of a long frame has arrived, at either end of the connection. */
   | { readonly type: "progressed" }
-  /** The connection of the effect `ask` has brought its first message, or has ended without one. */
+  /**
+   * The second connection, which the effect `ask` opened, has received its first message, or has closed without one.
+   */
   | { readonly type: "asked"; readonly answer: ServerMessage | undefined }
   /** The connection was lost. */
   | { readonly type: "connectionLost"; readonly reason: string }
@@ -146,7 +151,7 @@ export type ClientEvent =
   | { readonly type: "saveFailed"; readonly reason: string }
   /** The instant `nextDeadline` has come. */
   | { readonly type: "deadline" }
-  /** The client must end, but its session belongs to others too and continues. `reason` is told to its callers. */
+  /** The client must end, but its session belongs to others too and continues. `reason` is passed to its callers. */
   | { readonly type: "leave"; readonly reason: string }
   /** The application closes the client: end the session and every call in it. */
   | { readonly type: "close" }
@@ -183,7 +188,10 @@ export type ClientEffect =
     }
   /** Close the second connection, and report nothing more of it. */
   | { readonly type: "stopAsking" }
-  /** Resolve a call with its result. `firstIndex`: the result was kept under the call's key since this entry. */
+  /**
+   * Resolve a call with its result. `firstIndex`: the result is the stored one of the call's idempotency key, first
+   * produced at this entry.
+   */
   | {
       readonly type: "resolve";
       readonly call: Call;
@@ -195,7 +203,7 @@ export type ClientEffect =
   /** Reject a call. */
   | { readonly type: "reject"; readonly call: Call; readonly error: RequestError | SessionError }
   /**
-   * Store the session for another process, then report `saved` or `saveFailed`. Only one save is under way at a time.
+   * Store the session for another process, then report `saved` or `saveFailed`. Only one save is in progress at a time.
    */
   | { readonly type: "save"; readonly session: SavedSession }
   /**
@@ -221,14 +229,17 @@ export type ClientEffect =
       readonly request: WorkRequest;
       /** The store that the job belongs to, if the server has named it. */
       readonly storeId?: string | undefined;
-      /** @internal For a gateway: the server has shown that this is no repetition after a handshake. */
+      /**
+       * @internal For a gateway: the server has shown that this job is not a duplicate that was resent after a
+       * handshake.
+       */
       readonly isNew?: boolean | undefined;
     }
   /** Tell the handler of a job that the job was cancelled, or that the cluster has ended the attempt. `workEnded` or `stopWork` still follows. */
   | { readonly type: "cancelWork"; readonly request: WorkRequest; readonly error: RequestError }
   /** Tell the handler of a job that its attempt is over. */
   | { readonly type: "stopWork"; readonly request: WorkRequest; readonly error: RequestError | SessionError }
-  /** The service has moved past the client's version of the schema, or back to it. */
+  /** The service was upgraded past the client's version of the schema, or rolled back to it. */
   | { readonly type: "outdated"; readonly isOutdated: boolean }
   /** Report a change of the connection or the session. */
   | { readonly type: "report"; readonly status: ClientStatus };
@@ -237,7 +248,7 @@ export type ClientEffect =
 export interface Staleness {
   /** `disconnected`: the client has no connection to a leader. `postponed`: the leader is overloaded, or migrates a table. */
   readonly cause: "disconnected" | "postponed";
-  /** The same for people. */
+  /** The cause, as a text for people. */
   readonly reason: string;
 }
 
@@ -247,7 +258,7 @@ export type ClientStatus =
   | { readonly type: "connecting"; readonly memberId: MemberId; readonly address: string }
   /**
    * The client has its session. `continued`: the session is an earlier one on a new connection. `sessionTimeoutMs`: how
-   * long the session survives after the last sign of life, if the server reports it.
+   * long the session survives after the last contact, if the server reports it.
    */
   | {
       readonly type: "connected";
@@ -282,7 +293,7 @@ export type ClientStatus =
    * sends no more until this one is acknowledged.
    */
   | { readonly type: "serverRequestsHeldUp"; readonly requestId: RequestId; readonly laterCount: number }
-  /** The leader has refused a watch for now, so its last answer may be out of date. The client repeats the watch. */
+  /** The leader has refused a watch for now, so its last answer may be out of date. The client retries the watch. */
   | { readonly type: "watchesPostponed" }
   /** Every watch that was postponed has got an answer, or has ended. */
   | { readonly type: "watchesResumed" }

@@ -43,7 +43,7 @@ export class ClientOutput {
     return this.#version;
   }
 
-  /** Adds an effect of a watch or of work. */
+  /** Adds an effect of a watch or of a job. */
   add(effect: ClientEffect & { type: `${string}Watch` | `${string}Work` | "outdated" | "resolve" }): void {
     this.#effects.push(effect);
   }

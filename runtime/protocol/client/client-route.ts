@@ -24,7 +24,7 @@ export interface ClientRouteOptions {
  * a dead member costs time in which another could answer. If every member is being skipped, the client tries the one
  * that has been skipped for longest, so circuit breakers never make a cluster unreachable.
  *
- * Delays have two causes. If members answer but none of them leads, an election is under way. That takes a second or
+ * Delays have two causes. If members answer but none of them leads, an election is in progress. That takes a second or
  * two, so these delays stay well below that. If members do not answer, the client tries all of them quickly, one after
  * the other, and the pause after each such round grows. So a member that returns is found by the end of the next round.
  */
@@ -101,8 +101,9 @@ export class ClientRoute {
   }
 
   /**
-   * Resets the delays, because the connection has brought more than the answer to its handshake. An earlier reset would
-   * let the client try a member every `limits.backoffMinMs` if that member accepts sessions and drops them at once.
+   * Resets the delays, because the connection has delivered more than the answer to its handshake. An earlier reset
+   * would let the client try a member every `limits.backoffMinMs` if that member accepts sessions and drops them at
+   * once.
    */
   served(): void {
     this.#elections.reset();
@@ -122,8 +123,8 @@ export class ClientRoute {
   }
 
   /**
-   * The members to ask while the present one is silent. A server may be known by several names and addresses, and all of
-   * them are left out unless `withPresent` is set.
+   * The members to ask while the current one is silent. A server may be known by several names and addresses, and all
+   * of them are left out unless `withPresent` is set.
    */
   candidates(withPresent: boolean): readonly Member[] {
     const { all, current } = this.#members;

@@ -84,16 +84,16 @@ export class ClientSession {
   #sessionTimeoutMs: number;
   /** The token that the present session was continued with. */
   #resumed: SavedSession | undefined;
-  /** The newest entry of the log that a server has shown to this session. */
+  /** The newest entry of the log that a server has reported to this session. */
   #seen: Position | undefined;
   /** The store of the session, if a server has named it. */
   #storeId: string | undefined;
   /** The user and tenant that a server has named for this client. The client checks each later session against them, so that no waiting call runs as another caller. */
   #identity: Identity | undefined;
-  /** The last entry before the present connection, and whether its server sends notices about work. */
+  /** The last log entry before the current connection began, and whether its server sends job notices. */
   #welcome = { index: 0, hasNotices: false };
   readonly #gatewayWork: GatewayWork | undefined;
-  /** Whether the present frame has brought a gateway a job. */
+  /** Whether the current frame delivered a job to a gateway, which must confirm it with a keep-alive. */
   #owesConfirmation = false;
   /** Whether the cluster has granted the present session to this client. */
   #isGranted = false;
@@ -152,7 +152,7 @@ export class ClientSession {
     return this.roomBeside(0, 0);
   }
 
-  /** The same after some calls that the session has not been told of, with payloads of this length in total. */
+  /** Like `room`, after adding `calls` calls with `payloadBytes` of payload that the session does not know of yet. */
   roomBeside(calls: number, payloadBytes: number): number {
     return this.#calls.roomBeside(calls, payloadBytes);
   }
@@ -161,7 +161,7 @@ export class ClientSession {
   get nextDeadline(): number | undefined {
     if (this.#state.name === "over") return undefined;
     if (this.#state.name === "closing") return this.#state.at;
-    // A disconnected client keeps its process alive only for calls that wait, and for work.
+    // A disconnected client keeps its process alive only for calls that wait, and for jobs.
     const ofWork = this.#work?.nextDeadline;
     if (this.#state.name === "idle") return earliest(this.#calls.nextCallDeadline, ofWork, undefined);
     const ofConnection = earliest(stateDeadline(this.#state), this.#search.nextDeadline, this.#watches.nextDeadline);
@@ -174,11 +174,11 @@ export class ClientSession {
     this.#now = now;
     this.#handle(event);
     if (this.#work !== undefined) this.#proceed(this.#work);
-    // The event may have made room for commands that wait for their turn.
+    // The event may have unblocked waiting commands.
     this.#calls.sendCommands(now);
     const state = this.#state;
     if ((state.name === "connected" || state.name === "connecting") && this.#calls.size > 0) this.#search.waiting(now);
-    // Only a keep-alive tells a silent server from an answer that does not change.
+    // Without keep-alives the client could not tell a dead server from a watch whose answer does not change.
     if (state.name === "connected" && this.#watches.size > 0 && this.#options.keepAliveIntervalMs === undefined) {
       state.keepAlives.sendBy(now + this.#limits.watchKeepAliveMs);
     }
@@ -281,7 +281,7 @@ export class ClientSession {
     if (work.isDrained) this.#close();
   }
 
-  /** Shortens a long pause between attempts, because somebody now waits. */
+  /** Shortens a long pause between attempts, because a call now waits. */
   #hurry(): void {
     const state = this.#state;
     this.#calledAt = this.#now;
@@ -380,7 +380,7 @@ export class ClientSession {
     if (this.#state.name === "connected" && this.#heard(this.#state.version)) this.#calls.progressed(this.#now);
   }
 
-  /** Leaves a silent member for one that has proven that it leads. */
+  /** Switches from a silent member to one that has proven that it leads. */
   #asked(answer: ServerMessage | undefined): void {
     const leader = this.#search.answered(answer?.type === "SessionRejected" ? answer : undefined, this.#now);
     if (leader === undefined) return;
@@ -470,7 +470,10 @@ export class ClientSession {
     }
   }
 
-  /** Notes an index of the log. The server has told the client of each epoch before, so a higher index is in the newest. */
+  /**
+   * Records a log index that the client has seen. The server announces each epoch first, so a higher index belongs to
+   * the newest epoch.
+   */
   #saw({ version }: Connected, index = 0): void {
     const seen = this.#seen;
     if (seen !== undefined && index > seen.index && hasHistory(version)) this.#seen = { epoch: seen.epoch, index };
@@ -482,8 +485,8 @@ export class ClientSession {
   }
 
   /**
-   * Asks again over the same connection, with the entry that the server lacks. The server may only have lost its leadership
-   * without knowing it yet, which it can find out and the client cannot.
+   * Repeats the handshake over the same connection, naming the entry that the server lacks. The server may just be a
+   * former leader that does not know it yet; it can find that out, and the client cannot.
    */
   #showSeen(state: Connecting, version: ProtocolVersion): void {
     const handshake = this.#handshakes.next(this.#sessionId, true);
@@ -535,7 +538,7 @@ export class ClientSession {
       );
       return;
     }
-    // A leader without tenants, as during a rolling deploy, must not make the client forget its own.
+    // A leader without tenants, as during a rolling deploy, must not make the client forget its tenant.
     if (this.#identity?.tenant === undefined) this.#identity = identity ?? this.#identity;
     this.#sessionId = sessionId;
     if (continued && !this.#isGranted) this.#calls.skipTo(this.#options.firstFreeId?.(sessionId) ?? 0);
@@ -564,7 +567,10 @@ export class ClientSession {
     if (this.#fit.isOutdated !== wasOutdated) this.#output.add({ type: "outdated", isOutdated: !wasOutdated });
   }
 
-  /** Ends a client that cannot use the session that it has got. The session ends too, because it would collect jobs. */
+  /**
+   * Ends a client that cannot use the session that it was granted. The session is closed too, because jobs would
+   * otherwise be assigned to it.
+   */
   #refuseSession(version: ProtocolVersion, error: SessionError): void {
     this.#output.speak(version);
     this.#output.send({ type: "CloseSession", reason: "ClientShutdown" });
@@ -603,7 +609,7 @@ export class ClientSession {
       return;
     }
     if (sessionId !== undefined) this.#renew(sessionId, error);
-    // The pause keeps a client from beginning sessions without end if the cluster ends each one at once.
+    // The pause keeps a client from creating sessions in a tight loop if the cluster ends each one at once.
     this.#retry(`the session has ended${why}`, 0, true);
   }
 
@@ -634,7 +640,7 @@ export class ClientSession {
     this.#output.send(handshake);
   }
 
-  /** Follows a leader hint at once, unless the hints form a circle. */
+  /** Follows a leader hint at once, unless the hints form a loop. */
   #redirect(leaderId: MemberId | undefined): void {
     const problem = this.#route.redirect(leaderId, this.#now);
     if (problem !== undefined) {
@@ -667,7 +673,8 @@ export class ClientSession {
     // After a lost connection the client tries the same member first, because it is usually back at once.
     if (this.#state.name === "connecting" && !isLeader) this.#route.advance();
     const calledMs = this.#calls.size > 0 ? this.#now - this.#calledAt : Number.POSITIVE_INFINITY;
-    // After an outage the cluster waits only briefly for a worker, and gives it new jobs meanwhile.
+    // A worker retries quickly, because after an outage the cluster waits only briefly for it, and assigns it new jobs
+    // meanwhile.
     const waitedMs = this.#work === undefined ? calledMs : 0;
     const { delayMs, shortenedMs } = this.#route.delays(retryAfterMs, signOfLifeMs(this.#sessionTimeoutMs), waitedMs);
     this.#state = { name: "waiting", at: this.#now + delayMs, soonestAt: this.#now + shortenedMs };

@@ -44,7 +44,7 @@ export interface Connected {
   readonly keepAlives: KeepAlives;
 }
 
-/** When the state itself requires an action. */
+/** When the current state times out or needs an action. */
 export function stateDeadline(state: ClientState): number | undefined {
   switch (state.name) {
     case "idle":
@@ -127,8 +127,8 @@ export function rejection(
 }
 
 /**
- * The longest time between two signs of life: a third of the session timeout, so that two of them may get lost. A
- * timeout of 0 means that it is unknown.
+ * The longest time between two keep-alives: a third of the session timeout, so that two of them may get lost. A timeout
+ * of 0 means that it is unknown.
  */
 export function signOfLifeMs(sessionTimeoutMs: number): number {
   if (sessionTimeoutMs === 0) return sharedLimits.keepAliveIntervalMs;

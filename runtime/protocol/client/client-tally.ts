@@ -19,7 +19,7 @@ export class ClientTally {
   }
 }
 
-/** Figures of a client. */
+/** Metrics of a client. */
 export interface ClientFigures {
   readonly tally: Readonly<ClientTally>;
   /** Number of commands and queries without an answer. */

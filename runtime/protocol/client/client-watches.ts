@@ -25,9 +25,9 @@ interface OpenWatch {
   arrivedAt: number;
   /** Whether the application waits for an answer. */
   isWanted: boolean;
-  /** Why no answers come, until the next one does. */
+  /** Why the watch gets no answers at present. The next answer clears it. */
   staleness: Staleness | undefined;
-  /** The reason that the application was told since its last answer. */
+  /** The reason for staleness that was last reported to the application since its last answer. */
   toldReason: string | undefined;
 }
 
@@ -35,15 +35,15 @@ interface OpenWatch {
  * The watches of a client's application. They belong to no session, and are sent again over every connection.
  *
  * A watch keeps only its newest answer. It gives the server new credit when the application asks for an answer, so a
- * reader that has stopped costs the server nothing. But the kept answer grows old once the credit is spent. A reader
- * that comes back late therefore gets a fresh one instead, for which the watch begins again.
+ * reader that has stopped costs the server nothing. But the buffered answer grows old once the credit is spent. A
+ * reader that comes back late therefore gets a fresh one instead, for which the watch is restarted.
  *
- * A watch without a connection, or that the leader has postponed, is stale until its next answer. The application learns
- * of that after it has taken the kept answer, so it never takes an old answer for the end of the trouble.
+ * A watch without a connection, or that the leader has postponed, is stale until its next answer. The application
+ * learns of that after it has taken the buffered answer, so it never mistakes an old answer for a recovery.
  *
- * With `consistentWatches` the server sends answers in rounds. The client holds them back until the round's `WatchesCurrent`, and
- * with them the results of its commands. Over a new connection it also waits until each watch has been answered again. A round
- * waits for every watch, so credit is then given at once, whatever the reader does.
+ * With `consistentWatches` the server sends answers in rounds. The client holds them back until the round's
+ * `WatchesCurrent`, and with them the results of its commands. Over a new connection it also waits until each watch has
+ * been answered again. A round waits for every watch, so credit is then given at once, whatever the reader does.
  *
  * Units: instants are monotonic milliseconds.
  */
@@ -66,7 +66,7 @@ export class ClientWatches {
   #end: RequestError | SessionError | undefined;
 
   readonly #wantsGroup: boolean;
-  /** Whether the present connection has rounds, and whether one of them is under way. */
+  /** Whether the present connection delivers answers in rounds, and whether a round is in progress. */
   #isGrouped = false;
   #isInRound = false;
   readonly #held = new Map<OpenWatch, Uint8Array | RequestError>();
@@ -86,12 +86,12 @@ export class ClientWatches {
     return this.#open.size;
   }
 
-  /** When refused watches are sent again, or a result stops waiting. */
+  /** When refused watches are sent again, or a held result times out. */
   get nextDeadline(): number | undefined {
     return earliest(this.#refused.size === 0 ? undefined : this.#retryAt, this.results.nextDeadline, undefined);
   }
 
-  /** Handles the application's word about a watch. */
+  /** Handles an event from the application about a watch. */
   told(event: WatchEvent, now: number): void {
     const watch = this.#open.get(event.watchId);
     if (event.type === "watch") {
@@ -126,7 +126,9 @@ export class ClientWatches {
     }
   }
 
-  /** Notes that a command was answered. Returns where its result must wait, if it must. */
+  /**
+   * Notes that a command was answered. Returns the place where its result must wait for the watches, or `undefined`.
+   */
   holds(): HeldResults | undefined {
     this.#isInRound = this.#isGrouped;
     return this.#isGrouped && this.#open.size > 0 ? this.results : undefined;
@@ -222,7 +224,7 @@ export class ClientWatches {
     const payload = this.#fit.payloadOf("query", watch.payload);
     const credit = this.#limits.watchCredit;
     watch.credit = credit;
-    // The first answer of this watch will be at least as new.
+    // Drops the buffered answer, because the restarted watch's first answer will be at least as new.
     watch.newest = undefined;
     this.#refused.delete(watch);
     this.#output.send({ type: "Watch", watchId, credit, payload, caller });
@@ -244,7 +246,7 @@ export class ClientWatches {
     this.#release();
   }
 
-  /** Gives the application what was held back, if the watches are of one moment. */
+  /** Delivers the held answers and results, once all watches show the same moment. */
   #release(): void {
     if (this.#open.size > 0 && (this.#isInRound || this.#awaited.size > 0)) return;
     for (const [watch, news] of this.#held) this.#show(watch, news);
@@ -318,7 +320,7 @@ export class ClientWatches {
     if (this.#version !== undefined) this.#output.send({ type: "Unwatch", watchId: watch.watchId });
   }
 
-  /** The other watches no longer wait for this one. */
+  /** Stops the other watches from waiting for this one. */
   #forget(watch: OpenWatch): void {
     this.#held.delete(watch);
     this.#awaited.delete(watch);

@@ -11,24 +11,29 @@ import type { ClientSessionLimits } from "./limits.ts";
 /** An attempt at a job that the session holds. */
 interface Job {
   readonly request: WorkRequest;
-  /** The end of its time limit. The cluster's own limit ends a little earlier. */
+  /** When the attempt times out. The cluster's own timeout ends a little earlier. */
   endsAt: number;
   /**
-   * The extensions that were asked for in time and have no answer. The handler is not stopped while there is one, because after an
-   * outage the cluster still grants it, and counts its time from then. Each ends by `limits.workReportTimeoutMs`.
+   * Unanswered timeout extensions that were requested in time. The handler is not stopped while one is pending, because
+   * after an outage the cluster still grants it, and counts its time from then. Each gives up after
+   * `limits.workReportTimeoutMs`.
    */
   awaited?: Set<Call>;
   readonly storeId: string | undefined;
-  /** The newest repetition. If the report hands the attempt back, this may be the next attempt, which has the same number. */
+  /**
+   * The newest duplicate of this job. If the report returns the attempt, the duplicate may be the next attempt, which
+   * has the same number.
+   */
   again?: Job;
 }
 
 /**
  * The jobs of a worker, from their arrival until the cluster has confirmed their outcome.
  *
- * A job runs and is reported. A handler stops counting at its time limit, because one that hangs must not block the worker.
- * The handler of a cancelled job counts until then, although the cluster has freed its place. A job that finds `workMax`
- * handlers running is returned, so that its time does not pass here. Servers repeat jobs on every connection, so a job is remembered until its report is answered.
+ * The worker runs a job and then reports its outcome. A handler releases its slot when it times out, because one that
+ * hangs must not block the worker. The handler of a cancelled job may hold its slot until then, although the cluster
+ * has already freed it. A job that arrives while `workMax` handlers run is returned, so that its timeout does not run
+ * down here. Servers resend jobs on every connection, so a job is remembered until its report is answered.
  *
  * Units: instants are monotonic milliseconds.
  */
@@ -40,14 +45,14 @@ export class ClientWork {
   readonly #jobs = new Map<WorkId, Job>();
   readonly #waiting = new Set<Job>();
   readonly #running = new Set<Job>();
-  /** Outcomes that wait for a connection, or for room among the calls. */
+  /** Outcomes that wait for a connection, or for capacity to make another call. */
   readonly #unreported = new Map<Job, WorkOutcome>();
   /** The answers to extensions that the present event has brought: the milliseconds that are left, or an error. */
   readonly #answers: (readonly [Job, number | Error])[] = [];
-  /** No time limit ends before this instant. */
+  /** No attempt times out before this instant. */
   #dueFrom = Number.POSITIVE_INFINITY;
   #isDraining = false;
-  /** The entry that has applied the request whose answer is being handled. */
+  /** Index of the log entry that applied the request whose answer is being handled. */
   #answerIndex = 0;
 
   constructor(workMax: number, calls: ClientCalls, output: ClientOutput, limits: ClientSessionLimits) {
@@ -57,7 +62,7 @@ export class ClientWork {
     this.#limits = limits;
   }
 
-  /** When a time limit may end; `undefined` if there is none. */
+  /** When an attempt may time out; `undefined` if none can. */
   get nextDeadline(): number | undefined {
     return this.#jobs.size > 0 && Number.isFinite(this.#dueFrom) ? this.#dueFrom : undefined;
   }
@@ -67,7 +72,7 @@ export class ClientWork {
     return this.#isDraining && this.#jobs.size === 0;
   }
 
-  /** Takes a job, unless it is a repetition. */
+  /** Takes a job, unless it is a duplicate. */
   arrived(request: WorkRequest, storeId: string | undefined, now: number): void {
     const { workId, attempt, capability, timeout = Number.POSITIVE_INFINITY } = request;
     const known = this.#jobs.get(workId);
@@ -109,7 +114,8 @@ export class ClientWork {
       settle(left);
     });
     call.extras = { request: extension.report };
-    // Otherwise a handler that keeps asking would never be stopped while it reaches no server.
+    // Only an extension that was requested in time postpones the timeout. Otherwise a handler that keeps asking would
+    // never be stopped while no server is reachable.
     if (now < job.endsAt) job.awaited = (job.awaited ?? new Set()).add(call);
     return [call];
   }
@@ -119,7 +125,7 @@ export class ClientWork {
     this.#isDraining = true;
   }
 
-  /** Starts the jobs and sends the reports for which there is room. Call this after each event. */
+  /** Starts the jobs and sends the reports for which there is capacity. Call this after each event. */
   proceed(now: number, isConnected: boolean): void {
     if (this.#answers.length > 0) for (const [job, left] of this.#answers.splice(0)) this.#extended(job, left, now);
     for (const job of this.#waiting) {
@@ -149,7 +155,8 @@ export class ClientWork {
   }
 
   /**
-   * Stops the handlers, and reports their attempts as failed. The end of the session returns the other jobs uncounted.
+   * Stops the handlers, and reports their attempts as failed. Closing the session returns the other jobs without
+   * counting an attempt.
    */
   close(now: number, isConnected: boolean): void {
     const error = new RequestError("ERR_CLOSED", "unknown", "the worker was closed");
@@ -178,7 +185,9 @@ export class ClientWork {
     this.#output.add({ type: "cancelWork", request: job.request, error: left });
   }
 
-  /** The job is reported all the same, because the report shows the cluster that its place is free. */
+  /**
+   * Handles a cancelled job. The worker still reports it, because the report tells the cluster that the slot is free.
+   */
   #cancelled(job: Job): void {
     if (this.#waiting.delete(job)) this.#unreported.set(job, { type: "Returned" });
     if (!this.#running.has(job)) return;
@@ -186,7 +195,10 @@ export class ClientWork {
     this.#output.add({ type: "cancelWork", request: job.request, error });
   }
 
-  /** The report comes too late to count, but shows the cluster that this worker lives and can take more. */
+  /**
+   * Handles a timeout. The report comes too late to count, but tells the cluster that this worker is alive and can take
+   * more jobs.
+   */
   #timedOut(job: Job): void {
     this.#jobs.delete(job.request.workId);
     if (this.#waiting.delete(job)) this.#unreported.set(job, { type: "Returned" });
@@ -206,7 +218,8 @@ export class ClientWork {
     const call = new Call("submit", ownCallId, payload, this.#limits.workReportTimeoutMs, (answer) => {
       const isHeld = this.#jobs.get(workId) === job;
       const isLost = isRequestError(answer) && (answer.code === "ERR_TIMEOUT" || answer.code === "ERR_DISCONNECTED");
-      // A repetition is safe, because the cluster counts one report for each attempt. After an outage a late result counts too.
+      // Resending is safe, because the cluster counts one report for each attempt. After an outage a late result counts
+      // too.
       if (isLost && (isHeld || outcome.type === "Done")) this.#unreported.set(job, outcome);
       if (isLost || !isHeld) return;
       this.#jobs.delete(workId);

@@ -61,7 +61,7 @@ export class CommandOrder {
     if (this.#isCautious && isSent) this.#allowance -= 1;
   }
 
-  /** Ends the caution after a refusal, because every command was sent. */
+  /** Ends the throttling after a refusal, because every command was sent. */
   caughtUp(): void {
     this.#isCautious = false;
   }

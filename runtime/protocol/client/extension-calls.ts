@@ -4,7 +4,10 @@ import { InvalidArgumentError, RequestError } from "../shared/errors.ts";
 import { limits } from "../shared/limits.ts";
 import { extensionWorkId } from "../shared/work-notices.ts";
 
-/** A request for more time. It brings its own encoding, so that a page which never asks does not load that code. */
+/**
+ * A request to extend an attempt's timeout. It carries its own encoding, so that browser bundles that never extend
+ * leave that code out.
+ */
 export interface Extension {
   readonly report: { readonly type: "FinishWork"; readonly outcome: WorkOutcome } & Pick<
     WorkRequest,
@@ -17,7 +20,7 @@ export interface Extension {
 /** A symbol, so that a handler may come from another copy of hawser. */
 export const EXTEND: unique symbol = Symbol.for("hawser.extend");
 
-/** What an attempt has for `extendAttempt`. */
+/** The hidden method of an attempt that `extendAttempt` calls. */
 export interface Extensible {
   readonly [EXTEND]: (extension: Extension) => Promise<number | Error>;
 }
@@ -42,7 +45,7 @@ export function extensionOf(
 function timeLeftIn(answer: Uint8Array | Error | undefined): number | Error {
   if (answer === undefined) return attemptOver();
   if (answer instanceof Error) {
-    // A member that cannot extend takes the request for a report on a job that does not exist.
+    // A member that cannot extend timeouts treats the request as a report on a job that does not exist.
     return answer.cause === "AttemptOver" ? new RequestError("ERR_UNSUPPORTED", "not-applied", UNSUPPORTED) : answer;
   }
   try {

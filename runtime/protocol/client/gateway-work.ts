@@ -1,7 +1,9 @@
 import type { FinishWork, WorkId, WorkRequest } from "../../../generated/protocol/messages.ts";
 import { Deadlines } from "../collections/deadlines.ts";
 
-/** A job as it has reached a gateway. `isNew`: it is no repetition; `undefined` if the leader is too old to show that. */
+/**
+ * A job as it has reached a gateway. `isNew`: it is not a duplicate; `undefined` if the leader is too old to show that.
+ */
 export interface Arrival {
   readonly request: WorkRequest;
   readonly isNew: boolean | undefined;
@@ -13,11 +15,12 @@ export type IsAttemptOver = (attempt: Pick<WorkRequest, "workId" | "attempt" | "
 /**
  * Gives each attempt that reaches a gateway to at most one of its workers.
  *
- * The leader repeats running attempts on every new connection, and a job that is handed back comes again with the same attempt
- * number. So an attempt is remembered until it has ended, and log indexes tell a repetition from the next assignment.
+ * The leader resends running attempts on every new connection, and a job that is handed back comes again with the same
+ * attempt number. So an attempt is remembered until it has ended, and log indexes distinguish a duplicate from the next
+ * assignment.
  *
- * The leader also takes a job back if the gateway's keep-alive, which confirms it, does not arrive. So a job waits here until the
- * leader has answered that keep-alive.
+ * The leader also takes a job back if the gateway's keep-alive, which confirms it, does not arrive. So a job waits here
+ * until the leader has answered that keep-alive.
  *
  * Units: instants are monotonic milliseconds.
  */
@@ -29,7 +32,10 @@ export class GatewayWork {
   readonly #checks = new Deadlines<WorkId>();
   /** The jobs that wait for the answer to a keep-alive, oldest first. */
   readonly #unconfirmed = new Map<WorkId, Received>();
-  /** The repetitions of the present connection. If a report has handed the attempt back, one may be the next assignment. */
+  /**
+   * The duplicates that arrived on the current connection. If a report has returned the attempt, one may be the next
+   * assignment.
+   */
   readonly #repeated = new Map<WorkId, Received>();
 
   constructor(start: (arrival: Arrival) => void, isOver: IsAttemptOver = () => true) {
@@ -50,7 +56,7 @@ export class GatewayWork {
       this.#withdrawn(request);
       return;
     }
-    // After an outage the leader repeats attempts beyond their time limits.
+    // After an outage the leader resends attempts even after their timeouts.
     if (isNew !== false) this.#forgetEnded(now);
     const received = { request, isNew, keepAlive, at: now };
     const known = this.#taken.get(workId);
@@ -58,7 +64,10 @@ export class GatewayWork {
     else if (known.attempt === attempt) this.#repeated.set(workId, received);
   }
 
-  /** Starts the jobs that the leader has seen confirmed. `answeredCount`: the keep-alives that it has answered on this connection. */
+  /**
+   * Starts the jobs whose confirming keep-alive the leader has answered. `answeredCount`: the keep-alives that it has
+   * answered on this connection.
+   */
   confirmed(answeredCount: number, now: number): void {
     for (const [workId, { request, isNew, keepAlive, at }] of this.#unconfirmed) {
       if (keepAlive > answeredCount) return;
@@ -68,7 +77,10 @@ export class GatewayWork {
     }
   }
 
-  /** Notes a report that entry `index` has applied. Returns true if that has revealed a job, which `keepAlive` must confirm. */
+  /**
+   * Notes that entry `index` has applied a report. Returns true if a supposed duplicate turns out to be a new
+   * assignment, which `keepAlive` must confirm.
+   */
   reported({ workId, attempt }: Pick<FinishWork, "workId" | "attempt">, index: number, keepAlive: number): boolean {
     const known = this.#taken.get(workId);
     if (known === undefined || known.attempt > attempt || known.logIndex >= index) return false;
@@ -79,13 +91,16 @@ export class GatewayWork {
     return true;
   }
 
-  /** Drops the jobs that no worker has got. The leader repeats them on the next connection, or gives them to others. */
+  /**
+   * Drops the jobs that no worker has received. The leader resends them on the next connection, or gives them to
+   * others.
+   */
   disconnected(): void {
     for (const workId of this.#unconfirmed.keys()) this.#forget(workId);
     this.#repeated.clear();
   }
 
-  /** Forgets all attempts, because a new session gets no repetitions of them. */
+  /** Forgets all attempts, because a new session is not sent them again. */
   renewed(): void {
     for (const workId of this.#taken.keys()) this.#forget(workId);
   }
@@ -98,7 +113,10 @@ export class GatewayWork {
     this.#unconfirmed.set(workId, received);
   }
 
-  /** The gateway counts the jobs that it has asked for by their type, which a notice of a cancel lacks. */
+  /**
+   * Handles a job that the leader withdraws. The notice lacks the job type, by which the gateway counts the jobs that
+   * it has asked for, so a waiting job is passed on instead.
+   */
   #withdrawn(notice: WorkRequest): void {
     const waiting = this.#unconfirmed.get(notice.workId)?.request;
     const isWaiting = waiting?.attempt === notice.attempt;
@@ -106,7 +124,10 @@ export class GatewayWork {
     this.#start({ request: isWaiting ? { ...waiting, timeout: 0 } : notice, isNew: true });
   }
 
-  /** The time limit alone does not show the end, because the leader waits longer after an outage. */
+  /**
+   * Forgets the attempts that have ended. A timeout alone does not prove the end, because the leader waits longer after
+   * an outage.
+   */
   #forgetEnded(now: number): void {
     for (let workId = this.#checks.takeDue(now); workId !== undefined; workId = this.#checks.takeDue(now)) {
       const isOver = !this.#unconfirmed.has(workId) && this.#isOver({ workId, ...(this.#taken.get(workId) as Taken) });

@@ -57,7 +57,7 @@ export class KeepAlives {
     this.#answerDueAt = undefined;
   }
 
-  /** Lets the next keep-alive be due no later than `at`. */
+  /** Brings the next keep-alive forward to `at`, if it is due later. */
   sendBy(at: number): void {
     this.#nextAt = Math.min(this.#nextAt, at);
   }
@@ -70,7 +70,7 @@ export class KeepAlives {
     return this.probe(now);
   }
 
-  /** Takes the timestamp of a keep-alive out of turn. Its answer has no time limit, because the server may be slow. */
+  /** Takes the timestamp of an extra keep-alive. Its answer has no time limit, because the server may be slow. */
   probe(now: number): Timestamp {
     const timestamp = Math.round(now + this.#options.epochOffsetMs);
     this.#unanswered = { timestamp, sentAt: now };

@@ -7,15 +7,15 @@ import type { ClientSessionLimits } from "./limits.ts";
 /**
  * Finds out whether a member that is silent while a call waits is slow or gone.
  *
- * The client first probes the member with a keep-alive. If the silence lasts, it keeps its connection and asks one other
- * member after the other, each over a connection of its own. It moves only to a member that proves that it leads, so it
- * never leaves a leader that is merely slow. After `connectionTimeoutMs` it asks the silent member too: if that member
- * answers over a new connection, the old connection is dead.
+ * The client first probes the member with a keep-alive. If the silence lasts, it keeps its connection and asks one
+ * other member after the other, each over a connection of its own. It moves only to a member that proves that it leads,
+ * so it never leaves a leader that is merely slow. After `connectionTimeoutMs` it asks the silent member too: if that
+ * member answers over a new connection, the old connection is dead.
  *
  * The question is a request to continue a session that cannot exist. Servers of both versions answer it, and it changes
  * nothing: a follower names the leader, and only a leader says that the session has expired.
  *
- * Some transports cannot tell that a long frame is under way, and a move starts that frame again. So each move doubles
+ * Some transports cannot tell that a long frame is in transit, and a move starts that frame again. So each move doubles
  * the time before the next one, until a call is answered.
  *
  * Units: instants are monotonic milliseconds.
@@ -33,9 +33,12 @@ export class LeaderSearch {
   /** The leader according to the last answer. */
   #hint: string | undefined;
   #turn = 0;
-  /** Doubles with each move since a call was last answered. */
+  /** A factor for the waiting times. It doubles with each move to another member since a call was last answered. */
   #patience = 1;
-  /** Grows with each probe since then, so that a slow server does not get one every second. */
+  /**
+   * A factor for the pause between probes. It grows with each probe since a call was last answered, so that a slow
+   * server does not get one every second.
+   */
   #probePause = 1;
 
   constructor(options: ClientSessionOptions, limits: ClientSessionLimits, route: ClientRoute, output: ClientOutput) {
@@ -91,7 +94,7 @@ export class LeaderSearch {
       return false;
     }
     this.#asked = member;
-    // This member may be silent too, so the first questions get little time.
+    // This member may be silent too, so the first questions have a short timeout.
     this.#at = now + Math.min(connectionTimeoutMs, probeAfterMs + now - this.#probedAt);
     this.#output.ask(member, { type: "ContinueSession", sessionId: NO_SESSION, nonce: newNonce() });
     return false;

@@ -17,26 +17,34 @@ export class ClientSessionLimits {
    * deadlines.
    */
   readonly callScanMs: number = 10;
-  /** Number of answers that a server may send to a watch before its reader asks for another. It then skips answers. */
+  /**
+   * Number of answers that a server may send to a watch before its reader asks for another. Beyond that the server
+   * skips answers.
+   */
   readonly watchCredit: number = 8;
   /** Age above which a watch without credit asks for a fresh answer, instead of yielding the one that it has kept. */
   readonly watchAnswerFreshMs: number = 50;
   /**
-   * @internal Longest time between the keep-alives of a client with watches, unless it sets `keepAliveIntervalMs`. They find
-   * a silent server.
+   * @internal Longest time between the keep-alives of a client with watches, unless it sets `keepAliveIntervalMs`.
+   * Keep-alives detect a server that has gone silent.
    */
   readonly watchKeepAliveMs: number = 5_000;
-  /** Time after which a worker gives up one report of an outcome and makes a new one, as long as the attempt lasts. */
+  /**
+   * Timeout of a worker's report of a job's outcome. The worker then sends a new report, as long as the attempt lasts.
+   */
   readonly workReportTimeoutMs: number = 60_000;
 
   /** Default of the client's `connectionTimeoutMs`, for one attempt at one member. Deployed peers expect 5 s. */
   readonly connectionTimeoutMs: number = 5_000;
   /**
-   * Silence of a server, while a call waits, after which the client sends a keep-alive. After half as long again it asks
-   * other members who leads. A healthy server answers much sooner, and an election takes longer.
+   * How long a server may be silent while a call waits, before the client sends a keep-alive. After 1.5 times as long
+   * the client asks other members who leads. A healthy server answers much sooner, and an election takes longer.
    */
   readonly probeAfterMs: number = 1_000;
-  /** The slowest link for which a client allows before it suspects that a connection with a waiting payload is dead. */
+  /**
+   * The slowest link that a client assumes. It gives a waiting payload the time to cross such a link before it suspects
+   * a dead connection.
+   */
   readonly slowLinkBytesPerSecond: number = 16 * KiB;
   /** How long `close` waits for the server to confirm that the session is closed. */
   readonly closeTimeoutMs: number = 2_000;
@@ -50,7 +58,7 @@ export class ClientSessionLimits {
   readonly electionBackoffMaxMs: number = 2_000;
   /**
    * Number of redirects in a row that a client follows at once. After them it waits before each attempt, so that a
-   * circle of hints does not keep it busy.
+   * redirect loop does not keep it busy.
    */
   readonly redirectsMax: number = 5;
   /** Number of failed attempts in a row after which a client skips a member. A restart alone may cause two. */

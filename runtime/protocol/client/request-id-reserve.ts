@@ -8,7 +8,7 @@ export interface SavedSession {
   readonly nextRequestId: RequestId;
   /** The newest protocol version that the session's creator offered. */
   readonly protocolVersionMax: number;
-  /** How long the session survives after the last sign of life; 0 if unknown. */
+  /** How long the session survives after the last contact; 0 if unknown. */
   readonly sessionTimeoutMs: number;
   /** The newest entry of the log that the client has seen. Versions 1 and 2 of the protocol do not name one. */
   readonly seen?: Position | undefined;
@@ -68,7 +68,7 @@ export class RequestIdReserve {
     this.#savingBefore = undefined;
   }
 
-  /** Begins again for a new session. A save that is under way belongs to the old one, and reserves nothing. */
+  /** Begins again for a new session. A save that is in progress belongs to the old one, and reserves nothing. */
   restart(first: RequestId): void {
     if (this.#savedBefore !== Number.POSITIVE_INFINITY) this.#savedBefore = first;
     this.#savingBefore &&= first;

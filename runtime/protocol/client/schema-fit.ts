@@ -8,7 +8,7 @@ export interface VersionedPart {
   readonly version?: number | undefined;
   /** The digest of each message's layout in that version. */
   readonly layouts?: Readonly<Record<string, number>> | undefined;
-  /** Writes the message of a frame in another version, which may drop fields or throw. */
+  /** Transcodes the message of a frame to another version, which may drop fields or throw. */
   readonly reword?: ((frame: Uint8Array, version: number) => Uint8Array) | undefined;
 }
 
@@ -17,11 +17,11 @@ export type VersionedParts = { readonly [Part in Kind | "work" | "serverRequest"
 type Kind = "command" | "query";
 
 /**
- * Fits a client's calls to the schema of its server. It writes them in the newest version that the server reads, because only the
- * leader knows which one is active when a command enters the log.
+ * Adapts a client's calls to the schema of its server. It writes them in the newest version that the server reads,
+ * because only the leader knows which one is active when a command enters the log.
  */
 export class SchemaFit {
-  /** The present server has named these versions. */
+  /** The schema versions that the current server has announced. */
   server: ServiceSchema | undefined;
   readonly #parts: VersionedParts;
 
@@ -34,7 +34,10 @@ export class SchemaFit {
     return Object.values(this.#parts).some((part) => (part?.version ?? Infinity) < (this.server?.active ?? 0));
   }
 
-  /** A call that does not fit is sent as it is, because the server may have its answer from an earlier attempt. */
+  /**
+   * The payload in a version that the server reads. A call that cannot be transcoded is sent as it is, because the
+   * server may have its answer from an earlier attempt.
+   */
   payloadOf(kind: Kind, payload: Uint8Array): Uint8Array {
     return (this.server && this.#upTo(this.server.newest, kind, payload)) ?? payload;
   }
@@ -49,7 +52,7 @@ export class SchemaFit {
     return `${name} is not the same in the server's version ${version} of the schema: reload or restart this client with the new code, or see why hawser dev keeps the old server`;
   }
 
-  /** The same for what the server sends by itself: server requests, and jobs for these capabilities. */
+  /** Like `mismatch`, for what the server sends unasked: server requests, and jobs of these types. */
   mismatchOfIncoming(capabilities: object): string | undefined {
     const requests = Object.keys(this.#parts.serverRequest?.layouts ?? {});
     return [
@@ -63,7 +66,7 @@ export class SchemaFit {
     return this.explained(refusedError(kind, reason, outcome), kind, payload);
   }
 
-  /** Adds to a refusal whether the client is too old or too new. */
+  /** Extends a refusal's message if the client is too old or too new for the server. */
   explained(error: RequestError, kind: Kind, payload: Uint8Array): RequestError {
     const { server } = this;
     const version = this.#parts[kind]?.version;

@@ -61,8 +61,8 @@ export class ServerRequestInbox {
   }
 
   /**
-   * Handles a request that arrived over the connection. If there is no room for it, it is dropped, and the server sends
-   * it again.
+   * Handles a request that arrived over the connection. If there is no buffer space for it, it is dropped, and the
+   * server sends it again.
    */
   arrived(request: ServerRequest): void {
     const { requestId } = request;
@@ -88,7 +88,7 @@ export class ServerRequestInbox {
     }
   }
 
-  /** Handles the application's word about a server request. */
+  /** Handles an event from the application about a server request. */
   told(event: InboxEvent, now: number, isConnected: boolean): void {
     if (event.type === "taken") this.#waiting = Math.max(0, this.#waiting - 1);
     else if (event.type === "acknowledge") this.#acknowledge(event.requestId, isConnected);

@@ -2,9 +2,9 @@
  * Finds the key with the earliest deadline: a binary min-heap in which moving a deadline to a later instant costs
  * nothing.
  *
- * Most deadlines here are moved later again and again (a lease at each sign of life) or removed and set again (a
- * redelivery at each acknowledgement), and they rarely come. So a key's entry stays in place until it reaches the top
- * of the heap. Only then is it moved to its true place, or removed. `next` may therefore be earlier than the earliest
+ * Most deadlines here are moved later again and again (a lease at each contact) or removed and set again (a redelivery
+ * at each acknowledgement), and they rarely expire. So a key's entry stays in place until it reaches the top of the
+ * heap. Only then is it moved to its true place, or removed. `next` may therefore be earlier than the earliest
  * deadline, but never later: an early wake-up finds nothing due and asks again. A key's slot also survives its
  * deadline, because a `Map` becomes slow when the same key is deleted and set repeatedly: a search passes every deleted
  * entry.
@@ -27,7 +27,7 @@ export class Deadlines<Key> {
 
   /** When to check next; `undefined` if no key has a deadline. */
   get next(): number | undefined {
-    // A server asks nine of these after each step, and most are empty.
+    // A server reads this on nine instances after each step, and most are empty.
     if (this.#size === 0) return undefined;
     this.#dropStale();
     return this.#heap[0]?.at;

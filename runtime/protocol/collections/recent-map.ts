@@ -2,7 +2,10 @@
 export class RecentMap<Key, Value> {
   readonly #sizeMax: number;
   readonly #sizeOf: (key: Key) => number;
-  /** When the newer half is full, it takes the place of the older one. So no key needs a time or a place in a list. */
+  /**
+   * Two generations: when the newer half is full, it replaces the older one. So no key needs a timestamp or a place in
+   * a list.
+   */
   #newer = new Map<Key, Value>();
   #older = new Map<Key, Value>();
   #newerSize = 0;

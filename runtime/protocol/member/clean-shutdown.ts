@@ -29,7 +29,7 @@ function* drain({ member, commits, leadership }: StoppingParts): Procedure {
   if (member.isLeader) yield* leadership.checkAll();
 }
 
-/** Sends the clients on, and leaves a snapshot, so that the next release has no old entries to apply. */
+/** Redirects the clients, and stores a snapshot, so that the next release has no old entries to replay. */
 function* leave(parts: StoppingParts): Procedure {
   const { member, notes, snapshots, leadership } = parts;
   const { snapshotAtStop, limits, engine } = member.options;
@@ -37,7 +37,7 @@ function* leave(parts: StoppingParts): Procedure {
   snapshots.leaving();
   notes.post(true);
   const posted = member.procedures.start(notes.posted());
-  // Where the leader stores the snapshots for all, it cannot do so after the hand-over.
+  // If the leader stores the snapshots for all members, it must do so before the handover.
   const savesFirst = member.isLeader && notes.isShared && !engine.savesOnEveryMember;
   let isSaved = true;
   if (snapshotAtStop && savesFirst) {
@@ -53,7 +53,9 @@ function* leave(parts: StoppingParts): Procedure {
   yield* outcomeOf(closed);
 }
 
-/** Whether all other members have stopped. Members without a note run a released hawser, and may be running. */
+/**
+ * Whether all other members have stopped. Members without a note run an older release of hawser, and may be running.
+ */
 function* isLastMember({ member, notes: board }: StoppingParts): Procedure<boolean> {
   const { limits, endpoint } = member.options;
   const notes = yield* valueBy(member.procedures.start(board.read()), member.now + limits.handOverSnapshotTimeoutMs);
@@ -62,7 +64,10 @@ function* isLastMember({ member, notes: board }: StoppingParts): Procedure<boole
   return memberIds.every((id) => id === endpoint?.memberId || notes.get(id)?.isStopped === true);
 }
 
-/** Lets another member lead, and returns its name. Without clients nobody needs the name, so it does not wait. */
+/**
+ * Hands the leadership over, and returns the new leader's name. Without clients nobody needs the name, so it does not
+ * wait.
+ */
 function* handOver({ member, endpoint }: StoppingParts): Procedure<MemberId | undefined> {
   const { engine, limits } = member.options;
   const versions = [...(endpoint?.versionsInUse() ?? [])];
@@ -71,6 +76,6 @@ function* handOver({ member, endpoint }: StoppingParts): Procedure<MemberId | un
   if (!member.isLeader || !mustResign || !engine.handsOver) return undefined;
   const timeoutMs = versions.every(canAskToWait) ? limits.handOverShortTimeoutMs : limits.handOverTimeoutMs;
   const successor = member.ask({ type: "handOver", timeoutMs: versions.length === 0 ? 0 : timeoutMs });
-  // An engine that breaks its promises must not prevent the stop.
+  // An engine that ignores the timeout must not block the shutdown.
   return yield* valueBy(successor, member.now + 2 * timeoutMs);
 }

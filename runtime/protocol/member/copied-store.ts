@@ -6,15 +6,16 @@ import type { ServiceTime } from "./service-time.ts";
 export type CopyParts = Parameters<typeof format3Problem>[0] & { readonly time: ServiceTime };
 
 /**
- * Skips the ids that the original of a copied store may have used since. Sessions go on, because clients that have seen more are
- * refused anyway. The entry is no restore, so an old copy still does not become the newest state of an archive.
+ * Handles a store that is a copy: skips the ids that the original may have used since. Sessions continue, because
+ * clients that have seen newer entries are refused anyway. The entry does not count as a restore, so an old copy still
+ * does not become the newest state of an archive.
  */
 export function* settleCopy(parts: CopyParts): Procedure {
   const { member, commits, time } = parts;
   const { replicated } = member;
   // Another member may have done this already.
   if (!(yield* member.ask({ type: "isCopy" }))) return;
-  // A store without entries has given no id, and a restored one is about to skip them.
+  // A store without entries has issued no ids, and a restored one is about to skip them.
   if (replicated.appliedIndex > 0 && replicated.service.owedGap === undefined) {
     const idGap = idGapSince(replicated.newestUnixMs, time.read());
     const problem = replicated.service.format === 1 ? "its log is in format 1" : yield* format3Problem(parts);

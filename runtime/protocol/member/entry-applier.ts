@@ -2,7 +2,7 @@ import type { AppliedEntry, StateEffect } from "../replicated/replicated-state.t
 import type { ServerReport } from "../server/server-events.ts";
 import type { Leadership, LeadingParts } from "./leadership.ts";
 
-/** Brings the engine's entries and snapshots into the replicated state, and tells the other parts of them. */
+/** Applies the engine's entries and snapshots to the replicated state, and notifies the other parts of the member. */
 export class EntryApplier {
   readonly #parts: LeadingParts;
   readonly #leadership: Leadership;
@@ -18,7 +18,7 @@ export class EntryApplier {
     const { member, guard, time, changes, snapshots, notes } = this.#parts;
     const { replicated, heap, clocks, refuseEntries } = member.options;
     const isStarting = member.phase === "starting";
-    // Entries that a start applies again were already reported. Those that it adds as the leader are new.
+    // Entries that are replayed at the start were already reported. Those that the member adds as the leader are new.
     const isPast = isStarting && !member.isLeader;
     if (!guard.admits(entry)) return;
     const formatBefore = replicated.service.format;
@@ -33,7 +33,8 @@ export class EntryApplier {
     }
     changes.applied(entry, effects, isPast);
     if (refuseEntries?.includes(entry.index)) this.#refused(entry.index, effects);
-    // The check of an entry for deadlines waits for the next entry, so that a deadline costs one entry and not two.
+    // An entry that only fires deadlines leaves its outcome check to the next entry, so that a deadline costs one entry
+    // and not two.
     if (!isWake(entry)) this.#leadership.applied();
     if (this.#leadership.isReady) this.#parts.orders.applied();
     if (entry.service !== undefined) this.#noteRetirement();
@@ -80,7 +81,10 @@ function isWake({ service }: AppliedEntry): boolean {
   return service?.at(-1)?.type === "Wake";
 }
 
-/** Whether an entry without changes asks for notes. Format 1 has no record for that, so there each such entry does. */
+/**
+ * Whether an entry without changes asks members to post their notes. Format 1 has no `RollCall` record, so there every
+ * such entry does.
+ */
 function isRollCall({ format, service }: AppliedEntry): boolean {
   return format === 1 || service !== undefined;
 }

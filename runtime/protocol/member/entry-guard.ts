@@ -11,11 +11,14 @@ import { outcomeOf, type Pending, type Procedure } from "./procedures.ts";
 import { divergence, inability } from "./release-rules.ts";
 
 /**
- * Keeps a member from applying an entry that its code cannot run or read, that belongs to another service, or that shows its outcomes
- * to be wrong. Without a declared version a member goes on after such an outcome, but in a cluster it then stands aside.
+ * Keeps a member from applying an entry that its code cannot run or read, that belongs to another service, or whose
+ * check shows that the member has diverged. A state machine without a declared version continues after a divergence,
+ * but in a cluster its member then stops leading and storing snapshots.
  */
 export class EntryGuard {
-  /** Whether the operator has accepted a difference that this start has found, and the sessions have not ended yet. */
+  /**
+   * Whether the operator has accepted a divergence that was found at this start, and the sessions have not ended yet.
+   */
   hasAccepted = false;
   /** The first entry whose outcome differs here from that of the leader who answered it. */
   divergedIndex: number | undefined;
@@ -23,7 +26,7 @@ export class EntryGuard {
   asideError: EngineError | undefined;
   readonly #member: MemberContext;
   readonly #notes: NoteBoard;
-  /** Ends when the engine has deleted the snapshots with the wrong state. */
+  /** Settles when the engine has deleted the snapshots with the diverged state. */
   #disowned: Pending | undefined;
   #reportDueAt = Number.NEGATIVE_INFINITY;
 
@@ -75,7 +78,7 @@ export class EntryGuard {
       this.asideError = divergedError(index);
       this.#disowned = member.ask({ type: "standAside", index: index - member.indexBase });
     }
-    // A state machine that is not deterministic differs in every entry.
+    // Limits the rate of reports, because a state machine that is not deterministic diverges in every entry.
     if (member.now >= this.#reportDueAt) {
       this.#reportDueAt = member.now + REPORT_EVERY_MS;
       member.report({ type: "diverged", index });
@@ -88,7 +91,10 @@ export class EntryGuard {
     return undefined;
   }
 
-  /** Only a start meets commands that other code has written behind the snapshot. */
+  /**
+   * Finds a command that this code would misread. Only the replay at a start can meet commands that other code wrote
+   * after the snapshot.
+   */
   #misread({ index, records }: AppliedEntry): EngineError | undefined {
     const member = this.#member;
     const { stateMachine, acceptDivergence } = member.options;

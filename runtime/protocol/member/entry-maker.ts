@@ -15,7 +15,7 @@ import { roomForMigration } from "./version-trial.ts";
 /** Decides what a leader's entry holds besides the records of sessions: its time, format, check, limits, epoch and decisions about jobs. */
 export class EntryMaker {
   readonly limits: LeaderLimits;
-  /** Whether a member of a new cluster is known to lack format 3. */
+  /** Whether a member of a new cluster is known not to support format 3. */
   hasOlderMember = false;
   readonly #member: MemberContext;
   readonly #clock: EntryClock;
@@ -23,7 +23,7 @@ export class EntryMaker {
   readonly #reportRoom: ReportRoom;
   /** Marks the entries of the present leadership, so that clients can tell them from those of a restored store. */
   #epoch: number;
-  /** What the rules for limits saw at the last entry, if that had only commands and needed no record `Limits`. */
+  /** The inputs of the limit rules at the last entry, if it had only commands and needed no `Limits` record. */
   #steady: { readonly heapRevision: unknown; readonly logged: unknown; readonly own: LoggedValues } | undefined;
 
   constructor(member: MemberContext, clock: EntryClock, endpoint: ServerEndpoint | undefined) {
@@ -36,7 +36,7 @@ export class EntryMaker {
     this.#epoch = newEpoch();
     const grace: LimitRule = (own, { records }) =>
       this.holdsDeadlines(records) ? { ...own, deadlinesPerEntryMax: 0 } : own;
-    // The last rule has the last word.
+    // Later rules override earlier ones.
     const rules = [
       grace,
       heap?.budget.share,
@@ -53,7 +53,10 @@ export class EntryMaker {
     );
   }
 
-  /** Members of a new cluster may still run a released hawser, unless the program needs format 2. They are asked first. */
+  /**
+   * The format in which a new log starts. Members of a new cluster may still run an older release of hawser, so it
+   * starts in format 1 until they have been asked, unless the program needs format 2.
+   */
   get firstFormat(): LogFormat {
     const { engine, stateMachine, versions, logFormatMax } = this.#member.options;
     const asksFirst = engine.hasNotes && !needsFormat2(stateMachine, versions) && this.#member.memberIds.length > 1;
@@ -64,7 +67,9 @@ export class EntryMaker {
     this.#epoch = this.#member.options.newEpoch();
   }
 
-  /** Whether the leader keeps deadlines from passing, for the reports of workers that return from an outage. */
+  /**
+   * Whether the leader holds back all deadlines, so that workers that reconnect after an outage have time to report.
+   */
   holdsDeadlines(records?: readonly LogRecord[]): boolean {
     return this.#endpoint?.holdsDeadlines(this.#member.now, records) === true;
   }
@@ -80,7 +85,7 @@ export class EntryMaker {
     return this.#endpoint?.awaitsDecisions === true;
   }
 
-  /** Like `next`, for an entry in which deadlines pass. */
+  /** Like `next`, for an entry in which deadlines can fire. */
   nextWithDecisions(records: readonly LogRecord[], own: readonly ServiceRecord[] | undefined): Append {
     const { now, options } = this.#member;
     return this.next(records, own, this.#endpoint ? this.#endpoint.decide(records, now) : options.decide?.(records));

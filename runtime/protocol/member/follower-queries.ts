@@ -8,11 +8,12 @@ import { type Procedure, until } from "./procedures.ts";
 type Query = MemberCall & { readonly type: "query" };
 
 /**
- * Answers the queries of this member's gateway while the member follows. The answer `undefined` sends a query to the leader.
+ * Answers the queries of this member's gateway while the member is a follower. The answer `undefined` sends a query to
+ * the leader.
  *
- * A query runs after a barrier that began after its arrival, so it sees every answered command. One barrier is under way at a
- * time, and later queries share the next one. A barrier that takes too long shows that the member lags. All queries then go to
- * the leader until that barrier has ended.
+ * A query runs after a barrier that began after its arrival, so it sees every answered command. One barrier is in
+ * progress at a time, and later queries share the next one. A barrier that takes too long shows that the member lags.
+ * All queries then go to the leader until that barrier has ended.
  */
 export class FollowerQueries {
   readonly #parts: StoppingParts;
@@ -64,7 +65,8 @@ export class FollowerQueries {
   #run(query: Query): Answers["query"] {
     const { member, endpoint } = this.#parts;
     const { outcome } = runQuery(member.replicated, member, query.payload, query);
-    // The gateway's client waits for a closed table, and renews a session that has ended.
+    // These cases go to the leader: the gateway's client then waits for a locked table, or renews a session that has
+    // ended.
     if (!isBytes(outcome) && outcome.type !== "InvalidRequest") return undefined;
     endpoint?.countQuery(isBytes(outcome) ? "answered" : "refused");
     return outcome;

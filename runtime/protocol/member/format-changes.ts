@@ -7,8 +7,8 @@ import type { Roll } from "./roll-call.ts";
 import type { Snapshots } from "./snapshots.ts";
 
 /**
- * The changes between formats 2 and 3 of the log. Only an operator begins format 3 in an existing store, because hawser 0.2.0 cannot
- * read it. The rollback is possible while no job needs format 3.
+ * The changes between formats 2 and 3 of the log. Only an operator switches an existing store to format 3, because
+ * hawser 0.2.0 cannot read it. The rollback is possible while no job needs format 3.
  */
 interface FormatParts {
   readonly member: MemberContext;
@@ -18,7 +18,7 @@ interface FormatParts {
 
 export const FORMAT_3: ServiceRecord = { type: "Format", format: 3 };
 
-/** The error for code whose options the store's format would ignore. */
+/** The error for code that uses an option which the store's log format would ignore. */
 export function formatRefusal(member: MemberContext): EngineError | undefined {
   if (!lacksFormat3(member) || mayChangeAtStart(member)) return undefined;
   const { jobPort, service } = member.replicated;
@@ -28,17 +28,20 @@ export function formatRefusal(member: MemberContext): EngineError | undefined {
   );
 }
 
-/** Whether a new leader begins format 3 by itself. */
+/** Whether a new leader switches to format 3 by itself. */
 export function beginsFormat3(member: MemberContext): boolean {
   return lacksFormat3(member) && mayChangeAtStart(member);
 }
 
-/** Whether an upgrade to this version also begins format 3. Throws if the operator has asked for that, and a member lacks it. */
+/**
+ * Whether an upgrade to this version also switches to format 3. Throws if the operator has asked for that, and a member
+ * does not support it.
+ */
 export function upgradesFormat(member: MemberContext, version: number, wanted: 2 | 3 | undefined, roll: Roll): boolean {
   const { appliedIndex, service } = member.replicated;
   const older = member.options.logFormatMax < 3 ? ["the leader"] : roll.withoutFormat3;
   if (service.format === 3 || wanted === 2) return false;
-  // After the rollback of a version the former release follows, and it may have an older hawser.
+  // After a rollback the previous release will be deployed, and it may use an older hawser.
   if (wanted === undefined) return older.length === 0 && (appliedIndex === 0 || version >= service.version);
   if (older.length === 0) return true;
   throw new EngineError(
@@ -75,7 +78,10 @@ function lacksFormat3({ replicated: { jobPort, service, appliedIndex } }: Member
   return jobPort?.optionOfFormat3 !== undefined && appliedIndex > 0 && service.format < 3 && !service.isRetired;
 }
 
-/** A store that was just restored from an old backup must start with today's code, and the backup remains for a rollback. */
+/**
+ * Whether the store was just restored. Then it may change format by itself: an old backup must start with the current
+ * code, and the backup remains for a rollback.
+ */
 function mayChangeAtStart({ replicated: { service, appliedIndex } }: MemberContext): boolean {
   return service.owedGap !== undefined || service.restoreIndex === appliedIndex;
 }

@@ -18,26 +18,26 @@ import { ProposalQueue } from "./proposal-queue.ts";
  * previous one. Otherwise a record waits for the end of the present turn of the event loop, and at most for
  * `limits.batchWaitMaxMs`. It does not wait while a single session sends one command after the other.
  *
- * No client waits for the acknowledgement of a server request, and an entry of its own would delay the command that often
- * follows. So it waits for the next entry, and at most for `limits.acknowledgementWaitMaxMs`.
+ * No client waits for the acknowledgement of a server request, and an entry of its own would delay the command that
+ * often follows. So it waits for the next entry, and at most for `limits.acknowledgementWaitMaxMs`.
  *
  * The commands of a session are committed in order: if one fails, the later ones fail too.
  *
- * A rollback overtakes the waiting records. Those with claims or results were checked against the newer version, so they fail
- * with a request to try again, and the endpoint checks them anew.
+ * A rollback overtakes the waiting records. Those with claims or results were checked against the newer version, so
+ * they fail with a request to try again, and the endpoint checks them again.
  */
 export class GroupCommit {
   readonly #member: MemberContext;
   readonly #entries: EntryMaker;
-  /** Gives the record for the end of a session that has waited in the queue. */
+  /** Updates a session's end record that has waited in the queue. */
   readonly #revised: (end: LogRecord) => LogRecord;
   readonly #postponed: PostponedCommands;
   readonly #queue: ProposalQueue;
-  /** The records that have found no room in the present step. */
+  /** The records that did not fit into the queue in the current step. */
   #refused: LogRecord[] = [];
-  /** When the next batch begins, even if its turn has not ended. */
+  /** When the next batch begins, even if the turn of the event loop has not ended. */
   #beginsAt = NEVER;
-  /** Since when the queue has had records that call for an entry; undefined while it has only acknowledgements. */
+  /** Since when the queue has had records that need an entry; undefined while it has only acknowledgements. */
   #dueSince: number | undefined;
   #acknowledgementsDueAt = NEVER;
   /** The session of the last batch, if that batch was one command. */
@@ -72,7 +72,7 @@ export class GroupCommit {
   add(record: LogRecord): void {
     const { now, options } = this.#member;
     this.#queuedVersion = Math.max(this.#queuedVersion, options.replicated.service.version);
-    // Once a command has found no room, later ones must be refused too until the sender knows of it. Otherwise
+    // Once a command did not fit into the queue, later ones must be refused too until the sender knows of it. Otherwise
     // they would be applied out of order.
     if ((this.#refused.length > 0 && holdsCommands(record)) || !this.#queue.add(record, now)) {
       this.#refused.push(record);
@@ -90,7 +90,10 @@ export class GroupCommit {
     }
   }
 
-  /** Fails the waiting commands of sessions whose earlier commands an entry has postponed, so that they come again in order. */
+  /**
+   * Fails the queued commands of sessions whose earlier commands were postponed, so that clients resend them all in
+   * order.
+   */
   applied(effects: readonly StateEffect[]): void {
     const sessionIds = this.#postponed.applied(effects);
     if (sessionIds.size === 0) return;
@@ -100,13 +103,18 @@ export class GroupCommit {
     this.#sendBack(behind);
   }
 
-  /** Ensures that another entry follows in which deadlines pass. It is an entry of its own only if no record waits. */
+  /**
+   * Ensures that another entry follows in which due deadlines fire. It is an entry of its own only if no record waits.
+   */
   wake(): void {
     this.#wantsWake = true;
     this.#awaitTurn();
   }
 
-  /** Ends the wait of acknowledgements. Otherwise an outbox could be full of requests that its client has long had. */
+  /**
+   * Proposes waiting acknowledgements now. Otherwise a session's outbox could stay full of requests that its client
+   * received long ago.
+   */
   hurryAcknowledgements(): void {
     if (this.#acknowledgementsDueAt === NEVER || this.#dueSince !== undefined) return;
     this.#dueSince = this.#member.now;
@@ -120,8 +128,8 @@ export class GroupCommit {
   }
 
   /**
-   * Fails the records that have found no room, and begins a batch that has waited too long. When thousands of clients
-   * connect at once, one turn of the event loop can take more than a second.
+   * Fails the records that did not fit into the queue, and begins a batch that has waited too long. When thousands of
+   * clients connect at once, one turn of the event loop can take more than a second.
    */
   stepEnded(): void {
     if (this.#refused.length > 0) {
@@ -234,7 +242,7 @@ export class GroupCommit {
       let entry: readonly LogRecord[] = NO_RECORDS;
       try {
         while (this.#unsent.length > 0) {
-          // Whether a timer is due, or a command was postponed, shows only in a state that has the entries before this one.
+          // Only a state that has applied the earlier entries shows whether a timer is due, or a command was postponed.
           const isBehind = this.#postponed.isActive && member.replicated.appliedIndex < this.#lastIndex;
           // The next decisions about jobs build on the last ones.
           if (isHeld || isBehind || this.#entries.awaitsDecisions) yield* member.ask({ type: "readBarrier" });
@@ -263,7 +271,10 @@ export class GroupCommit {
     this.#inFlight = false;
   }
 
-  /** A client may be ahead of the active version, before an upgrade or after a rollback. The log would refuse its commands. */
+  /**
+   * Transcodes commands to the active version. A client may be ahead of it, before an upgrade or after a rollback, and
+   * its commands would then be refused when they are applied.
+   */
   #inActiveVersion(record: LogRecord): LogRecord {
     if (record.type !== "Commands") return record;
     const { callVersions, service } = this.#member.replicated;
@@ -273,7 +284,8 @@ export class GroupCommit {
 
   #failOvertaken(): void {
     const reporting = this.#queue.sessionsWith(({ type }) => type === "FinishWork");
-    // The end of a worker's session would hand back the attempts of its failed reports as if it had not begun them.
+    // A worker's `CloseSession` fails along with its reports. Otherwise it would return those attempts as if they had
+    // never started.
     const isFailed = (record: LogRecord) =>
       holdsCommands(record) || (record.type === "CloseSession" && reporting.has(record.sessionId));
     const overtaken = this.#queue.takeCommandsOf(this.#queue.sessionsWith(dependsOnVersion), isFailed);

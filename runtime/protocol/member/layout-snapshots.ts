@@ -6,8 +6,8 @@ import type { Procedure } from "./procedures.ts";
 import type { Snapshots } from "./snapshots.ts";
 
 /**
- * Sees to it that the newest snapshot has the layouts of the commands in the log behind it. With them `EntryGuard` refuses code that
- * would misread those commands after a crash, which the digests of outcomes cannot show for the last entries.
+ * Ensures that the newest snapshot records the layouts of the commands in the log after it. `EntryGuard` uses them to
+ * refuse code that would misread those commands after a crash. Outcome digests cannot detect that for the last entries.
  */
 export class LayoutSnapshots {
   readonly #member: MemberContext;
@@ -21,7 +21,10 @@ export class LayoutSnapshots {
     this.#snapshots = snapshots;
   }
 
-  /** A leader with changed commands must not serve yet, or the same code would be refused after a crash. */
+  /**
+   * Stores a snapshot before a leader with changed command layouts serves. Otherwise its own code would be refused
+   * after a crash.
+   */
   *prepare(): Procedure {
     if (this.#layouts() !== "changed") return;
     yield* this.#snapshots.save(yield* this.#commits.commit());

@@ -11,11 +11,11 @@ import { askForNotes, READ_EVERY_MS, READS_PER_CALL } from "./roll-call.ts";
 type Move = MemberCall & { readonly type: "moveLeadership" };
 
 /**
- * Lets another member lead, and returns its name.
+ * Transfers the leadership to another member, and returns its name.
  *
- * A roll call shows which members run and have the leader's outcomes. The leader then invites one of them after the other. It
- * never resigns, so it still leads if no member accepts. Commands wait during an invitation, because only a member that has
- * applied the whole log can lead. Their clients send them to the successor, as after any change of leaders.
+ * A roll call shows which members run and have not diverged. The leader then invites one of them after the other. It
+ * never resigns, so it still leads if no member accepts. Commands wait during an invitation, because only a member that
+ * has applied the whole log can lead. Their clients send them to the successor, as after any change of leaders.
  */
 export function* moveLeadership(parts: StoppingParts, move: Move): Procedure<MemberId> {
   const { member, leadership } = parts;
@@ -55,7 +55,7 @@ export function* moveLeadership(parts: StoppingParts, move: Move): Procedure<Mem
     }
     yield* until(isOver, member.now + READ_EVERY_MS);
     assertLeading();
-    // An answer can be lost.
+    // Repeats the roll call, because an answer can be lost.
     if (round % READS_PER_CALL === 0) yield* askForNotes(parts);
   }
 }
@@ -72,7 +72,7 @@ function* candidatesOf({ member, notes }: StoppingParts, { from, to }: Move): Pr
   throw new InvalidArgumentError(`${JSON.stringify(to)} is no member; the other members are ${others.join(", ")}`);
 }
 
-/** Why the author of a note must not lead. */
+/** Why the member that posted a note must not lead; `undefined` if it may. */
 function obstacleIn(note: MemberNote | undefined, { replicated }: MemberContext): string | undefined {
   if (note === undefined) return SILENT;
   if (note.divergedIndex !== undefined) return `has diverged at entry ${note.divergedIndex}`;
@@ -87,7 +87,8 @@ function* invite(
   endsAt: number,
   assertLeading: () => void,
 ): Procedure<MemberId | undefined> {
-  // The leader answers what is committed, and the successor compares all outcomes before it leads.
+  // First answer everything that is committed, and write checks for it, so that the successor compares all outcomes
+  // before it leads.
   yield* member.ask({ type: "readBarrier" });
   yield* leadership.checkAll();
   assertLeading();

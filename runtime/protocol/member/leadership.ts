@@ -20,7 +20,7 @@ export interface LeadingParts extends ChangingParts, Pick<CopyParts, "time"> {
   readonly layouts: LayoutSnapshots;
 }
 
-/** One time in which this member leads. */
+/** One period in which this member leads. */
 interface Term {
   readonly beganAt: number;
   /** Whether the member has another role by now, or is about to leave. */
@@ -32,18 +32,18 @@ interface Term {
 }
 
 /**
- * Decides when a leader may serve, and does what keeps its answers true: it writes checks of its outcomes, heals members that
- * differ, and changes the format when all members can.
+ * Decides when a leader may serve, and runs its background tasks: it writes checks of its outcomes, stores snapshots
+ * that repair diverged members, and upgrades the log format when all members support it.
  */
 export class Leadership {
   /** The last entry that the option `refuseEntries` has hidden from the state machine, or 0. */
   refusedIndex = 0;
   readonly #parts: LeadingParts;
   readonly #member: MemberContext;
-  /** The last difference that was reported for each member. */
+  /** The entry of the last reported divergence of each member. */
   readonly #diverged = new Map<MemberId, number>();
   #term: Term | undefined;
-  /** Whether this process has seen the log empty, so that no released hawser depends on its format. */
+  /** Whether this process has seen the log empty, so that no older release of hawser depends on its format. */
   #isNewStore = false;
 
   constructor(parts: LeadingParts) {
@@ -56,14 +56,14 @@ export class Leadership {
     return this.#term?.isReady === false;
   }
 
-  /** Whether a new cluster is about to begin format 2, because its members are still starting. */
+  /** Whether a new cluster is about to switch to format 2, because its members are still starting. */
   get expectsFormat2(): boolean {
     const { options, now } = this.#member;
     const isWanted = this.#isNewStore && options.logFormatMax > 1;
     return isWanted && now - (this.#term?.beganAt ?? now) < options.limits.newStoreFormatWaitMs;
   }
 
-  /** Whether sessions and keys can have their tenants in the log. */
+  /** Whether the log can record the tenants of sessions and idempotency keys. */
   get logsTenants(): boolean {
     const { appliedIndex, service } = this.#member.replicated;
     const format = appliedIndex === 0 ? this.#parts.entries.firstFormat : service.format;
@@ -90,14 +90,14 @@ export class Leadership {
     if (!term.isReady) member.tell({ type: "leadership", leadership: { role: "follower" } });
   }
 
-  /** Whether this member leads, and has prepared. */
+  /** Whether this member leads, and is ready to serve. */
   get isReady(): boolean {
     return this.#term?.isReady === true;
   }
 
   /**
-   * Notes a change between formats 2 and 3. Each has its own leader of jobs, which starts from the log and from what clients say
-   * when they connect. So the member leads anew, and its clients connect again.
+   * Handles a change between formats 2 and 3. Each format has its own job dispatcher, which builds its state from the
+   * log and from what clients say when they connect. So the member restarts its leadership, and its clients reconnect.
    */
   formatChanged(): void {
     if (!this.isReady) return;
@@ -105,18 +105,18 @@ export class Leadership {
     this.#announce();
   }
 
-  /** Ends the leader's own work. */
+  /** Stops the leader's background tasks. */
   rest(): void {
     this.#term = undefined;
   }
 
-  /** Notes that an entry was applied. If no other follows soon, an empty one carries its check. */
+  /** Notes that an entry was applied. If no other follows soon, an empty one carries its outcome check. */
   applied(): void {
     if (this.#term?.isChecking === false && this.#hasUnchecked)
       this.#member.procedures.run(this.#checkWhenIdle(this.#term));
   }
 
-  /** Waits until checks cover all that this leader has answered. */
+  /** Waits until every entry that this leader has answered has an outcome check in the log. */
   *checkAll(): Procedure {
     while (this.#hasUnchecked) yield* this.#parts.commits.commit();
   }
@@ -154,7 +154,7 @@ export class Leadership {
   *#prepare(term: Term): Procedure {
     const { member, notes, guard, changes, snapshots } = this.#parts;
     const { service } = member.replicated;
-    // Only an engine without `standAside` elects such a member.
+    // Only an engine without `standAside` elects a diverged member.
     if (guard.asideError !== undefined) throw guard.asideError;
     this.loaded();
     const [from, to] = [service.checks.unchecked[0]?.index, service.checks.unchecked.at(-1)?.index];
@@ -177,7 +177,7 @@ export class Leadership {
     if (this.refusedIndex > 0) yield* outcomeOf(snapshots.save(this.refusedIndex));
   }
 
-  /** A new store begins in format 2 if a member with an older hawser has started already. */
+  /** A new store starts in format 2 if a member with an older hawser has started already. */
   *#askAboutFirstFormat(): Procedure {
     const { member, notes, entries } = this.#parts;
     const read = yield* outcomeOf(notes.read());
@@ -186,7 +186,10 @@ export class Leadership {
       !needsFormat3 && "value" in read && withoutFormat3(read.value, member.memberIds).length > 0;
   }
 
-  /** A store that has tenants keeps getting them, whatever its members can read. Otherwise keys would pass between tenants again. */
+  /**
+   * Finds out whether all members can read tenants in the log. A store that already has tenants keeps recording them
+   * regardless, because idempotency keys would otherwise be shared between tenants again.
+   */
   *#askAboutTenants(term: Term): Procedure {
     const { member, notes } = this.#parts;
     while (!term.isOver() && !member.replicated.hasTenants) {
@@ -201,13 +204,16 @@ export class Leadership {
     }
   }
 
-  /** A cluster tries again after a failed commit, because its store may be back soon. A start on one machine fails. */
+  /**
+   * Writes the entries that must precede serving. A cluster retries after a failed commit, because its store may be
+   * back soon. A single server fails to start.
+   */
   *#changeLog(term: Term): Procedure {
     const { member, notes, changes } = this.#parts;
     while (!term.isOver()) {
       try {
         if (beginsFormat3(member)) yield* this.#parts.commits.commit(FORMAT_3);
-        // A change of the version calls handlers, which get ids.
+        // Ids are skipped first, because a version change calls handlers, which get new ids.
         if (this.#wasCopy) yield* settleCopy(this.#parts);
         if (changes.lacksVersion) yield* changes.leaveOldVersion();
         if (!term.isOver()) yield* this.#endSessionsIfOwed();
@@ -271,7 +277,10 @@ export class Leadership {
     }
   }
 
-  /** The member's next start loads this snapshot, and so gets the state from which clients were answered. */
+  /**
+   * Stores a snapshot for a diverged member. Its next start loads the snapshot, and so gets the state from which
+   * clients were answered.
+   */
   *#heal(memberId: MemberId, { divergedIndex: index, index: appliedIndex }: MemberNote): Procedure {
     if (index === undefined || this.#diverged.get(memberId) === index) return;
     this.#diverged.set(memberId, index);
@@ -283,5 +292,8 @@ export class Leadership {
 
 const NEW_STORE_READ_MS = 200;
 const RETRY_MS = 1_000;
-/** The code that answered may have added more work than this code has, and workers have seen those ids. */
+/**
+ * How many ids to skip after an accepted divergence. The code that answered may have added more jobs than this code
+ * has, and workers have seen those ids.
+ */
 const ACCEPTED_ID_GAP = 100_000_000;

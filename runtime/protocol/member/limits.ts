@@ -1,4 +1,4 @@
-/** Limits of a member: batches, snapshots, upgrades and the stop. */
+/** Limits of a member: batches, snapshots, upgrades and shutdown. */
 export class MemberLimits {
   /** Bytes of the records in one log entry, even if more records wait. 1 MiB suits the store of every engine. */
   readonly batchBytesMax: number = 1 * MiB;
@@ -25,8 +25,8 @@ export class MemberLimits {
   /** Number of log entries after which the server takes a snapshot. This bounds the time of a restart. */
   readonly snapshotEntries: number = 10_000;
   /**
-   * On one machine, a state of n times this size gets a snapshot only after n times `snapshotEntries`, unless the server has
-   * the option `snapshotEntries`. Otherwise the cost of each entry would grow with the state.
+   * On one machine, a state of n times this size gets a snapshot only after n times `snapshotEntries`, unless the
+   * server has the option `snapshotEntries`. Otherwise the snapshot cost per entry would grow with the state.
    */
   readonly snapshotStretchBytes: number = 4 * MiB;
   /** Greatest factor by which a large state raises `snapshotEntries` and `snapshotBytes`. */
@@ -38,16 +38,16 @@ export class MemberLimits {
   readonly snapshotBytes: number = 64 * MiB;
   /** A leader that is idle for this time, or at most twice as long, adds an entry with the check of its last outcomes. */
   readonly lastCheckAfterMs: number = 50;
-  /** How often the leader of a cluster looks whether another member has diverged. */
+  /** How often the leader of a cluster checks whether another member has diverged. */
   readonly readNotesEveryMs: number = 1_000;
   /**
-   * How long the leader of a new cluster lets requests wait that need format 2, which begins when all members have
-   * started. Later such requests are refused.
+   * How long the leader of a new cluster holds requests that need log format 2, which starts once all members are
+   * running. After this time it refuses such requests.
    */
   readonly newStoreFormatWaitMs: number = 10_000;
   /**
-   * @internal How long the commands of one client wait for a migration in their order. After that, those that use a closed table fail with the
-   * cause `"Migrating"`, and the others go on. It is below the default timeout of a call.
+   * @internal How long one client's commands wait, in order, for a migration. After that, those that use a locked table
+   * fail with the cause `"Migrating"`, and the others proceed. This is below the default timeout of a call.
    */
   readonly migrationWaitMaxMs: number = 30_000;
   /** Default of how long an upgrade waits for the answers of all members. */
@@ -57,26 +57,24 @@ export class MemberLimits {
    * needs the time of one commit.
    */
   readonly followerWaitMaxMs: number = 100;
-  /** Default of how long a move of the leadership looks for a member that takes over. */
+  /** Default of how long a leadership transfer looks for a member to take over. */
   readonly leadershipMoveTimeoutMs: number = 5_000;
   /** @internal How long commands wait for a member that was invited to lead. A healthy member needs the time of two commits. */
   readonly invitationTimeoutMs: number = 1_000;
   /** How long a stopping server waits for its last snapshot. */
   readonly stopSnapshotTimeoutMs: number = 20_000;
-  /**
-   * How long a stopping leader waits for its last snapshot if that delays the hand-over to another member that runs.
-   */
+  /** How long a stopping leader waits for its last snapshot if that delays the handover to another running member. */
   readonly handOverSnapshotTimeoutMs: number = 200;
   /** How long a stopping server waits until all proposed commands are applied and answered. */
   readonly drainTimeoutMs: number = 5_000;
   /**
-   * How long a stopping leader waits to learn its successor, if it has clients of version 1. A change of leaders takes a
-   * tenth of this, and zio-raft's clients depend on the name.
+   * How long a stopping leader waits to learn its successor, if it has clients of version 1. A change of leaders takes
+   * a tenth of this, and zio-raft's clients depend on being told the new leader.
    */
   readonly handOverTimeoutMs: number = 2_000;
   /**
-   * How long a stopping leader waits to learn its successor if no client speaks version 1. They find the leader by
-   * themselves, so the name only saves time.
+   * How long a stopping leader waits to learn its successor if no client speaks version 1. Newer clients find the
+   * leader by themselves, so naming it only saves time.
    */
   readonly handOverShortTimeoutMs: number = 500;
 }

@@ -5,7 +5,7 @@ import { NotLeaderError } from "./engine-errors.ts";
 import type { MemberEffect, MemberOptions, MemberRequest, OwnEvent, Phase, ResultOf } from "./member-events.ts";
 import { type Outcome, Pending, Procedures } from "./procedures.ts";
 
-/** What the parts of `MemberCore` share: the member's standing, and the output of the present step. */
+/** What the parts of `MemberCore` share: the member's role and phase, and the output of the present step. */
 export class MemberContext {
   readonly options: MemberOptions;
   readonly replicated: ReplicatedState;
@@ -15,7 +15,7 @@ export class MemberContext {
   /** The time of the present step. */
   now = 0;
   phase: Phase = "starting";
-  /** The engine's role. Clients may be told another. */
+  /** The engine's role. Clients may be told a different one. */
   role: Role = { role: "follower" };
   /** The state's index minus the engine's. Engines count from 1, also in a store that began with a backup. */
   indexBase = 0;

@@ -25,28 +25,30 @@ import { VersionChanges } from "./version-changes.ts";
 type SingleCall = Exclude<MemberCall, { readonly type: "query" }>;
 
 /**
- * One member of a service: everything between its connections, its engine and its operator. The server, the simulator and
- * `hawser/testing` are its shells.
+ * One member of a service: everything between its connections, its engine and its operator. The server, the simulator
+ * and `hawser/testing` are its shells.
  *
- * Theory of operation. `ServerEndpoint` turns clients' messages into records. `GroupCommit` gathers them into entries, whose
- * heads `EntryMaker` writes. The engine returns committed entries in order, to every member. `EntryApplier` gives each to
- * `ReplicatedState`, unless `EntryGuard` objects, and the endpoint answers from the effects. `GroupRead` decides when the
- * barriers of queries begin.
+ * Theory of operation. `ServerEndpoint` turns clients' messages into records. `GroupCommit` gathers them into entries,
+ * whose heads `EntryMaker` writes. The engine returns committed entries in order, to every member. `EntryApplier` gives
+ * each to `ReplicatedState`, unless `EntryGuard` objects, and the endpoint answers from the effects. `GroupRead`
+ * decides when the barriers of queries begin.
  *
- * The engine chooses the leader, but `Leadership` decides when clients hear of it: only after the log has a version that this
- * code can run, and no sessions from before a restore. `VersionChanges` puts a version in force when all members can run it and
- * its trial has passed. `Orders` proposes what operators want. `Snapshots` decides when the state is stored, and `shutDownCleanly` how a member leaves.
- * `moveLeadership` lets another member lead, and `FollowerQueries` answers queries while another one does.
+ * The engine chooses the leader, but `Leadership` decides when clients hear of it: only after the log has a version
+ * that this code can run, and no sessions from before a restore. `VersionChanges` activates a version when all members
+ * can run it and its dry run has passed. `Orders` proposes admin commands. `Snapshots` decides when the state is
+ * stored, and `shutDownCleanly` how a member stops. `moveLeadership` transfers the leadership, and `FollowerQueries`
+ * answers queries on a follower.
  *
  * Whatever takes time is a request to the shell, which reports its end. A sequence of such waits is a `Procedure`.
  *
  * Invariants: (1) the phases follow each other: starting, serving, draining, stopped; (2) a call begins only while the
- * member serves; (3) a record enters the log only in the leadership that proposed it; (4) nothing with records of sessions is
- * proposed between the trial of a version and its record; (5) a member that knows its state to be wrong stores no snapshot and
- * does not serve, if it has peers; (6) a stopped member still applies entries, but tells no client and needs no timer.
+ * member serves; (3) a record enters the log only in the leadership that proposed it; (4) nothing with records of
+ * sessions is proposed between the dry run of a version and its record; (5) a member that knows its state to be wrong
+ * stores no snapshot and does not serve, if it has peers; (6) a stopped member still applies entries, but tells no
+ * client and needs no timer.
  */
 export class MemberCore {
-  /** For figures and for the turns of watches. Its events go through `step`. */
+  /** Exposed for metrics and for running watches. Its events go through `step`. */
   readonly endpoint: ServerEndpoint | undefined;
   readonly #member: MemberContext;
   readonly #parts: StoppingParts;
@@ -96,7 +98,7 @@ export class MemberCore {
     return this.#member.phase;
   }
 
-  /** Whether the state is not that of the service: it is being loaded, or the member has stopped. */
+  /** Whether this member lacks a usable state: it is still loading, or has stopped. */
   get lacksState(): boolean {
     const { phase } = this.#member;
     const { leadership, snapshots } = this.#parts;
@@ -135,7 +137,7 @@ export class MemberCore {
     const { member, commits } = this.#parts;
     member.now = now;
     this.#handle(event);
-    // Time limits end only at a deadline, because before it the shell reads what has arrived.
+    // Timeouts fire only on a `deadline` event, because the shell first reads everything that has arrived.
     const dueAt = event.type === "deadline" ? now : Number.NEGATIVE_INFINITY;
     do commits.stepEnded();
     while (member.procedures.resumeOne(dueAt));
@@ -201,9 +203,10 @@ export class MemberCore {
     const { member, commits } = this.#parts;
     if (event.type === "deadline") commits.deadline();
     else if (member.phase === "draining" && (event.type === "received" || event.type === "tooLong")) {
-      // A client that the former leader has just sent here must get its session, so that it can be sent on.
+      // A client that the former leader has just redirected here must get its session, so that it can be redirected
+      // again.
       if (event.type === "tooLong" || event.message.type !== "ContinueSession" || !member.isLeader) {
-        // Any other frame is only a sign of life, without which a short lease would end during the stop.
+        // Any other frame only renews the lease. Without that, a short lease would expire during the shutdown.
         this.#toEndpoint({ type: "progressed", connectionId: event.connectionId });
         return;
       }
@@ -261,7 +264,8 @@ export class MemberCore {
     const { member, changes, notes, leadership, time } = this.#parts;
     const unfit = member.isStopping ? undefined : changes.checkStart();
     if (unfit !== undefined) member.fail(unfit);
-    // The leader of a cluster may wait for members that are started after it.
+    // Only a single server waits until it is ready. The leader of a cluster may have to wait for members that are
+    // started after it.
     if (!notes.isShared) yield* until(() => !leadership.isPreparing || member.isStopping);
     if (member.isStopping) throw member.failure ?? new UnavailableError("the server was stopped before it had started");
     member.phase = "serving";
@@ -284,7 +288,7 @@ export class MemberCore {
     const { member, commits, snapshots } = this.#parts;
     member.assertLeader();
     yield* member.ask({ type: "readBarrier" });
-    // Only the first entry puts the code's version in force.
+    // An empty log gets an entry first, because only the first entry activates the code's version.
     if (member.replicated.appliedIndex === 0 && member.options.versions.oldestVersion > 1) yield* commits.commit();
     return { index: yield* snapshots.copy(copyId) };
   }
@@ -294,7 +298,8 @@ export class MemberCore {
     const { replicated, logFormatMax } = member.options;
     member.assertLeader();
     if (logFormatMax === 1) throw new InvalidArgumentError("a move needs format 2, and logFormatMax is 1");
-    // No entry that calls the state machine may follow the record, so a new leader's work and a change of version end first.
+    // No entry that calls the state machine may follow the record, so a new leader's preparation and a change of
+    // version end first.
     yield* until(() => !leadership.isPreparing || member.isStopping);
     if (replicated.service.isRetired) return { index: replicated.appliedIndex };
     return { index: yield* commits.alone(commits.commit({ type: "Retire" })) };

@@ -24,7 +24,7 @@ export interface MemberState {
 
 /** Options of `MemberCore`. Those without a comment are options of a server. */
 export interface MemberOptions extends MemberState {
-  /** How this member treats its clients. Without it, records come by the event `records`. */
+  /** The options for serving clients. Without it, records come by the event `records`. */
   readonly endpoint?: Omit<ServerEndpointOptions, "table" | "entryUnixMs" | "expectsFormat2" | "logsTenants">;
   /** Reads the names of all members of the cluster; empty if they are unknown. */
   readonly memberIds: () => readonly MemberId[];
@@ -43,7 +43,7 @@ export interface MemberOptions extends MemberState {
   readonly clocks: () => [wallUnixMs: number, now: number];
   /** Creates a random number from 1 to 2 ** 48. */
   readonly newEpoch: () => number;
-  /** What lowers the limits to the size of the heap. `changed` is called after each change of the state. */
+  /** Lowers the limits to the size of the heap. `changed` is called after each change of the state. */
   readonly heap?: { readonly budget: HeapBudget; changed(): void };
   /** Without it, the member knows no time zone. */
   readonly zones?: ZoneData;
@@ -53,7 +53,7 @@ export interface MemberOptions extends MemberState {
   readonly decide?: (records: readonly LogRecord[]) => JobDecisions | undefined;
   readonly snapshotEntries: number;
   readonly snapshotBytes: number;
-  /** How many times `snapshotEntries` a large state may wait for its next snapshot. */
+  /** The greatest factor by which a large state raises `snapshotEntries`. */
   readonly snapshotStretchMax: number;
   /** The same for `snapshotBytes`. Default: 1. */
   readonly snapshotBytesStretchMax?: number;
@@ -64,7 +64,7 @@ export interface MemberOptions extends MemberState {
 
 /** A time zone database. */
 export interface ZoneData {
-  /** Such as 2025b. A later one is greater as text. */
+  /** The database's release, such as 2025b. Later releases sort higher as text. */
   readonly release: string;
   /** The rules from about this time on; `undefined` if there is no such zone. */
   rulesOf(zone: string, nowUnixMs: number): ZoneRules | undefined;
@@ -90,13 +90,13 @@ export type MemberEvent =
   | { readonly type: "stateRead"; readonly byteLength: number }
   /** Records for the log that come from no connection. They form one batch, if they fit. */
   | { readonly type: "records"; readonly records: readonly LogRecord[] }
-  /** The turn that the effect `awaitTurn` has asked for has come. */
+  /** The turn of the event loop that the effect `awaitTurn` waited for has come. */
   | { readonly type: "turn" }
-  /** The member may compare its clocks. Repeat this every `limits.deadlineLookMs`. */
+  /** Tells the member to compare its clocks. Repeat this every `limits.deadlineLookMs`. */
   | { readonly type: "look" }
   /** A request has ended, with the result that `Results` names or with an error. */
   | { readonly type: "settled"; readonly requestId: number; readonly outcome: Outcome }
-  /** The shell or an operator wants something. The effect `answer` follows, once. */
+  /** The shell or an operator calls the member. The effect `answer` follows, once. */
   | { readonly type: "call"; readonly callId: number; readonly call: MemberCall }
   /** The member must stop, cleanly if it serves. */
   | { readonly type: "stop" }
@@ -122,11 +122,13 @@ export type MemberCall =
       readonly acceptsLoss: boolean;
       readonly logFormat?: 2 | 3 | undefined;
     }
-  /** Tries a version and puts it in force, without a roll call, and without waiting for rows to be written anew. */
+  /**
+   * Does a dry run of a version and activates it, without a roll call, and without waiting for rows to be rewritten.
+   */
   | { readonly type: "changeVersion"; readonly change: VersionChange }
-  /** Tries a version, and changes nothing. */
+  /** Does a dry run of a version, and changes nothing. */
   | { readonly type: "tryVersion"; readonly version: number | undefined; readonly acceptsLoss: boolean }
-  /** `operator` is stored with the order. */
+  /** An admin command. `operator` is stored with it. */
   | { readonly type: "order"; readonly order: Order; readonly operator: string }
   /** `copyId` comes back in the request `copyState`. */
   | { readonly type: "backup"; readonly copyId: number }
@@ -166,18 +168,21 @@ export interface Answers {
   readonly setTime: { readonly index: number; readonly movedMs: number };
 }
 
-/** An action of the shell. Actions are performed in order. Of the endpoint's, `propose` and `wake` need nothing more. */
+/**
+ * An action of the shell. Actions are performed in order. The shell ignores the endpoint's effects `propose` and
+ * `wake`.
+ */
 export type MemberEffect =
   | ServerEffect
   /** Do this, then report `settled`. */
   | { readonly type: "request"; readonly requestId: number; readonly request: MemberRequest }
   | { readonly type: "answer"; readonly callId: number; readonly outcome: Outcome }
-  /** Report `turn` when everything is read that has arrived by now. */
+  /** Report `turn` after reading all input that has arrived by now. */
   | { readonly type: "awaitTurn" }
   /** Fail the engine's delivery of the last entry. */
   | { readonly type: "refuse"; readonly error: unknown }
   | { readonly type: "expectPause"; readonly forMs: number }
-  /** End the reading of the state that is under way. */
+  /** Abort the current reading of the state for a snapshot. */
   | { readonly type: "abandonSnapshot" }
   /** The member has stopped: release all resources. */
   | { readonly type: "stopped" }

@@ -10,13 +10,16 @@ export type Abilities = Pick<MemberNote, "formatMax" | "oldestVersion" | "versio
 
 export type Notes = ReadonlyMap<MemberId, MemberNote>;
 
-/** This member's note, and those of the others. With an engine that has no notes, there are none. */
+/**
+ * Posts this member's note and reads the others'. A note is a short status record outside the log. An engine may have
+ * none.
+ */
 export class NoteBoard {
   readonly abilities: Abilities;
   /** Whether the engine has other members. */
   readonly isShared: boolean;
   readonly #member: MemberContext;
-  /** Stays in every note of this process. */
+  /** The divergence or refused entry, which every later note of this process repeats. */
   #trouble: Pick<MemberNote, "divergedIndex" | "refusedIndex"> = {};
   #lastWrite: Pending | undefined;
 
@@ -27,7 +30,10 @@ export class NoteBoard {
     this.abilities = { formatMax: logFormatMax, oldestVersion: versions.oldestVersion, version: versions.version };
   }
 
-  /** Writes how far this member has applied the log. A lost note delays an upgrade or a healing, and harms nothing. */
+  /**
+   * Writes how far this member has applied the log. A lost note delays an upgrade or the repair of a diverged member,
+   * but does no other harm.
+   */
   post(isStopped = false): void {
     if (!this.isShared) return;
     const { replicated, procedures } = this.#member;

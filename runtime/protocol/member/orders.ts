@@ -17,13 +17,13 @@ import type { NoteBoard } from "./note-board.ts";
 import { outcomeOf, type Procedure, until } from "./procedures.ts";
 import { format3Problem } from "./roll-call.ts";
 
-/** Puts the orders of operators into the log, and the rules of the time zones that the service wants. */
+/** Proposes admin commands ("orders" in the code), and the rules of the time zones that the service needs. */
 export class Orders {
   readonly #member: MemberContext;
   readonly #commits: GroupCommit;
   readonly #notes: NoteBoard;
   readonly #system: SystemPort | undefined;
-  /** The zones whose rules this leader has yet to renew. */
+  /** The zones whose rules this leader has yet to update. */
   #outdated: string[] = [];
   #isWritingZones = false;
 
@@ -34,7 +34,9 @@ export class Orders {
     this.#system = migratorOf(member.options.stateMachine)?.system;
   }
 
-  /** Each order has an entry of its own, and no other is under way, so the last outcome is this order's. */
+  /**
+   * Runs an admin command. It gets an entry of its own with no other in flight, so the last outcome is this command's.
+   */
   *give(order: Order, operator: string): Procedure<OrderDone> {
     const lastId = order.type === "ChangeRows" ? yield* this.#idsToSkip(order) : undefined;
     return yield* this.#commits.alone(this.#propose(order, operator, lastId));
@@ -74,7 +76,10 @@ export class Orders {
     this.#isWritingZones = false;
   }
 
-  /** The id that `context.id` must be moved above for these rows, if any. Commands go on while the members are asked. */
+  /**
+   * The id that `context.id` must be moved above for these rows, if any. Clients' commands continue while the members
+   * are asked.
+   */
   *#idsToSkip(order: RowsOrder): Procedure<number | undefined> {
     const member = this.#member;
     const { service } = member.replicated;
@@ -115,7 +120,7 @@ export class Orders {
   }
 }
 
-/** Throws `OrderError` unless the service obeys orders at present. */
+/** Throws `OrderError` unless the service accepts admin commands at present. */
 export function obeying(system: SystemPort | undefined, { isRetired }: ServiceState, version: number): SystemPort {
   if (isRetired) throw new OrderError("the service has moved to another store");
   if (system === undefined) throw new OrderError("orders need a service whose schema has systemTables");

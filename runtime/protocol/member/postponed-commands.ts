@@ -8,13 +8,14 @@ import type { MemberContext } from "./member-context.ts";
 /**
  * Lets the commands of a client wait for a migration, in their order.
  *
- * The leader cannot know which tables a command will use, so it marks all of them while tables are closed. A marked command that
- * meets a closed table stays new, and its client is told to send it again. Its session's later commands are postponed too: those in
- * the same entry by the replicated state, and the others by `GroupCommit`, which proposes an entry only after it has seen the outcome
- * of the one before.
+ * The leader cannot know which tables a command will use, so it marks all of them while tables are locked. A marked
+ * command that hits a locked table is not recorded as applied, and its client is told to send it again. Its session's
+ * later commands are postponed too: those in the same entry by the replicated state, and the others by `GroupCommit`,
+ * which proposes an entry only after it has seen the outcome of the one before.
  *
- * A gateway's commands are refused instead, because all its callers would wait behind one. So are those of a client that has waited for
- * `limits.migrationWaitMaxMs`, or a stalled migration would keep it from the open tables for good.
+ * A gateway's commands are refused instead, because all its callers would wait behind one. So are those of a client
+ * that has waited for `limits.migrationWaitMaxMs`, or a stalled migration would keep it from the unlocked tables for
+ * good.
  */
 export class PostponedCommands {
   readonly #member: MemberContext;
@@ -37,7 +38,7 @@ export class PostponedCommands {
     return this.#system?.keepsOrder === true;
   }
 
-  /** The record as it goes into the log. */
+  /** Returns the record for the log, marked as postponable if its commands may wait for the migration. */
   marked(record: LogRecord): LogRecord {
     if (record.type !== "Commands" || !this.isActive || !this.#isClient(record.sessionId)) return record;
     const { now, options } = this.#member;

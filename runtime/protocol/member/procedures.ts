@@ -48,7 +48,7 @@ export function* outcomeOf<Result>(procedure: Procedure<Result> | Pending<Result
   }
 }
 
-/** The procedures of a core that wait. There are only a few, so each step asks all of them. */
+/** The waiting procedures of a core. There are only a few, so each step polls all of them. */
 export class Procedures {
   readonly #waiting: Waiting[] = [];
 

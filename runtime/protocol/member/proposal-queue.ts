@@ -24,7 +24,7 @@ export class ProposalQueue {
   #arrived: LogRecord[] = [];
   #arrivedAt = 0;
   #arrivedCommands = 0;
-  /** Waiting records by session, in the order of the sessions' turns. No line is empty. */
+  /** Waiting records by session, in the order of the sessions' turns. No session's queue is empty. */
   readonly #lines = new Map<SessionId, Fifo<Waiting>>();
   #byteLength = 0;
   readonly #limits: MemberLimits;
@@ -37,7 +37,7 @@ export class ProposalQueue {
     return this.#arrived.length === 0 && this.#lines.size === 0;
   }
 
-  /** Adds a record. Returns false if there is no room. `now`: monotonic milliseconds. */
+  /** Adds a record. Returns false if the queue is full. `now`: monotonic milliseconds. */
   add(record: LogRecord, now: number): boolean {
     const byteLength = this.#byteLength + weight(record);
     if (byteLength > this.#limits.proposalQueueBytesMax) return false;
@@ -133,8 +133,8 @@ export class ProposalQueue {
       records.push(record);
       since = Math.min(since, recordSince);
       this.#byteLength -= weight(record);
-      // A map is iterated in the order of insertion, including entries added meanwhile. So inserting the line
-      // again moves its next turn to the end.
+      // A map is iterated in the order of insertion, including entries added meanwhile. So inserting the session's
+      // queue again moves its next turn to the end.
       this.#lines.delete(sessionId);
       line.shift();
       if (line.size > 0) this.#lines.set(sessionId, line);

@@ -10,8 +10,9 @@ export type EntryHead = Pick<AppliedEntry, "check" | "service"> & { readonly for
 export type Objection = { readonly type: "version"; readonly version: number } | { readonly type: "restoring" };
 
 /**
- * The head of a leader's next entry. `firstFormat`: the format in which an empty log begins. Records of the service exist
- * only in format 2, so they change the format of the log. The leader's limits come first, so that the others have them.
+ * The head of a leader's next entry. `firstFormat`: the format in which an empty log begins. Records of the service
+ * exist only in format 2, so they change the format of the log. The leader's limits come first, so that they apply to
+ * the other records.
  */
 export function entryHead(
   replicated: ReplicatedState,
@@ -58,7 +59,8 @@ export function inability(
       inForce = record.version;
     }
   }
-  // Entries that do not reach the state machine pass in a version that is too old, such as those after the last snapshot.
+  // An entry that does not call the state machine is accepted even if its version is too old, like those after the last
+  // snapshot.
   const canRun = inForce <= own.version && (inForce >= own.oldestVersion || !callsMachine);
   return canRun ? undefined : { type: "version", version: inForce };
 }

@@ -6,9 +6,9 @@ import type { LimitRule } from "../server/limit-rules.ts";
 import { limits as sharedLimits } from "../shared/limits.ts";
 
 /**
- * Keeps room for what follows a worker's report. If a limit stopped `workDone`, the worker would have to repeat its effect,
- * and a full queue whose jobs each add a next step could never drain. So close to a limit, reports get entries of their own,
- * in which that limit is higher. Commands never get this room.
+ * Reserves capacity for the handler of a worker's report. If a limit stopped `workDone`, the worker would have to
+ * repeat its side effect, and a full queue whose jobs each add a follow-up job could never drain. So near a limit,
+ * reports get entries of their own, in which that limit is higher. Commands never get this reserve.
  */
 export class ReportRoom {
   readonly #replicated: ReplicatedState;

@@ -5,7 +5,7 @@ import type { MemberContext } from "./member-context.ts";
 import type { Abilities, NoteBoard, Notes } from "./note-board.ts";
 import { type Procedure, until } from "./procedures.ts";
 
-/** What the members have said to a roll call. */
+/** The members' answers to a roll call, which asks each member which versions and formats it supports. */
 export interface Roll {
   readonly unable: readonly MemberId[];
   readonly silent: readonly MemberId[];
@@ -23,7 +23,7 @@ export function canRun({ formatMax, oldestVersion, version }: Abilities, wanted:
   return formatMax >= 2 && oldestVersion <= wanted && wanted <= version;
 }
 
-/** Asks the members whether they can run a version, until all have answered, one has said no, or the time is over. */
+/** Asks the members whether they can run a version, until all have answered, one has said no, or the call times out. */
 export function* callRoll({ member, notes, commits }: RollParts, version: number, timeoutMs: number): Procedure<Roll> {
   if (!notes.isShared) return { unable: [], silent: [], withoutFormat3: [] };
   const { role } = member;
@@ -40,14 +40,14 @@ export function* callRoll({ member, notes, commits }: RollParts, version: number
     }
     if (roll.unable.length > 0 || roll.silent.length === 0 || member.now >= endsAt) return roll;
     yield* until(isOver, member.now + READ_EVERY_MS);
-    // An answer can be lost.
+    // Repeats the roll call, because an answer can be lost.
     if (round % READS_PER_CALL === 0) yield* call();
   }
 }
 
 /**
- * Asks the members whether an entry in format 3 may be written. Returns the reason if not. A member that does not answer counts
- * by its last note, so that one which is down blocks nothing.
+ * Asks the members whether an entry in format 3 may be written. Returns the reason if not. A member that does not
+ * answer is judged by its last note, so that a member that is down blocks nothing.
  */
 export function* format3Problem(parts: RollParts): Procedure<string | undefined> {
   const { member, notes } = parts;
@@ -97,7 +97,10 @@ export function refuseUnless({ unable, silent }: Roll, change: string): void {
   );
 }
 
-/** Without a version the operator means the newest one, and that is not the leader's if its own code is still old. */
+/**
+ * Throws if a member has a newer version than the leader. An operator who names no version means the newest one, which
+ * a leader with old code cannot activate.
+ */
 export function refuseNewer(notes: Notes, memberIds: readonly MemberId[], version: number): void {
   const newer = memberIds.find((memberId) => (notes.get(memberId)?.version ?? 0) > version);
   if (newer === undefined) return;

@@ -7,7 +7,7 @@ import type { MemberContext } from "./member-context.ts";
 import type { Answers } from "./member-events.ts";
 import type { Pending, Procedure } from "./procedures.ts";
 
-/** Reads `EntryClock` with the member's clocks, and tells the log of a step of the wall clock. */
+/** Reads `EntryClock` with the member's clocks, and records in the log any jump of the wall clock. */
 export class ServiceTime {
   readonly clock: EntryClock;
   readonly #member: MemberContext;
@@ -27,7 +27,10 @@ export class ServiceTime {
   /** The time that an entry would get now. */
   readonly read = (): number => this.clock.read(...this.#member.options.clocks());
 
-  /** Lets an idle member report a step too, and tell the next start of it. After a failure the next look tries again. */
+  /**
+   * Checks the clocks, so that an idle member also reports a jump and logs it for the next start. After a failure the
+   * next check tries again.
+   */
   look(commits: GroupCommit): void {
     const { replicated, isLeader, phase, procedures } = this.#member;
     this.read();

@@ -5,7 +5,7 @@ import type { MemberContext } from "./member-context.ts";
 import type { MemberRequest } from "./member-events.ts";
 import { outcomeOf, type Procedure, until } from "./procedures.ts";
 
-/** Ends a snapshot that a stopping member can do without, because the log still has everything. */
+/** Aborts a snapshot that a stopping member can do without, because the log still has everything. */
 export class SnapshotSkippedError extends UnavailableError {}
 
 /** The state machine did not return its whole state in time. */
@@ -76,7 +76,7 @@ export class Snapshots {
       procedures.start(this.#take());
   }
 
-  /** Takes a snapshot soon, or after the start, although none is due and no entry may follow. */
+  /** Takes a snapshot soon, or after the start, even if none is due and no further entry arrives. */
   request(): void {
     if (this.#isRequested) return;
     this.#isRequested = true;
@@ -108,7 +108,9 @@ export class Snapshots {
     this.#isLeaving = true;
   }
 
-  /** Like `save`, but gives this snapshot and one that is under way up after `timeoutMs`. Returns whether it is stored. */
+  /**
+   * Like `save`, but after `timeoutMs` abandons this snapshot and any other in progress. Returns whether it is stored.
+   */
   *saveWithin(timeoutMs: number): Procedure<boolean> {
     const member = this.#member;
     const [index, endsAt] = [this.#changedIndex, member.now + timeoutMs];
@@ -138,7 +140,10 @@ export class Snapshots {
     return isLeader || options.engine.savesOnEveryMember === true;
   }
 
-  /** No snapshot can contain more than was applied. */
+  /**
+   * Whether the stored snapshot contains an entry. The index is capped, because no snapshot contains more than was
+   * applied.
+   */
   #contains(index: number): boolean {
     return Math.min(index, this.#member.replicated.appliedIndex) <= this.#savedIndex;
   }
@@ -191,5 +196,5 @@ export class Snapshots {
   }
 }
 
-/** A snapshot that takes longer than this is followed by a rest of about the same length. */
+/** A snapshot that takes longer than this is followed by a pause of about the same length. */
 const SHORT_MS = 1_000;

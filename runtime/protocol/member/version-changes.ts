@@ -40,7 +40,10 @@ export interface ChangingParts {
   readonly time: ServiceTime;
 }
 
-/** Asks all members about a change of version, tries it before it is proposed, and follows it until all rows are written anew. */
+/**
+ * Runs upgrades and rollbacks: asks all members whether they can run the version, does a dry run before proposing it,
+ * and tracks it until all rows are rewritten.
+ */
 export class VersionChanges {
   readonly #parts: ChangingParts;
   readonly #member: MemberContext;
@@ -50,7 +53,7 @@ export class VersionChanges {
   #isPaused = false;
   /** The last error of the state machine's `versionChanged`. */
   #thrown: { readonly index: number | undefined; readonly error: unknown } | undefined;
-  /** What the rewriting has left behind, as the leader of one role has found it. */
+  /** The problems that remain after the rows are rewritten, as found in one period of leadership. */
   #completion:
     | { readonly version: number; readonly role: object; readonly problems: Pending<readonly string[]> }
     | undefined;
@@ -61,18 +64,19 @@ export class VersionChanges {
     this.#migrator = migratorOf(parts.member.options.stateMachine);
   }
 
-  /** Whether the version in force is one that this code no longer has. */
+  /** Whether the active version is one that this code no longer has. */
   get lacksVersion(): boolean {
     const { replicated, versions } = this.#member.options;
     return replicated.appliedIndex > 0 && replicated.service.version < versions.oldestVersion;
   }
 
-  /** The error for code that cannot read what the store keeps. Only the first call looks. */
+  /** The error for code that cannot read the stored data. Only the first call checks the data. */
   checkStart(): EngineError | undefined {
     const { replicated, versions } = this.#member.options;
     const ofFormat = formatRefusal(this.#member);
     if (ofFormat !== undefined) return ofFormat;
-    // The trial of the change that must follow finds the same, and lets `versionChanged` mend it first.
+    // An outdated version is not checked here: the dry run of the upgrade that must follow finds the same problems, and
+    // lets `versionChanged` fix them first.
     if (this.#isChecked || replicated.service.isRetired || replicated.service.version < versions.oldestVersion)
       return undefined;
     this.#isChecked = true;
@@ -91,9 +95,10 @@ export class VersionChanges {
     if (notes.isShared && member.memberIds.length === 0) {
       throw new InvalidArgumentError("an upgrade waits for all members, so the server's option members must name them");
     }
-    // A way back in the middle of the rewriting would find rows in a removed table that were deleted from its copy since.
+    // A rollback in the middle of the rewriting would find rows in a removed table that have since been deleted from
+    // its copy.
     yield* this.#earlierChange(version);
-    // Tables are closed until a migration is called off, so that does not wait for a member that is away.
+    // Tables stay locked until a migration is cancelled, so cancelling does not wait for a member that is down.
     const isCallOff = this.#modeOf(version) === "Undo";
     const roll = yield* callRoll(this.#parts, version, isCallOff ? Math.min(timeoutMs, ABSENT_AFTER_MS) : timeoutMs);
     const change = logFormat !== undefined && version === active ? `format ${logFormat}` : `version ${version}`;
@@ -109,7 +114,7 @@ export class VersionChanges {
     throw errorOf({ text, cause: thrown?.error });
   }
 
-  /** Throws the `EngineError` that `upgrade` would throw after its trial. */
+  /** Throws the `EngineError` that `upgrade` would throw after its dry run. */
   *try(call: MemberCall & { readonly type: "tryVersion" }): Procedure<Answers["tryVersion"]> {
     const to = this.#runnable(call.version);
     if (this.#migrator === undefined) throw new InvalidArgumentError("only the changes of a service can be tried");
@@ -118,12 +123,12 @@ export class VersionChanges {
     return yield* this.#parts.commits.alone(this.#afterTrial(change, yield* this.#beginTrial(change), undefined));
   }
 
-  /** Puts the oldest version of this code in force. */
+  /** Activates the oldest version that this code has. */
   *leaveOldVersion(): Procedure {
     const { replicated, versions, limits } = this.#member.options;
     const version = versions.oldestVersion;
-    // This leader cannot serve in the old version, so it does not wait long for members that are away: they are refused
-    // if they return with old code. In format 1 a member is also silent if it runs a released hawser.
+    // This leader cannot serve in the old version, so it does not wait long for members that are down: they are refused
+    // if they return with old code. In format 1 a member is also silent if it runs an older release of hawser.
     const mustAnswer = replicated.service.format === 1;
     const roll = yield* callRoll(this.#parts, version, mustAnswer ? limits.rollCallTimeoutMs : ABSENT_AFTER_MS);
     refuseUnless(mustAnswer ? roll : { ...roll, silent: [] }, `version ${version}`);
@@ -134,7 +139,7 @@ export class VersionChanges {
   /** Throws `EngineError`, and changes nothing, if the dry run fails. `roll`: what the other members have answered. */
   *change({ to, acceptsLoss }: VersionChange, roll?: Roll, before: readonly ServiceRecord[] = []): Procedure<Upgraded> {
     const change = { to, acceptsLoss, mode: this.#modeOf(to, roll) };
-    // Most rows are looked at while the service goes on.
+    // The dry run checks most rows while the service keeps serving.
     const trial = yield* this.#beginTrial(change);
     const record = { type: "Version", version: to, ...(change.mode && { mode: change.mode }) } as const;
     const upgraded = yield* this.#parts.commits.alone(this.#afterTrial(change, trial, [...before, record]));
@@ -143,7 +148,7 @@ export class VersionChanges {
     return upgraded;
   }
 
-  /** Reports what a new leader finds: a change that is under way or has left rows behind, and a version that waits. */
+  /** Reports what a new leader finds: a version change that is in progress or incomplete, and a pending upgrade. */
   led(): void {
     const { replicated, versions } = this.#member.options;
     const { version } = replicated.service;
@@ -154,7 +159,7 @@ export class VersionChanges {
     else this.#member.procedures.start(this.#leftBehind(version));
   }
 
-  /** `isPast`: whether a start applies the entry again. */
+  /** `isPast`: whether the entry is being replayed at a start. */
   applied(entry: AppliedEntry, effects: readonly StateEffect[], isPast: boolean): void {
     const { replicated } = this.#member;
     // Fixed code would replay a failed batch with another outcome, so after a crash it can only start from a later snapshot.
@@ -184,7 +189,10 @@ export class VersionChanges {
     return version;
   }
 
-  /** A member that lacks format 3 would refuse the record, so such a cluster migrates by the rules of format 2. */
+  /**
+   * The mode of the migration. A member without format 3 would refuse a record with a mode, so such a cluster migrates
+   * by the rules of format 2.
+   */
   #modeOf(to: number, roll?: Roll): MigrationMode | undefined {
     const { appliedIndex, service } = this.#member.replicated;
     const mode = appliedIndex === 0 ? undefined : this.#migrator?.system?.modeOf(service.version, to);
@@ -216,7 +224,7 @@ export class VersionChanges {
     return upgraded;
   }
 
-  /** Ends the trial, and proposes the records if there are any. */
+  /** Finishes the dry run, and proposes the records if there are any. */
   *#afterTrial(
     change: VersionChange,
     begun: VersionTrial | undefined,
@@ -244,7 +252,7 @@ export class VersionChanges {
     }
   }
 
-  /** Waits for the end of the change that is under way, unless it has stalled and the change to `to` calls it off. */
+  /** Waits until the running version change ends, unless it has stalled and the change to `to` cancels it. */
   *#earlierChange(to: number): Procedure {
     yield* this.#rewritten(() => this.#stall !== undefined);
     const stall = this.#stall;
@@ -254,7 +262,7 @@ export class VersionChanges {
     });
   }
 
-  /** What the change has left behind, or why it does not get on. */
+  /** The problems that remain after the version change, or why it has stalled. */
   *#outcome(): Procedure<readonly string[]> {
     const problems = this.#follow();
     yield* until(() => problems.isOver() || this.#stall !== undefined);
@@ -274,7 +282,7 @@ export class VersionChanges {
       throw new UnavailableError("this member has stopped leading while rows are written anew; ask the next leader");
   }
 
-  /** Waits for the end of the rewriting, reports it once, and gives what it has left behind. */
+  /** Waits for the end of the rewriting, reports it once, and returns the problems that remain. */
   #follow(): Pending<readonly string[]> {
     const { role, replicated, procedures } = this.#member;
     const { version } = replicated.service;
@@ -286,9 +294,9 @@ export class VersionChanges {
   *#complete(version: number): Procedure<readonly string[]> {
     if (this.#migrator === undefined) return [];
     yield* this.#rewritten();
-    // A change that was called off has left nothing behind.
+    // A cancelled change leaves no problems.
     if (this.#member.replicated.service.version !== version) return [];
-    // After a way back in batches older code needs this snapshot, and tools need its catalog.
+    // After a rollback in batches older code needs this snapshot, and tools need its catalog.
     if (this.#migrator.system !== undefined) yield* this.#parts.snapshots.saveAnswered();
     const problems = yield* this.#leftBehind(version);
     if (problems.length === 0) this.#member.report({ type: "versionComplete", version });

@@ -5,7 +5,7 @@ import type { ApplyContext } from "../replicated/state-machine.ts";
 import { timerBytes } from "../replicated/timer-table.ts";
 import type { LeaderLimits, LimitRule } from "../server/limit-rules.ts";
 
-/** Why a version cannot begin, or a start cannot go on. */
+/** Why a version cannot be activated, or a server cannot start. */
 export interface Refusal {
   readonly text: string;
   /** What the state machine has thrown. */
@@ -27,8 +27,8 @@ export function trialContext({ replicated, limits }: TrialParts, version: number
 }
 
 /**
- * Ends the trial of a version on the replicated state's present state. Once the record `Version` is in the log, the former code can
- * no longer start, so a leader proposes it only after this, and proposes nothing in between.
+ * Finishes the dry run of a version on the current replicated state. Once the record `Version` is in the log, the
+ * former code can no longer start, so a leader proposes it only after this, and proposes nothing in between.
  */
 export function refusalOfVersion(
   trial: VersionTrial,
@@ -57,7 +57,7 @@ export function refusalOfVersion(
   }
 }
 
-/** Says why code must not serve a store whose version stays as it is. */
+/** Says why this code must not serve the store in its current version; `undefined` if it may. */
 export function refusalOfStart(
   migrator: Migrator,
   replicated: ReplicatedState,
@@ -68,9 +68,10 @@ export function refusalOfStart(
 }
 
 /**
- * Doubles the room for rows during a change of version, because a removed table stands beside its copy until its rows are
- * deleted. The trial has shown that the tables fit the usual limit afterwards. The rewriting also needs room for its timer.
- * With system tables a batch also calls handlers, and a command waits for two entries, so batches are shorter.
+ * Doubles the limit of the tables during a version change, because a removed table exists beside its copy until its
+ * rows are deleted. The dry run has shown that the tables fit the usual limit afterwards. The rewriting also needs
+ * capacity for its timer. With system tables a batch also calls handlers, and a command waits for two entries, so
+ * batches are shorter.
  */
 export function roomForMigration(replicated: ReplicatedState, migrator: Migrator | undefined): LimitRule {
   return (limits, { service }) => {
@@ -84,12 +85,14 @@ export function roomForMigration(replicated: ReplicatedState, migrator: Migrator
 }
 
 /**
- * Announces a trial. Its handler may keep the leader from its heartbeats, and a member that took over would fail in the same
- * way. Members of earlier releases take the two records for an ordinary roll call.
+ * Announces a dry run. Its handler may block the leader's heartbeats, and a member that took over would fail in the
+ * same way. Members of earlier releases treat the two records as an ordinary roll call.
  */
 export const TRIAL_BEGINS: readonly ServiceRecord[] = [{ type: "RollCall" }, { type: "RollCall" }];
 
-/** For how long after this entry the leader may be silent. `isPaused`: whether the entry before has announced a trial. */
+/**
+ * For how long after this entry the leader may be silent. `isPaused`: whether the entry before has announced a dry run.
+ */
 export function pauseAfter(
   { service = [] }: AppliedEntry,
   replicated: ReplicatedState,
@@ -97,7 +100,7 @@ export function pauseAfter(
   isPaused: boolean,
 ): number {
   const isTrial = service.filter(({ type }) => type === "RollCall").length === TRIAL_BEGINS.length;
-  // The change itself takes as long as its trial, on every member.
+  // The change itself takes as long as its dry run, on every member.
   if (!isTrial && !(isPaused && service.some(({ type }) => type === "Version"))) return 0;
   const items = replicated.figures.timers + replicated.figures.keys + replicated.usage.workCount;
   return PAUSE_MIN_MS + migrator.rowBytes / ROW_BYTES_PER_MS + items / ITEMS_PER_MS;

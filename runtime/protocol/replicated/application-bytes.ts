@@ -34,7 +34,7 @@ export function copyOfPayload(payload: unknown, what: string): Uint8Array {
  */
 export function refusePromise(given: unknown, what: string): void {
   if (typeof given !== "object" || given === null || !("then" in given)) return;
-  // No code awaits this promise, so its rejection would end the process.
+  // No code awaits this promise, so its rejection would crash the process.
   Promise.resolve(given).catch(() => {});
   throw ownError(new TypeError(`${what} must not be async: the state machine returned a promise`));
 }

@@ -14,10 +14,10 @@ export interface EndedSession {
 }
 
 /**
- * The callers of sessions that the cluster has ended lately.
+ * The callers of sessions that the cluster has ended recently.
  *
- * A client that learns that its session has expired may begin a new one, and send the calls that still wait. Before version 4 of the
- * protocol it cannot tell that it has become another user meanwhile, so the leader must refuse it.
+ * A client that learns that its session has expired may begin a new one, and send the calls that still wait. Before
+ * version 4 of the protocol it cannot tell that it has become another user meanwhile, so the leader must refuse it.
  *
  * Each member collects them from the entries that it applies. No outcome depends on them, and no snapshot has them.
  */
@@ -26,7 +26,7 @@ export class EndedSessions {
 
   add({ sessionId, owner, tenant, capabilities }: Session): void {
     const version = answerVersion(1, capabilities, newestVersion);
-    // A client of version 1 cannot be told why it is refused, and would ask again without end.
+    // A client of version 1 cannot be told why it is refused, and would retry forever.
     if (canRefuseRequests(version) && !hasIdentities(version))
       this.#sessions.set(sessionId, { owner, tenant, version });
   }
@@ -36,5 +36,5 @@ export class EndedSessions {
   }
 }
 
-/** At least half as many are remembered. They take about 10 MB with usual names. */
+/** The size of the cache. At least half as many sessions are remembered. They take about 10 MB with usual names. */
 const REMEMBERED_MAX = 50_000;

@@ -6,15 +6,18 @@ export interface EntryChanges {
   readonly topics: ReadonlyMap<string, ReadonlySet<string> | undefined>;
 }
 
-/** Collects the changes of the present entry. It only lists them until somebody asks, because often nobody watches. */
+/**
+ * Collects the changes of the present entry. It groups them by topic only on demand, because often there are no
+ * watches.
+ */
 export class ChangeCollector {
   hasCalls = false;
   #topics = new Map<string, Set<string> | undefined>();
-  /** The changes that `#topics` lacks: topics and keys in turns. */
+  /** The changes that are not in `#topics` yet, as alternating topics and keys. */
   #listed: (string | undefined)[] = [];
   #keysLength = 0;
 
-  /** Always shows the present entry. */
+  /** A live view of the changes of the current entry. */
   readonly collected: EntryChanges = Object.defineProperties({} as EntryChanges, {
     hasCalls: { enumerable: true, get: () => this.hasCalls },
     topics: { enumerable: true, get: () => this.#sorted() },
@@ -56,5 +59,5 @@ export class ChangeCollector {
 const LISTED_MAX = 64 * 1024;
 /** With more changed keys the whole topic counts as changed, so that an entry which changes all rows needs no heap for each. */
 const KEYS_MAX = 16 * 1024;
-/** The same for few keys that are long: the characters of all keys of an entry. */
+/** Like `KEYS_MAX`, for keys that are few but long: the total characters of an entry's keys. */
 const KEYS_LENGTH_MAX = 1024 * 1024;

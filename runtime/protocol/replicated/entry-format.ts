@@ -3,8 +3,9 @@ import type { LogEntry, LogRecord, ServiceRecord, SnapshotRecord } from "../../.
 import type { LogFormat } from "./service-state.ts";
 
 /**
- * Encodes an entry of a log in the given format. In format 2, an entry with something that only format 3 can say is written in
- * that format, and the log stays in format 2. So a member that lacks format 3 can use the store again once a snapshot has replaced the entry.
+ * Encodes an entry of a log in the given format. In format 2, an entry with something that only format 3 can express is
+ * written in that format, and the log stays in format 2. So a member that lacks format 3 can use the store again once a
+ * snapshot has replaced the entry.
  */
 export function encodeEntry(entry: LogEntry, format: LogFormat): Uint8Array {
   const needsFormat3 =
@@ -18,7 +19,7 @@ export function encodeChunk(records: readonly SnapshotRecord[], format: LogForma
   return encodeSnapshotMessage({ type: "SnapshotChunk", records }, needsFormat3 ? 3 : format);
 }
 
-/** The least format of a log that has a frame of this version. */
+/** The lowest log format that can contain a frame of this version. */
 export function logFormatOf(frameVersion: number): LogFormat {
   return frameVersion === 1 ? 1 : 2;
 }

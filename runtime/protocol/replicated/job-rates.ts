@@ -3,8 +3,8 @@ import type { SnapshotRecord } from "../../../generated/log/messages.ts";
 type RateRecord = SnapshotRecord & { readonly type: "JobRate" };
 
 /**
- * How much of its rate each job type has used, as a leaky bucket. It is replicated, so a new leader goes on where the last one stopped.
- * The rate itself is not stored: it comes with each decision, so a release can change it at once.
+ * How much of its rate each job type has used, as a leaky bucket. It is replicated, so a new leader continues where the
+ * last one stopped. The rate itself is not stored: it comes with each decision, so a release can change it at once.
  */
 export class JobRates {
   readonly #levels = new Map<string, RateRecord>();
@@ -41,13 +41,14 @@ export class JobRates {
 
   #level(capability: string, perSecond: number, unixMs: number): number {
     const last = this.#levels.get(capability);
-    // Jobs must not wait for a time that an operator has taken back, or for what a higher rate of an earlier release has allowed.
+    // Jobs must not wait because an operator has set the time back, or because an earlier release with a higher rate
+    // has filled the bucket.
     if (last === undefined || unixMs < last.at) return 0;
     return Math.max(0, Math.min(last.level, burstOf(perSecond)) - ((unixMs - last.at) * perSecond) / 1_000);
   }
 }
 
-/** Attempts are evenly spaced, but those of 50 ms may begin together. */
+/** The burst size. Attempts are evenly spaced, but 50 ms' worth of them may start together. */
 function burstOf(perSecond: number): number {
   return Math.max(1, perSecond / 20);
 }

@@ -9,14 +9,14 @@ export interface Job {
   readonly workId: WorkId;
   readonly capability: string;
   readonly payload: Uint8Array;
-  /** The rules for the attempts at a job; `undefined` for work whose attempts are not counted. */
+  /** The job's retry policy; `undefined` for a job whose attempts are not counted. */
   readonly policy: WorkPolicy | undefined;
   stage: WorkStage;
   /** The session that has the job. A job that a gateway has taken may outlive it. */
   holder: SessionId | undefined;
   /** Number of attempts that have begun. */
   begun: number;
-  /** Number of the latest attempts that ended without a word from the worker. */
+  /** How many of the latest attempts in a row ended without a report from the worker. */
   lost: number;
   /** The end of its delay, or the time limit of its attempt. */
   until: number | undefined;
@@ -28,7 +28,7 @@ export function isRunning({ stage }: Job): boolean {
   return stage === "Held" || stage === "Taken";
 }
 
-/** The checked options of new work. */
+/** The checked options of a new job. */
 export interface WorkPlan {
   readonly policy: WorkPolicy;
   readonly delayMs: number;
@@ -78,7 +78,7 @@ export function checkStorableCapability(capability: unknown): void {
   checkCapability(capability);
 }
 
-/** A time is rounded up, because it is often computed. */
+/** Reads and checks a numeric option. A time is rounded up, because it is often computed. */
 function numberOf(options: WorkOptions, name: keyof WorkOptions): number | undefined {
   const given: unknown = options[name];
   if (given === undefined) return undefined;

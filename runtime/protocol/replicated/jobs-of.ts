@@ -10,8 +10,8 @@ export interface Jobs<Payload = Uint8Array> {
 }
 
 /**
- * The jobs of a state machine's context. A context has no such member,
- * because programs build contexts of their own, and those must still compile.
+ * The jobs of a state machine's context. This is a function and not a member of the context, so that programs that
+ * build their own contexts still compile.
  *
  * @example
  * ```ts

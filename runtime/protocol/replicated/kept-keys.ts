@@ -8,27 +8,27 @@ import type { ReplicatedLimits } from "./limits.ts";
 import type { Crc32 } from "./outcome-digest.ts";
 import { userOf } from "./session.ts";
 
-/** Keys that count together. */
+/** Idempotency keys that share one quota. */
 export interface KeyGroup {
   readonly bytes: number;
-  /** The multiple of the free room that the group may hold. */
+  /** The group's quota, as a multiple of the free capacity. */
   readonly factor: number;
   has(key: KeyRecord): boolean;
 }
 
 /**
- * The idempotency keys of all owners, each with the result of its first command. A key is never dropped before its time,
- * because its command could then be applied twice. At the limit, new keys are refused instead.
+ * The idempotency keys of all owners, each with the result of its first command. A key is never dropped before it
+ * expires, because its command could then be applied twice. At the limit, new keys are refused instead.
  *
- * An owner may hold only a multiple of the room that is free, so no owner fills it for the others, however many there are.
- * A user may hold as much as is free, which is half of the limit at most. Other owners may hold 15 times as much, because
- * a service without users often has only one. The keys of a tenant count only for the tenant, which has the quota
- * of one user. Otherwise a user could use up in one tenant what it needs in another.
+ * An owner's quota is a multiple of the free capacity, so no owner can exhaust it for the others, however many there
+ * are. A user's keys may take as much as is still free, which is at most half of the limit. Other owners may take 15
+ * times what is free, because a service without users often has only one. The keys of a tenant count only for the
+ * tenant, which has the quota of one user. Otherwise a user could use up in one tenant what it needs in another.
  *
  * Source: Choudhury and Hahne 1998, dynamic queue length thresholds.
  */
 export class KeptKeys {
-  /** Is told of each change of an owner's bytes. It has no effect on any outcome. */
+  /** Called with each change of an owner's bytes. It has no effect on any outcome. */
   onCount: ((owner: string, change: number) => void) | undefined;
   #records = new KeyRecords();
   #order = new KeyOrder(this.#records);
@@ -65,8 +65,9 @@ export class KeptKeys {
   }
 
   /**
-   * Tells the commands of one key apart, without their bytes. The CRC finds every small difference, and the second hash
-   * makes other accidents as rare as one in 2^53. An owner who looks for a collision can only deceive itself.
+   * Hashes a command, to tell the commands of one key apart without storing their bytes. The CRC finds every small
+   * difference, and the second hash makes other accidents as rare as one in 2^53. An owner who crafts a collision can
+   * only deceive itself.
    */
   fingerprintOf(command: Uint8Array): number {
     let hash = FNV_START;
@@ -81,9 +82,9 @@ export class KeptKeys {
   }
 
   /**
-   * The answer that a command with this key repeats. A service can begin or cease to have tenants while a command is repeated, and
-   * must not apply it twice. So a key without a tenant answers in all tenants, and a command without a tenant finds the keys of all
-   * its owner's tenants. `"ambiguous"`: there are several.
+   * The stored answer for a command with this key. A service can add or remove tenants while a command is retried, and
+   * must not apply it twice. So a key without a tenant answers in all tenants, and a command without a tenant finds the
+   * keys of all its owner's tenants. `"ambiguous"`: there are several.
    */
   firstAnswer(
     owner: string,
@@ -119,12 +120,12 @@ export class KeptKeys {
     return this.#bytesByOwner.get(owner) ?? 0;
   }
 
-  /** One owner, with the share that `makeRoom` gives it. */
+  /** The keys of one owner, with the quota that `makeRoom` gives it. */
   groupOf(owner: string): KeyGroup {
     return { bytes: this.bytesOf(owner), factor: factorOf(owner), has: (key) => key.owner === owner && !key.tenant };
   }
 
-  /** One tenant, with the quota that `makeRoom` gives it. */
+  /** The keys of one tenant, with the quota that `makeRoom` gives it. */
   groupOfTenant(tenant: string): KeyGroup {
     return { bytes: this.#tenants.bytesOf(tenant), factor: 1, has: (key) => key.tenant === tenant };
   }
@@ -134,8 +135,8 @@ export class KeptKeys {
   }
 
   /**
-   * When enough keys have expired that a group has room, unless others take it. If that takes more than `countMax` keys, it is
-   * the end of the last of these.
+   * When enough keys will have expired for a group to add another, unless others use the capacity first. If more than
+   * `countMax` keys must expire, it is the expiry of the last of those.
    */
   roomAt({ bytes, factor, has }: KeyGroup, countMax: number): number {
     let excess = bytes - this.#freeBytes() * factor;
@@ -165,7 +166,7 @@ export class KeptKeys {
     for (let count = 0; count < countMax && this.#dropExpired(nowUnixMs); count++);
   }
 
-  /** The records of the keys of this moment, whenever they are read. */
+  /** The snapshot records of the current keys. Later changes do not affect them. */
   view(): Iterable<SnapshotRecord> {
     return recordsOf(this.#records.frozen(), this.#order.addresses());
   }
@@ -220,7 +221,7 @@ export class KeptKeys {
     return true;
   }
 
-  /** Removes a record that has left the order. */
+  /** Removes a record that `KeyOrder` no longer has. */
   #forget(address: KeyAddress): void {
     const record = this.#records.read(address);
     this.#index.delete(address, this.#seek(record.owner, record.name, record.tenant).hash);
@@ -245,7 +246,10 @@ function weight({ owner, name, tenant = "", result }: KeyRecord): number {
   return KEY_BYTES + 1 + owner.length + name.length + tenant.length + (result?.length ?? 0);
 }
 
-/** What a key counts besides its owner, name and result. Members must agree on when keys are full, so it never changes. */
+/**
+ * The fixed size that each key counts for, besides its owner, name and result. Members must agree on when the limit is
+ * reached, so it never changes.
+ */
 const KEY_BYTES = 192;
 const FNV_START = 0x811c9dc5;
 const FNV_PRIME = 0x01000193;

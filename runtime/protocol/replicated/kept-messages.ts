@@ -5,7 +5,7 @@ import type { KeyMarks, ServiceState } from "./service-state.ts";
 import type { TimerTable } from "./timer-table.ts";
 import type { WorkQueue } from "./work-queue.ts";
 
-/** The parts of the replicated state that keep messages of the service's schema. */
+/** The parts of the replicated state that store messages of the service's schema. */
 export interface KeepingParts {
   readonly work: WorkQueue;
   readonly timers: TimerTable;
@@ -24,8 +24,9 @@ export function keptMessages({ work, timers, keys }: KeepingParts, nowUnixMs: nu
 }
 
 /**
- * Writes waiting work and kept results in the version that has just begun, so that code without the other version can
- * read them. No digest has these bytes, so a member of an earlier release, which leaves them as they are, still agrees.
+ * Transcodes unfinished jobs and stored results to the version that was just activated, so that code without the other
+ * version can read them. No digest covers these bytes, so a member of an earlier release, which leaves them unchanged,
+ * still agrees.
  */
 export function reword({ work, keys, service }: KeepingParts, { job, result }: Rewording, nowUnixMs: number): void {
   work.reword(job);

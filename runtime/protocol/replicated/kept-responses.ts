@@ -13,7 +13,7 @@ export interface CachedResponse {
   readonly refusal: string | undefined;
   /** Set if the replicated state has refused the request, and not the state machine. `refusal` is empty then. */
   readonly failure?: Failure | undefined;
-  /** Set if the result was kept under an idempotency key: the entry that applied the key's first command. */
+  /** Set if the result was stored under an idempotency key: the entry that applied the key's first command. */
   readonly firstIndex?: number | undefined;
 }
 
@@ -37,7 +37,7 @@ export class KeptResponses {
   #head = 0;
   #size = 0;
   #bytes = 0;
-  /** No answer has a higher id. Nearly every command does, and needs no search then. */
+  /** No answer has a higher id. Nearly every new command has a higher one, and then needs no search. */
   #highestId: RequestId = -1;
   /** Number of leading answers whose results were already dropped. */
   #forgotten = 0;
@@ -86,8 +86,8 @@ export class KeptResponses {
     this.#head = (this.#head + dropped) & mask;
     this.#size -= dropped;
     this.#forgotten = Math.max(0, this.#forgotten - dropped);
-    // The ring shrinks by one step, and only if the session has used little of it lately. A busy client drops all of its
-    // answers with each frame and needs the room again at once.
+    // The ring shrinks by one step, and only if the session has used little of it lately. A busy client drops all of
+    // its answers with each frame and needs the slots again at once.
     if (slots.length > 1 && sizeBefore * 8 < slots.length) this.#resize(slots.length / 2);
   }
 
@@ -161,7 +161,7 @@ export class KeptResponses {
   }
 }
 
-/** The size of a stored answer, in about as many bytes. */
+/** The approximate size of a stored answer, in bytes. */
 function weight({ result, refusal }: CachedResponse): number {
   return (result?.length ?? 0) + (refusal?.length ?? 0);
 }

@@ -1,7 +1,8 @@
 import type { KeyAddress, KeyRecords, ScopedName } from "./key-records.ts";
 
 /**
- * Finds the record with a name. Nothing here reaches a digest or a snapshot, so members may have different seeds.
+ * Finds the record of an idempotency key by its name. Nothing here reaches a digest or a snapshot, so members may have
+ * different seeds.
  *
  * Shape: a hash table with linear probing, at most half full. A slot has the hash beside the address, so a search for a
  * new name reads one place in memory and no record.

@@ -22,7 +22,7 @@ export class KeyOrder {
     return this.#heap[0];
   }
 
-  /** The addresses of this moment. */
+  /** A copy of the current addresses. */
   addresses(): readonly KeyAddress[] {
     return this.#heap.slice();
   }

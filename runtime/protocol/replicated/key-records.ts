@@ -2,7 +2,7 @@ import { askedSecondsOf } from "./key-time.ts";
 
 /** The first answer to a command with an idempotency key. */
 export interface KeyRecord {
-  /** Empty for all clients that have proven nothing. */
+  /** Empty for all unauthenticated clients. */
   readonly owner: string;
   readonly name: string;
   /** Absent if the service had no tenants when the key was stored. */
@@ -56,15 +56,15 @@ export class ScopedName {
  * The records of idempotency keys, one after the other in blocks of bytes. As objects, millions of keys would cost the
  * garbage collector more time than their commands take.
  *
- * A block is dropped with its last record. So keys share a block only if their times differ by less than a factor of two:
- * otherwise one key of a day would hold the memory of hundreds that have expired after minutes.
- * A block's memory is never written again, so a copy of the list of blocks keeps all records of a moment.
+ * A block is dropped with its last record. So keys share a block only if their lifetimes differ by less than a factor
+ * of two: otherwise one key of a day would hold the memory of hundreds that have expired after minutes. A block's
+ * memory is never written again, so a copy of the list of blocks is a snapshot of all records.
  */
 export class KeyRecords {
   /** By their numbers, from 1. */
   #blocks: (Block | undefined)[] = [undefined];
   readonly #freeNumbers: number[] = [];
-  /** The block that takes new records, for each class of times. */
+  /** The block that takes new records, for each class of lifetimes. */
   readonly #open = new Map<number, Block>();
 
   add(name: ScopedName, record: KeyRecord): KeyAddress {
@@ -122,7 +122,7 @@ export class KeyRecords {
     return this.#blockOf(address).view.getFloat64(offsetOf(address) + EXPIRES_AT, true);
   }
 
-  /** The order of records: by their times, and then by their names. */
+  /** The order of records: by their expiry, and then by their names. */
   isBefore(one: KeyAddress, other: KeyAddress): boolean {
     const difference = this.expiresAt(one) - this.expiresAt(other);
     if (difference !== 0) return difference < 0;
@@ -144,7 +144,7 @@ export class KeyRecords {
     this.#blockOf(address).view.setUint32(offsetOf(address) + POSITION, position, true);
   }
 
-  /** Reads the records of this moment, even after they were deleted. */
+  /** A view of the current records, which can still read them after they are deleted. */
   frozen(): Pick<KeyRecords, "read"> {
     const records = new KeyRecords();
     records.#blocks = this.#blocks.slice();

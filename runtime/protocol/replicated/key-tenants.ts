@@ -1,4 +1,4 @@
-/** What the idempotency keys of each tenant take, and in which tenants each owner has some. */
+/** The memory that each tenant's idempotency keys take, and in which tenants each owner has keys. */
 export class KeyTenants {
   readonly #bytesByTenant = new Map<string, number>();
   readonly #bytesByOwner = new Map<string, Map<string, number>>();

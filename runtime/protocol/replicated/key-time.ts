@@ -1,6 +1,7 @@
 /**
- * A key that begins like `hawser-ttl-120s:` asks to be kept only that long. The time is part of the key's text, so it passes
- * every door and proxy, and is the same in each repetition. A leader of an earlier release keeps such a key like any other.
+ * An idempotency key with a prefix like `hawser-ttl-120s:` asks to be stored only that long. The time is part of the
+ * key's text, so it passes through every transport and proxy, and is the same in each retry. A leader of an earlier
+ * release treats such a key like any other.
  */
 
 /** How long a leader keeps a key, if its `idempotencyKeptMs` is `keptMs`. */

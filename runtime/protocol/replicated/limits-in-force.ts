@@ -8,9 +8,9 @@ type Name = Exclude<keyof ReplicatedLimits, "cachedResponseBytesMax" | "serverRe
 export type LoggedValues = Readonly<Record<Name, number>>;
 
 /**
- * Keeps the limits on the size of the state the same on every member and in every replay. An operator raises such a limit
- * when it is reached, one member after the other, and a member with more room would accept what the leader has refused. So
- * in format 2 a leader writes its own values into the log, and they are in force from that entry on.
+ * Keeps the limits on the size of the state the same on every member and in every replay. An operator raises such a
+ * limit when it is reached, one member after the other, and a member with a higher limit would accept what the leader
+ * has refused. So in format 2 a leader writes its own values into the log, and they apply from that entry on.
  */
 export class LoggedLimits {
   /** The limits for the entry that is being applied. */
@@ -23,13 +23,14 @@ export class LoggedLimits {
   constructor(own: ReplicatedLimits, service: Pick<ServiceState, "format" | "limits">) {
     const getter = (name: Name) => ({ get: () => (service.format === 1 ? own[name] : this.#logged(name)) });
     this.#own = own;
-    // A server's limits inherit from those of the process, and count only through the log. Any others are in force at once.
+    // A server's limits inherit from those of the process, and take effect only through the log. Any other limits apply
+    // at once.
     this.#first = own === processLimits || Object.getPrototypeOf(own) === processLimits ? FIRST_VALUES : own;
     this.#service = service;
     this.inForce = Object.create(own, Object.fromEntries(NAMES.map((name) => [name, getter(name)])));
   }
 
-  /** The values that this member was given. */
+  /** The values that this member was configured with. */
   get own(): LoggedValues {
     return valuesOf(this.#own, (value) => value);
   }
@@ -39,7 +40,7 @@ export class LoggedLimits {
     return areSame(this.#own, values);
   }
 
-  /** The values that the log has put in force. */
+  /** The active values, according to the log. */
   get logged(): LoggedValues {
     return valuesOf(this.#first, storable, this.#service.limits);
   }
@@ -60,7 +61,7 @@ export interface WithLimits {
   readonly limits: ReplicatedLimits;
 }
 
-/** The limits in force during a call. A context that a test has made itself gets those of the process. */
+/** The active limits during a call. A context that a test has made itself gets those of the process. */
 export function limitsOf(context: ApplyContext & Partial<WithLimits>): ReplicatedLimits {
   return context.limits ?? processLimits;
 }
@@ -69,7 +70,10 @@ export function storableValues(values: LoggedValues): LoggedValues {
   return valuesOf(values, storable);
 }
 
-/** A leader asks this for each entry, and a loop over the names would take several times as long. */
+/**
+ * Compares field by field, because a leader calls this for each entry, and a loop over the names would take several
+ * times as long.
+ */
 export function areSame(one: LoggedValues, other: LoggedValues): boolean {
   return (
     one.workPendingMax === other.workPendingMax &&
@@ -100,7 +104,7 @@ function valuesOf(
   };
 }
 
-/** Programs may set any number, such as `Infinity`. */
+/** Converts a limit to an integer that the log can store. Programs may set any number, such as `Infinity`. */
 function storable(value: number): number {
   return value > 0 ? Math.min(Math.ceil(value), Number.MAX_SAFE_INTEGER) : 0;
 }

@@ -18,11 +18,13 @@ export class ReplicatedLimits {
   /** Bytes of the payloads of unfinished jobs, which every member holds in memory. */
   readonly workPendingBytesMax: number = 256 * MiB;
   /**
-   * Number of jobs with one capability that a session holds at a time. This is enough to keep a client busy
-   * over a slow network. It is also low enough that a slow client delays little, and that new clients get work.
+   * Number of jobs of one type that a session holds at a time. This is enough to keep a client busy over a slow
+   * network. It is also low enough that a slow client delays little, and that new clients get jobs.
    */
   readonly workHeldMax: number = 16;
-  /** Length of a timer's name, in bytes of UTF-8. This is room for a key of several fields; data belongs in the state. */
+  /**
+   * Length of a timer's name, in bytes of UTF-8. This is enough for a key of several fields; data belongs in the state.
+   */
   readonly timerNameBytesMax: number = 1 * KiB;
   /**
    * Memory of all timers, each of which counts as its name and 128 bytes: about three million timers with short names.
@@ -30,24 +32,24 @@ export class ReplicatedLimits {
    */
   readonly timersBytesMax: number = 512 * MiB;
   /**
-   * Number of timers that fire in one log entry, and likewise of delays and time limits of work. The rest follow in the
-   * next entries, so that commands are served in between.
+   * Number of timers that fire in one log entry, and likewise of job delays and job timeouts that expire. The rest
+   * follow in the next entries, so that commands are served in between.
    */
   readonly deadlinesPerEntryMax: number = 1_000;
   /**
-   * Memory of the kept idempotency keys, each of which counts as its owner, name and result and 192 bytes: about two
-   * million keys with short results. Beyond its share an owner's commands with new keys are refused until old keys
+   * Memory of the stored idempotency keys, each of which counts as its owner, name and result and 192 bytes: about two
+   * million keys with short results. Beyond its quota an owner's commands with new keys are refused until old keys
    * expire: a user gets half of what the others leave free, and any other owner 15/16.
    */
   readonly idempotencyKeysBytesMax: number = 512 * MiB;
   /**
-   * Bytes of all rows of a service's tables, with 64 more for each row. A command that would exceed them is refused. The
-   * leader lowers this limit, and those of timers and work, to what its heap can hold.
+   * Bytes of all rows of a service's tables, with 64 more for each row. A command that would exceed them is refused.
+   * The leader lowers this limit, and those of timers and jobs, to what its heap can hold.
    */
   readonly tablesBytesMax: number = 1 * GiB;
   /**
-   * Rows that one entry writes anew after a change of the schema's version. They delay commands by some
-   * milliseconds. A service with system tables takes a quarter of this, or up to 500.
+   * Rows that one entry rewrites after a change of the schema's version. They delay commands by some milliseconds. A
+   * service with system tables takes a quarter of this, or up to 500.
    */
   readonly rowsRewrittenPerEntryMax: number = 2000;
 }
@@ -58,7 +60,7 @@ const GiB = 1024 * MiB;
 
 export const limits: ReplicatedLimits = new ReplicatedLimits();
 
-/** What an operator does when the heap is full. */
+/** The advice to an operator when the heap is full. */
 export const RAISE_HEAP = "give the server a larger heap with node --max-old-space-size=MIB";
 
 /** Says why a snapshot is refused. */
@@ -66,17 +68,20 @@ export function tooLargeFor(heapBytes: number): string {
   return `the stored state does not fit into Node's heap of ${Math.round(heapBytes / MiB)} MiB: ${RAISE_HEAP}`;
 }
 
-/** The value that this member was given. The limits in force inherit from the member's own. */
+/** The value that this member was configured with. The active limits inherit from the member's own. */
 export function ownLimit(inForce: ReplicatedLimits, name: keyof ReplicatedLimits): number {
   return Reflect.get(Object.getPrototypeOf(inForce), name);
 }
 
-/** Whether the leader has lowered a limit, as it does for its heap. */
+/** Whether the leader has lowered a limit, as it does when its heap is too small for it. */
 export function isLowered(inForce: ReplicatedLimits, name: keyof ReplicatedLimits): boolean {
   return inForce[name] < ownLimit(inForce, name);
 }
 
-/** Says how to get more room than a limit gives. Members may word this differently, because no digest has the reason for a refusal. */
+/**
+ * Says how to raise a limit that was reached. Members may word this differently, because the reason for a refusal is
+ * not part of any digest.
+ */
 export function moreRoom(inForce: ReplicatedLimits, name: keyof ReplicatedLimits): string {
   if (!isLowered(inForce, name)) return `raise limits.${name} (${inForce[name]})`;
   const cause = `the heap has lowered limits.${name} to ${inForce[name]}, and one log entry gets only a part of its free room`;

@@ -22,9 +22,10 @@ export interface CallParts extends ChangedParts {
 /**
  * Makes the context for each call of the state machine, and carries out what the call asks of it.
  *
- * In format 2 of the log, sends, work and timers take effect at `commit`, and a context works only during its own call.
- * Entries of format 1 keep the rules by which they were answered, because released members apply them so and workers have
- * seen those ids: changes take effect at once, and a context's `send` and `work` work during any call.
+ * In format 2 of the log, sends, jobs and timers take effect at `commit`, and a context works only during its own call.
+ * Entries of format 1 keep the rules by which they were answered, because members of older releases apply them that way
+ * and workers have seen those ids: changes take effect at once, and a context's `send` and `work` can be used during
+ * any call.
  */
 export class MachineCalls {
   readonly #service: ServiceState;
@@ -62,7 +63,7 @@ export class MachineCalls {
     };
   }
 
-  /** Whether a session's outbox has a place that no staged send was promised. */
+  /** Whether a session's outbox has a free slot that no staged send has reserved. */
   hasRoom(session: Session): boolean {
     return this.#staged.hasRoom(session);
   }
@@ -200,7 +201,7 @@ export class MachineCalls {
     return isStaged;
   }
 
-  /** Whether changes wait for the end of the call. Throws if the context with this id is dead. */
+  /** Whether changes wait for the end of the call. Throws if the context with this id is no longer valid. */
   #isStaged(id: number): boolean {
     const isStaged = this.#service.format > 1;
     if (isStaged ? id === this.#runningId : this.#runningId !== 0) return isStaged;

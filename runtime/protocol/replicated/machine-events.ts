@@ -11,8 +11,9 @@ import { isMistake } from "./state-machine-report.ts";
 import type { ErrorPlace } from "./system-calls.ts";
 
 /**
- * Tells the state machine of everything that is not a command. An error that it throws is reported and does not stop the
- * log. Only a worker's result can be refused; in other events, what the state machine has sent before the error stands.
+ * Calls the state machine's event hooks, which is everything except commands. An error that it throws is reported and
+ * does not stop the log. Only a worker's result can be refused; in other events, what the state machine has sent before
+ * the error still takes effect.
  */
 export class MachineEvents {
   readonly #machine: StateMachine;

@@ -8,7 +8,10 @@ export interface MachineVersions {
   readonly version: number;
 }
 
-/** A state machine from before versions may have a property `version` of its own, so other values mean none. */
+/**
+ * Reads a state machine's versions. One written before hawser had versions may use `version` for its own data, so an
+ * invalid value counts as no version.
+ */
 export function versionsOf({
   version,
   oldestVersion,
@@ -22,14 +25,18 @@ export function isVersion(value: unknown): value is number {
 }
 
 /**
- * Whether a state machine has something that needs format 2 of the log, so that no hawser without it can be running it.
- * `versions` are those of its start, because its own property `version` may be a counter that commands raise.
+ * Whether a state machine has something that needs format 2 of the log, so that it cannot be running on a hawser that
+ * lacks format 2. `versions` are those of its start, because its own property `version` may be a counter that commands
+ * raise.
  */
 export function needsFormat2(machine: StateMachine, versions: MachineVersions = versionsOf(machine)): boolean {
   return versions.isDeclared || [machine.timerFired, machine.workDone, machine.workFailed].some(isHook);
 }
 
-/** A state machine from before timers and counted work may keep its own data under the name of a hook. */
+/**
+ * Whether a hook is a function. A state machine written before hawser had timers and counted jobs may keep its own data
+ * under a hook's name.
+ */
 export function isHook<Hook>(member: Hook | undefined): member is Hook {
   return typeof member === "function";
 }

@@ -5,8 +5,8 @@ import type { ApplyContext, Guard, StateMachine, WorkId } from "./state-machine.
 import type { Inspection, MigrationStep, ScheduledState, SystemPort } from "./system-port.ts";
 
 /**
- * Carries what is stored from one version of a schema to another. The replicated state keeps work, timers and the results of
- * idempotency keys as bytes, and only a state machine that `service()` has made knows what they mean.
+ * Migrates stored data from one version of a schema to another. The replicated state stores jobs, timers and the
+ * results of idempotency keys as bytes, and only a state machine that `service()` has made knows what they mean.
  */
 export interface Migrator {
   /** The memory of all rows, as `limits.tablesBytesMax` counts it. */
@@ -21,11 +21,13 @@ export interface Migrator {
   watchCalls(watcher: CallWatcher): readonly { readonly kind: "command" | "query" | "work"; readonly ask: string }[];
   /** Says what this code would lose, because it cannot read it. */
   unreadable(kept: KeptMessages): readonly string[];
-  /** Says which rows are not in this version, although no rewriting is under way. */
+  /** Says which rows are not in this version, although no rewriting is in progress. */
   leftBehind(version: number): Promise<readonly string[]>;
-  /** Begins the trial of a change. Most rows are looked at here, while the service goes on. */
+  /** Starts the dry run of a version change. Most rows are checked here, while the service keeps serving. */
   beginTrial(change: TriedChange): Promise<VersionTrial>;
-  /** How the replicated state's own messages follow a change; `undefined` if both versions have the same schema. */
+  /**
+   * How to transcode stored jobs and results for a version change; `undefined` if both versions have the same schema.
+   */
   rewording(from: number, to: number): Rewording | undefined;
   /**
    * The answer for a command whose idempotency key was first used with other bytes, if these were the same command in
@@ -38,19 +40,22 @@ export interface Migrator {
   snapshotOf(rows: Readonly<Record<string, readonly object[]>>, version: number): Iterable<Uint8Array>;
 }
 
-/** Serves clients that have another version of the schema. `version` is that of the service which is active. */
+/** Serves clients that have another version of the schema. `version` is the service's active version. */
 export interface CallVersions {
   /** The leader tells clients these versions of the schema, so that they can fall back. */
   schemaIn(version: number): ServiceSchema;
   /** Makes `schemaIn` add the digests of the layouts, because a version can change under `hawser dev`. */
   announceLayouts(): void;
-  /** Returns the commands in the active version, each one if that can say all of it. */
+  /** Transcodes each command to the active version, if that version can represent all of it. */
   commandsIn(version: number, commands: readonly Uint8Array[]): readonly Uint8Array[];
-  /** Whether a refusal says that an answer has no place in the caller's version. The log keeps only the text of a refusal. */
+  /**
+   * Whether a refusal says that an answer cannot be represented in the caller's version. The log keeps only the text of
+   * a refusal.
+   */
   saysAnswerTooNew(detail: string): boolean;
 }
 
-/** Learns of the calls of a service's handlers. Calls never overlap, and the watcher cannot affect them. */
+/** Observes the calls of a service's handlers. Calls never overlap, and the watcher cannot affect them. */
 export interface CallWatcher {
   began(): void;
   /** `message`: the name of the command or query. */
@@ -61,36 +66,36 @@ export type CallOutcome = "answered" | "refused" | "threw";
 
 export interface VersionChange {
   readonly to: number;
-  /** Whether rows, values and answers may be lost that the version has no place for. */
+  /** Whether the change may lose rows, values and answers that the version cannot represent. */
   readonly acceptsLoss: boolean;
   readonly mode?: MigrationMode | undefined;
 }
 
 export interface TriedChange extends VersionChange {
   readonly from: number;
-  /** For the functions of `migrations`. Its sends, work and timers are dropped. */
+  /** For the functions of `migrations`. Its sends, jobs and timers are dropped. */
   readonly context: ApplyContext;
 }
 
 export interface VersionTrial {
   readonly steps: readonly MigrationStep[];
-  /** Makes the change on a copy of the present state, and says what speaks against it. Nothing takes effect. */
+  /** Makes the change on a copy of the present state, and returns the problems that it finds. Nothing takes effect. */
   finish(stage: TrialStage): readonly string[];
 }
 
-/** What the replicated state gives a trial. */
+/** What the replicated state gives a dry run. */
 export interface TrialStage {
   readonly from: number;
-  /** Whether the change before this one is still writing rows anew. */
+  /** Whether the previous version change is still rewriting rows. */
   readonly isRewriting: boolean;
-  /** Its sends, work and timers are dropped. */
+  /** Its sends, jobs and timers are dropped. */
   readonly context: ApplyContext;
   readonly kept: KeptMessages;
-  /** The room for rows once the change is complete. */
+  /** The limit on the size of the tables once the change is complete. */
   readonly tablesBytesMax: number;
 }
 
-/** What the replicated state keeps in the words of the service's schema. */
+/** The data in the replicated state that is encoded in the service's schema. */
 export interface KeptMessages {
   work(): Iterable<{ readonly workId: WorkId; readonly capability: string; readonly payload: Uint8Array }>;
   timerNames(): Iterable<string>;
@@ -100,12 +105,12 @@ export interface KeptMessages {
 
 export interface Rewording {
   job(payload: Uint8Array): Uint8Array;
-  /** Only a way back has it. Returns `undefined` for a result that stays as it is. */
+  /** Present only for a rollback. Returns `undefined` for a result that stays as it is. */
   readonly result: ((result: Uint8Array) => RewordedResult | undefined) | undefined;
 }
 
 export interface RewordedResult {
-  /** `undefined` if the version has no place for the result. */
+  /** `undefined` if the version cannot represent the result. */
   readonly result: Uint8Array | undefined;
   /** The version of the schema that code needs to compute the bytes of the key's first command; 0 if any code can. */
   readonly neededVersion: number;
@@ -113,20 +118,28 @@ export interface RewordedResult {
 
 /** The first command of an idempotency key. The replicated state has only a fingerprint of its bytes. */
 export interface FirstCommand {
-  /** `undefined` if the command was applied without a result that could be kept. */
+  /** `undefined` if the command was applied without a result that could be stored. */
   readonly result: Uint8Array | undefined;
   /** See `RewordedResult`. */
   readonly neededVersion: number;
   hadBytes(bytes: Uint8Array): boolean;
 }
 
-/** The timer that a service keeps set while it writes its rows anew. The names of the schema's timers begin with a bracket. */
+/**
+ * The timer that a service keeps set while it rewrites its rows. The names of the schema's timers begin with a bracket.
+ */
 export const REWRITE_TIMER = "rewrite rows";
 
-/** A symbol, so that no property of a released state machine is taken for it. A service may come from another copy of hawser. */
+/**
+ * A symbol, so that no property of a released state machine is mistaken for it. A service may come from another copy of
+ * hawser.
+ */
 export const MIGRATOR: unique symbol = Symbol.for("hawser.migrator");
 
-/** Whether a version of a state machine keeps failures, and obeys orders. All members that can run it know of these. */
+/**
+ * Whether a version of a state machine has system tables, and so retains failures and accepts admin commands. Every
+ * member that can run the version supports these.
+ */
 export function hasSystemTables(machine: StateMachine, version: number): boolean {
   return version >= (migratorOf(machine)?.system?.since ?? Number.POSITIVE_INFINITY);
 }

@@ -36,7 +36,7 @@ export interface RequestParts {
   readonly attempts: WorkAttempts;
 }
 
-/** Applies each command, report and request for work once, and repeats the stored answer if it comes again. */
+/** Applies each command, job report and request for jobs once, and repeats the stored answer if it comes again. */
 export class NumberedRequests {
   readonly #parts: RequestParts;
   readonly #calls: MachineCalls;
@@ -148,7 +148,8 @@ export class NumberedRequests {
 
   /**
    * Answers a command whose key was first used with other bytes. They may be the same command in another version of the
-   * schema. Earlier releases refuse that too, and neither way changes anything, so the digest is theirs in both cases.
+   * schema. Earlier releases refuse that too, and neither way changes anything, so both cases add the same digest as
+   * those releases do.
    */
   #otherBytes(requestId: RequestId, payload: Uint8Array, first: KeyRecord, answers: RunAnswers): void {
     const { machine, keys, service } = this.#parts;
@@ -160,7 +161,10 @@ export class NumberedRequests {
     else answers.fromKey(requestId, result.bytes, first.index);
   }
 
-  /** The answer comes first, so that a worker knows of the end of one attempt before the next one reaches it. */
+  /**
+   * Applies a job report or a request for jobs. The answer comes first, so that a worker learns that one attempt has
+   * ended before the next one reaches it.
+   */
   #aboutWork(session: SessionInfo, record: Exclude<NumberedRecord, { type: "Commands" }>, answers: RunAnswers): void {
     const { work, attempts } = this.#parts;
     if (record.type === "FinishWork" && this.#extension(record, answers)) return;
@@ -175,7 +179,7 @@ export class NumberedRequests {
     }
     answers.applied(record.requestId, NO_RESULT);
     if (record.type === "FinishWork") attempts.finish(record, session);
-    // In format 3 only the leader keeps what gateways want.
+    // In format 3 only the leader tracks how many jobs gateways want.
     else if (this.#parts.service.format < 3) work.routes.demand(session, record.capability, record.count);
   }
 
@@ -190,7 +194,10 @@ export class NumberedRequests {
     for (const effect of caused) entry.effects.push(effect);
   }
 
-  /** Applies a request for more time. Returns false for other reports, and if the version in force has no extensions. */
+  /**
+   * Applies a request to extend a timeout. Returns false for other reports, and if the active version has no
+   * extensions.
+   */
   #extension(report: LogRecord & { type: "FinishWork" }, answers: RunAnswers): boolean {
     const { machine, service, attempts } = this.#parts;
     const extension = extensionIn(report);

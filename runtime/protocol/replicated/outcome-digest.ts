@@ -26,7 +26,7 @@ export class OutcomeDigest {
     this.#native = native;
   }
 
-  /** Begins an entry. In format 1 of the log the digest is off. */
+  /** Starts the digest of an entry. In format 1 of the log the digest is off. */
   begin(isOn: boolean): void {
     this.#isOn = isOn;
     this.#hasOutcome = false;
@@ -90,7 +90,7 @@ export class OutcomeDigest {
     this.#addText(TIMER_FIRED, name);
   }
 
-  /** Notes that a key was kept or repeated. `index`: the entry of its first command. */
+  /** Notes that an idempotency key was stored or repeated. `index`: the entry of its first command. */
   key(index: number): void {
     this.#add(KEY, index);
   }
@@ -158,5 +158,5 @@ const BUFFER_BYTES = 16 * 1024;
 /** From this length on a copy costs more than a call. */
 const UNCOPIED_BYTES = 4 * 1024;
 const encoder = new TextEncoder();
-/** Room for a session's id, which has at most 255 bytes, and for other short texts. */
+/** A buffer for a session's id, which has at most 255 bytes, and for other short texts. */
 const textBytes = new Uint8Array(255);

@@ -45,7 +45,8 @@ import { type Restoring, type SendWork, type WorkCounts, WorkQueue } from "./wor
 export type { StateEffect };
 
 /**
- * The state that every member computes from the log: sessions, timers, work, keys, and the state machine. Programs know it as `SessionTable`.
+ * The state that every member computes from the log: sessions, timers, jobs, idempotency keys, and the state machine.
+ * Programs know it as `SessionTable`.
  *
  * Theory of operation. Every member passes the entries of the log to `applyEntry`, in order, and so reaches the same
  * state. A command is applied at most once: its request id is first looked up in its session. If the command was
@@ -56,24 +57,24 @@ export type { StateEffect };
  * looked up, applied and answered separately.
  *
  * `applyEntry` returns the effects that inform clients. Every member computes them, but only the leader acts on them,
- * perhaps twice after a change of leaders, so clients drop repetitions.
+ * perhaps twice after a change of leaders, so clients drop duplicates.
  *
- * Nothing here depends on a clock: the time comes from the log entry. Timers fire, and delays of jobs end (before format 3
- * also their time limits), before the records of the first entry whose time has reached them. So a busy service needs no entry for a deadline; an
- * idle leader writes one with `Wake` at `nextDeadlineUnixMs`. Other entries without records let no deadline pass, because
- * new code writes them while a version is in force that it cannot run.
+ * Nothing here depends on a clock: the time comes from the log entry. Timers fire, and delays of jobs end (before
+ * format 3 also their time limits), before the records of the first entry whose time has reached them. So a busy
+ * service needs no entry for a deadline; an idle leader writes one with `Wake` at `nextDeadlineUnixMs`. Other entries
+ * without records fire no deadlines, because new code may write them while it cannot run the active version.
  *
  * Bytes from the state machine are copied at once, because it may reuse its buffers.
  *
- * From the first entry in format 2 on, the replicated state also keeps a digest of each entry's outcomes, until a later entry brings
- * the leader's. Callers compare them by `service.checks.firstDifference` before they apply that entry.
+ * From the first entry in format 2 on, the replicated state also keeps a digest of each entry's outcomes, until a later
+ * entry brings the leader's. Callers compare them by `service.checks.firstDifference` before they apply that entry.
  */
 export class ReplicatedState {
   /** The replicated state that belongs to no session. */
   readonly service: ServiceState = new ServiceState();
   /** @internal */
   readonly limits: LoggedLimits;
-  /** @internal The outcome of the last order of an operator that this process has applied. */
+  /** @internal The outcome of the last admin command that this process has applied. */
   lastOrder: OrderDone | { readonly index: number; readonly error: unknown } | undefined;
   /** @internal The leader's decisions in the last entry. */
   decisions: JobDecisions | undefined;
@@ -95,7 +96,7 @@ export class ReplicatedState {
   #newestUnixMs = 0;
   /** Sessions that received server requests from the present record. */
   readonly #dispatched = new Set<SessionId>();
-  /** The snapshots that are still read. */
+  /** The snapshots that are still being read. */
   readonly #views = new Set<StateView>();
   readonly #viewClosed = (view: StateView): void => void this.#views.delete(view);
   /** Stores a server request that the present entry sends. */
@@ -152,7 +153,7 @@ export class ReplicatedState {
     return this.#newestUnixMs;
   }
 
-  /** What the replicated state contains, as clients are told. */
+  /** The log position and epochs of the replicated state, as reported to clients. */
   get history(): History {
     return { index: this.#entry.index, epochs: this.service.epochs, restoreIndex: this.service.restoreIndex };
   }
@@ -175,12 +176,12 @@ export class ReplicatedState {
     return timer === undefined || work === undefined ? (timer ?? work) : Math.min(timer, work);
   }
 
-  /** The values for a record `Limits`, if this member's limits differ from those that format 2 has in force. */
+  /** The values for a record `Limits`, if this member's limits differ from the active ones in the log. */
   get wantedLimits(): Readonly<Record<string, number>> | undefined {
     return this.limits.wanted();
   }
 
-  /** @internal The work, for the leader's decisions about it. */
+  /** @internal The job queue, for the leader's scheduling decisions. */
   get work(): Pick<
     WorkQueue,
     "get" | "jobs" | "counts" | "rates" | "moved" | "mayHaveRun" | "givenTo" | "overdue" | "routes"
@@ -204,7 +205,7 @@ export class ReplicatedState {
     return this.#timers.nextUnixMs;
   }
 
-  /** @internal What counts against the limits on work and timers. */
+  /** @internal What counts against the limits on jobs and timers. */
   get usage(): Readonly<Record<"workCount" | "workBytes" | "timerBytes" | "timerHeapBytes" | "keys", number>> {
     const { bytes: timerBytes, heapBytes: timerHeapBytes } = this.#timers;
     return {
@@ -216,12 +217,12 @@ export class ReplicatedState {
     };
   }
 
-  /** @internal Whether a service is still writing its rows anew after a change of version. */
+  /** @internal Whether a service is still rewriting its rows after a change of version. */
   get isRewriting(): boolean {
     return this.#timers.has(REWRITE_TIMER) && migratorOf(this.#stateMachine) !== undefined;
   }
 
-  /** @internal Whether the version in force keeps failures, and obeys orders. */
+  /** @internal Whether the active version has system tables, and so retains failures and accepts admin commands. */
   get hasSystemTables(): boolean {
     return hasSystemTables(this.#stateMachine, this.service.version);
   }
@@ -240,7 +241,10 @@ export class ReplicatedState {
     return keptMessages(this.#keeping, nowUnixMs);
   }
 
-  /** @internal The context that `versionChanged` would get in the next entry. Nothing that it is asked to do takes effect. */
+  /**
+   * @internal For a dry run: the context that `versionChanged` would get in the next entry. Nothing that it is asked to
+   * do takes effect.
+   */
   trialContext(version: number, limits: LoggedValues, atUnixMs: number): ApplyContext {
     return new MachineCalls({
       ...this.#keeping,
@@ -297,7 +301,7 @@ export class ReplicatedState {
     return this.#keys;
   }
 
-  /** @internal Whether a key or a session has a tenant. This looks at every session. */
+  /** @internal Whether a key or a session has a tenant. This scans every session. */
   get hasTenants(): boolean {
     return this.#keys.hasTenants || [...this.#sessions.values()].some(({ tenant }) => tenant !== undefined);
   }
@@ -320,7 +324,7 @@ export class ReplicatedState {
     return jobPortOf(this.#stateMachine);
   }
 
-  /** @internal The kind of a job that is not done. */
+  /** @internal The type of an unfinished job. */
   capabilityOf(workId: WorkId): string | undefined {
     return this.#work.get(workId)?.capability;
   }
@@ -331,7 +335,7 @@ export class ReplicatedState {
     return (load === undefined ? 0 : load.held.size + load.taken.size) + (this.#work.givenTo(sessionId)?.size ?? 0);
   }
 
-  /** The attempt that runs at a job. */
+  /** The running attempt of a job. */
   attempt(workId: WorkId): RunningAttempt | undefined {
     return this.#work.attempt(workId);
   }
@@ -341,13 +345,13 @@ export class ReplicatedState {
     return this.#work.attemptsOf(sessionId);
   }
 
-  /** Whether a session gets no work until the log has another record of it. */
+  /** Whether a session gets no jobs until the log has another record of it. */
   isSilentWorker(sessionId: SessionId): boolean {
     return this.#work.routes.isSilent(sessionId);
   }
 
   /**
-   * The sessions, work, timers and keys as snapshot records, without the application's state. The records are those of
+   * The sessions, jobs, timers and keys as snapshot records, without the application's state. The records are those of
    * this moment, even if entries are applied before they are read.
    */
   snapshot(): StateView {
@@ -459,7 +463,7 @@ export class ReplicatedState {
     this.#dispatched.clear();
   }
 
-  /** `isFirst`: whether the entry begins the log, so that no version was in force before it. */
+  /** `isFirst`: whether the entry begins the log, so that no version was active before it. */
   #applyService(record: ServiceRecord, isFirst: boolean): void {
     const { service } = this;
     switch (record.type) {
@@ -467,9 +471,11 @@ export class ReplicatedState {
         const from = service.version;
         service.version = record.version;
         if (from === record.version || isFirst) return;
-        // Newer code changes the version of a restored store before it can end the sessions, and must not repeat lost ids.
+        // Newer code changes the version of a restored store before it can end the sessions, and its handlers must not
+        // reuse ids that the lost history has issued.
         if (service.owedGap !== undefined) this.#skipIds(service.owedGap);
-        // With a second gap, a later restore of the same backup would begin below these ids.
+        // The gap is skipped only once. With a second gap, a later restore of the same backup would start below these
+        // ids.
         service.owedGap &&= 0;
         this.#events.versionChanged(from, record.mode);
         const rewording = migratorOf(this.#stateMachine)?.rewording(from, record.version);
@@ -480,7 +486,7 @@ export class ReplicatedState {
         service.owedGap = undefined;
         service.restoreIndex = this.#entry.index;
         this.#skipIds(record.idGap);
-        // All sessions are gone before the first event, so that work does not move from each of them to the next.
+        // All sessions are gone before the first event, so that jobs do not move from each of them to the next.
         const sessions = [...this.#sessions.values()];
         for (const session of sessions) this.#beforeChange(session);
         this.#sessions.clear();
@@ -520,7 +526,7 @@ export class ReplicatedState {
     this.#work.formatChanged();
   }
 
-  /** Ids are skipped when this store has parted from a history in which they may have been used. */
+  /** Skips ids, because this store has forked from a history in which they may have been used. */
   #skipIds(count: number): void {
     this.service.skipIds(count);
     this.#work.distrustJobs();
@@ -582,7 +588,9 @@ export class ReplicatedState {
     }
   }
 
-  /** Must be called before a session changes, so that snapshots which are still read keep the session as it was. */
+  /**
+   * Must be called before a session changes, so that snapshots which are still being read keep the session as it was.
+   */
   #beforeChange(session: Session): void {
     if (this.#views.size === 0) return;
     for (const view of this.#views) view.beforeChange(session);
@@ -623,11 +631,11 @@ export interface StateFigures {
   readonly timers: number;
   /** The memory of the timers, as `limits.timersBytesMax` counts it. */
   readonly timerBytes: number;
-  /** Number of kept idempotency keys. Expired keys leave with later entries. */
+  /** Number of stored idempotency keys. Expired keys are removed when later entries are applied. */
   readonly keys: number;
   /** The memory of the keys, as `limits.idempotencyKeysBytesMax` counts it. */
   readonly keyBytes: number;
-  /** The unfinished work of each capability that has some. Later entries change the map. */
+  /** The unfinished jobs of each job type that has any. Later entries change the map. */
   readonly work: ReadonlyMap<string, WorkCounts>;
   /** Number of jobs whose last attempt has failed, since the store began. */
   readonly workFailed: number;

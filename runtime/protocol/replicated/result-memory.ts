@@ -5,12 +5,11 @@ import { CHEAP_BYTES_MAX } from "../shared/own-bytes.ts";
  * state machine may reuse its buffer for the next one. Nothing else shares this memory, so the results that are stored
  * for an idle session keep no other data in memory.
  *
- * Results of more than `CHEAP_BYTES_MAX` share one piece of memory, which is allocated for as many results as are
- * expected.
+ * Results of more than `CHEAP_BYTES_MAX` share one buffer, which is allocated for as many results as are expected.
  */
 export class ResultMemory {
   #piece: Uint8Array = NO_MEMORY;
-  /** The memory of the piece. It is stored here because reading it from the piece takes as long as a copy. */
+  /** The `ArrayBuffer` of `#piece`. It is cached because reading the property takes as long as a copy. */
   #memory: ArrayBufferLike = NO_MEMORY.buffer;
   #used = 0;
 
@@ -33,5 +32,5 @@ export class ResultMemory {
 }
 
 const NO_MEMORY = new Uint8Array(0);
-/** A shared piece is at most this long, which bounds the memory that one remaining result can keep. */
+/** A shared buffer is at most this long, which bounds the memory that one remaining result can keep. */
 const PIECE_BYTES_MAX = 16 * 1024;

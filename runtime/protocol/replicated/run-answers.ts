@@ -13,7 +13,7 @@ import { detailOfThrown, reportOfThrown } from "./state-machine-report.ts";
 export class RunAnswers {
   /** The answers to store with the session. */
   readonly kept: CachedResponse[] = [];
-  /** Whether a command that meets a closed table is postponed instead of refused. */
+  /** Whether a command that hits a locked table is postponed instead of refused. */
   readonly canPostpone: boolean;
   readonly #session: Session;
   readonly #index: number;
@@ -64,7 +64,9 @@ export class RunAnswers {
     this.#effects.push({ type: "evicted", sessionId, requestId });
   }
 
-  /** Notes that a command waits for a migration. It stays new, so it is applied when its client sends it again. */
+  /**
+   * Notes that a command waits for a migration. No answer is stored, so it is applied when its client sends it again.
+   */
   postponed(requestId: RequestId): void {
     const { sessionId } = this.#session;
     this.#session.postponedIndex = this.#index;
@@ -77,7 +79,10 @@ export class RunAnswers {
     this.repeated(requestId, { state: "refused", detail: "", failure });
   }
 
-  /** Answers a command by the result that is kept under its key. `firstIndex`: the entry of the key's first command. */
+  /**
+   * Answers a command with the result that is stored under its idempotency key. `firstIndex`: the entry of the key's
+   * first command.
+   */
   fromKey(requestId: RequestId, kept: Uint8Array | undefined, firstIndex: number): void {
     const index = this.#index;
     if (kept === undefined) {

@@ -20,8 +20,8 @@ export class Schedule<Name extends string | number, Item extends Scheduled<Name>
   #heap: Item[] = [];
   readonly #byName = new Map<Name, Item | undefined>();
   /**
-   * Names that keep their place in the map for a while. A large `Map` becomes slow when the same key is deleted and set
-   * repeatedly, as by a timer that repeats, because a search passes every deleted entry.
+   * Deleted names that stay in the map for a while. A large `Map` becomes slow when the same key is deleted and set
+   * repeatedly, as by a repeating timer, because a search passes every deleted entry.
    */
   readonly #vacant = new Fifo<Name>();
 
@@ -37,12 +37,12 @@ export class Schedule<Name extends string | number, Item extends Scheduled<Name>
     return this.#byName.get(name);
   }
 
-  /** The items of this moment. */
+  /** A copy of the current items. */
   items(): readonly Item[] {
     return this.#heap.slice();
   }
 
-  /** The items whose time has come, in no order. The schedule must not change meanwhile. */
+  /** The items that are due, in no order. The schedule must not change meanwhile. */
   *due(nowUnixMs: number): Generator<Item, void, undefined> {
     const positions = [0];
     for (let position = positions.pop(); position !== undefined; position = positions.pop()) {
@@ -76,7 +76,7 @@ export class Schedule<Name extends string | number, Item extends Scheduled<Name>
     return item;
   }
 
-  /** Removes and returns the first item if its time has come. */
+  /** Removes and returns the first item if it is due. */
   takeDue(nowUnixMs: number): Item | undefined {
     const first = this.#heap[0];
     return first !== undefined && first.atUnixMs <= nowUnixMs ? this.delete(first.name) : undefined;

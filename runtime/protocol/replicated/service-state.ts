@@ -3,12 +3,12 @@ import { EPOCHS_MAX } from "../shared/history.ts";
 import { OutcomeChecks } from "./outcome-checks.ts";
 import { identityIn, identityValues, type StoreIdentity } from "./store-identity.ts";
 
-/** The version of `schema/log.yaml` whose rules hold, and in which snapshots and ordinary entries are stored. */
+/** The version of `schema/log.yaml` whose rules apply, and in which snapshots and ordinary entries are stored. */
 export type LogFormat = 1 | 2 | 3;
 
 /**
- * The first and the last entry with an idempotency key whose command only a version that was taken back can write, and the
- * newest such version of the schema.
+ * After a rollback: the first and last entry with an idempotency key whose command only a rolled-back version can
+ * encode, and the newest such version of the schema.
  */
 export type KeyMarks = readonly [from: number, to: number, version: number];
 
@@ -16,7 +16,7 @@ type ServiceSnapshot = SnapshotRecord & { readonly type: "Service" };
 
 /** The replicated state that belongs to no session. */
 export class ServiceState {
-  /** The version of the state machine that is in force. A log in format 1 has version 1. */
+  /** The active version of the state machine. A log in format 1 has version 1. */
   version = 1;
   /** Whether the service has moved to another store. Records of sessions have no effect then. */
   isRetired = false;
@@ -35,12 +35,18 @@ export class ServiceState {
   #lastId = 0;
   #identity: StoreIdentity | undefined;
 
-  /** It selects the rules. The first entry in a later format ends format 1, and a record `Format` chooses between 2 and 3. */
+  /**
+   * The log format, which selects the rules for applying entries. The first entry in a later format ends format 1, and
+   * a record `Format` chooses between 2 and 3.
+   */
   get format(): LogFormat {
     return this.#format;
   }
 
-  /** @internal Whose data this is. A store of an earlier release gets an identity with its next entry in format 2. */
+  /**
+   * @internal Identifies the store's data. A store of an earlier release gets an identity with its next entry in format
+   * 2.
+   */
   get identity(): StoreIdentity | undefined {
     return this.#identity;
   }
@@ -52,13 +58,19 @@ export class ServiceState {
     this.#identity = named ?? this.#identity;
   }
 
-  /** @internal The version of the schema that can write the command with a key that this entry has applied; 0 for any. */
+  /**
+   * @internal The schema version that is needed to encode the command of an idempotency key that entry `index` applied;
+   * 0 for any.
+   */
   versionForKey(index: number): number {
     const [from, to, version] = this.keyMarks ?? [0, 0, 0];
     return from <= index && index <= to ? version : 0;
   }
 
-  /** @internal A state in which a call gets the id and the version that it would get at the change to this version. */
+  /**
+   * @internal For a dry run: a state in which a call gets the id and the version that it would get at the change to
+   * this version.
+   */
   forTrial(version: number): ServiceState {
     const state = new ServiceState();
     state.#format = this.#format === 1 ? 2 : this.#format;
@@ -67,7 +79,7 @@ export class ServiceState {
     return state;
   }
 
-  /** @internal Takes the id that a snapshot has beside its limits, unless they have one. */
+  /** @internal Restores the store's id from a snapshot's separate record, unless the limits already carry one. */
   recoverIdentity(storeId: string): void {
     if (this.#identity === undefined)
       this.putLimitsInForce({ ...this.limits, ...identityValues({ storeId, service: undefined }) });

@@ -38,13 +38,13 @@ type Change =
   | { readonly type: "cancelTimer"; readonly name: string };
 
 /**
- * The sends and changes of work and timers of one call of the state machine. Each gets its answer at once, and takes effect
- * when the call has returned, in the same order. So a refused command leaves nothing behind.
+ * Buffers the sends, job changes and timer changes of one call of the state machine. Each returns its result at once,
+ * but takes effect, in order, only when the call has returned. So a refused command leaves nothing behind.
  */
 export class StagedChanges {
   readonly #parts: ChangedParts;
   readonly #changes: Change[] = [];
-  /** The places in outboxes that are promised to staged sends, and that work must not take. */
+  /** The outbox slots that are reserved for staged sends, and that jobs must not take. */
   readonly #promised = new Map<Session, number>();
   readonly #ended = new Set<WorkId>();
   /** The length of each added job. */
@@ -148,7 +148,7 @@ export class StagedChanges {
     this.#putTimer(name, atUnixMs, isNew);
   }
 
-  /** Like `setTimer`, whatever the limits. */
+  /** Like `setTimer`, but ignores the limits. */
   keepTimer(name: string, wantedUnixMs: number): void {
     this.#putTimer(name, firingTime(wantedUnixMs, this.#parts.entry.atUnixMs), this.timerAt(name) === undefined);
   }

@@ -15,7 +15,7 @@ export type StateEffect =
       readonly results: readonly Uint8Array[];
       /** Index of the log entry that applied the commands. */
       readonly index: number;
-      /** Set if the only result was kept under an idempotency key: the entry that applied the key's first command. */
+      /** Set if the only result was stored under an idempotency key: the entry that applied the key's first command. */
       readonly firstIndex?: number | undefined;
     }
   | {
@@ -46,7 +46,7 @@ export interface RunningAttempt {
   readonly attempt: number;
   readonly capability: string;
   readonly payload: Uint8Array;
-  /** The time limit, by the time of entries. */
+  /** When the attempt times out, by the time of log entries. */
   readonly endsAtUnixMs: number;
 }
 
@@ -57,6 +57,6 @@ export interface AttemptEnded {
   readonly attempt: number;
   readonly capability: string;
   readonly outcome: "done" | "retried" | "failed";
-  /** Why the attempt has failed; `undefined` if the work is done. */
+  /** Why the attempt has failed; `undefined` if the job succeeded. */
   readonly problem: string | undefined;
 }

@@ -5,14 +5,14 @@ import { limitReachedBy } from "./limits.ts";
 
 /** Reports an error that a state machine has thrown. */
 export type StateMachineReport =
-  /** The state machine refused a client's request. This is not a fault: the client receives the error's message. */
+  /** The state machine refused a client's request. This is not a bug: the client receives the error's message. */
   | {
       readonly type: "requestRefused";
       readonly call: "apply" | "query";
       readonly sessionId: SessionId;
       /** In a service: the name of the command or query, if it has reached a limit or has written a value that does not fit the schema. */
       readonly request?: string;
-      /** The name of the limit of the tables, timers or work, if the command has reached one. */
+      /** The name of the limit of the tables, timers or jobs, if the command has reached one. */
       readonly limit?: string;
       readonly error: unknown;
     }
@@ -24,7 +24,7 @@ export type StateMachineReport =
       readonly type: "stateMachineError";
       /** Reports of a server always contain `index`, and `call` or `event`. */
       readonly call?: "apply" | "query" | "sessionCreated" | "sessionEnded";
-      /** In place of `call`, whose values released programs may list. */
+      /** Set instead of `call` for newer events, because released programs may depend on the exact values of `call`. */
       readonly event?: "versionChanged" | "timerFired" | "workDone" | "workFailed";
       /** In a service: the name of the command or query. */
       readonly request?: string;
@@ -33,7 +33,7 @@ export type StateMachineReport =
       /** The job that has ended. */
       readonly workId?: number;
       readonly capability?: string;
-      /** Set if the service keeps the event, and calls its handler again. */
+      /** Set if the service stores the event and retries its handler. */
       readonly isKept?: true;
       /** Index of the log entry that was being applied; `undefined` for a query. */
       readonly index?: number | undefined;
@@ -41,12 +41,12 @@ export type StateMachineReport =
       readonly error: unknown;
     };
 
-/** Stands for the call that the option `refuseEntries` has kept from the state machine. */
+/** The error for a call that the state machine never received, because the option `refuseEntries` names its entry. */
 export function entryRefusedError(index: number): Error {
   return new Error(`the operator has refused entry ${index} of the log`);
 }
 
-/** Notes for its report in which command or query an error was thrown, and returns it. */
+/** Records which command or query threw an error, for the report, and returns the error. */
 export function thrownIn(request: string, error: unknown): unknown {
   if (error instanceof Error) requests.set(error, request);
   return error;
@@ -70,8 +70,9 @@ export function reportOfThrown(
 }
 
 /**
- * What a client learns of an error that `apply` or `query` threw. The message of a bug could show the program and its data, so a
- * service with rules keeps it back. The clients of other programs get it, because these may refuse by a `RangeError` on purpose.
+ * What a client learns of an error that `apply` or `query` threw. The message of a bug could reveal the program and its
+ * data, so a service with access rules hides it. The clients of other programs get it, because these may refuse by a
+ * `RangeError` on purpose.
  */
 export function detailOfThrown(error: unknown, hasRules: boolean): string {
   if (!isBug(error)) return refusalOf(error);

@@ -2,7 +2,7 @@ import type { SnapshotRecord } from "../../../generated/log/messages.ts";
 import { storeIn, storeNotice } from "../shared/work-notices.ts";
 import type { StateMachine } from "./state-machine.ts";
 
-/** Says whose data a store has. Snapshots and backups carry it, so a restored or moved store has the same. */
+/** Identifies a store's data. Snapshots and backups carry it, so a restored or moved store has the same identity. */
 export interface StoreIdentity {
   /** A UUID with 48 random bits, which the first leader has chosen. */
   readonly storeId: string;
@@ -13,8 +13,8 @@ export interface StoreIdentity {
 type LimitValues = Readonly<Record<string, number>>;
 
 /**
- * The identity as names in the values of a record `Limits`. Format 2 of the log has no field for it, and members that do
- * not know these names store them and give them no meaning.
+ * Encodes the identity as names in the values of a record `Limits`. Format 2 of the log has no field for it, and
+ * members that do not know these names store them and give them no meaning.
  */
 export function identityValues({ storeId, service }: StoreIdentity): LimitValues {
   return { [STORE + storeId]: 0, ...(service !== undefined && { [SERVICE + service]: 0 }) };
@@ -38,8 +38,8 @@ export function storeIdOf(epoch: number): string {
 }
 
 /**
- * The id as a route that no work takes. Earlier releases copy it from snapshot to snapshot, so it is still there when the store
- * has forgotten its first epoch.
+ * Encodes the id as a `Route` record that no job uses. Earlier releases copy it from snapshot to snapshot, so the id
+ * survives after the store has forgotten its first epoch.
  */
 export function identityRoute({ storeId }: StoreIdentity): SnapshotRecord {
   return { type: "Route", capability: storeNotice(storeId) };
@@ -50,7 +50,7 @@ export function storeIdIn(record: SnapshotRecord): string | undefined {
   return record.type === "Route" ? storeIn(record.capability) : undefined;
 }
 
-/** The name of the schema of a state machine that `service()` has made, cut so that the log has room for it. */
+/** The name of the schema of a state machine that `service()` has made, truncated to fit into the log. */
 export function serviceNameOf(machine: StateMachine): string | undefined {
   const { definition } = machine as { readonly definition?: { readonly name?: unknown; readonly flows?: unknown } };
   const isService = Array.isArray(definition?.flows) && typeof definition.name === "string";

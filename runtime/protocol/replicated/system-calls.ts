@@ -5,8 +5,8 @@ import type { ApplyContext, WorkId } from "./state-machine.ts";
 import type { StateMachineReport } from "./state-machine-report.ts";
 
 /**
- * What the system tables of a service ask of the replicated state. Like all changes of a call, these take effect when it has
- * returned. None of them meets a limit, because recording a failure must not fail.
+ * What the system tables of a service ask of the replicated state. Like all changes of a call, these take effect when
+ * it has returned. No limit applies to them, because recording a failure must not fail.
  */
 export interface SystemCalls {
   /** When a timer fires; `undefined` if there is no such timer. */
@@ -16,11 +16,11 @@ export interface SystemCalls {
   hasRoomForJob(byteLength: number): boolean;
   /** An id for a job that `resume` begins later. */
   reserveWorkId(): WorkId;
-  /** Gives workers a job that has an id already. */
+  /** Queues a job that already has an id. */
   resume(job: ResumedJob): void;
   /** Replaces the rest of a job's delay, or of its pause after an attempt. Returns false if it has none. */
   reschedule(workId: WorkId, delayMs: number): boolean;
-  /** Whether the log has format 3, which the states, own keys and parts of jobs need. */
+  /** Whether the log has format 3, which the states, custom keys and parts of jobs need. */
   hasFormat3(): boolean;
   /** A job of the replicated state, with the changes of this call. */
   job(workId: WorkId): Pick<Job, "stage" | "begun"> | undefined;

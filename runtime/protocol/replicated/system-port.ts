@@ -7,9 +7,9 @@ export interface SystemPort {
   /** The first version of the service with system tables. */
   readonly since: number;
   readonly figures: SystemFigures;
-  /** Why the change of version that is under way does not get on; `undefined` if it does. */
+  /** Why the running version change has stalled; `undefined` if it has not. */
   readonly stall: string | undefined;
-  /** Whether tables are closed by a migration for which events and commands wait. */
+  /** Whether a migration has locked tables, and makes events and commands wait for them in order. */
   readonly keepsOrder: boolean;
   /** The mode that a change of version should have if all members accept format 3; `undefined` if it needs none. */
   modeOf(from: number, to: number): MigrationMode | undefined;
@@ -20,13 +20,16 @@ export interface SystemPort {
   readonly wantedZone: string | undefined;
   /** The zones whose rules are from a release of the time zone database before this one. */
   zonesOlderThan(release: string): readonly string[];
-  /** Throws `OrderError` if the order does not fit the schema or the version, or is too long. */
+  /** Throws `OrderError` if the admin command does not fit the schema or the version, or is too long. */
   encode(order: Order, version: number): EncodedOrder;
   /** Checks rows as `encode` does, and says how they relate to the stored ones. It refuses a row that changes a field in `absent`. */
   check(order: RowsOrder, version: number, absent: readonly string[]): CheckedRows;
-  /** Applies an order of the log, and returns how many rows, jobs or timers it has changed. If it throws, it has changed none. */
+  /**
+   * Applies an admin command from the log, and returns how many rows, jobs or timers it has changed. If it throws, it
+   * has changed none.
+   */
   obey(payload: Uint8Array, context: ApplyContext): number;
-  /** Keeps the events of these entries as failures for the operator, without a call of their handlers. */
+  /** Stores the events of these entries as failures for the operator, without calling their handlers. */
   refuseEntries(indexes: ReadonlySet<number>): void;
 }
 
@@ -36,10 +39,13 @@ export interface SystemPort {
  */
 export type CommandLayouts = "stored" | "missing" | "changed";
 
-/** The session of the records that hold orders. No session has this id, so members of earlier releases ignore them. */
+/**
+ * The session of the records that hold admin commands. No session has this id, so members of earlier releases ignore
+ * them.
+ */
 export const OPERATOR_SESSION = "00000000-0000-0000-0000-000000000000";
 
-/** What an operator or the leader tells a service. Rows and keys are as handlers see them. */
+/** An admin command, from an operator or from the leader itself. Rows and keys are as handlers see them. */
 export type Order =
   | RowsOrder
   | { readonly type: "ChangeJobs"; readonly action: Action; readonly workIds: readonly WorkId[] }
@@ -59,7 +65,7 @@ export type RowOrder = RowPut | { readonly delete: readonly unknown[] };
 
 export interface RowPut {
   readonly put: object;
-  /** The row that must be stored at present. */
+  /** The row that is expected to be stored now. */
   readonly was?: object | undefined;
   /** The version of the service that the values belong to. Without it nothing is checked, as for the rows of a test. */
   readonly version?: number | typeof MIXED_VERSION | "unknown" | undefined;
@@ -73,9 +79,9 @@ export const MIXED_VERSION = "mixed";
 export interface EncodedOrder {
   /** For the log. */
   readonly payload: Uint8Array;
-  /** The number of deletes that come before the order's own changes, and free unique values for them. */
+  /** The number of deletes that were added before the command's own changes, to free unique values for them. */
   readonly addedCount: number;
-  /** The numbers in the keys of the rows that `context.id` could meet. */
+  /** The numbers in the keys of the rows that `context.id` could collide with. */
   readonly ids: readonly number[];
 }
 
@@ -89,7 +95,7 @@ export interface CheckedRows {
 export interface RowFacts {
   readonly key: string;
   readonly isStored: boolean;
-  /** The numbers in the key that `context.id` could meet. */
+  /** The numbers in the key that `context.id` could collide with. */
   readonly ids: readonly number[];
   /** The unique indexes in which the row gets another value, or none. `holder` is the key of the row that has that value now. */
   readonly uniques: readonly {
@@ -99,18 +105,20 @@ export interface RowFacts {
   }[];
 }
 
-/** The entry that has applied an order, and how many rows, jobs or timers it has changed. */
+/** The entry that has applied an admin command, and how many rows, jobs or timers it has changed. */
 export interface OrderDone {
   readonly index: number;
   readonly changed: number;
-  /** Is there if the order has moved `context.id`: later ids are above this one. */
+  /** Present if the command has moved `context.id`: later ids are above this one. */
   readonly lastId?: number;
 }
 
-/** An order was refused, and has changed nothing. */
+/** An admin command was refused, and has changed nothing. */
 export class OrderError extends Error {
   override readonly name = "OrderError";
-  /** The place of the row, job or timer that was refused, from 0; `undefined` if the order was refused as a whole. */
+  /**
+   * The position of the row, job or timer that was refused, from 0; `undefined` if the command was refused as a whole.
+   */
   readonly position: number | undefined;
 
   constructor(message: string, position?: number, options?: ErrorOptions) {
@@ -133,14 +141,14 @@ export interface MigrationStep {
 export interface SystemFigures {
   /** Timers and events of sessions whose handlers have thrown. */
   readonly failedTimers: number;
-  /** Jobs that wait for an operator, or for their handler to return. */
+  /** Jobs that wait for an operator, or for their handler to stop throwing. */
   readonly failedJobs: number;
   /** The memory of those jobs, which counts against `limits.workPendingBytesMax` on its own. */
   readonly failedJobBytes: number;
   /** The latest jobs that the handler `failed` has dealt with. */
   readonly handledJobs: number;
   readonly lines: number;
-  /** Jobs behind the heads of their lines. */
+  /** Jobs that wait behind the first job of their ordered queue. */
   readonly queuedJobs: number;
   readonly repeatingTimers: number;
   readonly zones: number;
@@ -151,18 +159,18 @@ export interface SystemFigures {
 /** The timers and jobs that the replicated state keeps for a service. */
 export interface ScheduledState {
   timerAt(name: string): number | undefined;
-  /** The records `Timer` of this moment, in no order. */
+  /** The `Timer` records of the current timers, in no order. */
   timers(): Iterable<SnapshotRecord>;
-  /** The records of the work of this moment. Each job has a record `Work`. */
+  /** The snapshot records of the current jobs. Each job has a `Work` record. */
   work(): Iterable<SnapshotRecord>;
 }
 
-/** The rows, jobs and timers of a service. Each list shows the moment of its call, however slowly it is read. */
+/** The rows, jobs and timers of a service. Each list is a snapshot as of its call, however slowly it is read. */
 export interface Inspection {
   tables(): readonly TableSummary[];
   /** Throws `InvalidArgumentError` for an unknown table or index, and `TypeError` for a bound that does not fit its key. */
   rows(table: string, selection?: RowSelection): Iterable<Readonly<Record<string, unknown>>>;
-  /** Passes the tables to `run` as a query has them, except that no migration closes them. */
+  /** Passes the tables to `run` as a query sees them, except that no migration locks them. */
   read<Value>(run: (tables: object) => Value): Value;
   /** Failed jobs come first. */
   jobs(selection?: { readonly onlyFailed?: boolean }): Iterable<JobSummary>;
@@ -196,7 +204,7 @@ export interface TableSummary {
   readonly key: readonly string[];
   /** The fields of each index: its own, then the rest of the table's key. */
   readonly indexes: Readonly<Record<string, readonly string[]>>;
-  /** Whether only a migration may use the table at present. */
+  /** Whether a migration has locked the table. */
   readonly isClosed: boolean;
 }
 
@@ -214,14 +222,15 @@ export interface RowSelection {
 export interface JobSummary {
   readonly workId: WorkId;
   /**
-   * `queued`: behind the head of its line. `delayed`: before its first or next attempt. `failed`: its last attempt has failed, or its
-   * handler `done` or `failed` throws. `handled`: `failed` has returned, so the job is over.
+   * `queued`: behind the first job of its ordered queue. `delayed`: before its first or next attempt. `failed`: its
+   * last attempt has failed, or its handler `done` or `failed` throws. `handled`: `failed` has returned, so the job is
+   * over.
    */
   readonly state: "queued" | "delayed" | "waiting" | "running" | "failed" | "handled";
   /** The message of the family `work`; `undefined` if this code cannot read it. */
   readonly piece: { readonly type: string } | undefined;
   readonly line?: string | undefined;
-  /** Its own idempotency key. */
+  /** The job's custom idempotency key. */
   readonly key?: string | undefined;
   /** The parts of a combined job that can be split. */
   readonly parts?: readonly { readonly workId: WorkId; readonly key?: string | undefined }[] | undefined;
@@ -235,14 +244,14 @@ export interface JobSummary {
   readonly result?: { readonly type: string } | undefined;
   /** How often `done` or `failed` has thrown. */
   readonly throws?: number | undefined;
-  /** What it has thrown last. */
+  /** The last error that the handler threw. */
   readonly error?: string | undefined;
-  /** Set if the job's last attempt has ended, and its handler waits for a table that a migration has closed. */
+  /** Set if the job's last attempt has ended, and its handler waits for a table that a migration has locked. */
   readonly waitsForMigration?: boolean | undefined;
 }
 
 export interface TimerSummary {
-  /** Names the timer in orders and reports. */
+  /** Names the timer in admin commands and reports. */
   readonly name: string;
   /** The timer's name in the schema. A failure may also have `sessionCreated`, `sessionEnded` or `migration`. */
   readonly kind: string;
@@ -259,6 +268,6 @@ export interface TimerSummary {
   readonly retryAtUnixMs?: number | undefined;
   readonly throws?: number | undefined;
   readonly error?: string | undefined;
-  /** Set if the timer is due, and its handler waits for a table that a migration has closed. */
+  /** Set if the timer is due, and its handler waits for a table that a migration has locked. */
   readonly waitsForMigration?: boolean | undefined;
 }

@@ -43,14 +43,14 @@ export class TimerTable {
     if (this.#timers.delete(name) !== undefined) this.#count(name, -1);
   }
 
-  /** Removes the first timer if its time has come. */
+  /** Removes the first timer if it is due. */
   takeDue(nowUnixMs: number): Scheduled<string> | undefined {
     const timer = this.#timers.takeDue(nowUnixMs);
     if (timer !== undefined) this.#count(timer.name, -1);
     return timer;
   }
 
-  /** The records of the timers of this moment, whenever they are read. */
+  /** The snapshot records of the current timers. Later changes do not affect them. */
   view(): Iterable<SnapshotRecord> {
     return recordsOf(this.#timers.items());
   }
@@ -67,12 +67,12 @@ export class TimerTable {
   }
 }
 
-/** The memory that a timer counts as. */
+/** The size that a timer counts for against `limits.timersBytesMax`. */
 export function timerBytes(name: string): number {
   return TIMER_BYTES + name.length;
 }
 
-/** Throws unless a snapshot would give the name back as it is. */
+/** Throws unless a snapshot would restore the name unchanged. */
 export function checkTimerName(name: unknown, bytesMax: number): void {
   if (typeof name !== "string")
     throw ownError(new TypeError(`the name of a timer must be a string, not ${typeof name}`));
@@ -103,7 +103,10 @@ function* recordsOf(timers: readonly Scheduled<string>[]): Generator<SnapshotRec
   for (const { name, atUnixMs } of timers) yield { type: "Timer", name, at: atUnixMs };
 }
 
-/** What a timer counts besides its name. Members must agree on when timers are full, so it never changes. */
+/**
+ * The fixed size that each timer counts for, besides its name. Members must agree on when the limit is reached, so it
+ * never changes.
+ */
 const TIMER_BYTES = 128;
-/** Its object, its places in the schedule just after the map has doubled, and its place in a view. */
+/** The heap for a timer's object, its slots in the schedule just after the map has doubled, and its slot in a view. */
 const TIMER_HEAP_BYTES = 160;

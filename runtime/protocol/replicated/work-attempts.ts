@@ -20,8 +20,8 @@ export interface AttemptParts {
 }
 
 /**
- * Ends the attempts at jobs: by the worker's report, by the time limit, or with the worker's
- * session. A job that is not cancelled ends in one call of `workDone` that returns, or in one call of `workFailed`.
+ * Ends job attempts: by the worker's report, by the time limit, or with the worker's session. A job that is not
+ * cancelled ends in one call of `workDone` that returns, or in one call of `workFailed`.
  */
 export class WorkAttempts {
   readonly #parts: AttemptParts;
@@ -64,11 +64,11 @@ export class WorkAttempts {
     const { work, entry } = this.#parts;
     const extended = work.extend(work.get(workId) as Job, timeout);
     entry.effects.push({ type: "extended", sessionId: report.sessionId, attempt: extended });
-    // More is left only if an operator has set the time back.
+    // The cap matters only if an operator has set the time back.
     return { type: "Extended", timeout: Math.min(extended.endsAtUnixMs - entry.atUnixMs, 2 ** 32 - 1) };
   }
 
-  /** Notes a report that came too late. It decides nothing, but it shows that the job has not killed its worker. */
+  /** Notes a report that came too late. It decides nothing, but it shows that the job has not crashed its worker. */
   lateReport({ workId, attempt }: Report): void {
     const { work } = this.#parts;
     const job = work.get(workId);
@@ -88,7 +88,7 @@ export class WorkAttempts {
     else work.handBack(job);
   }
 
-  /** Ends the delays whose time is over, and before format 3 also such attempts. */
+  /** Ends the delays that have expired, and before format 3 also the attempts that have timed out. */
   passDeadlines(countMax: number): void {
     const { work } = this.#parts;
     for (let count = 0; count < countMax; count++) {
@@ -103,7 +103,10 @@ export class WorkAttempts {
     }
   }
 
-  /** A worker that can report, and closes cleanly, has reported on all that it has begun. */
+  /**
+   * Ends the attempts of a session that has ended. A worker that can report, and closes cleanly, has reported every job
+   * that it started.
+   */
   sessionEnded(session: SessionInfo, reason: EndReason): void {
     const { work } = this.#parts;
     const hasReported = reason === "ClientShutdown" && askedWorkMax(session.capabilities) !== undefined;

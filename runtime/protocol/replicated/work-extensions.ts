@@ -4,14 +4,14 @@ import type { Extend, ExtensionMessage } from "../../../generated/work-extension
 import { WireError } from "../../wire/index.ts";
 import { extensionWorkId } from "../shared/work-notices.ts";
 
-/** The request for more time that a report carries; `undefined` for any other report. */
+/** The request to extend a timeout that a report carries; `undefined` for any other report. */
 export function extensionIn({ workId, outcome }: Pick<FinishWork, "workId" | "outcome">): Extend | undefined {
   if (workId !== extensionWorkId || outcome.type !== "Done") return undefined;
   const message = extensionMessageIn(outcome.result);
   return message?.type === "Extend" ? message : undefined;
 }
 
-/** The request for more time or hawser's answer to a worker that these bytes are, if any. */
+/** Decodes a request to extend a timeout, or hawser's answer to a worker; `undefined` for other bytes. */
 export function extensionMessageIn(bytes: Uint8Array): ExtensionMessage | undefined {
   try {
     return decodeExtensionMessage(bytes).message;

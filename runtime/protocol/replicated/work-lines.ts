@@ -3,16 +3,17 @@ import type { Job } from "./job.ts";
 import type { WorkId } from "./state-machine.ts";
 
 /**
- * The lines in which jobs wait. A worker that dies takes all its jobs with it, and nobody knows which one killed it.
- * If they were tried together again, they would all use up their attempts. So they are parted in time:
+ * The queues in which jobs wait, which isolate poison jobs. A worker that crashes loses all its jobs, and nobody knows
+ * which one crashed it. If they were retried together, they would all use up their attempts. So they are kept apart:
  *
  * - `suspect`: its last attempt was lost. It may still share a worker with other suspects, because most workers die of
  *   something else, and one job at a time would be slow.
- * - `isolated`: two attempts in a row were lost, or one was and the next is the last. It shares a worker with no suspect.
+ * - `isolated`: two attempts in a row were lost, or one was and the next is the last. It shares a worker with no
+ *   suspect.
  */
 export type Line = "uncounted" | "counted" | "suspect" | "isolated";
 
-/** The line in which a job waits, or from which its running attempt came. */
+/** The queue in which a job waits, or from which its running attempt came. */
 export function lineOf({ policy, stage, begun, lost }: Job): Line {
   if (policy === undefined) return "uncounted";
   if (lost === 0) return "counted";
@@ -20,7 +21,7 @@ export function lineOf({ policy, stage, begun, lost }: Job): Line {
   return lost > 1 || attempt >= policy.attemptsMax ? "isolated" : "suspect";
 }
 
-/** The jobs of one capability that wait for a worker. */
+/** The jobs of one type that wait for a worker. */
 export class WaitingWork {
   readonly #lines = new Map<Line, Deadlines<WorkId>>();
   readonly #jobs = new Map<WorkId, Job>();
@@ -41,7 +42,7 @@ export class WaitingWork {
     if (this.#jobs.delete(workId)) for (const line of this.#lines.values()) line.delete(workId);
   }
 
-  /** The oldest job that is not in one of the lines `except`. */
+  /** The oldest job that is not in one of the queues `except`. */
   oldest(except?: readonly Line[]): Job | undefined {
     let oldest = Number.POSITIVE_INFINITY;
     for (const [name, line] of this.#lines)

@@ -12,7 +12,7 @@ import type { ResumedJob } from "./system-calls.ts";
 import { type RouteParts, type RouteRecord, WorkRoutes } from "./work-routes.ts";
 import type { Worker } from "./workers.ts";
 
-/** Stores a server request for a session. Returns false if the session does not exist or has no room for it. */
+/** Stores a server request for a session. Returns false if the session does not exist or its outbox is full. */
 export type SendWork = (sessionId: SessionId, payload: Uint8Array) => boolean;
 
 /** What `WorkQueue` needs from the replicated state. */
@@ -21,7 +21,7 @@ export interface QueueParts extends RouteParts {
   readonly send: SendWork;
 }
 
-/** The numbers of unfinished jobs of one capability. */
+/** The numbers of unfinished jobs of one type. */
 export interface WorkCounts {
   /** Jobs whose delay, or pause after an attempt, has not ended. */
   readonly delayed: number;
@@ -33,25 +33,29 @@ export interface WorkCounts {
 /** The snapshot records that belong to the queue. */
 type WorkRecord = RouteRecord | (SnapshotRecord & { readonly type: "Work" | "WorkEnd" | "JobRate" });
 
-/** Takes the records of a snapshot in their order. The state is whole after `end`. */
+/** Takes the records of a snapshot in their order. The state is complete after `end`. */
 export interface Restoring<Record> {
   readonly add: (record: Record) => void;
   readonly end: () => void;
 }
 
 /**
- * The unfinished jobs, with their stages and deadlines. `WorkAttempts` decides what follows an attempt, and `Worker` names the
- * ways in which a job reaches its session.
+ * The unfinished jobs, with their stages and deadlines. `WorkAttempts` decides what follows an attempt, and `Worker`
+ * names the ways in which a job reaches its session.
  *
- * In format 3 of the log a job waits until the leader begins an attempt (`beginAttempts`). Its time limit is no deadline here, because
- * the leader ends such attempts too. `WorkRoutes` chooses the sessions in earlier formats, and for work whose attempts are not counted.
+ * In format 3 of the log a job waits until the leader begins an attempt (`beginAttempts`). Its timeout is not scheduled
+ * here, because the leader also ends such attempts. `WorkRoutes` chooses the sessions in earlier formats, and for jobs
+ * whose attempts are not counted.
  *
  * Everything here is replicated and deterministic.
  */
 export class WorkQueue {
   readonly routes: WorkRoutes;
   readonly rates: JobRates = new JobRates();
-  /** The types of the leader's jobs that have changed their stage or ended in the present entry. This is no state. */
+  /**
+   * The leader-scheduled jobs that changed stage or ended in the current entry, with their types. This is not
+   * replicated state.
+   */
   moved: Map<WorkId, string> = new Map();
   /** Number of jobs whose last attempt has failed. */
   failedCount = 0;
@@ -66,7 +70,7 @@ export class WorkQueue {
   #uncertainUpTo: WorkId = 0;
   /** The running jobs that the leader has given to each session. */
   readonly #given = new Map<SessionId, Set<Job>>();
-  /** The leader's jobs that the present entry has added without a delay, or whose delay it has ended. */
+  /** The leader-scheduled jobs that the current entry has added without a delay, or whose delay it has ended. */
   #released: Job[] = [];
 
   constructor(parts: QueueParts) {
@@ -88,7 +92,7 @@ export class WorkQueue {
     return this.#lastWorkId;
   }
 
-  /** The capabilities with unfinished jobs. */
+  /** The counts of each job type that has unfinished jobs. */
   get counts(): ReadonlyMap<string, WorkCounts> {
     return this.#counts;
   }
@@ -115,7 +119,7 @@ export class WorkQueue {
     }
   }
 
-  /** The counted attempt that runs at a job. */
+  /** The running attempt of a job whose attempts are counted. */
   attempt(workId: WorkId): RunningAttempt | undefined {
     const job = this.#pending.get(workId);
     if (job?.until === undefined || job.stage === "Delayed") return undefined;
@@ -139,7 +143,7 @@ export class WorkQueue {
     return this.#given.get(sessionId);
   }
 
-  /** The jobs of a type that wait since the present entry, and have not lost an attempt. Oldest first. */
+  /** The jobs of a type that began to wait in the current entry, and have not lost an attempt. Oldest first. */
   newlyWaiting(capability: string): readonly Job[] {
     const isWaiting = (job: Job) => job.stage === "Waiting" && job.lost === 0 && this.#pending.get(job.workId) === job;
     return this.#released.filter((job) => job.capability === capability && isWaiting(job)).sort(byId);
@@ -150,7 +154,7 @@ export class WorkQueue {
     return workId <= this.#uncertainUpTo || this.#pending.get(workId)?.mayHaveRun === true;
   }
 
-  /** Whether the leader decides about the attempts at this job. */
+  /** Whether the leader schedules this job's attempts. */
   isLed({ policy }: Job): boolean {
     return policy !== undefined && this.#parts.service.format > 2;
   }
@@ -166,7 +170,10 @@ export class WorkQueue {
     if (this.#parts.service.format > 2) this.#uncertainUpTo = this.#lastWorkId;
   }
 
-  /** Moves the jobs between the routes and the leader, after a change to format 3 or back. Running attempts go on. */
+  /**
+   * Moves the jobs between `WorkRoutes` and the leader's scheduler, after a change to format 3 or back. Running
+   * attempts continue.
+   */
   formatChanged(): void {
     const { sessions } = this.#parts;
     const jobs = [...this.#pending.values()];
@@ -181,7 +188,8 @@ export class WorkQueue {
     }
     const turns = [...this.routes.snapshot()].filter((turn) => turn.type !== "Worker" || turn.wanted === undefined);
     this.routes.restore(turns, this.#routed());
-    // All clients connect again. Until then no session gets a job from the routes, and its turns are computed anew after that.
+    // All clients reconnect. Until then `WorkRoutes` gives no session a job, and afterwards it rebuilds the round-robin
+    // order.
     if (jobs.some(({ policy }) => policy !== undefined))
       for (const sessionId of sessions.keys()) this.routes.silence(sessionId);
     // A leader in format 2 parks jobs in a session of its own, so no worker has them.
@@ -200,7 +208,7 @@ export class WorkQueue {
     this.#lastWorkId += count;
   }
 
-  /** Adds a job whose attempts are not counted. Returns its id, or `undefined` if too much work is pending. */
+  /** Adds a job whose attempts are not counted. Returns its id, or `undefined` if too many jobs are pending. */
   add(capability: string, payloadOf: (workId: WorkId) => Uint8Array): WorkId | undefined {
     const { limits } = this.#parts;
     checkCapability(capability);
@@ -270,7 +278,7 @@ export class WorkQueue {
     return true;
   }
 
-  /** Takes a job from where it is, and lets it wait for a worker after a pause. */
+  /** Takes a job out of its current stage, and queues it for a worker after a pause. */
   requeue(job: Job, pauseMs: number): void {
     if (this.isLed(job)) {
       if (job.stage === "Delayed" && pauseMs === 0) this.#released.push(job);
@@ -289,11 +297,14 @@ export class WorkQueue {
     this.requeue(job, 0);
   }
 
-  /** Begins an attempt, or gives a session work whose attempts are not counted. Returns false if the session has no room. */
+  /**
+   * Begins an attempt, or gives a session a job whose attempts are not counted. Returns false if the session has no
+   * capacity.
+   */
   give(job: Job, sessionId: SessionId, workerWay: Worker["way"]): boolean {
     const { sessions, send, entry } = this.#parts;
     const { policy, workId } = job;
-    // While the state machine hears of a session's end, the session still has its turn.
+    // During the state machine's `sessionEnded` hook, the ended session is still in the round-robin order.
     if (!sessions.has(sessionId)) return false;
     const way = policy === undefined ? "request" : workerWay;
     if (way === "request" && !send(sessionId, job.payload)) return false;
@@ -304,12 +315,12 @@ export class WorkQueue {
     return true;
   }
 
-  /** Lets the running attempt at a job last at least this much longer. */
+  /** Extends a job's running attempt, so that it lasts at least this much longer. */
   extend(job: Job, timeoutMs: number): RunningAttempt {
     const { workId, stage, holder } = job;
     const atUnixMs = this.#parts.entry.atUnixMs + timeoutMs;
     if (atUnixMs > (job.until ?? 0)) this.#settle(job, atUnixMs);
-    // A gateway forgets a job at its first time limit, and would take it for a new one if it were sent again.
+    // A gateway forgets a job at its first time limit, and would mistake it for a new one if it were sent again.
     if (stage === "Taken" && holder !== undefined) {
       this.routes.loadOf(holder)?.taken.delete(job);
       this.#given.get(holder)?.delete(job);
@@ -325,7 +336,7 @@ export class WorkQueue {
   }
 
   /**
-   * Gives the work of a session that has ended to others. Returns the jobs whose counted attempts end with it, oldest
+   * Gives the jobs of a session that has ended to others. Returns the jobs whose counted attempts end with it, oldest
    * first. The caller must requeue or cancel them.
    */
   sessionEnded(session: SessionInfo): readonly Job[] {
@@ -341,7 +352,10 @@ export class WorkQueue {
     return [...held, ...load.held].filter(({ policy }) => policy !== undefined).sort(byId);
   }
 
-  /** Lets every running job wait, because all sessions have ended at once. That is no fault of the jobs. */
+  /**
+   * Requeues every running job, because all sessions have ended at once. The attempts do not count, because the jobs
+   * are not to blame.
+   */
   allSessionsEnded(): void {
     this.routes.clear();
     for (const job of this.#pending.values()) {
@@ -417,13 +431,16 @@ export class WorkQueue {
     this.#settle(job, lastsMs === undefined ? undefined : this.#parts.entry.atUnixMs + lastsMs);
   }
 
-  /** Call this before one of the leader's jobs leaves its stage. */
+  /** Call this before a leader-scheduled job leaves its stage. */
   #noteMove(job: Job): void {
     this.moved.set(job.workId, job.capability);
     if (job.holder !== undefined) this.#given.get(job.holder)?.delete(job);
   }
 
-  /** Sets when a job's stage ends, and files the job under its deadline or, if the leader ends the stage, under its holder. */
+  /**
+   * Sets when a job's stage ends, and indexes the job under its deadline or, if the leader ends the stage, under its
+   * holder.
+   */
   #settle(job: Job, atUnixMs: number | undefined): void {
     const { workId, holder } = job;
     const isGiven = isRunning(job) && this.isLed(job);

@@ -21,7 +21,7 @@ export interface RouteParts {
   readonly limits: ReplicatedLimits;
 }
 
-/** A job that has left its line or its holder. */
+/** A job that has left its queue or its holder. */
 export interface Withdrawal {
   readonly workId: WorkId;
   /** The number of its newest attempt. */
@@ -34,11 +34,12 @@ export interface Withdrawal {
 export type RouteRecord = SnapshotRecord & { readonly type: "Worker" | "Route" | "SilentWorker" };
 
 /**
- * Decides which session gets which job in formats 1 and 2 of the log. In format 3 only work whose attempts are not counted comes here.
+ * Decides which session gets which job in formats 1 and 2 of the log. In format 3 it handles only jobs whose attempts
+ * are not counted.
  *
- * The oldest waiting job goes to the next session in turn that has the capability and room for it. Turns begin in the
- * order in which the sessions were created; a session that receives a job moves to the end. A session that has no room
- * in its outbox, or that must not get this job, is skipped and keeps its place.
+ * Assignment is round-robin: the oldest waiting job goes to the next session that has the capability and a free slot.
+ * The rotation starts in the order in which the sessions were created; a session that receives a job moves to the end.
+ * A session whose outbox is full, or that must not get this job, is skipped and keeps its place.
  *
  * Invariant: while a job waits, no session can take it.
  */
@@ -46,18 +47,18 @@ export class WorkRoutes {
   readonly #parts: RouteParts;
   readonly #give: (job: Job, worker: Worker) => boolean;
   readonly #routes = new Map<string, Route>();
-  /** The sessions with each capability, oldest first. So a new route does not look at every session. */
+  /** The sessions with each capability, oldest first. So a new route does not scan every session. */
   readonly #capable = new Map<string, Set<SessionId>>();
   readonly #loads = new Map<SessionId, Workload>();
   /**
-   * The sessions that get no work until their next record. A dead worker keeps its session until the lease ends, and
+   * The sessions that get no jobs until their next record. A dead worker keeps its session until the lease ends, and
    * would use up the attempts of one job after the other meanwhile.
    */
   readonly #silent = new Set<SessionId>();
-  /** The withdrawals of the last entry that had any. They are no state; only the leader reads them. */
+  /** The withdrawals of the last entry that had any. They are not replicated state; only the leader reads them. */
   #withdrawn: { readonly index: number; readonly all: Withdrawal[] } = { index: 0, all: [] };
 
-  /** `give`: hands a job to a worker, and sets its stage and holder. Returns false if the session has no room. */
+  /** `give`: hands a job to a worker, and sets its stage and holder. Returns false if the session has no capacity. */
   constructor(parts: RouteParts, give: (job: Job, worker: Worker) => boolean) {
     this.#parts = parts;
     this.#give = give;
@@ -71,7 +72,7 @@ export class WorkRoutes {
     return this.#silent.size > 0 && this.#silent.has(sessionId);
   }
 
-  /** The workers and gateways that can take another job of a capability. */
+  /** The workers and gateways that can take another job of a type. */
   takersOf(capability: string): Iterable<Worker> {
     return this.#routes.get(capability)?.turns ?? [];
   }
@@ -86,12 +87,12 @@ export class WorkRoutes {
     return this.#withdrawn.index === index ? this.#withdrawn.all : [];
   }
 
-  /** Lets a job wait. It is given out by `assign`. */
+  /** Queues a job. `assign` gives it out. */
   enqueue(job: Job): void {
     this.#route(job.capability).waiting.add(job);
   }
 
-  /** Takes a job out of its line or away from its holder. Call this before the job changes, and `refill` after. */
+  /** Takes a job out of its queue or away from its holder. Call this before the job changes, and `refill` after. */
   withdraw(job: Job): Workload | undefined {
     const route = this.#routes.get(job.capability);
     route?.waiting.delete(job);
@@ -104,7 +105,7 @@ export class WorkRoutes {
     return load;
   }
 
-  /** Gives out work after a job was withdrawn. `load`: the session that has room now. */
+  /** Assigns waiting jobs after a job was withdrawn. `load`: the session that now has a free slot. */
   refill(job: Job, load: Workload | undefined): void {
     if (load !== undefined) {
       this.#updateTurns(load);
@@ -113,13 +114,13 @@ export class WorkRoutes {
     this.assign(job.capability);
   }
 
-  /** Notes that a job has not killed its worker. */
+  /** Notes that a job has not crashed its worker. */
   clearOfSuspicion(job: Job): void {
     const load = job.holder === undefined ? undefined : this.#loads.get(job.holder);
     if (load?.suspects.delete(job)) this.offerTo(load.sessionId);
   }
 
-  /** Gives out waiting jobs for as long as a session can take them. */
+  /** Assigns waiting jobs for as long as a session can take them. */
   assign(capability: string): void {
     const route = this.#routes.get(capability);
     if (route === undefined) return;
@@ -127,18 +128,18 @@ export class WorkRoutes {
     for (let job = route.waiting.oldest(); job !== undefined; job = route.waiting.oldest(stuck)) {
       if (!this.#assignJob(route, job)) stuck = [...(stuck ?? []), lineOf(job)];
     }
-    // Applications choose the names and could add ever more.
+    // Drops an unused route, because applications choose the job types and could keep adding new ones.
     if (route.workers.size + route.demands.size + route.waiting.size === 0) this.#routes.delete(capability);
   }
 
-  /** Gives out waiting work of all capabilities of a session that may have room again. */
+  /** Assigns waiting jobs of all types that a session runs, because it may have a free slot again. */
   offerTo(sessionId: SessionId): void {
     const load = this.#loads.get(sessionId);
     const session = this.#parts.sessions.get(sessionId);
     if (load === undefined || session === undefined) return;
     const oldestOf = (capability: string) => this.#routes.get(capability)?.waiting.oldest()?.workId ?? 0;
     const capabilities = Object.keys(session.capabilities).filter((capability) => oldestOf(capability) > 0);
-    // The capabilities compete for the session's places, and the first must not starve the others.
+    // The job types compete for the session's slots, and the first must not starve the others.
     if (this.#heldMaxOf(load) !== undefined) capabilities.sort((one, other) => oldestOf(one) - oldestOf(other));
     for (const capability of capabilities) this.assign(capability);
   }
@@ -153,7 +154,7 @@ export class WorkRoutes {
     this.assign(capability);
   }
 
-  /** Gives a session no more work until `heardFrom`. */
+  /** Gives a session no more jobs until `heardFrom`. */
   silence(sessionId: SessionId): void {
     const load = this.#loads.get(sessionId);
     if (load === undefined) return;
@@ -181,7 +182,7 @@ export class WorkRoutes {
     this.offerTo(session.sessionId);
   }
 
-  /** Forgets a session, and returns its work. The caller must then call `assign` for each of its capabilities. */
+  /** Forgets a session, and returns its jobs. The caller must then call `assign` for each of its capabilities. */
   sessionEnded({ sessionId, capabilities }: SessionInfo): Workload | undefined {
     for (const capability of Object.keys(capabilities)) {
       const capable = this.#capable.get(capability);
@@ -288,7 +289,7 @@ export class WorkRoutes {
     for (const worker of load.workers) this.#updateTurn(worker);
   }
 
-  /** Keeps a worker in the order of turns exactly while it has room. */
+  /** Keeps a worker in the round-robin order exactly while it has a free slot. */
   #updateTurn(worker: SessionWorker): void {
     const { load } = worker;
     const heldMax = this.#heldMaxOf(load);
@@ -350,7 +351,7 @@ export class WorkRoutes {
   }
 }
 
-/** The work of one capability. */
+/** The waiting jobs and the workers of one job type. */
 interface Route {
   /** Every session with the capability. */
   readonly workers: Map<SessionId, SessionWorker>;

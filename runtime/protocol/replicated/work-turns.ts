@@ -1,9 +1,8 @@
 import type { Worker } from "./workers.ts";
 
 /**
- * The workers that can take work, in the order of their turns. This is a linked list because workers leave and return
- * after every few jobs. A `Set` used like that becomes slow, since a search from its front passes the deleted
- * entries.
+ * The workers that can take a job, in round-robin order. This is a linked list because workers leave and return after
+ * every few jobs. A `Set` used like that becomes slow, since a search from its front passes the deleted entries.
  */
 export class WorkTurns {
   #first: Worker | undefined = undefined;
@@ -32,7 +31,7 @@ export class WorkTurns {
     worker.after = undefined;
   }
 
-  /** Every worker, in the order of turns. */
+  /** Every worker, in round-robin order. */
   *[Symbol.iterator](): Iterator<Worker> {
     for (let worker = this.#first; worker !== undefined; worker = worker.after) yield worker;
   }

@@ -5,28 +5,29 @@ import type { SessionInfo } from "./state-machine.ts";
 import { type Line, lineOf } from "./work-lines.ts";
 
 /**
- * A taker of the work of one capability. Its `way` says how a job reaches it:
+ * A worker for one job type. Its `way` says how a job reaches it:
  *
- * - `request`: as a server request in the session's outbox. A command ends the job. Work without counted attempts
- *   takes this way to every session, and never goes to a gateway.
+ * - `request`: as a server request in the session's outbox. A command ends the job. A job without counted attempts
+ *   reaches every session this way, and never goes to a gateway.
  * - `pushed`: the leader sends it from the queue for as long as the attempt runs. `FinishWork` ends the attempt.
- * - `pulled`: like `pushed`, but a gateway has asked for it by `TakeWork`, and the attempt outlives the gateway's session.
+ * - `pulled`: like `pushed`, but a gateway has asked for it by `TakeWork`, and the attempt outlives the gateway's
+ *   session.
  */
 export type Worker = SessionWorker | GatewayWorker;
 
-/** The work of one session, over all capabilities. */
+/** The jobs of one session, of all types. */
 export class Workload {
   readonly sessionId: SessionId;
   /** How many jobs the session takes at once, if it has said so. Jobs with counted attempts are pushed to such a session. */
   readonly heldMax: number | undefined;
   readonly way: "request" | "pushed";
-  /** The session's place in the work of each capability that it has. */
+  /** The session's entry in the route of each job type that it runs. */
   readonly workers: Set<SessionWorker> = new Set();
   /** The jobs that end with the session. */
   readonly held: Set<Job> = new Set();
-  /** Held jobs that may have killed a worker. */
+  /** Held jobs that may have crashed a worker. */
   readonly suspects: Set<Job> = new Set();
-  /** The capabilities of which the session wants work as a gateway, and the jobs that it has taken so. */
+  /** The job types that the session asks for as a gateway, and the jobs that it has taken that way. */
   readonly demands: Set<GatewayWorker> = new Set();
   readonly taken: Set<Job> = new Set();
 
@@ -37,11 +38,11 @@ export class Workload {
   }
 }
 
-/** A place in the order of turns of one capability. */
+/** A place in the round-robin order of one job type. */
 class Turn {
   readonly load: Workload;
   readonly capability: string;
-  /** Whether the worker is in the order of turns, and its neighbours there. Only `WorkTurns` uses these fields. */
+  /** Whether the worker is in the round-robin order, and its neighbours there. Only `WorkTurns` uses these fields. */
   inTurn = false;
   before: Worker | undefined = undefined;
   after: Worker | undefined = undefined;
@@ -55,7 +56,7 @@ class Turn {
 /** A session that has the capability. */
 export class SessionWorker extends Turn {
   readonly way: Workload["way"] = this.load.way;
-  /** Number of jobs of this capability that the session holds. */
+  /** Number of jobs of this type that the session holds. */
   heldCount = 0;
 
   accepts(line: Line): boolean {
@@ -65,13 +66,13 @@ export class SessionWorker extends Turn {
   }
 }
 
-/** A gateway that wants jobs of the capability. */
+/** A gateway that wants jobs of this type. */
 export class GatewayWorker extends Turn {
   readonly way = "pulled";
   /** How many more jobs the gateway wants. */
   wanted = 0;
 
-  /** Only a time limit could get a job back from a gateway, so it takes no job without one. */
+  /** Only a timeout could get a job back from a gateway, so it takes no job without one. */
   accepts(line: Line): boolean {
     return line !== "uncounted";
   }

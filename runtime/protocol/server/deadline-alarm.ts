@@ -11,11 +11,11 @@ export interface AlarmParts {
 }
 
 /**
- * Asks for a log entry when the earliest deadline of a timer or of work has come, because deadlines pass only in
- * entries. It asks for one entry at a time, and for none before the deadline or while deadlines are delayed.
+ * Asks for a log entry when the earliest deadline of a timer or a job is due, because deadlines fire only in entries.
+ * It asks for one entry at a time, and for none before the deadline or while deadlines are delayed.
  *
- * Deadlines are in the time of entries, which may run slower or faster than the monotonic clock, or be set. So the alarm does not
- * trust one long wait: it reads that time again after at most `limits.deadlineLookMs`.
+ * Deadlines are in the time of entries, which may run slower or faster than the monotonic clock, or be set. So the
+ * alarm does not trust one long wait: it reads that time again after at most `limits.deadlineLookMs`.
  */
 export class DeadlineAlarm {
   readonly #isDelayed: (now: number) => boolean;
@@ -27,9 +27,9 @@ export class DeadlineAlarm {
   /** The deadline for which the alarm is set. */
   #dueUnixMs: number | undefined;
   #lookAt: number | undefined;
-  /** The time of entries at which the alarm asked for one that has not come yet. */
+  /** The service's time when the alarm asked for an entry that has not arrived yet. */
   #askedUnixMs: number | undefined;
-  /** Whether a deadline has come that must not pass yet. */
+  /** Whether a deadline is due but is being held back. */
   #isWaiting = false;
 
   constructor({ replicated, entryUnixMs, output, limits }: AlarmParts, isDelayed: (now: number) => boolean) {
@@ -44,7 +44,7 @@ export class DeadlineAlarm {
     return this.#lookAt;
   }
 
-  /** For how long the process has stood still, as far as a late look shows it; 0 if it has not. */
+  /** How long the process has stalled, judging by how late the alarm's check is; 0 if it has not. */
   stalledMs(now: number): number {
     const lateMs = now - (this.#lookAt ?? now);
     return lateMs > LATE_MS ? lateMs : 0;
@@ -107,7 +107,7 @@ export class DeadlineAlarm {
   }
 }
 
-/** How often the alarm looks whether a delay of deadlines has ended. */
+/** How often the alarm checks whether a delay of deadlines has ended. */
 const DELAYED_LOOK_MS = 100;
-/** The timer of a process that runs is less late than this. */
+/** A timer that is later than this shows that the process has stalled. */
 const LATE_MS = 20;

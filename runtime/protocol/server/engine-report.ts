@@ -1,10 +1,10 @@
 /** A report of the engine about its store. It reaches the application like every other report of the server. */
 export type EngineReport =
-  /** The engine found no store at `place`, a directory or a prefix of keys, and has begun an empty service there. */
+  /** The engine found no store at `place`, a directory or a prefix of keys, and has started an empty service there. */
   | { readonly type: "storeCreated"; readonly place: string }
   /** The store has reached 80 % of its quota or more. At its quota it refuses all commands. */
   | { readonly type: "storageFillsUp"; readonly storageBytes: number; readonly storageQuotaBytes: number }
-  /** A write to the store has been under way for `waitedMs`. Commands wait until it ends. */
+  /** A write to the store has been in progress for `waitedMs`. Commands wait until it ends. */
   | { readonly type: "storageStalls"; readonly waitedMs: number }
   /** The engine may not delete the store's history, so the store grows unless something else deletes it. */
   | { readonly type: "compactionDenied"; readonly message: string }

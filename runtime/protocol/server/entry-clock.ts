@@ -5,9 +5,9 @@ import type { ServerEndpointLimits } from "./limits.ts";
 /** What a member reports about its wall clock and the service's time. */
 export type ClockReport =
   /**
-   * The service's time does not follow this member's wall clock. `aheadMs`: by how much it is ahead of that clock; negative
-   * if it is behind. `cause`: the clock has made a step; it did not fit the log at the start; or it does not fit the entries of
-   * another leader.
+   * The service's time does not follow this member's wall clock. `aheadMs`: by how much it is ahead of that clock;
+   * negative if it is behind. `cause`: the clock has jumped; it did not fit the log at the start; or it does not fit
+   * the entries of another leader.
    */
   | { readonly type: "clockDiffers"; readonly cause: ClockCause; readonly aheadMs: number }
   /** The service's time follows this member's wall clock again. */
@@ -27,16 +27,16 @@ export interface EntryClockOptions {
 }
 
 /**
- * The service's time, which a leader gives to its entries, and which timers, attempts and keys go by.
+ * The service's time, which a leader gives to its entries, and which timers, job attempts and idempotency keys use.
  *
- * Theory of operation. What a step forward has fired or expired cannot be taken back, and a late timer can still fire. So
- * the wall clock is believed only while it stays within `clockStepMaxMs` of what the monotonic clock expects. Otherwise the
- * time goes on by the monotonic clock, until the wall clock is back or an operator calls `set`. A difference of up to
- * `clockCatchUpMaxMs` closes by itself, because the time runs a tenth faster or slower.
+ * Theory of operation. What a forward jump of the clock has fired or expired cannot be undone, whereas a late timer can
+ * still fire. So the wall clock is trusted only while it stays within `clockStepMaxMs` of what the monotonic clock
+ * expects. Otherwise the time advances by the monotonic clock, until the wall clock is back or an operator calls `set`.
+ * A difference of up to `clockCatchUpMaxMs` closes by itself, because the time runs a tenth faster or slower.
  *
- * Followers keep the time too, so that they know it when they lead. A start has no witness besides the log: it believes
- * a clock that is not before the newest entry, and at most `clockStopMaxMs` after it. But a leader notes in the log by
- * how much its clock is ahead, and a start whose clock may still be so takes that distance off.
+ * Followers keep the time too, so that they know it when they lead. A starting member has only the log to compare with:
+ * it trusts a clock that is not before the newest entry, and at most `clockStopMaxMs` after it. But a leader notes in
+ * the log by how much its clock is ahead, and a start whose clock may still be ahead subtracts that amount.
  *
  * Only `set` makes the time of entries go back.
  *
@@ -54,7 +54,10 @@ export class EntryClock {
   #isLeader = false;
   /** The time of the newest entry that was compared. */
   #newestUnixMs = 0;
-  /** Whether no entry has got or confirmed a time since the start, so that an earlier clock may replace that of the start. */
+  /**
+   * Whether no entry has used or confirmed the time since the start. Until then a wall clock that jumps back may
+   * replace the start's time.
+   */
   #isUnused = true;
 
   /** `now` must be before the member opens its store. */
@@ -73,7 +76,7 @@ export class EntryClock {
     return this.#leadMs() === 0 ? {} : { [CLOCK_AHEAD]: this.#leadMs() };
   }
 
-  /** Whether the log says something else than `note`. */
+  /** Whether the log's note about the clock differs from `note`, and must be updated. */
   get isNoteDue(): boolean {
     return this.#isLarge(this.#leadMs() - this.#notedLeadMs());
   }
@@ -104,8 +107,8 @@ export class EntryClock {
   }
 
   /**
-   * Notes that the replicated state has applied an entry. A follower takes its time if its own is certainly wrong or in doubt. The
-   * entry may have been long on its way, but it was not in the log when this member opened its store.
+   * Notes that the replicated state has applied an entry. A follower adopts the entry's time if its own is certainly
+   * wrong or in doubt. The entry may have been delayed, but it was written after this member opened its store.
    */
   applied(wallUnixMs: number, now: number): void {
     const before = this.#newestUnixMs;
@@ -137,7 +140,7 @@ export class EntryClock {
     return Math.floor(this.#unixMs);
   }
 
-  /** Believes the wall clock, because an operator says that it is right. */
+  /** Trusts the wall clock, because an operator says that it is right. */
   set(wallUnixMs: number, now: number): void {
     this.#take(wallUnixMs, wallUnixMs, now, "step");
   }
@@ -145,7 +148,7 @@ export class EntryClock {
   #begin(wallUnixMs: number, now: number): void {
     const { limits, report } = this.#options;
     const leadMs = this.#notedLeadMs();
-    // A wrong clock may lose a little during a stop. One that was corrected meanwhile has lost all of its lead.
+    // A wrong clock may lose a little of its lead during downtime. One that was corrected meanwhile has lost all of it.
     const isStillAhead = wallUnixMs - this.#newestUnixMs >= leadMs - Math.min(leadMs / 2, limits.clockCatchUpMaxMs);
     const unixMs = isStillAhead ? wallUnixMs - leadMs : wallUnixMs;
     const skippedMs = this.#newestUnixMs === 0 ? 0 : unixMs - this.#newestUnixMs;
@@ -158,7 +161,8 @@ export class EntryClock {
     const expectedUnixMs = lastUnixMs + passedMs;
     const gapMs = wallUnixMs - expectedUnixMs;
     if (!this.#isLarge(gapMs)) return Math.max(wallUnixMs, lastUnixMs + passedMs * SPEED_WHILE_JUST_AHEAD);
-    // A follower that hurried after its own wrong clock would bring a step into the log when it leads.
+    // A follower does not catch up with a clock that is ahead: if that clock is wrong, the follower would put a jump
+    // into the log when it leads.
     const mayCatchUp = Math.abs(gapMs) <= this.#options.limits.clockCatchUpMaxMs && (gapMs < 0 || this.#isLeader);
     const isNew = this.#isLarge(gapMs + this.#aheadMs);
     if (!mayCatchUp || isNew) return expectedUnixMs;
@@ -186,5 +190,5 @@ export class EntryClock {
 const CLOCK_AHEAD = "clock ahead ms";
 /** The time must not stop, or a state machine that waits for an instant would not reach it. */
 const SPEED_WHILE_JUST_AHEAD = 0.5;
-/** Near the fastest rate at which programs for NTP correct a clock without a step. */
+/** Close to the fastest rate at which NTP daemons slew a clock. */
 const CATCH_UP_SHARE = 0.1;

@@ -5,12 +5,12 @@ import type { ServerHandshakes } from "./server-handshakes.ts";
 import type { ServerOutput } from "./server-output.ts";
 
 /**
- * Connections whose clients have not been told yet that this member no longer leads.
+ * Pending close notices: connections whose clients have not been told yet that this member no longer leads.
  *
- * The message should name the new leader. zio-raft's TypeScript client changes its address only at this message: without a
- * name it goes to the first member of its list, never leaves that member, and gives up after 5 s of silence. If it hears
- * nothing, it waits for as long as it takes. So the message waits for the name, and a server that stops without one closes
- * connections of version 1 in silence.
+ * The message should name the new leader. zio-raft's TypeScript client changes its address only at this message:
+ * without a name it goes to the first member of its list, never leaves that member, and gives up after 5 s of silence.
+ * If it hears nothing, it waits for as long as it takes. So the message waits for the name, and a server that stops
+ * without one closes connections of version 1 without a message.
  */
 export class Farewells {
   readonly #output: ServerOutput;

@@ -2,7 +2,7 @@ import type { LogRecord } from "../../../generated/log/messages.ts";
 import type { LoggedValues } from "../replicated/limits-in-force.ts";
 import type { LimitRule, NextEntry } from "./limit-rules.ts";
 
-/** The state of a member, as its limits count it and as it lies in the heap. */
+/** The state of a member, as its limits count it and as it really occupies the heap. */
 export interface StateSizes {
   /** `undefined` if the state machine has no tables. */
   readonly tables: TableSizes | undefined;
@@ -16,9 +16,9 @@ export interface TableSizes {
   /** What the rows count against `limits.tablesBytesMax`. */
   readonly bytes: number;
   readonly heapBytes: number;
-  /** The heap of the failures that a service keeps, which no limit refuses; `undefined` if it keeps none. */
+  /** The heap of the failures that a service retains, to which no limit applies; `undefined` if it retains none. */
   readonly failureHeapBytes?: number | undefined;
-  /** The most heap that new rows take for each byte that they count. */
+  /** The worst-case heap that new rows take for each byte that they count against the limit. */
   readonly worstRatio: number;
   /** The same for rows whose keys have no zeros and only characters of Latin-1. */
   readonly usualRatio: number;
@@ -28,7 +28,7 @@ export interface TableSizes {
 export interface HeapLoad {
   /** The heap that the state takes, with the rest of the process. */
   readonly bytes: number;
-  /** The size at which a leader with this heap refuses new rows, timers and work. */
+  /** The size at which a leader with this heap refuses new rows, timers and jobs. */
   readonly bytesMax: number;
 }
 
@@ -52,7 +52,10 @@ export class HeapBudget {
   readonly #caps = windowsOf({ least: 0.5, usual: 0.75, most: 1 });
   #parts: readonly Part[] = [];
   #stateBytes = 0;
-  /** The heap besides the state after the last two collections. One may have met the garbage of an entry. */
+  /**
+   * The heap outside the state after each of the last two collections. Two are kept, because one may include an entry's
+   * garbage.
+   */
   #otherBytes: readonly number[] = [];
   /** The sizes of the last update that counted, if the heap was at most half full then. */
   #roomySizes: StateSizes | undefined;
@@ -87,25 +90,26 @@ export class HeapBudget {
 
   get load(): HeapLoad {
     const bytesMax = Math.floor(this.#heapBytes * STATE_SHARE);
-    // The rest of the process shortens the room of the state only when it has filled the gap between the two rules.
+    // The rest of the process reduces the state's free space only once it has filled the gap between the two rules.
     return { bytes: Math.ceil(bytesMax - Math.min(this.#sharedRoom(), this.#roomBelow(ENTRY_SHARE))), bytesMax };
   }
 
-  /** The room for watches. They are no part of the state, and end with the process. */
+  /** The memory limit for watches. They are not part of the state, and end with the process. */
   get watchBytesMax(): number {
     return Math.max(this.#heapBytes / 16, this.#sharedRoom());
   }
 
-  /** The room for sessions. They are stored, so a start needs their heap too. */
+  /** The limit on the number of sessions. They are stored, so a start needs heap for them too. */
   get sessionsMax(): number {
     const free = this.#heapBytes * ENTRY_SHARE - PROCESS_BYTES - this.#stateBytes;
     return Math.floor(Math.max(this.#heapBytes / 16, free) / SESSION_BYTES);
   }
 
-  /** Comes before the rules that give an entry more room. */
+  /** The first rule. It must run before the rules that raise the limits for an entry. */
   readonly share: LimitRule = (given) => {
     const free = this.#sharedRoom();
-    // Keys lie outside the heap but for some bytes each. Their limit stands still, because it decides each owner's share.
+    // Idempotency keys are outside the heap, except for a few bytes each. Their limit stays constant, because it
+    // decides each owner's quota.
     const limits = { ...given, idempotencyKeysBytesMax: Math.min(given.idempotencyKeysBytesMax, this.#heapBytes) };
     for (const part of this.#parts) {
       const room = (PART_FACTOR * free - part.heapBytes) / (PART_FACTOR + 1);
@@ -116,7 +120,7 @@ export class HeapBudget {
     return limits;
   };
 
-  /** Has the last word. */
+  /** The second rule. It must run after all other rules. */
   readonly cap: LimitRule = (given, entry) => {
     const limits: Record<keyof LoggedValues, number> = { ...given };
     let free = Math.max(0, this.#roomBelow(ENTRY_SHARE), this.#roomForReports(entry));
@@ -130,14 +134,20 @@ export class HeapBudget {
     return limits;
   };
 
-  /** A queue must be able to drain when the heap is full, and the handler of a job needs room before the job leaves it. */
+  /**
+   * Extra heap for an entry of job reports. A queue must be able to drain when the heap is full, and a job's handler
+   * needs memory before the job frees any.
+   */
   #roomForReports({ records }: NextEntry): number {
     const has = (type: LogRecord["type"]) => records.some((record) => record.type === type);
     if (!has("FinishWork") || has("Commands")) return 0;
     return Math.min(this.#heapBytes * (DRAIN_SHARE - ENTRY_SHARE), this.#roomBelow(DRAIN_SHARE));
   }
 
-  /** A change of version may copy whole tables in one entry. Its rows are like the present ones, and need not be the worst. */
+  /**
+   * A change of version may copy whole tables in one entry. Its rows are like the present ones, so the worst-case ratio
+   * need not apply.
+   */
   #copyLimit({ size, heapBytes, usualRatio }: Part, { service }: NextEntry): number {
     if (usualRatio === undefined || size === 0 || !service?.some(({ type }) => type === "Version")) return 0;
     return size + Math.floor(this.#roomBelow(ENTRY_SHARE) / Math.max(usualRatio, (2 * heapBytes) / size));
@@ -152,7 +162,7 @@ export class HeapBudget {
     return this.#heapBytes * share - Math.max(PROCESS_BYTES, Math.min(first, second)) - this.#stateBytes;
   }
 
-  /** A limit may be off by this much heap, so that it is not written anew with each entry when the room is small. */
+  /** A limit may be off by this much heap, so that it is not rewritten with each entry when little heap is free. */
   #slack(): number {
     return this.#heapBytes / 1024;
   }
@@ -165,14 +175,17 @@ interface Part {
   readonly limit: PartLimit;
   readonly size: number;
   readonly heapBytes: number;
-  /** For the first items. */
+  /** The ratio to assume while the part is empty. */
   readonly firstRatio: number;
-  /** For any item, with what its entry keeps until it ends. */
+  /** The worst case for any item, including what its entry holds while it is applied. */
   readonly worstRatio: number;
   readonly usualRatio?: number;
 }
 
-/** Work comes first. A part passes the room that it does not want on to the later ones, and tables want most. */
+/**
+ * The parts of the state, jobs first. A part passes the free heap that it does not need on to the later ones, and
+ * tables need most.
+ */
 function partsOf(sizes: StateSizes): readonly Part[] {
   const { tables, timerBytes, timerHeapBytes, jobs } = sizes;
   const extra = tables?.failureHeapBytes === undefined ? 0 : FAILED_TIMER_RATIO;
@@ -209,15 +222,21 @@ function changedBytes(one: StateSizes, other: StateSizes): number {
   );
 }
 
-/** All timers may fail at once, and each then needs a row that cannot be refused. A job that fails frees more than its row takes. */
+/**
+ * The heap to reserve for failures. All timers may fail at once, and each then needs a row that cannot be refused. A
+ * job that fails frees more than its row takes.
+ */
 function failureRoom({ tables, timerBytes }: StateSizes): number {
   return tables?.failureHeapBytes === undefined ? 0 : timerBytes * FAILED_TIMER_RATIO;
 }
 
-/** Shares of a part's room. A new limit gives the `usual` one, and stays while it gives between the `least` and the `most`. */
+/**
+ * Fractions of a part's free space. A new limit grants the `usual` one, and is kept while it grants between `least` and
+ * `most`.
+ */
 type Tolerance = Readonly<Record<"least" | "usual" | "most", number>>;
 
-/** A limit that follows a size and its room in steps, because each change is a record in the log. */
+/** A limit that follows a size and its free space in steps, because each change is a record in the log. */
 class Window {
   readonly #tolerance: Tolerance;
   #limit = Number.NaN;
@@ -243,10 +262,13 @@ function windowsOf(tolerance: Tolerance): Readonly<Record<PartLimit, Window>> {
 
 const STATE_SHARE = 0.7;
 const ENTRY_SHARE = 0.8;
-/** A store of an earlier release may be beyond both, and must still be able to shrink. */
+/** A store of an earlier release may exceed both fractions above, and must still be able to shrink. */
 const DRAIN_SHARE = 0.85;
 
-/** A part may hold this many times the room that is left. Source: Choudhury and Hahne 1998, dynamic queue length thresholds. */
+/**
+ * A part may hold this many times the heap that is still free. Source: Choudhury and Hahne 1998, dynamic queue length
+ * thresholds.
+ */
 const PART_FACTOR = 31;
 
 /** The code and the objects of a server without state. */

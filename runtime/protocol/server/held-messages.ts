@@ -6,8 +6,8 @@ type Received = ServerEvent & { readonly type: "received" };
 
 /**
  * Holds messages of version 1 clients that the server cannot answer yet: while it starts, while no leader is known, or
- * when a client asks too often. If such a client is refused, it asks again at once, without end, or gives up. If it
- * hears nothing for a moment, it waits.
+ * when a client asks too often. If such a client is refused, it asks again at once, forever, or gives up. If it hears
+ * nothing for a moment, it waits.
  *
  * Each connection's newest message is kept here. Older ones are dropped, and their client sends them again.
  */

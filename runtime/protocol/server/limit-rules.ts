@@ -35,7 +35,7 @@ export class LeaderLimits {
   /** The values of this leader's last record, which the replicated state may not have applied yet. */
   #proposed: LoggedValues | undefined;
 
-  /** `rules`: the last one has the last word. */
+  /** `rules`: later rules override earlier ones. */
   constructor(replicated: ReplicatedState, rules: readonly LimitRule[], own: Naming, clock: ClockNote) {
     this.#replicated = replicated;
     this.#rules = rules;

@@ -1,10 +1,10 @@
-/** Limits of the leader's own work for its clients, besides the log. */
+/** Limits of the leader's local state and its handling of clients. The log has its own limits. */
 export class ServerEndpointLimits {
   /** Number of sessions in one cluster. Each costs less than 1 KB, plus its stored answers and server requests. */
   readonly sessionsMax: number = 100_000;
   /**
-   * Number of sessions with an ended lease whose end is on its way into the log. Others wait. This is as many as one
-   * log entry holds, so that no command waits behind thousands of ended sessions.
+   * Number of expired sessions whose end is proposed but not yet committed. Others wait. This is as many as one log
+   * entry holds, so that no command waits behind thousands of expired sessions.
    */
   readonly expiriesInFlightMax: number = 1_024;
   /** Number of server requests that were sent to a client and not acknowledged. Others wait for acknowledgements. */
@@ -35,65 +35,87 @@ export class ServerEndpointLimits {
    */
   readonly runBytesMax: number = 64 * KiB;
 
-  /** An answer of this length is not sent again while it is on its way. A shorter one takes no time even on a slow link. */
+  /**
+   * An answer of at least this length is not resent while it is still in transit. A shorter one is quick to send even
+   * on a slow link.
+   */
   readonly longAnswerBytesMin: number = 4 * KiB;
   /**
    * Number of a connection's long answers that are remembered, so that they are not sent twice. This many fill its
    * queue.
    */
   readonly longAnswersMax: number = 2_048;
-  /** @internal Bytes of results after which a read barrier leaves further long ones to the next. They fill a connection's queue. */
+  /**
+   * @internal Bytes of results that one read barrier answers. Further long results wait for the next barrier, because
+   * this many bytes fill a connection's queue.
+   */
   readonly barrierAnswerBytesMax: number = 16 * MiB;
-  /** The longest pause before a server looks again whether a slow connection can take more answers or work. */
+  /** The longest pause before a server checks again whether a slow connection can take more answers or jobs. */
   readonly linkPauseMaxMs: number = 100;
 
   /** Number of watches of one session, unless it is a gateway. A page with a watch for each row of a long table fits. */
   readonly sessionWatchesMax: number = 4_096;
   /**
-   * Memory of all watches: 512 bytes each, and each different query and result once. This is room for 400,000 watches of
-   * one query. Beyond this limit new watches, and those whose result has grown, are refused and their clients try again.
+   * Memory of all watches: 512 bytes each, and each different query and result once. This is enough for 400,000 watches
+   * of one query. Beyond this limit new watches, and those whose result has grown, are refused and their clients try
+   * again.
    */
   readonly watchBytesMax: number = 256 * MiB;
   /** Number of calls of `dependOn` in one run of a watched query. With more, the query runs again after every change. */
   readonly watchDependenciesMax: number = 4_096;
-  /** Bytes of results after which a server looks whether a watcher's connection is free. So short answers are not slowed down. */
+  /**
+   * Bytes of results after which a server checks whether a watcher's connection has a backlog. Short answers skip the
+   * check, so it does not slow them down.
+   */
   readonly watchUncheckedBytesMax: number = 16 * KiB;
-  /** @internal Runs of queries after which the first pass of a group's round goes on in another turn. */
+  /**
+   * @internal Number of queries that the first phase of a watch group's round runs before it continues in a later tick.
+   */
   readonly watchRoundRunsPerTurn: number = 16;
-  /** @internal Bytes of results in the last pass of a round: half of what a connection may queue. Further watches are postponed. */
+  /**
+   * @internal Bytes of results in the last phase of a watch group's round: half of what a connection may queue. Further
+   * watches are postponed.
+   */
   readonly watchRoundBytesMax: number = 8 * MiB;
-  /** Number of watches that are served between two looks at the clock. */
+  /** Number of watches that are served between two readings of the clock. */
   readonly watchesPerTurn: number = 32;
-  /** Bytes of results after which a turn of watches ends, so that a full connection is noticed before it overflows. */
+  /**
+   * Bytes of results after which a time slice for watches ends, so that a full connection is noticed before it
+   * overflows.
+   */
   readonly watchBytesPerTurn: number = 256 * KiB;
 
   /** How often an idle member reads its wall clock. A timer is this late at most if the service's time jumps. */
   readonly deadlineLookMs: number = 1_000;
-  /** The largest step of a wall clock that the service's time follows. Clocks that use NTP differ by far less. */
+  /** The largest jump of a wall clock that the service's time follows. Clocks that use NTP differ by far less. */
   readonly clockStepMaxMs: number = 10_000;
   /**
-   * The largest difference from the leader's clock that the service's time closes by itself, at a tenth of its speed. This
-   * takes less than a day. A larger one needs `hawser clock --set`.
+   * The largest gap between the service's time and the leader's clock that closes by itself, at a tenth of a second per
+   * second. This takes less than a day. A larger gap needs `hawser clock --set`.
    */
   readonly clockCatchUpMaxMs: number = 7_200_000;
-  /** The longest stop that a start believes: five years. After a longer one the time goes on from the newest entry. */
+  /**
+   * The longest downtime that a starting server accepts as real: five years. After a longer one, the service's time
+   * continues from the newest entry.
+   */
   readonly clockStopMaxMs: number = 1_826 * 86_400_000;
   /**
-   * How long at least a time limit waits after an outage for a worker of protocol 3 or older. In format 2 of the log it holds for all
-   * workers, and for a report on its way into the log.
+   * The shortest grace period that a job's timeout gets after an outage, for a worker of protocol 3 or older. In log
+   * format 2 it applies to all workers, and to a report that is not yet committed.
    */
   readonly workGraceMinMs: number = 5_000;
   /**
-   * How long at most a job's time limit waits for its worker after a long outage. This outlasts a client's
-   * `backoffMaxMs`.
+   * The longest grace period that a job's timeout gets after a long outage, for its worker to reconnect. This is longer
+   * than a client's `backoffMaxMs`.
    */
   readonly workGraceMaxMs: number = 35_000;
   /** Default of the server's `idempotencyKeptMs`: a day, which covers the retries of most callers. */
   readonly idempotencyKeptMs: number = 86_400_000;
 
   /**
-   * @internal Number of idempotency keys that a leader looks at to find out when a caller has room for another. If more must
-   * expire first, it names the end of the last of these, and a later time when the caller returns.
+   * @internal Number of idempotency keys that a leader scans to predict when a caller's quota allows another key. If
+   * more must expire first, the leader names the expiry of the last scanned key, and a later time when the caller
+   * retries.
    */
   readonly keysForecastMax: number = 32_768;
 
@@ -110,8 +132,8 @@ export class ServerEndpointLimits {
    */
   readonly authorizationTimeoutMs: number = 4_000;
   /**
-   * @internal How long the session of a worker whose token was withdrawn waits for it to return with another. Then others
-   * get its work.
+   * @internal How long the session of a worker whose token was revoked waits for it to return with another. Then other
+   * workers get its jobs.
    */
   readonly dismissedWorkerLeaseMs: number = 4_000;
   /**
@@ -129,16 +151,17 @@ export class ServerEndpointLimits {
 
   /**
    * Default of `admission.perClient.connectionsPerSecond`. This is a tenth of the connections that a server can accept,
-   * so a client that does nothing but connect leaves room for others.
+   * so a client that does nothing but connect leaves capacity for others.
    */
   readonly connectionsPerSecond: number = 2_000;
   /** Default of `admission.perClient.sessionsPerSecond`. The reason is that of `connectionsPerSecond`. */
   readonly sessionsPerSecond: number = 2_000;
   /**
-   * Number of seconds whose worth of connections and sessions may arrive at once after a pause. With the rates above
-   * this gives `sessionsMax`: every client of the cluster may be behind one address, and after a restart all of them
-   * return together. Requests and bytes have no default rate. `sessionProposalsMax` and the turns of the transport keep
-   * one client from starving the others, and only the operator knows which rate is too much for a service.
+   * Burst size: how many seconds' worth of connections and sessions may arrive at once after a pause. With the rates
+   * above this gives `sessionsMax`: every client of the cluster may be behind one address, and after a restart all of
+   * them return together. Requests and bytes have no default rate. `sessionProposalsMax` and the transport's fair
+   * reading of connections keep one client from starving the others, and only the operator knows which rate is too much
+   * for a service.
    */
   readonly admissionBurstSeconds: number = 50;
   /**

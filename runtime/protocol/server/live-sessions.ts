@@ -26,9 +26,8 @@ export interface LiveSessionParts {
 
 /**
  * The sessions that this leader serves, with their connections and leases. A lease is the time for which the leader
- * waits for a sign of life before it proposes that the session expires. Time in which the process stood still does not
- * count, nor does time in which it was too busy to read what clients sent, because no client could give a sign of life
- * then.
+ * waits to hear from a client before it proposes that the session expires. Time in which the process stalled does not
+ * count, nor does time in which it was too busy to read what clients sent, because no client could be heard then.
  */
 export class LiveSessions {
   readonly connections: Connections = new Connections();
@@ -69,8 +68,8 @@ export class LiveSessions {
   }
 
   /**
-   * When the next deadline is due: a lease may have ended, or the check for a standstill is due. `undefined` if there
-   * is no session.
+   * When the next deadline is due: a lease may have ended, or the check for a stall is due. `undefined` if there is no
+   * session.
    */
   get nextDeadline(): number | undefined {
     const aliveAt = this.#standstill.nextDeadline;
@@ -79,8 +78,8 @@ export class LiveSessions {
   }
 
   /**
-   * Checks for a standstill before leases are judged. After a time in which clients could not be heard, and while it
-   * lasts, every session gets a full lease, as from a new leader. Its client may have to connect first, together with
+   * Checks for a stall before leases can expire. After a time in which clients could not be heard, and while it lasts,
+   * every session gets a full lease, as from a new leader. Its client may have to connect first, together with
    * thousands of others. `isBehind`: see `StandstillWatch`.
    */
   looked(isBehind: boolean, now: number): void {
@@ -101,7 +100,7 @@ export class LiveSessions {
     return session;
   }
 
-  /** Whether an account has its share of sessions. `free`: how many more the cluster may have. */
+  /** Whether an account has used up its quota of sessions. `free`: how many more the cluster may have. */
   isBeyondShare(account: string | undefined, free: number): boolean {
     return this.#shares.exceeds(account, 1, free);
   }
@@ -110,7 +109,7 @@ export class LiveSessions {
     return this.#accountBySession.has(sessionId);
   }
 
-  /** Counts a session against an account's share, in the place of any other. */
+  /** Counts a session against an account's quota, instead of any previous account's. */
   count(sessionId: SessionId, account: string | undefined): void {
     this.#shares.add(this.#accountBySession.get(sessionId), -1);
     this.#shares.add(account, 1);
@@ -198,7 +197,7 @@ export class LiveSessions {
     this.#output.send({ connectionId, version: known?.version ?? version }, { type: "SessionClosed", reason });
   }
 
-  /** Begins a new lease after a sign of life, unless the session is ending. */
+  /** Begins a new lease after hearing from the client, unless the session is ending. */
   renew(session: LiveSession, now: number): void {
     if (session.ending) return;
     const isWatched = session.leaseEndsAt !== NO_LEASE;
@@ -206,7 +205,7 @@ export class LiveSessions {
     if (!isWatched) this.#leases.set(session.sessionId, session.leaseEndsAt);
   }
 
-  /** Lets a lease end by this time, unless the client gives a sign of life. */
+  /** Lets a lease end by this time, unless the client is heard from. */
   shorten(session: LiveSession, endsAt: number): void {
     if (session.ending || session.leaseEndsAt <= endsAt) return;
     session.leaseEndsAt = endsAt;
@@ -221,7 +220,7 @@ export class LiveSessions {
     this.renew(session, now);
   }
 
-  /** Handles an end of which it is unknown whether the log holds it. `takeExpired` soon returns the session again. */
+  /** Handles a session end that may or may not be in the log. `takeExpired` soon returns the session again. */
   doubt(session: LiveSession, end: NonNullable<LiveSession["endInDoubt"]>, now: number): void {
     session.endInDoubt = end;
     this.#expiring.delete(session.sessionId);
@@ -266,7 +265,7 @@ export class LiveSessions {
     this.#accountBySession.clear();
   }
 
-  /** Ends what lasts only until the session's next handshake. */
+  /** Ends the watches and job delivery of a session's connection, which last only until the next handshake. */
   #endConversation({ sessionId, connection }: LiveSession): void {
     if (connection === undefined) return;
     this.#watches.removeAll(connection.connectionId);

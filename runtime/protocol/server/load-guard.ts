@@ -1,7 +1,8 @@
 /**
- * Decides whether a snapshot is too large for the heap, before V8 ends the process. A nearly full heap is no reason, because the
- * snapshot may be nearly over, and an earlier release may have served it like that. So the remaining chunks then wait outside
- * the heap and are counted. They are expected to take as much heap for each byte as the loaded ones have.
+ * Decides whether a snapshot is too large for the heap, before V8 aborts the process. A nearly full heap alone is no
+ * reason to refuse it, because the snapshot may be nearly loaded, and an earlier release may have served it like that.
+ * So the remaining chunks then wait outside the heap and are counted. They are expected to take as much heap for each
+ * byte as the loaded ones have.
  */
 export class LoadGuard {
   readonly #limitBytes: number;
@@ -39,6 +40,6 @@ export class LoadGuard {
 }
 
 const FULL_SHARE = 0.9;
-/** V8 may give up at the fourth collection in a row that leaves this share. */
+/** V8 may give up at the fourth collection in a row that leaves this fraction of the heap in use. */
 const TIGHT_SHARE = 0.8;
 const TIGHT_COLLECTIONS_MAX = 2;

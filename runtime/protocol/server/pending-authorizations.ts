@@ -12,15 +12,15 @@ export interface PendingAuthorization {
   readonly message: CreateSession | ContinueSession;
   /** The client behind the connection. */
   readonly client: ClientIdentity;
-  /** The account against whose share the handshake counts. */
+  /** The account against whose quota the handshake counts. */
   readonly account: string | undefined;
   /** The latest instant for the decision, in monotonic milliseconds. */
   readonly until: number;
 }
 
 /**
- * Handshakes that wait for a decision, oldest first. Each connection has at most one, so no connection can take the
- * room of all. A handshake whose connection is lost keeps its place until the decision arrives, because the application
+ * Handshakes that wait for a decision, oldest first. Each connection has at most one, so no connection can fill the
+ * whole queue. A handshake whose connection is lost keeps its place until the decision arrives, because the application
  * is still working on it.
  */
 export class PendingAuthorizations {
@@ -45,7 +45,7 @@ export class PendingAuthorizations {
     return this.#pending.size < this.#limits.authorizationsPendingMax;
   }
 
-  /** Whether another handshake would be beyond an account's share. */
+  /** Whether another handshake would exceed an account's quota. */
   isBeyondShare(account: string | undefined): boolean {
     return this.#shares.exceeds(account, 1, this.#limits.authorizationsPendingMax - this.#pending.size);
   }

@@ -27,7 +27,7 @@ export type PendingRead =
     };
 
 /**
- * Reads that wait for a barrier. At most one barrier is under way. Reads that arrive meanwhile wait for the next one,
+ * Reads that wait for a barrier. At most one barrier is in progress. Reads that arrive meanwhile wait for the next one,
  * because a barrier that began before a read arrived does not cover commands that were committed in between.
  */
 export class PendingReads {
@@ -44,7 +44,7 @@ export class PendingReads {
     this.#output = output;
   }
 
-  /** Number of reads that wait or are under way. */
+  /** Number of reads that wait or are in progress. */
   get size(): number {
     return this.#waiting.length + (this.#started?.reads.length ?? 0);
   }
@@ -54,7 +54,7 @@ export class PendingReads {
     return this.#hasSeveralReaders;
   }
 
-  /** Number of each session's queries that wait or are under way. */
+  /** Number of each session's queries that wait or are in progress. */
   queriesBySession(): ReadonlyMap<SessionId, number> {
     const counts = new Map<SessionId, number>();
     for (const { type, sessionId } of [...this.#waiting, ...(this.#started?.reads ?? [])]) {
@@ -63,12 +63,12 @@ export class PendingReads {
     return counts;
   }
 
-  /** Whether another read would be beyond an account's share of `readsMax`. */
+  /** Whether another read would exceed an account's quota of `readsMax`. */
   isBeyondShare(account: string | undefined, readsMax: number): boolean {
     return this.#shares.exceeds(account, 1, readsMax - this.size);
   }
 
-  /** Adds a read, and requests its barrier unless one is under way. */
+  /** Adds a read, and requests its barrier unless one is in progress. */
   add(read: PendingRead): void {
     this.#shares.add(accountOf(read), 1);
     this.#hasSeveralReaders = (this.#lastSessionId ?? read.sessionId) !== read.sessionId;
@@ -84,7 +84,7 @@ export class PendingReads {
     this.#waiting = reads.concat(this.#waiting);
   }
 
-  /** Requests one barrier for all waiting reads, unless there are none or a barrier is under way. */
+  /** Requests one barrier for all waiting reads, unless there are none or a barrier is in progress. */
   start(): void {
     if (this.#started !== undefined || this.#waiting.length === 0) return;
     this.#lastReadId += 1;
@@ -100,7 +100,7 @@ export class PendingReads {
     this.#waiting = [];
   }
 
-  /** Ends the barrier and returns its reads. Returns none if the barrier is no longer under way. */
+  /** Ends the barrier and returns its reads. Returns none if the barrier is no longer in progress. */
   take(readId: number): readonly PendingRead[] {
     if (this.#started?.readId !== readId) return [];
     const { reads } = this.#started;

@@ -2,7 +2,10 @@ import type { EntryChanges } from "../replicated/entry-changes.ts";
 import type { RuleReader } from "../replicated/state-machine.ts";
 import { Dependencies, type Dependency } from "./watches/dependencies.ts";
 
-/** Remembers the rows that a service's rules have read for each subject, so that a change finds those whom it concerns. */
+/**
+ * Remembers the rows that a service's rules have read for each subject, so that a change finds the subjects that it
+ * affects.
+ */
 export class RuleReads<Subject> {
   readonly #dependencies = new Dependencies<Subject>();
   readonly #known = new Map<Subject, readonly Dependency[]>();

@@ -108,7 +108,10 @@ export class ServerRequestDelivery {
     this.deliver(session, now);
   }
 
-  /** Notes a sign of life. A worker that the replicated state takes for dead needs a record in the log, and any one will do. */
+  /**
+   * Notes that a client is alive. A worker that the replicated state has marked as silent needs a record in the log,
+   * and any record will do.
+   */
   heard(session: LiveSession): void {
     const isOwed = session.proposedAckId === undefined && this.#options.replicated.isSilentWorker(session.sessionId);
     if (isOwed && !session.ending) this.#propose(session);

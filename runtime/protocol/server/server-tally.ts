@@ -49,7 +49,7 @@ export class ServerTally {
     ClusterUnavailable: 0,
     Unauthorized: 0,
   };
-  /** Ended attempts at work that this member has seen as the leader. After `retried` another attempt follows. */
+  /** Ended job attempts that this member has seen as the leader. After `retried` another attempt follows. */
   readonly attempts: Record<"done" | "retried" | "failed", number> = { done: 0, retried: 0, failed: 0 };
   /** Number of entries that the leader has asked for because a deadline had come. */
   wakes = 0;

@@ -22,11 +22,11 @@ export interface SessionStatus {
   readonly address: string | undefined;
   /** The protocol version of the connection; `undefined` without a connection. */
   readonly protocolVersion: ProtocolVersion | undefined;
-  /** How long the session survives after its client's last sign of life, in milliseconds; `undefined` on a follower. */
+  /** How long the session survives after its client's last contact, in milliseconds; `undefined` on a follower. */
   readonly sessionTimeoutMs: number | undefined;
   /**
-   * Time in milliseconds until the session expires without a sign of life. `undefined` on a follower, and while the end
-   * of the session is on its way into the log.
+   * Time in milliseconds until the session expires without further contact. `undefined` on a follower, and while the
+   * end of the session is on its way into the log.
    */
   readonly leaseLeftMs: number | undefined;
   /** Number of the client's commands and queries without an answer. 0 on a follower. */

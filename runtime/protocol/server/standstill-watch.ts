@@ -1,6 +1,6 @@
 /**
- * Detects times in which the server could not read what clients sent. Either this process stood still (it was stopped,
- * its machine was paused, or a long computation blocked it), or too many clients came at once.
+ * Detects times in which the server could not read what clients sent. Either this process stalled (it was stopped, its
+ * machine was paused, or a long computation blocked it), or too many clients came at once.
  *
  * A server with sessions requests a regular deadline. If that deadline comes much too late, nothing could happen in
  * between: no client was heard, and none could connect again.
@@ -29,7 +29,7 @@ export class StandstillWatch {
   }
 
   /**
-   * Checks for a standstill at a deadline. `isBehind`: clients' messages wait to be read, and some have waited at every
+   * Checks for a stall at a deadline. `isBehind`: clients' messages wait to be read, and some have waited at every
    * moment since the last deadline. Returns for how long, at least, there was no moment without waiting messages.
    * Returns 0 if that is too short to harm a lease, or if it was already reported a moment ago.
    */
@@ -51,7 +51,7 @@ export class StandstillWatch {
 }
 
 /**
- * Whether a living client may lose its lease because nothing was read for this long. Clients send three signs of life
+ * Whether a live client may lose its lease because nothing was read for this long. Clients send three keep-alives
  * during each lease.
  */
 export function isHarmful(unheardMs: number, leaseMs: number): boolean {
@@ -59,7 +59,8 @@ export function isHarmful(unheardMs: number, leaseMs: number): boolean {
 }
 
 /**
- * Time between two checks, as a part of the shortest lease. An idle server with sessions of 90 s wakes up every 9 s.
+ * Time between two checks, as a fraction of the shortest lease. An idle server with sessions of 90 s wakes up every 9
+ * s.
  */
 const PART_BETWEEN_LOOKS = 0.1;
 const HARMFUL_PART = 0.25;

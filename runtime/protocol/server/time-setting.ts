@@ -1,7 +1,7 @@
 import type { StateFigures } from "../replicated/replicated-state.ts";
 import { roughDuration } from "../shared/rough-duration.ts";
 
-/** What it would do to the state, in words, if the service's time moved by `movedMs`; `undefined` if it does nothing. */
+/** Describes what would happen to the state if the service's time moved by `movedMs`; `undefined` if nothing would. */
 export function effectOfMove(
   movedMs: number,
   figures: Pick<StateFigures, "timers" | "keys" | "work">,

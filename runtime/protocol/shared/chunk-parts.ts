@@ -2,7 +2,10 @@ import { decodeTablesMessage, encodeTablesMessage } from "../../../generated/tab
 import { WireError } from "../../wire/index.ts";
 import { limits } from "./limits.ts";
 
-/** Divides a chunk of tables if a snapshot would not take it whole. A failed job alone may have a payload and a result of that size. */
+/**
+ * Splits a chunk of table data that is too long for a snapshot. A single failed job may have both a payload and a
+ * result of the greatest size.
+ */
 export function* partsOf(chunk: Uint8Array): Generator<Uint8Array> {
   if (chunk.length <= limits.payloadBytesMax) {
     yield chunk;
@@ -19,7 +22,10 @@ export function* partsOf(chunk: Uint8Array): Generator<Uint8Array> {
 export class WholeChunks {
   readonly #parts: Uint8Array[] = [];
 
-  /** Returns `undefined` until a chunk is whole. A chunk that cannot be read passes, so that its reader names the cause. */
+  /**
+   * Returns `undefined` until a chunk is complete. A chunk that cannot be read is returned unchanged, so that its
+   * reader reports the cause.
+   */
   add(chunk: Uint8Array): Uint8Array | undefined {
     try {
       const { message } = decodeTablesMessage(chunk);

@@ -1,9 +1,15 @@
-/** The error of a call that uses a table while a migration has it. The call has changed nothing, and may be repeated. */
+/**
+ * The error of a call that uses a table while a migration has locked it. The call has changed nothing, and may be
+ * repeated.
+ */
 export function closedTableError(table: string): Error {
   return Object.defineProperty(new Error(`the table ${table}${CLOSED}`), MARK, { value: true });
 }
 
-/** Also true for an error that a handler has wrapped. The text proves nothing, because it may end in a caller's words. */
+/**
+ * Also true for an error that a handler has wrapped. It checks a mark and not the message, because a message may end in
+ * text from a caller.
+ */
 export function isClosedTable(error: unknown): boolean {
   try {
     for (let cause = error, depth = 0; cause instanceof Error && depth < DEPTH_MAX; cause = cause.cause, depth++) {
@@ -15,7 +21,7 @@ export function isClosedTable(error: unknown): boolean {
   return false;
 }
 
-/** A client has only the text of a refusal. */
+/** Recognizes a locked table by the text of a refusal, which is all that a client gets. */
 export function saysClosedTable(refusal: string): boolean {
   return refusal.endsWith(CLOSED);
 }
@@ -24,6 +30,6 @@ export function saysClosedTable(refusal: string): boolean {
 export const closedRetryMs = 250;
 
 const CLOSED = " is being migrated: try again later";
-/** A service and its server may come from two copies of the package. */
+/** A string and not a symbol, because a service and its server may come from two copies of the package. */
 const MARK = "hawser.closedTable";
 const DEPTH_MAX = 8;

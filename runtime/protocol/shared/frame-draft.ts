@@ -57,7 +57,10 @@ export function clientBytesInBatch(message: ClientMessage): number | undefined {
   }
 }
 
-/** The same for a server's message. It has a function of its own because web pages load the other. */
+/**
+ * The same for a server's message. It is a separate function so that browser bundles, which need only the other one,
+ * leave it out.
+ */
 export function serverBytesInBatch(message: ServerMessage): number | undefined {
   switch (message.type) {
     case "ServerRequest":
@@ -83,7 +86,7 @@ export function serverBytesInBatch(message: ServerMessage): number | undefined {
   }
 }
 
-/** At most so many bytes say the key and the parts of a job. */
+/** An upper bound for the encoded bytes of a job's key and parts. */
 export function keyBytes({ key, parts }: Pick<WorkRequest, "key" | "parts">): number {
   return textBytes(key) + (parts?.reduce((sum, part) => sum + partBytes(part.key), 0) ?? 0);
 }

@@ -1,4 +1,4 @@
-/** More ids than the old store can have used since the state of that time. */
+/** How many ids to skip after a restore: more than the old store can have used since `thenUnixMs`. */
 export function idGapSince(thenUnixMs: number, nowUnixMs: number): number {
   return GAP_MIN + GAP_PER_MS * Math.max(0, nowUnixMs - thenUnixMs);
 }

@@ -4,12 +4,15 @@ interface Caller {
   readonly tenant?: string | undefined;
 }
 
-/** Whether the calls, sessions and watches of one must not pass to the other. */
+/** Whether these are different callers, so that calls, sessions and watches must not pass from one to the other. */
 export function isOtherCaller(one: Caller, other: Caller): boolean {
   return one.owner !== other.owner || isOtherTenant(one.tenant, other.tenant);
 }
 
-/** A service can begin or cease to have tenants while its clients keep their sessions, so an absent tenant fits all. */
+/**
+ * An absent tenant matches any tenant, because a service can add or remove tenants while its clients keep their
+ * sessions.
+ */
 export function isOtherTenant(one: string | undefined, other: string | undefined): boolean {
   return one !== undefined && other !== undefined && one !== other;
 }

@@ -1,9 +1,9 @@
 /**
- * The number that `context.id` must be above, so that it never meets these numbers from the keys of imported rows.
+ * The number that `context.id` must exceed, so that it never collides with these ids from the keys of imported rows.
  *
- * No schema says which fields get `context.id`, and any of them may have 32 bits. So a key far above the present id, such as a timestamp
- * or the id of another system, moves nothing: the move would make working commands fail. A run of keys is followed past that limit,
- * because stopping within it would give out the next key at once.
+ * No schema says which fields get `context.id`, and any of them may have only 32 bits. So a key far above the current
+ * id, such as a timestamp or the id of another system, is ignored: skipping to it would make working commands fail. A
+ * dense run of keys is followed past that limit, because stopping within the run would cause a collision at once.
  */
 export function lastIdAbove(lastId: number, ids: readonly number[]): number {
   // A service whose ids have outgrown a type has no field of that type for them.

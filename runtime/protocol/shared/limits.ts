@@ -22,7 +22,7 @@ export class SharedLimits {
   readonly capabilitiesMax: number = 256;
   /** Bytes of the names and values in a client's capabilities. */
   readonly capabilityBytesMax: number = 16 * KiB;
-  /** Longest time that one extension gives an attempt at work, so that the job of a dead worker comes again within a day. */
+  /** Longest time that one extension gives a job attempt, so that the job of a dead worker is retried within a day. */
   readonly workExtensionMaxMs: number = 86_400_000;
 
   /**
@@ -30,7 +30,7 @@ export class SharedLimits {
    * keep-alives in it.
    */
   readonly sessionTimeoutMs: number = 90_000;
-  /** Default of the client's `keepAliveIntervalMs`, the time between its signs of life. Deployed peers expect 30 s. */
+  /** Default of the client's `keepAliveIntervalMs`, the time between its keep-alives. Deployed peers expect 30 s. */
   readonly keepAliveIntervalMs: number = 30_000;
   /** Default of `resendAfterMs`, after which an unanswered request is sent again. Deployed peers expect 10 s. */
   readonly resendAfterMs: number = 10_000;

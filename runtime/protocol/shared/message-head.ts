@@ -4,7 +4,7 @@ import { WireError } from "../../wire/index.ts";
 
 /**
  * Reads the beginning of messages of version 1, to identify a request or answer that is too long to receive. Peers of
- * that version know no limit. If such a message cost them the connection, they would send it again and again.
+ * that version have no length limit. If such a message cost them the connection, they would send it again and again.
  */
 export type RequestHead = RequestHeadMessage;
 export type AnswerHead = AnswerHeadMessage;

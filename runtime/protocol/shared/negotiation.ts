@@ -27,11 +27,11 @@ export interface ClientOffer {
   readonly protocolVersionMax: number;
   /** The session timeout that the client asks for. */
   readonly sessionTimeoutMs: number | undefined;
-  /** How many jobs the client takes at once. Only a client with handlers for work says so. */
+  /** How many jobs the client takes at once. Only a client with job handlers sets it. */
   readonly workMax?: number | undefined;
   /** The versions of the application's schema in which a worker reads its jobs. */
   readonly workVersions?: readonly number[] | undefined;
-  /** Whether the client is a gateway that follows the notices about work, and confirms its jobs. */
+  /** Whether the client is a gateway that understands job notices, and confirms its jobs. */
   readonly takesNotices?: boolean | undefined;
 }
 
@@ -52,7 +52,7 @@ export function askedTimeoutMs(capabilities: Capabilities): number | undefined {
   return TIMEOUT_FORM.test(text) ? Number(text) : undefined;
 }
 
-/** How many jobs a client takes at once; `undefined` for a client without handlers for work. */
+/** How many jobs a client takes at once; `undefined` for a client without job handlers. */
 export function askedWorkMax(capabilities: Capabilities): number | undefined {
   const text = capabilities[WORK_NAME] ?? "";
   return WORK_FORM.test(text) ? Number(text) : undefined;
@@ -113,8 +113,9 @@ export function answerVersion(
 }
 
 /**
- * Makes a nonce that says that its client speaks version 3. A server that no longer has the session cannot look that up,
- * and could otherwise refuse it only in the version of the handshake. Half of the nonce stays random.
+ * Marks a nonce to show that its client speaks version 3. A server that no longer has the session cannot look up its
+ * capabilities, and without the mark could refuse it only in the version of the handshake. Half of the nonce stays
+ * random.
  */
 export function offeringVersion3(nonce: bigint): bigint {
   return (VERSION_3_MARK << 32n) | (nonce & 0xffff_ffffn);

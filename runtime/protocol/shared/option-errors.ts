@@ -1,12 +1,12 @@
 /**
- * Errors about an option. A program such as `runService` takes its options from flags, so its users need the same message
- * with other names. Each of these errors therefore keeps the function that has worded its message.
+ * Errors about an option. A program such as `runService` takes its options from flags, so its users need the same
+ * message with other names. Each of these errors therefore keeps the function that built its message.
  */
 
 import { InvalidArgumentError } from "./errors.ts";
 import { withoutSecrets } from "./without-secrets.ts";
 
-/** Words a message. `name` is the name of the wrong option, and `the("tls")` gives "the option tls". */
+/** Builds a message. `name` is the name of the wrong option, and `the("tls")` gives "the option tls". */
 export type Wording = (name: string, the: (option: string) => string) => string;
 
 /** Creates the error for a wrong option. A `problem` that is a text follows the option's name: "is 0, it must be …". */

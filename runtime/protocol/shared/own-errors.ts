@@ -1,6 +1,6 @@
 /**
- * Marks an error that hawser throws into a handler. The log leaves out the messages of other errors, because they may have a
- * caller's data. So `loggable` must name only what the program and its schema have, and sizes.
+ * Marks an error that hawser throws into a handler. The log leaves out the messages of other errors, because they may
+ * contain a caller's data. So `loggable` may contain only names from the program and its schema, and sizes.
  */
 export function ownError<Thrown extends Error>(error: Thrown, loggable: string = error.message): Thrown {
   messages.set(error, loggable);

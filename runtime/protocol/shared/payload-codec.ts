@@ -5,7 +5,7 @@
  */
 export interface PayloadCodec<Value> extends PayloadEncoder<Value>, PayloadDecoder<Value> {}
 
-/** Encodes values as payloads. An error that it throws counts as a mistake of the caller. */
+/** Encodes values as payloads. An error that it throws counts as the caller's fault. */
 export interface PayloadEncoder<Value> {
   encode(value: Value): Uint8Array;
 }
@@ -21,7 +21,10 @@ export type Encoded<Encoder> = Encoder extends PayloadEncoder<infer Value> ? Val
 /** The type that a decoder returns; `Uint8Array` without a decoder. */
 export type Decoded<Decoder> = Decoder extends PayloadDecoder<infer Value> ? Value : Uint8Array;
 
-/** The handler of a call that has only one answer may leave its `type` out, or return nothing. Any other value stays as it is. */
+/**
+ * Adds the `type` to an answer. The handler of a call with only one answer type may leave `type` out, or return
+ * nothing. Any other value is returned unchanged.
+ */
 export function withSoleAnswer(type: string, answer: unknown = {}): unknown {
   const isUntyped =
     typeof answer === "object" &&

@@ -15,7 +15,7 @@ export function refusalOf(error: unknown): string {
 
 /**
  * Returns an error that the state machine threw, or a `TypeError` in its place if reading the error throws. Such an
- * error must not end the server, because the server would meet the same command again after a restart.
+ * error must not crash the server, because the server would meet the same command again after a restart.
  */
 export function legible(error: unknown): unknown {
   try {

@@ -1,27 +1,30 @@
 import { marks } from "./caller-text.ts";
 
-/** Why a server has no room for a request at present. */
+/** Why a server has no capacity for a request at present. */
 export interface Shortage {
   /** The name of a limit or a rate. */
   readonly limit: string;
-  /** Whether the caller has used up its own share, while others may still have room. */
+  /** Whether the caller has used up its own quota, while other callers may still be served. */
   readonly isShare: boolean;
   readonly retryAfterMs: number;
 }
 
-/** The limit whose shortage has an error code of its own. */
+/** The one limit that has its own error code when it is reached. */
 export const keysLimit = "idempotencyKeysBytesMax";
 
-/** The capability by which a gateway says that it reads the text of a shortage. */
+/** The capability by which a gateway says that it can parse `shortageText`. */
 export const refusalsCapability = "hawser-refusals";
 
-/** Says the cause and the time to wait. Clients read the time from its end. */
+/** Describes the cause and the time to wait. Clients parse the time from the end of the text. */
 export function shortageText({ limit, isShare, retryAfterMs }: Shortage): string {
   const who = isShare ? "this caller has used up its share of" : "all callers together have used up";
   return `${who} ${limit}; try again in ${Math.ceil(retryAfterMs)} ms`;
 }
 
-/** The detail of a refusal. The protocol's `Overloaded` has no room for a cause, and makes a client repeat the request. */
+/**
+ * The detail of a refusal for lack of capacity. The protocol's `Overloaded` is not used, because it has no field for a
+ * cause and makes a client repeat the request.
+ */
 export function shortageDetail(shortage: Shortage): string {
   return marks.share + shortageText(shortage);
 }

@@ -1,6 +1,6 @@
 /**
- * What older versions of the protocol cannot say. The cores ask these functions and never compare numbers of versions themselves.
- * `server/version-1.ts` has the messages that its clients get instead.
+ * What older versions of the protocol cannot express. The cores ask these functions and never compare numbers of
+ * versions themselves. `server/version-1.ts` has the messages that its clients get instead.
  */
 
 /** Whether several messages can share a frame, and a command can have its trace before it. */
@@ -49,7 +49,10 @@ export function hasSchemas(version: number): boolean {
   return version > 3;
 }
 
-/** Whether a worker gets the own keys of jobs, and says whether it could read a job instead of leaving that to a text. */
+/**
+ * Whether a worker gets the custom keys of jobs, and reports an unreadable job in a field instead of in the failure
+ * text.
+ */
 export function hasJobKeys(version: number): boolean {
   return version > 3;
 }
@@ -59,7 +62,7 @@ export function hasWatchGroups(version: number): boolean {
   return version > 3;
 }
 
-/** Whether there are watches, idempotency keys, attempts at work and callers of gateways. */
+/** Whether there are watches, idempotency keys, job attempts and callers of gateways. */
 export function hasServices(version: number): boolean {
   return version > 2;
 }

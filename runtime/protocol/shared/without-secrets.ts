@@ -17,7 +17,7 @@ function looksRandom(text: string): boolean {
   return isJumbled(text, 1 / 2) || (signsWithin.test(text) && !urlScheme.test(text));
 }
 
-/** Whether a text has letters of both cases, and more than this share of them is not part of a word. */
+/** Whether a text has letters of both cases, and more than this fraction of them is not part of a word. */
 function isJumbled(text: string, share: number): boolean {
   const letters = (part: string) => part.replace(/[^a-z]/gi, "").length;
   return /[a-z]/.test(text) && threeCapitals.test(text) && letters(text.replace(words, "")) > share * letters(text);

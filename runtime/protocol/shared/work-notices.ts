@@ -2,17 +2,22 @@ import type { WorkRequest } from "../../../generated/protocol/messages.ts";
 import { reservedPrefix, versionsIn } from "./negotiation.ts";
 
 /**
- * What leaders and workers tell each other about work, beyond the messages of version 3. A notice is a `WorkRequest` or a
- * `TakeWork` whose capability is reserved. Each is made so that a peer which does not know it does the right thing, or nothing.
+ * Job notices: what leaders and workers tell each other about jobs, beyond the messages of version 3. A notice is a
+ * `WorkRequest` or a `TakeWork` with a reserved `capability`. Each is designed so that a peer that does not know it
+ * does the right thing, or nothing.
  */
 
 /**
- * Asks a worker to return an attempt, unless it has begun it. A worker that knows the attempt drops the notice as a repetition.
- * One that does not know the notice fails for lack of a handler, and the leader reads that report as `Returned`.
+ * Asks a worker to return an attempt, unless it has started it. A worker that knows the attempt drops the notice as a
+ * duplicate. One that does not know the notice fails for lack of a handler, and the leader reads that report as
+ * `Returned`.
  */
 export const recallNotice: string = `${reservedPrefix}recall`;
 
-/** Says that a job was cancelled. Its `timeout` is 0, so other workers take it for a past attempt. */
+/**
+ * Says that a job was cancelled. Its `timeout` is 0, so workers that do not know the notice treat it as an expired
+ * attempt.
+ */
 export const cancelNotice: string = `${reservedPrefix}cancel`;
 
 /** Names the store, before the first job on a connection. Its `timeout` is 0 too. */
@@ -25,7 +30,7 @@ export function storeIn(capability: string): string | undefined {
   return capability.startsWith(STORE) ? capability.slice(STORE.length) : undefined;
 }
 
-/** The key of a job for other services. Programs store it, so its form never changes. */
+/** The idempotency key of a job, for other services. Programs store it, so its form never changes. */
 function workKeyOf(storeId: string, workId: number): string {
   return `${storeId}-${workId}`;
 }
@@ -40,7 +45,10 @@ export function keysOf(
   return parts ? { workKey, partKeys: parts.map((part) => part.key ?? workKeyOf(storeId, part.workId)) } : { workKey };
 }
 
-/** No job has this id. A report on it asks for more time, which a member that does not know extensions refuses. */
+/**
+ * No job has this id. A report on it is a request to extend a timeout. A member that does not know extensions refuses
+ * it.
+ */
 export const extensionWorkId = 0;
 
 /** The versions of the schema that the waiting polls of a gateway read. */
@@ -51,7 +59,10 @@ export interface PollVersions {
   readonly hasUnnamed: boolean;
 }
 
-/** Tells the leader what the polls for a capability read. A gateway asks for 0 jobs of it, which changes no state. */
+/**
+ * Tells the leader which schema versions the polls for a job type can read. A gateway sends it as a request for 0 jobs,
+ * which changes no state.
+ */
 export function readsNotice(capability: string, { named, hasUnnamed }: PollVersions): string {
   return `${READS}${named.join(",")}${hasUnnamed ? "?" : ""} ${capability}`;
 }

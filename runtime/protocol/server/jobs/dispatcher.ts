@@ -19,18 +19,20 @@ import { WorkerPool } from "./worker-pool.ts";
 import type { WorkerSlots } from "./worker-slots.ts";
 
 /**
- * The leader of jobs in format 3 of the log: it decides when attempts begin, and when those without a report end.
+ * The leader's job dispatcher for format 3 of the log. It decides when attempts begin, and when those without a report
+ * end.
  *
- * Theory of operation. `decide` makes the decisions at the moment at which an entry is written, so none waits in a queue. `Scheduler`
- * chooses among the workers of `WorkerPool`, and `JobReaders` knows what they read. When the entry is applied, the leader brings its
- * view into line with the jobs that have moved, whatever has moved them. It sends each new attempt, and keeps a timer for it in `Leases`.
- * It decides nothing more before that, so it needs no account of decisions that are under way.
+ * Theory of operation. `decide` makes the decisions at the moment at which an entry is written, so none waits in a
+ * queue. `Scheduler` chooses among the workers of `WorkerPool`, and `JobReaders` knows what they read. When the entry
+ * is applied, the leader updates its view of every job that changed stage, whatever the cause. It sends each new
+ * attempt, and keeps a timer for it in `Leases`. It decides nothing more before that, so it need not track decisions in
+ * flight.
  *
- * An attempt counts once its job has left for a worker. A new leader cannot know that of the attempts that it finds. It asks each
- * worker that comes back to return those that it does not have.
+ * An attempt counts once its job was sent to a worker. A new leader cannot know that of the attempts that it finds. It
+ * asks each worker that reconnects to return those that it does not have.
  *
- * Invariants: (1) a job is sent only after its attempt is in the log; (2) every running attempt has a lease; (3) every waiting job is
- * in the scheduler, or in the choice that is under way; (4) no timer or delay waits for any of this.
+ * Invariants: (1) a job is sent only after its attempt is in the log; (2) every running attempt has a lease; (3) every
+ * waiting job is in the scheduler, or in the choice that is in flight; (4) no timer or delay waits for any of this.
  */
 export class Dispatcher implements JobLeader {
   readonly #parts: JobParts;
@@ -43,7 +45,7 @@ export class Dispatcher implements JobLeader {
   readonly #ending = new Set<Lease>();
   /** The attempts that each gateway has not confirmed yet. */
   readonly #unconfirmed = new Map<SessionId, Set<Lease>>();
-  /** The choice of the entry that is neither applied nor failed. */
+  /** The scheduler's choice for the entry in flight, which is neither applied nor failed. */
   #underWay: Choice | undefined;
   #version: number;
   #isDeciding = false;
@@ -104,7 +106,7 @@ export class Dispatcher implements JobLeader {
     }
   }
 
-  /** A leader that stops reads no reports, so it lets no attempt begin or end. */
+  /** A leader that stops reads no reports, so it starts and ends no attempts. */
   stop(): void {
     this.#isDeciding = false;
   }
@@ -129,7 +131,7 @@ export class Dispatcher implements JobLeader {
     for (const [workId, capability] of work.moved) this.#follow(workId, capability, now);
     for (const effect of effects) {
       if (effect.type === "extended") this.#extended(effect.attempt, now);
-      // A full outbox has room again, or a session that gets no jobs has survived its expiry.
+      // A full outbox has space again, or a session that gets no jobs has survived its expiry.
       else if (effect.type === "acknowledged" || effect.type === "survived") this.#workers.heard(effect.sessionId);
       else if (effect.type === "respond") this.#workers.answered(effect.sessionId);
     }
@@ -153,7 +155,7 @@ export class Dispatcher implements JobLeader {
     this.#leases.stalled(outageMs, now);
     const lease = record?.type === "FinishWork" ? this.#leases.get((extensionIn(record) ?? record).workId) : undefined;
     if (lease?.request === undefined || lease.state !== "sent") return;
-    // The worker sends its report again.
+    // Extends the lease, so that the worker has time to send its report again.
     this.#ending.delete(lease);
     this.#leases.holdAfter(lease, outageMs + retryAfterMs, now);
   }
@@ -269,7 +271,7 @@ export class Dispatcher implements JobLeader {
     }
   }
 
-  /** Takes back the jobs of the last choice that have not begun. */
+  /** Requeues the jobs of the last choice that did not start. */
   #settle(now: number): void {
     const { replicated, limits } = this.#parts;
     const { jobs = [], takers = [] } = this.#underWay ?? {};
@@ -278,7 +280,7 @@ export class Dispatcher implements JobLeader {
     for (const { workId, capability } of left) this.#scheduler.follow(workId, capability);
     if (left.length === 0) return;
     for (const taker of takers) this.#scheduler.wake(taker);
-    // The same choice would fail again at once.
+    // Backs off, because the same choice would fail again at once.
     if (left.length === jobs.length && takers.every(({ room }) => room > 0))
       this.#restsUntil ??= now + limits.retryAfterMs;
   }
@@ -300,7 +302,7 @@ export class Dispatcher implements JobLeader {
 
   // ---------------------------------------------------------------- leases
 
-  /** A job that has moved is not in the attempt that it had before. */
+  /** Updates the leases and the scheduler for a job that has changed stage. Its previous attempt, if any, is over. */
   #follow(workId: WorkId, capability: string, now: number): void {
     const job = this.#parts.replicated.work.get(workId);
     const lease = this.#leases.get(workId);
@@ -327,7 +329,7 @@ export class Dispatcher implements JobLeader {
     lease.isRepeated = true;
     this.#leases.hold(lease, now + restMs);
     this.#leases.holdAfter(lease, lease.timeoutMs - restMs, now);
-    // Earlier releases have promised their workers this time.
+    // Workers of earlier releases rely on this grace period.
     if (this.#isOldWorker(lease.worker)) this.#leases.hold(lease, now + this.#parts.limits.workGraceMinMs);
   }
 
@@ -370,7 +372,7 @@ export class Dispatcher implements JobLeader {
     if (worker.way !== "pulled" || state !== "sent") this.#workers.silence(worker);
   }
 
-  /** Ends an attempt that no worker has got, without counting it. */
+  /** Ends an attempt that no worker has received, without counting it. */
   #giveBack(lease: Lease): void {
     const { worker, job, attempt } = lease;
     // The gateway may only be slow. It reads this notice before the answer to its keep-alive, and drops the job.
@@ -417,7 +419,9 @@ export class Dispatcher implements JobLeader {
     return this.#delivery.add(worker.session, (at) => this.#contentOf(worker, lease, at), now);
   }
 
-  /** What a worker gets at the moment at which it can leave. The time limit starts when the job leaves for the first time. */
+  /**
+   * Builds what a worker gets, at the moment of sending. The timeout starts when the job is sent for the first time.
+   */
   #contentOf(worker: WorkerSlots, lease: Lease, now: number): WorkContent | undefined {
     const { replicated } = this.#parts;
     const { job, attempt } = lease;
@@ -431,7 +435,7 @@ export class Dispatcher implements JobLeader {
     worker.isSilent ||= isBarred;
     if (isWanted && lease.state === "sent" && !isBarred) {
       lease.isRepeated = true;
-      // A worker that has forgotten the job would do it again, while its report is on the way.
+      // A worker that has forgotten the job would run it again, while its report is on the way.
       if (!isReadable || lease.workerEndsAt - now < 1) return this.#recall(lease, now);
     } else if (!isReadable) {
       if (isWanted && lease.state === "unsent") this.#giveBack(lease);
@@ -448,7 +452,7 @@ export class Dispatcher implements JobLeader {
     return keys === undefined ? content : { ...content, ...keys };
   }
 
-  /** A worker that has the attempt ignores this notice, and any other returns it. */
+  /** Builds a recall notice. A worker that has the attempt ignores it, and any other worker returns the attempt. */
   #recall(lease: Lease, now: number): WorkContent {
     if (!lease.isRecalled) this.#leases.holdAfter(lease, 0, now);
     lease.isRecalled = true;
@@ -458,7 +462,7 @@ export class Dispatcher implements JobLeader {
 
 const NEVER = Number.POSITIVE_INFINITY;
 const NOTHING = new Uint8Array(0);
-/** What fits into a `WorkRequest`. */
+/** The greatest timeout that fits into a `WorkRequest`. */
 const TIMEOUT_MAX_MS = 2 ** 32 - 1;
 /** Keeps an entry within its size. */
 const ENDS_MAX = 4_096;

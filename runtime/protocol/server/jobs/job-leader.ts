@@ -6,17 +6,17 @@ import type { LiveSession } from "../live-session.ts";
 import type { ServerEndpointOptions } from "../server-events.ts";
 import type { DeliveryParts } from "./work-delivery.ts";
 
-/** The parts of the endpoint that the leader of jobs uses. */
+/** The parts of the endpoint that a job dispatcher uses. */
 export interface JobParts extends DeliveryParts {
   /** @internal */
   readonly options: Pick<ServerEndpointOptions, "newSessionId" | "stateMachine">;
   readonly entryUnixMs: () => number;
   readonly sessionOf: (sessionId: SessionId) => LiveSession | undefined;
-  /** Lets a worker that has returned a job get work again in format 2. */
+  /** Lets a worker that has returned a job get jobs again in format 2. */
   readonly heard: (session: LiveSession) => void;
 }
 
-/** What an endpoint tells the leader of jobs, whichever format the log has. `now` is monotonic milliseconds. */
+/** The interface between the endpoint and the job dispatcher, for every log format. `now` is monotonic milliseconds. */
 export interface JobLeader {
   readonly nextDeadline: number | undefined;
   /** Begins a leadership. Every running attempt may have reached its worker. */
@@ -31,10 +31,10 @@ export interface JobLeader {
   connected(session: LiveSession, now: number): void;
   disconnected(sessionId: SessionId): void;
   sessionEnded(sessionId: SessionId, now: number): void;
-  /** Notes a keep-alive, by which a gateway confirms the jobs that it has got. */
+  /** Notes a keep-alive, by which a gateway confirms the jobs that it has received. */
   keptAlive(session: LiveSession): void;
   /** Whether a report on a running attempt has a result that only a version after the active one can hold. */
   hasNewerResult(report: FinishWork): boolean;
-  /** Returns the request that the log gets for a client's. */
+  /** Returns the request to write to the log for a client's request. The leader may replace the outcome of a report. */
   requested(session: LiveSession, request: FinishWork | TakeWork, now: number): LoggedCommand;
 }

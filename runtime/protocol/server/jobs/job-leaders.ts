@@ -4,11 +4,11 @@ import { LeaderWork } from "../old-formats/leader-work.ts";
 import { Dispatcher } from "./dispatcher.ts";
 import type { JobLeader, JobParts } from "./job-leader.ts";
 
-/** Chooses the leader of jobs by the format of the log. No other file knows the one for old formats. */
+/** Chooses the job dispatcher by the format of the log. No other file imports the one for old formats. */
 export class JobLeaders {
   /** Set unless this member leads in format 3. */
   old: LeaderWork | undefined;
-  /** Set while it does. */
+  /** Set while this member leads in format 3. */
   dispatcher: Dispatcher | undefined;
   readonly #parts: JobParts;
 
@@ -21,7 +21,7 @@ export class JobLeaders {
     return (this.dispatcher ?? this.old) as JobLeader;
   }
 
-  /** A member that does not lead has the old leader, which asks for nothing. */
+  /** A member that does not lead has the old dispatcher, which then does nothing. */
   stop(): void {
     this.old?.stop();
     this.dispatcher = undefined;
@@ -40,11 +40,12 @@ export class JobLeaders {
     this.old?.applying(effects, now);
   }
 
-  /** See `ServerEndpoint.holdsDeadlines`. Format 3 has no time limits among its deadlines, and so never holds them. */
+  /** See `ServerEndpoint.holdsDeadlines`. Format 3 has no job timeouts among its deadlines, and so never holds them. */
   holdsDeadlines(now: number, records: readonly LogRecord[], isLeader: boolean, hasStalled: boolean): boolean {
     const { old } = this;
     if (old === undefined || this.#hasFormat3()) return false;
-    // A member also writes entries before it serves, and after it has sent its clients away. No worker can report then.
+    // A member also writes entries before it serves, and after it has redirected its clients. No worker can report
+    // then.
     const holds = isLeader ? old.holdsDeadlines(now, hasStalled) : old.hasOverdueAttempt;
     return holds && (!records.some(({ type }) => type === "Commands") || !old.hasDueTimer);
   }

@@ -12,15 +12,19 @@ import { refusedJobsMin, type Wording, WorkWording } from "./work-wording.ts";
 import type { Reading, WorkerSlots } from "./worker-slots.ts";
 
 /**
- * Knows which worker can read which job, and in which version. A job that nobody reads is not begun, so it costs nothing.
+ * Knows which worker can read which job, and in which version. A job that no worker can read is not started, so it
+ * costs nothing.
  *
- * Most workers name their versions. About the others the leader learns from their failures: a worker of protocol 4 gives the cause, and
- * only for older ones, and for polls without `Work-Versions`, the text is searched. Polls have no identity, so a job that one has
- * refused is tried again after growing pauses. None of this is replicated.
+ * Most workers name their versions. About the others the leader learns from their failures: a worker of protocol 4
+ * gives the cause, and only for older ones, and for polls without `Work-Versions`, the text is searched. Polls have no
+ * identity, so a job that a poll has refused is retried with backoff. None of this is replicated.
  */
 export class JobReaders implements Reading {
   readonly wording: WorkWording;
-  /** When a job goes to polls without names again. Only another try shows whether their workers were replaced. */
+  /**
+   * When a job is next offered to polls that name no versions. Only another try shows whether their workers were
+   * replaced.
+   */
   readonly retries: Deadlines<WorkId> = new Deadlines();
   readonly #parts: JobParts;
   readonly #workersOf: (capability: string) => readonly WorkerSlots[];
@@ -47,19 +51,24 @@ export class JobReaders implements Reading {
     );
   }
 
-  /** An older worker would pass the usual key to other services, and a newer one the job's own. */
+  /**
+   * Whether a worker is too old for a job with a custom key. It would pass the default key to other services, while a
+   * newer worker would pass the custom one.
+   */
   lacksKeys(worker: WorkerSlots, job: Job): boolean {
     return !getsKeys(worker) && this.#hasOwnKeys(job);
   }
 
-  /** The job as a session gets it; `undefined` if it reads no version that holds the job, or cannot answer it. */
+  /**
+   * The job as a session gets it; `undefined` if it reads no version that can represent the job, or cannot answer it.
+   */
   wordingFor(session: LiveSession, job: Job): Wording | undefined {
     const trouble = this.#troubles.get(job.workId);
     if (this.#unansweredBy(trouble).includes(session.sessionId)) return undefined;
     return this.wording.for(session, job, trouble?.tries ? trouble.unnamedRead : this.#assumedRead(job.capability));
   }
 
-  /** Jobs with the same text are accepted by the same workers. */
+  /** A grouping key: jobs with the same key are accepted by the same workers. */
   groupOf(job: Job): string {
     const trouble = this.#troubles.get(job.workId);
     const own = trouble && [trouble.tries > 0, trouble.unnamedRead, this.#unansweredBy(trouble), trouble.refusedAs];
@@ -83,7 +92,10 @@ export class JobReaders implements Reading {
     });
   }
 
-  /** The outcome that the log gets. An attempt does not count if the worker could not read the job, or the service its result. */
+  /**
+   * The outcome to write to the log. An attempt does not count if the worker could not read the job, or the service its
+   * result.
+   */
   outcomeOf(session: LiveSession, lease: Lease, outcome: WorkOutcome, now: number): LoggedOutcome {
     if (outcome.type === "Returned") return lease.isRepeated ? UNCOUNTED : outcome;
     if (outcome.type === "Failed") return this.#couldNotRead(session, lease, outcome, now) ? UNCOUNTED : outcome;
@@ -101,7 +113,7 @@ export class JobReaders implements Reading {
     return UNCOUNTED;
   }
 
-  /** A job that polls without names may try again. */
+  /** Takes a job that is due to be offered again to polls that name no versions. */
   takeRetry(now: number): Job | undefined {
     const workId = this.retries.takeDue(now);
     const job = workId === undefined ? undefined : this.#parts.replicated.work.get(workId);
@@ -142,8 +154,8 @@ export class JobReaders implements Reading {
   }
 
   /**
-   * Returns false if polls keep refusing this job while they do others of its version. An old worker beside a new one explains
-   * that for a while. In the end the job itself is the cause, and its attempts must count.
+   * Returns false if polls keep refusing this job while they complete others of its version. An old worker beside a new
+   * one explains that for a while. In the end the job itself is the cause, and its attempts must count.
    */
   #pollRefused(job: Job, { version }: Wording, read: readonly number[], now: number): boolean {
     const [trouble, polls] = [this.#troubleOf(job), this.#pollsOf(job)];
@@ -158,7 +170,7 @@ export class JobReaders implements Reading {
     trouble.otherPolls = 0;
     trouble.unnamedRead = read;
     this.retries.set(job.workId, now + Math.min(FIRST_RETRY_MS * 2 ** trouble.tries++, RETRY_MAX_MS));
-    // A worker that has refused a field of JSON has said nothing about other jobs.
+    // A refused JSON field says nothing about other jobs.
     if (read.length > 0) {
       polls.read = read;
       polls.refused.add(job.workId);
@@ -167,7 +179,9 @@ export class JobReaders implements Reading {
     return true;
   }
 
-  /** A result shows what its worker reads. From a poll it may show that only some workers are old. */
+  /**
+   * Notes a result, which shows which version its worker reads. For a poll it may show that only some workers are old.
+   */
   #noteDone({ sessionId, isGateway }: LiveSession, { job, guess }: Lease): void {
     if (guess?.version === undefined) return;
     if (!isGateway) {
@@ -179,7 +193,10 @@ export class JobReaders implements Reading {
     polls.isMixed ||= polls.refused.size > 0 && !polls.read.includes(guess.version);
   }
 
-  /** What polls without names are taken to read, once they have refused several jobs. Those jobs are tried again for all others. */
+  /**
+   * The versions that polls without `Work-Versions` are assumed to read, once they have refused several jobs. Only
+   * those refused jobs are retried, as probes for all others.
+   */
   #assumedRead(capability: string): readonly number[] | undefined {
     const polls = this.#unnamedPolls.get(capability);
     return polls !== undefined && polls.refused.size >= refusedJobsMin && !polls.isMixed ? polls.read : undefined;
@@ -210,15 +227,18 @@ export class JobReaders implements Reading {
 
 /** What the leader remembers about a job that a worker could not read or answer. */
 interface Trouble {
-  /** How often polls without names have refused it, and what the last one reads. */
+  /** How often polls that name no versions have refused the job, and which versions the last one reads. */
   tries: number;
   unnamedRead?: readonly number[] | undefined;
   /** To how many more polls it was offered since its last pause. */
   otherPolls: number;
-  /** How often polls did other jobs between two refusals of this one, and how many they had done at the last. */
+  /**
+   * How often polls completed other jobs between two refusals of this one, and how many they had completed at the last
+   * refusal.
+   */
   overtakenCount: number;
   doneCount?: number;
-  /** The job's id, if a worker without names has refused this very job and may still take others. */
+  /** The job's id, if a worker that names no versions has refused this very job and may still take others. */
   refusedAs?: WorkId;
   /** Whether a worker has had the chance to give its result in another version. */
   isAskedAgain: boolean;
@@ -226,7 +246,7 @@ interface Trouble {
   unanswered?: { readonly version: number; readonly by: readonly SessionId[] };
 }
 
-/** What the polls without names have shown for one job type. */
+/** What the leader has learned, for one job type, about the polls that name no versions. */
 interface UnnamedPolls {
   read: readonly number[];
   /** The unfinished jobs whose frames they have refused. */

@@ -14,24 +14,28 @@ export class Lease {
   readonly worker: WorkerSlots | undefined;
   readonly beganAt: number;
   /**
-   * `unconfirmed`: sent to a gateway, which passes it on only after the answer to its next keep-alive. `returning`: no worker has
-   * got it, and none will. `cancelled`: the job is gone, but its handler may still have the worker's slot.
+   * `unconfirmed`: sent to a gateway, which passes it on only after the answer to its next keep-alive. `returning`: no
+   * worker has received it, and none will. `cancelled`: the job is gone, but its handler may still have the worker's
+   * slot.
    */
   state: "unsent" | "unconfirmed" | "sent" | "returning" | "cancelled" = "unsent";
   /** When the leader ends the attempt. */
   endsAt: number = Number.NEGATIVE_INFINITY;
   /** When the worker stops its handler and forgets the job. It is long past if an earlier leader has begun the attempt. */
   workerEndsAt: number = Number.NEGATIVE_INFINITY;
-  /** The longest outage that has moved `endsAt`. */
+  /** The longest outage that has postponed `endsAt`. */
   excusedMs = 0;
-  /** Whether it has gone over another connection before. A worker that returns it then may not be the process that got it. */
+  /**
+   * Whether the attempt was sent over another connection before. A worker that returns it may then not be the process
+   * that received it.
+   */
   isRepeated = false;
-  /** Whether the worker was asked to return it unless it has it. */
+  /** Whether the worker was asked to return the attempt unless it is running it. */
   isRecalled = false;
   isReported = false;
   /** The job as it was sent to a worker that has named no versions. */
   guess: Wording | undefined;
-  /** The last report or request for more time. */
+  /** The last report or request to extend the timeout. */
   request: { readonly session: LiveSession; readonly requestId: RequestId } | undefined;
 
   constructor(job: Job, worker: WorkerSlots | undefined, now: number) {
@@ -45,17 +49,18 @@ export class Lease {
     return this.job.policy?.timeoutMs ?? 0;
   }
 
-  /** Whether a report or a request for more time is on its way into the log. */
+  /** Whether a report or a request to extend the timeout is on its way into the log. */
   get awaitsCommit(): boolean {
     return this.request?.session.proposals.has(this.request.requestId) === true;
   }
 }
 
 /**
- * A timer for each running attempt. An outage moves these timers, and no others.
+ * A timer for each running attempt. An outage postpones these timers, and no others.
  *
- * A worker that doubles its pauses is back at most as long after an outage as the outage has lasted. So an attempt waits for 1.5 times
- * the outage, up to `limits.workGraceMaxMs`. Only a longer outage moves it again, or a leader that is always late would never end it.
+ * A worker with exponential backoff reconnects at most one outage's length after the outage ends. So an attempt waits
+ * for 1.5 times the outage, up to `limits.workGraceMaxMs`. Only a longer outage postpones it again, or a leader that is
+ * always late would never end it.
  */
 export class Leases {
   readonly #all = new Map<WorkId, Lease>();
@@ -88,8 +93,8 @@ export class Leases {
   }
 
   /**
-   * Lets a lease wait for a worker that an outage has cut off. A new leader takes the attempt's age for the outage, and cannot
-   * rely on that after a step of the clock, so the attempt also gets its time limit again.
+   * Extends a lease for a worker that an outage has cut off. A new leader uses the attempt's age as the length of the
+   * outage. That is unreliable after a jump of the clock, so the attempt also gets its full timeout again.
    */
   holdAfter(lease: Lease, outageMs: number, now: number): void {
     const waitMs = Math.max(RETURN_FACTOR * outageMs, lease.timeoutMs);
@@ -107,7 +112,7 @@ export class Leases {
     if (waitsUntil > this.#outage.waitsUntil) this.#outage = { at: now, lengthMs, waitsUntil };
   }
 
-  /** A check that comes late shows that the process has stood still. */
+  /** A check that comes late shows that the process has stalled. */
   stepBegins(now: number): void {
     if (this.#checkAt === undefined || now - this.#checkAt <= LATE_MS) return;
     this.stalled(now - this.#checkAt, now);
@@ -121,7 +126,7 @@ export class Leases {
     this.#checkAt = next === undefined ? undefined : Math.max(now, Math.min(next, regularAt));
   }
 
-  /** A lease whose time is over, and that no outage excuses. It has no timer until the next `hold`. */
+  /** Takes a lease that has expired and has no grace period from an outage. It has no timer until the next `hold`. */
   takeDue(now: number): Lease | undefined {
     const { at, lengthMs, waitsUntil } = this.#outage;
     for (let workId = this.#ends.takeDue(now); workId !== undefined; workId = this.#ends.takeDue(now)) {
@@ -135,5 +140,5 @@ export class Leases {
 }
 
 const RETURN_FACTOR = 1.5;
-/** The timer of a process that runs is less late than this. */
+/** A timer that is later than this shows that the process has stalled. */
 const LATE_MS = 20;

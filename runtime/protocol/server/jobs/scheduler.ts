@@ -11,7 +11,10 @@ import { type WaitingJob, WaitingJobs } from "./waiting-jobs.ts";
 export interface Taker {
   readonly sessionId: SessionId;
   readonly isGateway: boolean;
-  /** How many more jobs it can take now; `-Infinity` if it takes none, whatever ends. Call `Scheduler.wake` when this may have grown. */
+  /**
+   * How many more jobs it can take now; `-Infinity` if it takes none, even when jobs end. Call `Scheduler.wake` when
+   * this may have grown.
+   */
   readonly room: number;
   /** `chosen`: the other jobs that it gets in the same entry. */
   accepts(job: Job, chosen: readonly Job[]): boolean;
@@ -22,9 +25,12 @@ export interface Taker {
 export interface SchedulerParts {
   readonly replicated: ReplicatedState;
   readonly entryUnixMs: () => number;
-  /** Jobs with the same text here are accepted by the same takers. It is asked when a taker has refused a job. */
+  /**
+   * A grouping key: jobs with the same key are accepted by the same takers. It is called when a taker has refused a
+   * job.
+   */
   groupOf(job: Job): string;
-  /** Told when a job type comes up, so that takers for it can join. */
+  /** Called when a job type first appears, so that takers for it can join. */
   typeAdded(capability: string): void;
   priorityFailed(job: Job, error: unknown): void;
 }
@@ -32,10 +38,12 @@ export interface SchedulerParts {
 /**
  * Chooses which waiting job goes to which worker. It knows nothing of connections or time limits.
  *
- * The workers of a job type take turns. A worker with several types gets the job with the highest priority, and among equals the type
- * that was served longest ago. Every tenth job of a worker is chosen without regard to priorities, so no type starves.
+ * The workers of a job type are served round-robin. A worker with several types gets the job with the highest priority,
+ * and among equals the type that was served longest ago. Every tenth job of a worker is chosen without regard to
+ * priorities, so no type starves.
  *
- * The cost of a choice does not depend on idle types or full workers: only types are looked at that have got a job or a free slot.
+ * The cost of a choice does not depend on idle types or full workers: it checks only types that have gained a job or a
+ * free slot.
  */
 export class Scheduler {
   readonly #parts: SchedulerParts;
@@ -43,9 +51,12 @@ export class Scheduler {
   readonly #slots = new Map<Taker, Slots>();
   /** The types for which a choice may be possible. */
   readonly #stirred = new Set<JobType>();
-  /** Until when each type gets offers. An offer costs bytes in every entry, so only types that are in use get one. */
+  /**
+   * Until when each type gets offers. An offer lets a job start in the entry that adds it. It costs bytes in every
+   * entry, so only types that are in use get one.
+   */
   readonly #lively = new Map<JobType, number>();
-  /** When each type that has used up its rate may go on. */
+  /** When each type that has used up its rate may start jobs again. */
   readonly #slowed = new Deadlines<JobType>();
   /** The slots and types that the present choice has touched. */
   readonly #touched = new Set<Slots | JobType>();
@@ -84,14 +95,14 @@ export class Scheduler {
     this.wake(taker);
   }
 
-  /** The taker must have no room from now on. */
+  /** Removes a taker. Its `room` must allow no jobs from now on. */
   leave(taker: Taker): void {
     const { seats = [], choiceCount = 0 } = this.#slots.get(taker) ?? {};
     if (seats[0] !== undefined) seats[0].type.leftChoices += choiceCount % FAIR_EVERY;
     for (const seat of seats) {
       const { type } = seat;
       type.seats.delete(seat);
-      // Workers that come and go would otherwise pile up in the turns of an idle type.
+      // Workers that come and go would otherwise pile up in the round-robin queue of an idle type.
       if (type.turns.size > 2 * type.seats.size)
         for (const other of type.turns.takeAll()) if (type.seats.has(other)) type.turns.push(other);
       this.#forgetIfUnused(type);
@@ -99,7 +110,7 @@ export class Scheduler {
     this.#slots.delete(taker);
   }
 
-  /** Notes that a taker may have more room, or may accept more jobs. */
+  /** Notes that a taker may have more free slots, or may accept more jobs. */
   wake(taker: Taker): void {
     for (const seat of this.#slots.get(taker)?.seats ?? []) {
       if (!seat.hasTurn) seat.type.turns.push(seat);
@@ -108,7 +119,7 @@ export class Scheduler {
     }
   }
 
-  /** Brings the queue into line with a job of the replicated state, which may have ended. */
+  /** Updates the queue to match a job of the replicated state, which may have ended. */
   follow(workId: WorkId, capability: string): void {
     const job = this.#parts.replicated.work.get(workId);
     const type = job?.stage === "Waiting" ? this.#typeOf(capability) : this.#types.get(capability);
@@ -119,7 +130,10 @@ export class Scheduler {
     this.#forgetIfUnused(type);
   }
 
-  /** Lets the next jobs of a type begin in the entry that adds them. `taker` has just got one, and moves to the end of the turns. */
+  /**
+   * Lets the next jobs of a type begin in the entry that adds them. `taker` has just got one, and moves to the end of
+   * the round-robin queue.
+   */
   expectJobs(capability: string, now: number, taker?: Taker): void {
     const type = this.#types.get(capability);
     if (type === undefined) return;
@@ -196,7 +210,10 @@ export class Scheduler {
     };
   }
 
-  /** The first seat in turn that can get a job of its type. If there is none, the type rests until it is stirred again. */
+  /**
+   * The next seat in round-robin order that can get a job of its type. If there is none, the type is skipped until
+   * `#stir` marks it again.
+   */
   #nextSeat(type: JobType, now: number): Seat | undefined {
     const { turns } = type;
     for (let left = this.#mayBegin(type, now) ? turns.size : 0; left > 0; left--) {
@@ -247,12 +264,12 @@ export class Scheduler {
     if (perSecond === undefined) return true;
     const unixMs = Math.floor(entryUnixMs());
     if (rates.room(capability, perSecond, unixMs) > type.chosen.length) return true;
-    // The time of entries may be set, so one long wait is not trusted.
+    // An operator may set the service's time, so the wait is capped and then checked again.
     this.#slowed.set(type, now + Math.min(rates.waitMs(capability, perSecond, unixMs), RATE_WAIT_MAX_MS));
     return false;
   }
 
-  /** For each type that is in use and has no waiting job, the next seat with room. */
+  /** For each type that is in use and has no waiting job, the next seat with a free slot. */
   #offers(now: number): readonly Seat[] {
     const seats: Seat[] = [];
     for (const [type, until] of this.#lively) {
@@ -301,7 +318,7 @@ export class Scheduler {
     return type;
   }
 
-  /** Applications choose the names, and could add ever more. */
+  /** Drops an unused type, because applications choose the names and could keep adding new ones. */
   #forgetIfUnused(type: JobType): void {
     if (type.seats.size + type.waiting.size > 0) return;
     this.#types.delete(type.name);
@@ -323,11 +340,14 @@ class JobType {
   readonly limits: JobLimits | undefined;
   readonly waiting: WaitingJobs = new WaitingJobs();
   readonly seats: Set<Seat> = new Set();
-  /** The seats that may have room, in the order of their turns. */
+  /** The seats that may have a free slot, in round-robin order. */
   readonly turns: Fifo<Seat> = new Fifo();
-  /** Grows with each job that it gets a slot for. */
+  /** A sequence number that shows when this type last got a slot. */
   lastTurn = 0;
-  /** The choices that former workers have made since their last fair one. New workers go on counting, or short-lived ones would never be fair. */
+  /**
+   * The choices that former workers made since their last one that ignored priorities. New workers continue the count,
+   * or short-lived workers would never make such a choice.
+   */
   leftChoices = 0;
   /** The worker that got the last offer of this type. It loses its turn if a job begins by that offer. */
   offered: Taker | undefined;

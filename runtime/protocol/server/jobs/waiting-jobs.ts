@@ -11,8 +11,8 @@ export interface WaitingJob extends Scheduled<WorkId> {
 /**
  * The waiting jobs of one type, highest priority first and then oldest first.
  *
- * A job that a worker cannot take moves to a group of jobs that the same workers can take. Only the first job of each group is looked
- * at again. So such jobs hold up no others, and a choice takes logarithmic time however many of them wait.
+ * A job that a worker cannot take moves to a group of jobs that the same workers can take. Only the first job of each
+ * group is checked again. So such jobs block no others, and a choice takes logarithmic time however many of them wait.
  */
 export class WaitingJobs {
   readonly #groups = new Map<string, Schedule<WorkId, WaitingJob>>();
@@ -33,7 +33,7 @@ export class WaitingJobs {
     }
   }
 
-  /** The first job that a worker accepts. `groupOf` names what decides who accepts a job. */
+  /** The first job that a worker accepts. `groupOf` gives the same key to jobs that the same workers accept. */
   first(accepts: (job: Job) => boolean, groupOf: (job: Job) => string): WaitingJob | undefined {
     let best: WaitingJob | undefined;
     for (const [name, group] of this.#groups) {

@@ -12,7 +12,7 @@ import type { LiveSession } from "../live-session.ts";
 import type { ConnectionId } from "../server-events.ts";
 import type { ServerOutput } from "../server-output.ts";
 
-/** The parts of the endpoint that the delivery of work uses. */
+/** The parts of the endpoint that the delivery of jobs uses. */
 export interface DeliveryParts {
   readonly limits: ServerEndpointLimits;
   readonly replicated: ReplicatedState;
@@ -23,11 +23,12 @@ export interface DeliveryParts {
 /** A `WorkRequest` without what the delivery adds. */
 export type WorkContent = Omit<WorkRequest, "type" | "logIndex">;
 
-/** Makes a request at the moment at which it can leave; `undefined` if nothing is left to say. */
+/** Builds a request at the moment of sending; `undefined` if there is nothing to send any more. */
 export type WorkToSend = (now: number) => WorkContent | undefined;
 
 /**
- * Sends work to the connections of workers, in order. An attempt needs no acknowledgement: a connection delivers it or ends.
+ * Sends jobs to the connections of workers, in order. An attempt needs no acknowledgement: a connection delivers it or
+ * ends.
  *
  * A worker may hold more bytes than can wait on a connection. So long jobs wait here until the frames before them
  * have left.
@@ -36,7 +37,7 @@ export class WorkDelivery {
   readonly #parts: DeliveryParts;
   readonly #lines = new Map<SessionId, Line>();
   readonly #paused = new Deadlines<SessionId>();
-  /** The lines that have sent in the present step. */
+  /** The queues that have sent in the present step. */
   readonly #used = new Set<Line>();
 
   constructor(parts: DeliveryParts) {
@@ -47,7 +48,7 @@ export class WorkDelivery {
     return this.#paused.next;
   }
 
-  /** Returns false if the session has no connection that takes work. */
+  /** Returns false if the session has no connection that takes jobs. */
   add(session: LiveSession, work: WorkToSend, now: number): boolean {
     const { sessionId, connection } = session;
     if (connection === undefined || !hasServices(connection.version)) return false;
@@ -118,22 +119,28 @@ export function overNotice({ workId, attempt, capability }: Omit<WorkContent, "p
   return { workId, attempt, capability, payload: STORE_NOTICE.payload, timeout: 0 };
 }
 
-/** Whether a row has just taken this job type from a worker. The server ends its session after the present entry. */
+/**
+ * Whether a changed row has just revoked the worker's access to this job type. The server ends its session after the
+ * current entry.
+ */
 export function isDismissed(replicated: ReplicatedState, { caller }: LiveSession, capability: string): boolean {
   try {
     return caller !== undefined && replicated.guard?.refusal(askingOf(caller), [capability]) !== undefined;
   } catch {
-    // Its report meets the rule again, and the error is reported then.
+    // The rule runs again for the worker's report, and the error is reported then.
     return false;
   }
 }
 
 const STORE_NOTICE = { type: "WorkRequest", workId: 0, attempt: 1, payload: new Uint8Array(0), timeout: 0 } as const;
 
-/** The work of one connection. */
+/** The send queue of one connection. */
 interface Line {
   readonly session: LiveSession;
-  /** Each request names the entry after which it came here, so a client can tell a repetition from a new attempt. */
+  /**
+   * Each request carries the index of the entry after which it was queued, so a client can tell a duplicate from a new
+   * attempt.
+   */
   readonly waiting: Fifo<{ readonly work: WorkToSend; readonly logIndex: number }>;
   pauseMs: number;
   /** Bytes of the jobs of the present step. The transport does not know of them yet. */

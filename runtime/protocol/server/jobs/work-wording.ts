@@ -6,7 +6,7 @@ import { askedWorkVersions } from "../../shared/negotiation.ts";
 import type { PollVersions } from "../../shared/work-notices.ts";
 import type { LiveSession } from "../live-session.ts";
 
-/** A job as a worker gets it. `version`: that of the schema; `undefined` if the state machine has none. */
+/** A job, transcoded for a worker. `version`: that of the schema; `undefined` if the state machine has none. */
 export interface Wording {
   readonly payload: Uint8Array;
   readonly version: number | undefined;
@@ -32,22 +32,30 @@ interface Schema {
 }
 
 /**
- * Chooses the version of the schema in which a worker gets a job, and writes its result in a version that is in force.
+ * Transcodes jobs and results: chooses the version of the schema in which a worker gets a job, and converts its result
+ * to a version no newer than the active one.
  *
- * A worker that names its versions gets the newest of them that says the job without loss. One that names none gets the
- * oldest, and the leader learns from its report if it could not decode that. The text of a report may also come from
- * a caller or another service, so it counts for its own job only, until several jobs have had the same fate.
+ * A worker that names its versions gets the newest of them that represents the job without loss. One that names none
+ * gets the oldest, and the leader learns from its report if it could not decode that. The text of a report may also
+ * come from a caller or another service, so it counts for its own job only, until several jobs have failed in the same
+ * way.
  */
 export class WorkWording {
   readonly #replicated: ReplicatedState;
   readonly #service: Schema | undefined;
   /** The service, if it has a choice of versions. */
   readonly #schema: Schema | undefined;
-  /** What the reports of workers without names have shown about each version: that they read it, or the jobs that they refused. */
+  /**
+   * What reports have shown about each version, for workers that name no versions: that they read it, or which jobs
+   * they refused.
+   */
   readonly #learned = new Map<SessionId, Map<number, "reads" | Set<WorkId>>>();
-  /** Whether each version says a job that has come back. A parked job is looked at before each of its time limits. */
+  /**
+   * Caches whether each version can represent a returned job, because a parked job is checked before each of its
+   * timeouts.
+   */
   readonly #tried = new WeakMap<Uint8Array, boolean[]>();
-  /** What each gateway has said about its polls, by capability. */
+  /** What each gateway has said about its polls, by job type. */
   readonly #polls = new Map<SessionId, Map<string, PollVersions>>();
 
   constructor(replicated: ReplicatedState, machine: (StateMachine & Partial<Schema>) | undefined) {
@@ -58,8 +66,8 @@ export class WorkWording {
   }
 
   /**
-   * The job for this session; `undefined` if it can read no version that says the job. `unnamedRead`: what has become known
-   * of the workers without names that have got this job from a gateway.
+   * The job for this session; `undefined` if it reads no version that can represent the job. `unnamedRead`: the
+   * versions that are known to be read by the workers that got this job from a gateway and named no versions.
    */
   for(session: LiveSession, attempt: Worded, unnamedRead: readonly number[] | undefined): Wording | undefined {
     if (this.#schema === undefined) return { payload: attempt.payload, version: undefined };
@@ -67,7 +75,7 @@ export class WorkWording {
     const known = this.knownVersions(session, attempt);
     const named = inForce.filter((version) => known?.includes(version)).reverse();
     if (!session.isGateway) return this.#first(attempt, known === undefined ? inForce : named);
-    // JSON has one version, so a worker that is ahead reads no other. Its result falls back.
+    // JSON has one version, so a worker that is ahead reads no other. Its result is transcoded back.
     named.push(
       ...this.#schema.definition.versions.filter((version) => !inForce.includes(version) && known?.includes(version)),
     );
@@ -102,14 +110,14 @@ export class WorkWording {
     return this.#namedBy(sessionId) !== undefined;
   }
 
-  /** The versions up to the one in force that say a job without loss. */
+  /** The versions up to the active one that can represent a job without loss. */
   versionsOf({ payload }: Worded): readonly number[] {
     return this.#inForce.filter((version) => this.#says(payload, version));
   }
 
   /**
-   * The versions that a worker may read whose problem is that it could not decode its job; `undefined` for other problems.
-   * Workers of earlier releases have no other way to say so than the words of their generated decoders.
+   * If a failure means that the worker could not decode its job, the versions that it may still read; `undefined` for
+   * other failures. Workers of earlier releases can say so only through the error texts of their generated decoders.
    */
   readAfter(problem: string, { payload, version }: Wording, before?: readonly number[]): readonly number[] | undefined {
     if (this.#schema === undefined || version === undefined) return undefined;
@@ -134,8 +142,8 @@ export class WorkWording {
   }
 
   /**
-   * A worker's result, at most in the version in force; `undefined` if it has a newer version and cannot be written so. Bytes
-   * that are wrong in another way stay as they are, and fail their attempt.
+   * A worker's result, transcoded down to the active version if necessary; `undefined` if that is impossible. Bytes
+   * that are invalid in another way stay as they are, and fail their attempt.
    */
   result(bytes: Uint8Array): Uint8Array | undefined {
     const codec = this.#service?.definition.codecs.workResult;
@@ -185,7 +193,7 @@ export class WorkWording {
     return true;
   }
 
-  /** Notes that a worker without names has done a job in this version. */
+  /** Notes that a worker that names no versions has completed a job in this version. */
   did(sessionId: SessionId, version: number): void {
     this.#learnedOf(sessionId).set(version, "reads");
   }
@@ -201,7 +209,7 @@ export class WorkWording {
     this.#polls.delete(sessionId);
   }
 
-  /** The versions up to the one in force, oldest first. */
+  /** The versions up to the active one, oldest first. */
   get #inForce(): readonly number[] {
     const newest = this.#schema?.schemaVersionOf(this.#replicated.service.version) ?? 0;
     return this.#schema?.definition.versions.filter((version) => version <= newest) ?? [];
@@ -235,7 +243,10 @@ export class WorkWording {
   }
 }
 
-/** Workers without names must refuse this many different jobs before the leader concludes anything about other jobs. */
+/**
+ * Workers that name no versions must refuse this many different jobs before the leader concludes anything about other
+ * jobs.
+ */
 export const refusedJobsMin = 3;
 
 /** `frame.version is 2, expected 1`, also as Python's `repr` shows it. */
@@ -243,7 +254,7 @@ const WRONG_VERSION = /frame\.version(?: |', \d+, ')is (\d+), expected (\d+(?:, 
 /** What the generated readers of JSON say about a field of a later version. The path begins with the message's name. */
 const UNKNOWN_FIELD =
   /(?<![\w.])(\w{1,256})\.(\w{1,256})(?:[.[][\w.[\]]{1,256})?(?: |', \d+, ')is no field, (?:expected|there are none)/;
-/** A greater number in the place of the version is taken for wrong bytes, and not for a later release. */
+/** A greater number in the place of the version counts as invalid bytes, and not as a later release. */
 const VERSIONS_AHEAD_MAX = 8;
 /** The magic and the version of a frame are within these bytes. */
 const FRAME_HEAD_BYTES = 16;

@@ -7,14 +7,16 @@ import type { Scheduler } from "./scheduler.ts";
 import { type Reading, WorkerSlots } from "./worker-slots.ts";
 
 /**
- * The slots of all sessions that take jobs. Every client has capabilities, and most are no workers. So one that has not said how many
- * jobs it takes gets slots only for the job types that exist.
+ * The slots of all sessions that take jobs. Every client has capabilities, and most are not workers. So one that has
+ * not said how many jobs it takes gets slots only for the job types that exist.
  */
 export class WorkerPool {
   readonly #parts: JobParts;
   readonly #scheduler: Scheduler;
   readonly #reading: Reading;
-  /** By job type. Those of a gateway's demands are apart, because its session may also have the capability. */
+  /**
+   * The slots by job type. A gateway's demands are kept separately, because its session may also have the capability.
+   */
   readonly #sessions = new Map<SessionId, Record<"own" | "demands", Map<string, WorkerSlots>>>();
   readonly #silentClients = new Set<SessionId>();
 
@@ -71,12 +73,12 @@ export class WorkerPool {
     if (worker.way === "request") this.#silentClients.add(worker.sessionId);
   }
 
-  /** A client that gets jobs as server requests ends them by commands, so any command is its sign of life. */
+  /** A client that gets jobs as server requests ends them by commands, so any command shows that it is alive. */
   answered(sessionId: SessionId): void {
     if (this.#silentClients.size > 0 && this.#silentClients.has(sessionId)) this.heard(sessionId);
   }
 
-  /** Notes a sign of life. */
+  /** Notes that a session is alive, so that it gets jobs again. */
   heard(sessionId: SessionId): void {
     this.#silentClients.delete(sessionId);
     for (const worker of this.of(sessionId)) {

@@ -21,7 +21,7 @@ export class WorkerSlots implements Taker {
   limit: number;
   /** The jobs that it has, also cancelled ones whose handlers may still run. */
   readonly jobs: Set<Job> = new Set();
-  /** A worker that has let an attempt run out, or has returned a job, gets none until its next sign of life. */
+  /** A worker that has let an attempt time out, or has returned a job, gets no jobs until it is heard from again. */
   isSilent = false;
   readonly #replicated: ReplicatedState;
   readonly #reading: Reading;
@@ -62,7 +62,7 @@ export class WorkerSlots implements Taker {
     return this.#reading.readsNew(this, capability);
   }
 
-  /** Keeps jobs apart that may have killed a worker, by the rules of `Line`. A gateway has many workers. */
+  /** Keeps jobs apart that may have crashed a worker, by the rules of `Line`. A gateway has many workers. */
   #mayShare(job: Job, chosen: readonly Job[]): boolean {
     if (this.way === "pulled") return true;
     let suspect = chosen.find(({ lost }) => lost > 0);

@@ -40,7 +40,7 @@ export class LeaderSession {
     this.#output.propose({ type: "FinishWork", ...this.#next(), workId, attempt, outcome, isGateway: true });
   }
 
-  /** Asks for more jobs of a capability. */
+  /** Asks for more jobs of a type. */
   take(capability: string, more: number): void {
     const load = this.#sessionId === undefined ? undefined : this.#replicated.work.routes.loadOf(this.#sessionId);
     const wanted = [...(load?.demands ?? [])].find((demand) => demand.capability === capability)?.wanted ?? 0;

@@ -15,22 +15,23 @@ import { type ParkedGroup, ParkedWork, type Unanswered } from "./parked-work.ts"
 import { WorkGrace } from "./work-grace.ts";
 
 /**
- * The leader of jobs in formats 1 and 2 of the log. It brings attempts to their workers, and sees to it that an attempt counts only if
- * it had a chance. This folder gets no new features: `Dispatcher` has them.
+ * The leader's job dispatcher for formats 1 and 2 of the log. It delivers attempts to their workers, and ensures that
+ * an attempt counts only if a worker could run it. This folder gets no new features: `Dispatcher` has them.
  *
- * Theory of operation. The replicated state assigns work without knowing connections, outages or versions of the schema, and counts every
- * attempt that is not returned. The leader knows these things, and acts with the records that any member applies:
+ * Theory of operation. The replicated state assigns jobs without knowing connections, outages or versions of the
+ * schema, and counts every attempt that is not returned. The leader knows these things, and acts with the records that
+ * any member applies:
  *
- * - A worker is asked to return an attempt that it cannot read, that has lost much of its time on the way, or whose place the
- *   handler of a cancelled job still has (`recallNotice`).
- * - What a gateway has taken and has not got, the leader returns itself (`LeaderSession`).
+ * - A worker is asked to return an attempt that it cannot read, that has lost much of its time on the way, or whose
+ *   slot the handler of a cancelled job still occupies (`recallNotice`).
+ * - The leader itself returns the attempts that a gateway was assigned but never received (`LeaderSession`).
  * - A job that came back unread is taken out of the queue until a worker can read it (`ParkedWork`). So is one whose
- *   result has a version that the service cannot read. The jobs behind it are taken in growing numbers (`Backlog`), because
- *   each one that passes the worker costs two entries.
- * - No time limit passes while one of these records is on its way, or while a worker may be returning from an outage
+ *   result has a version that the service cannot read. The jobs behind it are taken in growing numbers (`Backlog`),
+ *   because each one that passes the worker costs two entries.
+ * - No timeout fires while one of these records is on its way, or while a worker may be returning from an outage
  *   (`WorkGrace`), unless a command meets a due timer.
  *
- * None of this is replicated. A new leader takes every running attempt for one that its worker may have.
+ * None of this is replicated. A new leader assumes that every running attempt may have reached its worker.
  */
 export class LeaderWork implements JobLeader {
   readonly #parts: JobParts;
@@ -41,16 +42,16 @@ export class LeaderWork implements JobLeader {
   readonly #parked = new ParkedWork();
   readonly #attempts = new Map<WorkId, Followed>();
   readonly #troubles = new Map<WorkId, Trouble>();
-  /** The attempts that each gateway has taken, and may not have got. */
+  /** The attempts that each gateway was assigned, and may not have received. */
   readonly #unconfirmed = new Map<SessionId, Set<Followed>>();
   /** The cancelled attempts of workers without a connection. */
   readonly #untold = new Map<SessionId, WorkContent[]>();
   /** The cancelled attempts whose handlers may still run, with their time limits, for each worker. */
   readonly #lingering = new Map<SessionId, Map<WorkId, number>>();
-  /** How many jobs of each capability have come back unread, and are not asked for yet. */
+  /** How many jobs of each type have come back unread, and are not asked for yet. */
   readonly #unread = new Map<string, number>();
   readonly #backlogs = new Map<string, Backlog>();
-  /** How many jobs polls without names have done, by version and capability. */
+  /** How many jobs were completed by polls that name no versions, by version and job type. */
   readonly #doneByUnnamed = new Map<string, number>();
   /** When the leader's session ends if it has nothing to do, or is replaced after a failure. */
   #ownDueAt: number | undefined;
@@ -76,7 +77,7 @@ export class LeaderWork implements JobLeader {
     return at === never ? undefined : at;
   }
 
-  /** Whether this is the leader's present session, which needs no sign of life. */
+  /** Whether this is the leader's present session, which needs no keep-alives. */
   owns(sessionId: SessionId): boolean {
     return sessionId === this.#own.sessionId;
   }
@@ -103,7 +104,10 @@ export class LeaderWork implements JobLeader {
 
   // ---------------------------------------------------------------- time limits
 
-  /** Whether no deadline may pass in an entry that is proposed now. `hasStalled`: a standstill ends that no step has noted yet. */
+  /**
+   * Whether an entry that is proposed now must fire no deadlines. `hasStalled`: a stall has just ended that no step has
+   * noted yet.
+   */
   holdsDeadlines(now: number, hasStalled: boolean): boolean {
     const { replicated, entryUnixMs } = this.#parts;
     const { nextDeadlineUnixMs } = replicated;
@@ -130,7 +134,7 @@ export class LeaderWork implements JobLeader {
     return (replicated.nextTimerUnixMs ?? Number.POSITIVE_INFINITY) <= entryUnixMs();
   }
 
-  /** Like `holdsDeadlines`, when a deadline has come. Overdue attempts that no worker has got are handed back. */
+  /** Like `holdsDeadlines`, when a deadline has come. Overdue attempts that no worker has received are handed back. */
   delaysDeadlines(now: number): boolean {
     if (!this.holdsDeadlines(now, false)) return false;
     this.#grace.waits(now);
@@ -170,7 +174,10 @@ export class LeaderWork implements JobLeader {
 
   // ---------------------------------------------------------------- entries
 
-  /** Notes the attempts that an entry has ended. Call this before `assigned`, because a cancel frees the place for the next job. */
+  /**
+   * Notes the attempts that an entry has ended. Call this before `assigned`, because a cancel frees the slot for the
+   * next job.
+   */
   applying(effects: readonly StateEffect[], now: number): void {
     const { replicated, sessionOf, heard } = this.#parts;
     this.#grace.applied();
@@ -222,7 +229,9 @@ export class LeaderWork implements JobLeader {
     if (followed.isReported !== true && followed.state !== "returning") followed.excusedUntil = undefined;
   }
 
-  /** Returns parked jobs to the queue as far as workers that read them have room. Call this after each entry. */
+  /**
+   * Returns parked jobs to the queue as far as workers that can read them have free slots. Call this after each entry.
+   */
   applied(_: readonly StateEffect[], now: number): void {
     this.#isApplying = false;
     this.#unpark(now);
@@ -264,21 +273,21 @@ export class LeaderWork implements JobLeader {
     this.#wording.forget(sessionId);
   }
 
-  /** Hands back what a gateway has not got when its session ends. */
+  /** Hands back the attempts that a gateway has not received when its session ends. */
   sessionEnded(sessionId: SessionId, now: number): void {
     this.#untold.delete(sessionId);
     for (const followed of this.#unconfirmed.get(sessionId) ?? []) this.#handBack(followed, now);
     if (this.owns(sessionId)) this.#replaceOwn(now);
   }
 
-  /** Whether a worker holds attempts, and has got none of them. */
+  /** Whether a worker holds attempts, and has received none of them. */
   hasGotNothing({ sessionId }: LiveSession): boolean {
     const attempts = this.#parts.replicated.attemptsOf(sessionId);
     const isUnsent = ({ workId }: RunningAttempt) => this.#attempts.get(workId)?.state === "unsent";
     return attempts.length > 0 && attempts.every(isUnsent);
   }
 
-  /** Notes a keep-alive, by which a gateway confirms the jobs that it has got. */
+  /** Notes a keep-alive, by which a gateway confirms the jobs that it has received. */
   keptAlive({ sessionId }: LiveSession): void {
     for (const followed of this.#unconfirmed.get(sessionId) ?? []) {
       if (followed.state !== "unconfirmed") continue;
@@ -291,12 +300,12 @@ export class LeaderWork implements JobLeader {
     return this.#wording.hasNewerResult(report);
   }
 
-  /** Returns the request about work that the log gets for a client's. */
+  /** Returns the request to write to the log for a client's request about jobs. */
   requested(session: LiveSession, request: FinishWork | TakeWork, now: number): FinishWork | TakeWork {
     const logged = request.type === "FinishWork" ? this.#reported(session, request, now) : request;
     const reads = request.type === "TakeWork" ? readsIn(request.capability) : undefined;
     if (reads !== undefined) this.#wording.declare(session.sessionId, reads.capability, reads);
-    // After any other record the worker gets work again, and the unread jobs would be first.
+    // After any other record the worker gets jobs again, and the unread jobs would be first.
     if (logged.type === "TakeWork" || logged.outcome.type !== "Returned") this.#takeUnread(now);
     return logged;
   }
@@ -345,7 +354,8 @@ export class LeaderWork implements JobLeader {
       this.#couldNotAnswer(session, followed);
     }
     if (outcome.type === "Failed") {
-      // An earlier leader may have sent the notice. Without one, or from a worker that knows it, the words may be a caller's.
+      // An earlier leader may have sent the notice. Without one, or from a worker that knows it, the text may come from
+      // a caller.
       const mayBeRecalled = followed.isRecalled === true || followed.state === "inherited";
       const knowsNotice = session.isGateway || this.#wording.hasNamed(session, attempt.capability);
       const isRecall = mayBeRecalled && !knowsNotice && outcome.problem.endsWith(recallNotice);
@@ -356,7 +366,10 @@ export class LeaderWork implements JobLeader {
     return { ...report, outcome: { type: "Returned" } };
   }
 
-  /** Lets an attempt wait for a record of its worker. Returns `undefined` if the session has no such attempt. */
+  /**
+   * Holds an attempt's timeout while its worker's record is committed. Returns `undefined` if the session has no such
+   * attempt.
+   */
   #heardOf(session: LiveSession, named: Pick<FinishWork, "workId" | "attempt">, now: number): Followed | undefined {
     const { replicated, limits } = this.#parts;
     const attempt = replicated.attempt(named.workId);
@@ -369,12 +382,12 @@ export class LeaderWork implements JobLeader {
     return followed;
   }
 
-  /** Notes a result in a version that the service cannot read. The worker is not to do the job again and again. */
+  /** Notes a result in a version that the service cannot read. The worker must not run the job over and over. */
   #couldNotAnswer({ sessionId }: LiveSession, followed: Followed): void {
     const { sessions, service } = this.#parts.replicated;
     const trouble = this.#troubleOf(followed.attempt.workId);
     followed.isRecalled = true;
-    // Such a worker answers in the version of its job, and may have got it before a way back.
+    // Such a worker answers in the version of its job, and may have got it before a rollback.
     const mayAdapt = askedWorkVersions(sessions.get(sessionId)?.capabilities ?? {}) !== undefined;
     if (mayAdapt && trouble.isAskedAgain !== true) {
       trouble.isAskedAgain = true;
@@ -422,8 +435,9 @@ export class LeaderWork implements JobLeader {
   }
 
   /**
-   * Whether polls without names keep refusing a job while they do others of its type and version. An old worker beside a new one
-   * explains that for a while. In the end the job itself is the cause, and its attempts must count.
+   * Whether polls that name no versions keep refusing a job while they complete others of its type and version. An old
+   * worker beside a new one explains that for a while. In the end the job itself is the cause, and its attempts must
+   * count.
    */
   #isOftenOvertaken(trouble: Trouble, capability: string, { version }: Wording): boolean {
     const doneCount = this.#doneByUnnamed.get(`${version} ${capability}`) ?? 0;
@@ -460,7 +474,7 @@ export class LeaderWork implements JobLeader {
       const trouble = this.#troubles.get(workId);
       if (trouble !== undefined) trouble.isUnread = false;
       followed.wording = wording;
-      // A repetition goes to no other poll.
+      // A resent attempt goes to no other poll.
       followed.isNamed ??= state === "unsent" ? this.#wording.hasNamed(session, capability) : undefined;
       if (state === "unsent") followed.state = hasNotices ? "unconfirmed" : "sent";
       if (followed.state === "sent") this.#stopAwaiting(followed);
@@ -474,7 +488,7 @@ export class LeaderWork implements JobLeader {
     if (isTaken && !hasNotices) return { ...attempt, payload: wording?.payload ?? attempt.payload, timeout };
     followed.isRecalled = true;
     followed.excusedUntil = now + limits.workGraceMinMs;
-    // A worker that does not know the notice lets it wait for a place, and returns it at its time limit.
+    // A worker that does not know the notice lets it wait for a slot, and returns it at its time limit.
     return {
       workId,
       attempt: attempt.attempt,
@@ -489,7 +503,7 @@ export class LeaderWork implements JobLeader {
     this.#lingering.set(sessionId, all.set(attempt.workId, endsAtUnixMs));
   }
 
-  /** Whether the handlers of cancelled jobs leave a worker no place for another job. */
+  /** Whether the handlers of cancelled jobs leave a worker no slot for another job. */
   #isFull({ sessionId }: LiveSession): boolean {
     const lingering = this.#lingering.get(sessionId);
     if (lingering === undefined || lingering.size === 0) return false;
@@ -506,7 +520,7 @@ export class LeaderWork implements JobLeader {
   #isLate({ attempt, state }: Followed, restMs: number, isNew: boolean, now: number): boolean {
     const timeoutMs = this.#parts.replicated.work.get(attempt.workId)?.policy?.timeoutMs ?? 0;
     if (restMs > 0 && timeoutMs - restMs <= Math.max(timeoutMs * LATE_PART, LATE_MIN_MS)) return false;
-    // A job that kills its worker must reach its time limit, although the worker continues its session each time.
+    // A job that crashes its worker must time out, although the worker continues its session each time.
     if (state === "sent") return this.#grace.covers(attempt, false, now);
     if (!isNew) return true;
     // If every commit or the worker's link takes this long, no later try would be better.
@@ -539,7 +553,7 @@ export class LeaderWork implements JobLeader {
     const read = this.#troubles.get(workId)?.unnamedRead;
     const { parkedCount = 0, isMixed = false, refused: earlier = [] } = this.#backlogs.get(capability) ?? {};
     const others = earlier.filter((other) => other !== workId && this.#troubles.has(other));
-    // A worker that has refused a field of JSON has said nothing about other jobs.
+    // A refused JSON field says nothing about other jobs.
     const refused = read?.length ? [workId, ...others].slice(0, refusedJobsMin) : earlier;
     const unnamedRead = read?.length && refused.length === refusedJobsMin ? read : undefined;
     this.#backlogs.set(capability, { sessionId, unnamedRead, refused, parkedCount, isMixed });
@@ -565,7 +579,7 @@ export class LeaderWork implements JobLeader {
     return true;
   }
 
-  /** Whether the worker that was the last to return a job of this capability unread would return this one. */
+  /** Whether the worker that was the last to return a job of this type unread would return this one. */
   #wouldComeBack(attempt: RunningAttempt, unnamedRead: readonly number[] | undefined): boolean {
     const backlog = this.#backlogs.get(attempt.capability);
     const session = backlog && this.#parts.sessionOf(backlog.sessionId);
@@ -574,13 +588,13 @@ export class LeaderWork implements JobLeader {
     return this.#wording.for(session, attempt, unnamedRead) === undefined;
   }
 
-  /** Returns the parked jobs whose time has come, and takes those again that would only pass the same worker. */
+  /** Requeues the parked jobs that are due, and takes back those that the same worker would only return again. */
   #releaseDue(now: number): void {
     let again: Map<string, number> | undefined;
     for (let workId = this.#parked.takeDue(now); workId !== undefined; workId = this.#parked.takeDue(now)) {
       const followed = this.#attempts.get(workId) as Followed;
       const { capability } = followed.attempt;
-      // Workers without names may have been replaced by newer ones.
+      // Workers that name no versions may have been replaced by newer ones.
       this.#troubleOf(workId).unnamedRead = undefined;
       Object.assign(this.#backlogs.get(capability) ?? {}, { unnamedRead: undefined, isMixed: false });
       this.#handBack(followed, now);
@@ -617,7 +631,7 @@ export class LeaderWork implements JobLeader {
     }
     const backlog = this.#backlogs.get(capability);
     if (backlog !== undefined) backlog.parkedCount += 1;
-    // Only another try shows whether a worker without a name has been replaced.
+    // Only another try shows whether a worker that names no versions has been replaced.
     const retryMs =
       trouble.unnamedRead === undefined
         ? Number.POSITIVE_INFINITY
@@ -673,7 +687,7 @@ export class LeaderWork implements JobLeader {
     if (!this.#hasOwnFailed) this.#ownDueAt = now + OWN_IDLE_MS;
   }
 
-  /** Begins anew, because the log may lack any request of the leader's session. */
+  /** Starts a new session for the leader, because the log may lack any request of the old one. */
   #replaceOwn(now: number): void {
     this.#hasOwnFailed = false;
     this.#own.forget();
@@ -722,8 +736,8 @@ interface Followed {
   endsAtUnixMs: number;
   readonly sessionId: SessionId;
   /**
-   * `inherited`: an earlier leader may have sent it. `unconfirmed`: it was sent to a gateway that has given no sign of life
-   * since. `returning`: the leader has proposed to hand it back.
+   * `inherited`: an earlier leader may have sent it. `unconfirmed`: it was sent to a gateway that has not been heard
+   * from since. `returning`: the leader has proposed to hand it back.
    */
   state: "unsent" | "inherited" | "unconfirmed" | "sent" | "parked" | "returning";
   /** Until then a record that ends or extends the attempt may be on its way, in monotonic milliseconds. */
@@ -739,16 +753,19 @@ interface Followed {
 
 /** What the leader remembers about a job that has come back without an attempt. */
 interface Trouble {
-  /** Whether its last worker can read no version that says it. */
+  /** Whether its last worker can read no version that can represent it. */
   isUnread: boolean;
   parkings: number;
   /** To how many more polls it was offered since it was last parked. */
   otherPolls: number;
-  /** What the workers without names read that have got it from a gateway. */
+  /** The versions read by the workers that got it from a gateway and named no versions. */
   unnamedRead?: readonly number[] | undefined;
   /** Whether a client has reported that it cannot decode this very job. */
   isRefused?: boolean;
-  /** How often polls did other jobs between two refusals of this one, and how many they had done at the last. */
+  /**
+   * How often polls completed other jobs between two refusals of this one, and how many they had completed at the last
+   * refusal.
+   */
   overtaken?: { readonly count: number; readonly doneCount: number };
   /** Whether a worker has had the chance to give its result in another version. */
   isAskedAgain?: boolean;
@@ -757,14 +774,14 @@ interface Trouble {
   late?: { readonly attempt: number; readonly count: number };
 }
 
-/** What the leader expects of the queue of a capability, after a job has come back unread. */
+/** What the leader expects of the queue of a job type, after a job has come back unread. */
 interface Backlog {
   /** The worker or gateway that has returned it. */
   readonly sessionId: SessionId;
   unnamedRead: readonly number[] | undefined;
-  /** The last few jobs whose frames polls without names have refused. */
+  /** The last few jobs whose frames were refused by polls that name no versions. */
   readonly refused: readonly WorkId[];
-  /** Whether another worker of the gateway has done a job that `unnamedRead` cannot say. */
+  /** Whether another worker of the gateway has done a job that `unnamedRead` cannot represent. */
   isMixed: boolean;
   /** How many jobs were parked since the leader last asked for some. */
   parkedCount: number;
@@ -781,15 +798,24 @@ function mentionedIn(effects: readonly StateEffect[]): ReadonlySet<WorkId> {
 }
 
 const NOTHING = new Uint8Array(0);
-/** What fits into a `WorkRequest`. An attempt has more time left only if an operator has set the time back. */
+/**
+ * The greatest timeout that fits into a `WorkRequest`. An attempt has more time left only if an operator has set the
+ * time back.
+ */
 const TIMEOUT_MAX_MS = 2 ** 32 - 1;
-/** An attempt is late if it has lost this part of its time limit, and more than an ordinary commit takes. */
+/** An attempt is late if it has lost this fraction of its timeout, and more than an ordinary commit takes. */
 const LATE_PART = 0.1;
 const LATE_MIN_MS = 250;
 const LATE_TRIES_MAX = 3;
-/** A parked job is an attempt too. It returns to the queue after this part of its time, so that no deadline waits for that. */
+/**
+ * A parked job is an attempt too. It returns to the queue after this fraction of its timeout, so that no deadline waits
+ * for that.
+ */
 const PARKED_PART = 0.9;
-/** How soon, and to how many polls at a time, a job is offered again that a worker without a name could not decode. */
+/**
+ * How soon, and to how many polls at a time, a job is offered again that a worker that names no versions could not
+ * decode.
+ */
 const FIRST_RETRY_MS = 1_000;
 const RETRY_MAX_MS = 300_000;
 const OTHER_POLLS_MAX = 8;

@@ -5,13 +5,13 @@ import type { RunningAttempt } from "../../replicated/state-effect.ts";
 /** Parked jobs that the same workers can read, oldest first. */
 export interface ParkedGroup {
   readonly capability: string;
-  /** The versions of the schema that say these jobs. */
+  /** The versions of the schema that can represent these jobs. */
   readonly versions: readonly number[];
   readonly unanswered: Unanswered | undefined;
   readonly workIds: Set<WorkId>;
 }
 
-/** The workers that have done a job, and whose results the service could not read while `version` was in force. */
+/** The workers that have done a job, and whose results the service could not read while `version` was active. */
 export interface Unanswered {
   readonly version: number;
   readonly by: readonly SessionId[];
@@ -66,7 +66,7 @@ export class ParkedWork {
     if (workIds.size === 0) this.#groups.delete(name);
   }
 
-  /** A job whose time has come. The caller must delete it. */
+  /** A job that is due. The caller must delete it. */
   takeDue(now: number): WorkId | undefined {
     return this.#releases.takeDue(now);
   }

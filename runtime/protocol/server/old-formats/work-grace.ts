@@ -3,11 +3,13 @@ import type { RunningAttempt } from "../../replicated/state-effect.ts";
 import type { ServerEndpointLimits } from "../limits.ts";
 
 /**
- * Knows the times in which workers could not report, and for how long after them a time limit must not end an attempt.
+ * Tracks the outages in which workers could not report, and the grace period after each, in which no attempt may time
+ * out.
  *
- * A time limit is replicated, and only its worker can move it. So the leader lets no deadline pass while an attempt is overdue and
- * excused. That delays timers too, which is why every excuse is short, and why a row of excuses ends after
- * `limits.workGraceMaxMs`. A command that meets a due timer ends the wait, because no command may see an overdue timer.
+ * A time limit is replicated, and only its worker can move it. So the leader fires no deadlines while an overdue
+ * attempt is in its grace period. That delays timers too, which is why every grace period is short, and why consecutive
+ * ones end after `limits.workGraceMaxMs`. A command that meets a due timer ends the wait, because no command may see an
+ * overdue timer.
  *
  * Units: `now` is monotonic milliseconds, `unixMs` the time of entries.
  */
@@ -16,10 +18,10 @@ export class WorkGrace {
   readonly #limits: ServerEndpointLimits;
   /** When this member began to lead. */
   #began = NEVER;
-  /** The end of the last time in which this leader stood still or could not commit. */
+  /** The end of the last time in which this leader stalled or could not commit. */
   #stalled = NEVER;
   #stallGraceMs = 0;
-  /** Since when deadlines wait without a break. */
+  /** Since when deadlines have been held back without a break. */
   #waitingSince: number | undefined;
 
   constructor(replicated: ReplicatedState, limits: ServerEndpointLimits) {
@@ -75,5 +77,5 @@ export class WorkGrace {
 
 const NEVER = { now: Number.NEGATIVE_INFINITY, unixMs: Number.NEGATIVE_INFINITY };
 
-/** A worker that doubles its pauses is back at most as long after an outage as the outage has lasted. */
+/** A worker with exponential backoff reconnects at most one outage's length after the outage ends. */
 const RETURN_FACTOR = 1.5;

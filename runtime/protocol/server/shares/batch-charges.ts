@@ -2,7 +2,7 @@ import type { ClientBatch } from "../../../../generated/protocol/messages.ts";
 import type { Charge } from "../client-accounts.ts";
 import { isCommand, isRequest, payloadLengthOf } from "../commands.ts";
 
-/** What each request of a batch counts: its payload, and an equal part of the frame's other bytes. */
+/** What each request of a batch is charged: its payload, and an equal part of the frame's other bytes. */
 export function chargesOf({ items }: ClientBatch, byteLength: number): readonly Charge[] {
   const lengths = items
     .filter(isRequest)

@@ -6,13 +6,15 @@ import type { HeldCommand } from "../live-session.ts";
 import { Shares } from "./shares.ts";
 
 /**
- * Tells how long a caller must wait for room for an idempotency key.
+ * Computes how long a caller must wait until its quota allows another idempotency key.
  *
- * The replicated state gives each owner and each tenant a share, and that rule never changes. The share of another group of owners is the leader's
- * decision. No key stores its group, so a leader counts an owner's keys for the group from the owner's first request on.
+ * The replicated state gives each owner and each tenant a quota, and that rule never changes. The quota of any other
+ * group of owners is the leader's decision. No key stores its group, so a leader counts an owner's keys for the group
+ * from the owner's first request on.
  *
- * Until then the keys may be those of any group. So a group has room only if it would have room with all of them, or has gained
- * little under this leader. That little must be granted, because a greedy group with new owners looks like a modest one.
+ * Until then the keys may belong to any group. So a group may add a key only if it would be within its quota with all
+ * of them, or if it has added little under this leader. That small allowance is necessary, because a greedy group with
+ * new owners cannot be told from a modest one.
  */
 export class KeyShares {
   readonly #replicated: ReplicatedState;
@@ -24,7 +26,10 @@ export class KeyShares {
   #knownBytes = 0;
   /** What each group has added while there were keys of unknown groups. */
   readonly #gains = new Shares({ isShared: true });
-  /** When those who have no room get some. Keys never leave early, so each instant is computed only once. */
+  /**
+   * When each group that is over its quota can add a key again. Keys never expire early, so each instant is computed
+   * only once.
+   */
   readonly #forecasts = new Map<string, { readonly atUnixMs: number; readonly index: number }>();
 
   constructor(replicated: ReplicatedState, limits: ServerEndpointLimits) {
@@ -41,11 +46,14 @@ export class KeyShares {
     if (isFirst) this.#gain(account, this.#keys.bytesOf(owner));
   }
 
-  /** In milliseconds; 0 if the tenant has room. Without a tenant, the owner and its account must have some. */
+  /**
+   * The wait in milliseconds; 0 if the tenant is within its quota. Without a tenant, both the owner and its account
+   * must be within theirs.
+   */
   waitMs(owner: string, { account, keyTenant }: HeldCommand, nowUnixMs: number): number {
     const hasGroup = !keyTenant && account !== undefined && account !== owner;
     if (hasGroup && !this.#groupByOwner.has(owner)) this.#join(owner, account);
-    // No group can lack room while all keys together would fit into the smallest quota.
+    // No group can be over its quota while all keys together would fit into the smallest quota.
     if (this.#keys.hasRoom({ bytes: this.#keys.bytes, factor: 1 })) return 0;
     const waitMs = (name: string, group: KeyGroup) => this.#waitMs(name, group, nowUnixMs);
     if (keyTenant) return waitMs(`tenant ${keyTenant}`, this.#keys.groupOfTenant(keyTenant));
@@ -94,7 +102,8 @@ export class KeyShares {
     if (this.#keys.hasRoom(group)) return 0;
     const { appliedIndex: index } = this.#replicated;
     let forecast = this.#forecasts.get(name);
-    // Expired keys leave only with entries, so an instant that has passed holds until the next entry.
+    // Expired keys are removed only when entries are applied, so a forecast in the past stays valid until the next
+    // entry.
     if (forecast === undefined || (forecast.atUnixMs <= nowUnixMs && forecast.index !== index)) {
       forecast = { atUnixMs: this.#keys.roomAt(group, this.#limits.keysForecastMax), index };
       if (this.#forecasts.size >= FORECASTS_MAX) this.#forecasts.clear();
@@ -113,6 +122,6 @@ export class KeyShares {
   };
 }
 
-/** The part of the free room that a group may gain however many keys have no known group. */
+/** The fraction of the free capacity that a group may add, however many keys have no known group. */
 const GAIN_FACTOR = 1 / 8;
 const FORECASTS_MAX = 4_096;

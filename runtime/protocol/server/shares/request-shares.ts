@@ -13,7 +13,7 @@ import { KeyShares } from "./key-shares.ts";
 import type { ShareHolders } from "./share-holders.ts";
 import { Shares } from "./shares.ts";
 
-/** The parts of the endpoint that decide whether a request has room. */
+/** The parts of the endpoint that decide whether a request is within the limits and quotas. */
 export interface RequestShareParts {
   readonly limits: ServerEndpointLimits;
   readonly options: ServerEndpointOptions;
@@ -25,8 +25,9 @@ export interface RequestShareParts {
 }
 
 /**
- * Decides whether a new command, query or watch has room, and reports it if not. The decisions are the leader's own, and a
- * request without room never reaches the log. Reports about work always have room, because they free some.
+ * Admission control: decides whether a new command, query or watch is within the limits and quotas, and reports it if
+ * not. The decisions are the leader's own, and a refused request never reaches the log. Job reports are always
+ * admitted, because they free capacity.
  */
 export class RequestShares {
   readonly #parts: RequestShareParts;
@@ -43,7 +44,7 @@ export class RequestShares {
     this.#commands = new Shares(parts.holders);
   }
 
-  /** The account of a request. What a gateway asks in its own name has none. */
+  /** The account of a request. A gateway's own request has none. */
   accountOf(session: LiveSession, { caller }: ClientRequest | Query | Watch): string | undefined {
     return caller === undefined ? session.account : this.#parts.holders.accountOf(caller);
   }
@@ -74,7 +75,7 @@ export class RequestShares {
     if (!session.takesRefusals && session.account === undefined) return undefined;
     const { requestId, payload, idempotencyKey, caller = session.caller } = command;
     const account = this.accountOf(session, command);
-    // No less than its record weighs in the queue.
+    // An upper bound for the size of the command's record in the queue.
     const textLength = (caller?.length ?? 0) + (idempotencyKey?.length ?? 0) + (keyTenant?.length ?? 0);
     const byteLength = COMMAND_BYTES + payload.length + 3 * textLength;
     const { proposalQueueBytesMax = Number.POSITIVE_INFINITY } = this.#parts.options;
@@ -101,8 +102,8 @@ export class RequestShares {
   }
 
   /**
-   * Reports the replicated state's refusal of a key, and words it if the session takes refusals. In that case the commands
-   * before it in its entry have taken the last room.
+   * Reports that the replicated state has refused an idempotency key, and returns the cause if the session takes
+   * refusals. In that case earlier commands in the same entry have used the last capacity.
    */
   keysFull(session: LiveSession, requestId: RequestId): Shortage | undefined {
     const held = session.held?.get(requestId);
@@ -125,7 +126,7 @@ export class RequestShares {
     this.#commandBytes = 0;
   }
 
-  /** A repeated key needs no room. Sessions that take no refusals get the replicated state's answer. */
+  /** A repeated key needs no capacity. Sessions that take no refusals get the replicated state's answer. */
   #lacksKey(session: LiveSession, { idempotencyKey = "" }: ClientRequest, held: HeldCommand): Shortage | undefined {
     const { keyOwner, keyTenant, account } = held;
     if (keyOwner === undefined || !session.takesRefusals) return undefined;

@@ -5,11 +5,11 @@ import { callerParts } from "../../shared/caller-text.ts";
 import type { Sharing } from "./shares.ts";
 
 /**
- * Decides whose share of the limits a caller uses.
+ * Decides whose quota a caller uses.
  *
- * If the schema declares its caller, everybody has a share: that of the group which `shareOf` names, or else their own. In
- * other services only users have shares, and only after this member has met two. So a program with one user, with keys or
- * without any proof has the whole of each limit.
+ * If the schema declares `caller`, every caller has a quota: that of the group which `shareOf` names, or else its own.
+ * In other services only users have quotas, and only after this member has seen two different users. So a program with
+ * one user, with keys or without authentication can use the whole of each limit.
  */
 export class ShareHolders implements Sharing {
   readonly #guard: Guard | undefined;
@@ -28,7 +28,7 @@ export class ShareHolders implements Sharing {
     return this.#isShared;
   }
 
-  /** `caller`: an owner, or the field `caller`. Returns `undefined` if the caller has no share. */
+  /** `caller`: an owner, or the field `caller`. Returns `undefined` if the caller has no quota. */
   accountOf(caller: string = ""): string | undefined {
     if (this.#guard !== undefined) return this.#accounts.get(caller) ?? this.#ask(this.#guard, caller);
     if (userOf(caller) === undefined) return undefined;
@@ -51,7 +51,7 @@ export class ShareHolders implements Sharing {
     try {
       account = guard.shareOf({ owner, user: userOf(owner), claims }) ?? account;
     } catch {
-      // The gate meets the same error, and refuses the caller with its text.
+      // The access check hits the same error, and refuses the caller with its text.
     }
     if (this.#accounts.size >= REMEMBERED_MAX) this.#accounts.clear();
     this.#accounts.set(caller, account);

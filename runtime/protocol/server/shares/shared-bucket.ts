@@ -1,9 +1,9 @@
 import { type Allowance, TokenBucket } from "../token-bucket.ts";
 
 /**
- * A token bucket that accounts share by the rule of `Shares`. An account holds the tokens that it has taken, and the refill
- * gives them back, to each account in proportion. So a lone account gets the whole rate and half of the burst, and an account
- * that asks for less than the others is never refused.
+ * A token bucket that accounts share by the rule of `Shares`. An account is charged with the tokens that it has taken,
+ * and the refill credits them back, to each account in proportion. So a lone account gets the whole rate and half of
+ * the burst, and an account that asks for less than the others is never refused.
  *
  * Shape: an account holds its units times `#scale`. A refill changes only that factor.
  */
@@ -19,7 +19,10 @@ export class SharedBucket extends TokenBucket {
     this.#allowance = allowance;
   }
 
-  /** Time until the account holds less than is free, in whole milliseconds; 0 if it does, or has less than one token. */
+  /**
+   * Time until the account has taken fewer tokens than are free, in whole milliseconds; 0 if that is already so, or if
+   * it has taken less than one.
+   */
   shareWaitMs(account: string, now: number): number {
     this.#giveBack(now);
     const held = (this.#units.get(account) ?? 0) * this.#scale;

@@ -1,9 +1,10 @@
 /**
- * What each account holds of one limit.
+ * Per-account quotas for one limit: tracks how much of it each account uses.
  *
- * Theory of operation. An account may hold no more than is free. So one greedy account stops at half of the limit, two stop
- * at a third each, and there is always room for an account that holds little. No number has to be chosen for each account.
- * The account `undefined` stands for callers without a share, whom only the limit itself stops.
+ * Theory of operation. An account may use at most as much as is still free, which is half of what the others leave. So
+ * one greedy account stops at half of the limit, two stop at a third each, and an account that uses little always gets
+ * more. No number has to be chosen for each account. The account `undefined` stands for callers without a quota, whom
+ * only the limit itself stops.
  *
  * Source: Choudhury and Hahne 1998, dynamic queue length thresholds.
  */
@@ -19,14 +20,17 @@ export class Shares {
     return this.#held.get(account) ?? 0;
   }
 
-  /** Whether an account would hold more than is `free` if it took `amount`. The first amount is never too much. */
+  /**
+   * Whether an account would use more than is `free` if it took `amount`. An account that uses nothing yet always
+   * passes.
+   */
   exceeds(account: string | undefined, amount: number, free: number): boolean {
     if (account === undefined || !this.#sharing.isShared) return false;
     const held = this.heldBy(account);
     return held > 0 && held + amount > free;
   }
 
-  /** A negative amount is given back. */
+  /** Adds to what an account uses. A negative amount releases it. */
   add(account: string | undefined, amount: number): void {
     if (account === undefined) return;
     const held = this.heldBy(account) + amount;
@@ -39,7 +43,7 @@ export class Shares {
   }
 }
 
-/** Says whether shares are in force. Until then they are only counted. */
+/** Whether quotas are enforced. Until then their use is only counted. */
 export interface Sharing {
   readonly isShared: boolean;
 }

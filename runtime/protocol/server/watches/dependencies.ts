@@ -8,7 +8,7 @@ export interface Dependency {
   readonly to: string | undefined;
 }
 
-/** Finds the readers that a change concerns, in time that does not depend on the number of other readers. */
+/** Finds the readers that a change affects, in time that does not depend on the number of other readers. */
 export class Dependencies<Reader> {
   readonly #topics = new Map<string, Intervals<Reader>>();
   readonly #intervals = new Map<Reader, readonly (readonly [topic: string, Interval<Reader>])[]>();
@@ -38,7 +38,7 @@ export class Dependencies<Reader> {
     this.#intervals.delete(reader);
   }
 
-  /** Removes and returns the readers that the changes concern. */
+  /** Removes and returns the readers that the changes affect. */
   take({ hasCalls, topics }: EntryChanges): ReadonlySet<Reader> {
     const taken = new Set(hasCalls ? this.#ofEverything : undefined);
     if (taken.size > 0) this.#ofEverything.clear();

@@ -2,8 +2,8 @@ import { Shares, type Sharing } from "../shares/shares.ts";
 import { type Answer, WATCH_BYTES, type Watch } from "./watch.ts";
 
 /**
- * What each account holds of the memory for watches: each watch with its query, and each answer once. An answer that several
- * accounts watch counts for each of them, because any of them alone would keep it in memory.
+ * Per-account quotas of the memory for watches. Each watch counts with its query, and each answer once. An answer that
+ * several accounts watch counts for each of them, because any of them alone would keep it in memory.
  */
 export class WatchShares {
   readonly #shares: Shares;
@@ -13,12 +13,12 @@ export class WatchShares {
     this.#shares = new Shares(sharing);
   }
 
-  /** Whether an account has no room for another watch of a query with this length. */
+  /** Whether an account would exceed its quota with another watch of a query of this length. */
   isFull(account: string | undefined, queryLength: number, freeBytes: number): boolean {
     return this.#shares.exceeds(account, WATCH_BYTES + queryLength, freeBytes);
   }
 
-  /** Whether an account holds more than is free. */
+  /** Whether an account is over its quota. */
   isOverdrawn(account: string | undefined, freeBytes: number): boolean {
     return this.#shares.exceeds(account, 0, freeBytes);
   }
