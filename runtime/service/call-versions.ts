@@ -3,7 +3,7 @@ import type { CallVersions } from "../protocol/replicated/migrator.ts";
 import { limits } from "../protocol/shared/limits.ts";
 import type { ServiceCode } from "./service-code.ts";
 
-/** Lets a service meet clients that have another version of its schema. */
+/** Lets a service serve clients that have another version of its schema. */
 export class ServiceCallVersions implements CallVersions {
   readonly #code: ServiceCode;
   #layouts: readonly number[] | undefined;

@@ -11,7 +11,7 @@ import type { Edits, Index, Pages } from "./table-types.ts";
 export interface SchemaChange {
   readonly from: number;
   readonly to: number;
-  /** Whether the change before this one is still deleting the rows that it has carried over. */
+  /** Whether the previous version change is still deleting the rows that it has carried over. */
   readonly isRewriting: boolean;
 }
 
@@ -22,20 +22,21 @@ interface Use {
   readonly isOld: boolean;
   /** For an old table: the keys of the rows that were read, each with the number of writes before it. */
   readonly read: Map<TreeKey, number>;
-  /** The rows that were written, and not looked at since. */
+  /** The rows that were written, and not read since. */
   readonly unseen: Map<TreeKey, RowText | undefined>;
-  /** Number of writes that have not replaced such a row. */
+  /** Number of writes that did not replace a row in `unseen`. */
   copies: number;
-  /** The first row that has. */
+  /** The first row that did replace one. */
   replacing?: Row;
 }
 
 /**
- * Follows what `versionChanged` does in a trial, to find the rows of a removed table that it has not carried over.
+ * Tracks what `versionChanged` does in a dry run, to find the rows of a removed table that it has not carried over.
  *
- * Nobody can see into the handler, so this counts: each row that it does not delete must be read, and there must be as many
- * writes as such rows. A write that replaces an earlier one unseen does not count, because then two rows have the same new key.
- * A table of which the handler reads nothing is simply removed, unless the version also adds one.
+ * The handler is opaque, so this class counts instead: each row that it does not delete must be read, and there must be
+ * as many writes as such rows. A write that replaces an earlier one without reading it does not count, because then two
+ * rows have the same new key. A table of which the handler reads nothing is simply removed, unless the version also
+ * adds one.
  */
 export class CarriedRows {
   /** The tables for the handler. */
@@ -49,7 +50,7 @@ export class CarriedRows {
   #lastRead: { readonly table: StoredTable; readonly row: Row } | undefined;
   #writing: { readonly table: StoredTable; readonly row: Row } | undefined;
 
-  /** `passed`: the tables that functions of `migrations` carry over. */
+  /** `passed`: the tables that migration steps carry over. */
   constructor(database: Database, change: SchemaChange, passed: ReadonlySet<string>, findings: Findings) {
     this.#passed = passed;
     this.#database = database;
@@ -61,23 +62,23 @@ export class CarriedRows {
     this.tables = Object.fromEntries(this.#uses.map((use) => [use.table.definition.name, this.#follow(use)]));
   }
 
-  /** Says where the handler is, for the error that it has thrown. */
+  /** Names the rows that the handler was working on, for the error that it has thrown. */
   get place(): string {
     const [read, written] = [this.#lastRead, this.#writing].map((one) => one && rowName(one.table, Object(one.row)));
     return (read ? ` after it has read ${read}` : "") + (written ? `${read ? "," : ""} when it writes ${written}` : "");
   }
 
-  /** Call it when the handler has returned. */
+  /** Looks for lost rows. Call it when the handler has returned. */
   check(): void {
     const { from, to, isRewriting } = this.#change;
-    // Passes can carry rows through a table that only the skipped versions have.
+    // Migration steps can carry rows through a table that only the skipped versions have.
     const addsTable = this.#uses.some(
       ({ table: { definition }, isOld }) =>
         (!isOld || this.#passed.has(definition.name)) && !existsIn(from, definition),
     );
     for (const use of this.#uses) {
       const { name, since, removed = Number.POSITIVE_INFINITY } = use.table.definition;
-      // Earlier releases let a change pass whose handler had thrown, and kept the rows until the next one.
+      // Earlier releases completed a version change even if its handler threw, and kept the rows until the next change.
       const mustCarry = removed <= from ? !isRewriting : addsTable || use.read.size > 0;
       if (use.isOld && since <= to && mustCarry && !this.#passed.has(name)) this.#checkCarried(use);
     }
@@ -94,13 +95,16 @@ export class CarriedRows {
     const unread = [...tree.keys()].filter((key) => !read.has(key));
     for (const key of unread) lost(key, "has not read it");
     if (unread.length > 0 || this.#writes >= tree.size) return;
-    // The rows after which nothing was written are the likely ones.
+    // The lost row is probably one after whose read nothing was written.
     const marks = [...read.values(), this.#writes];
     const skipped = [...read.keys()].find((key, at) => marks[at] === marks[at + 1] && tree.has(key));
     lost(skipped ?? (tree.minKey() as TreeKey), `writes only ${this.#writes} rows for the ${tree.size} of this table`);
   }
 
-  /** A table that gets a row for each old one has lost none. Beside it, a single row that is replaced holds the progress. */
+  /**
+   * Looks for rows that the handler overwrote. A table that gets a row for each old row has lost none. If there is such
+   * a table, a single overwritten row in another table is taken to be a progress counter.
+   */
   #checkReplaced(): void {
     const oldRows = this.#uses.reduce((sum, { read }) => sum + read.size, 0);
     const hasWholeCopy = this.#uses.some(({ copies }) => copies >= oldRows);
@@ -178,7 +182,10 @@ export class CarriedRows {
 
 type AnyIndex = Index<Row, unknown[]> & Pages<Row, unknown[]> & { get?(...fields: unknown[]): Row | undefined };
 
-/** A row of a range is seen when the handler first takes it from the array, so an error can name the row that it was at. */
+/**
+ * Wraps an index to track reads. A row of a range counts as read when the handler first takes it from the array, so an
+ * error can name the row that the handler was at.
+ */
 function seeing(index: AnyIndex, see: (row: Row) => void): AnyIndex {
   const { range, page, get } = index;
   const getSeen = (...fields: unknown[]) => {

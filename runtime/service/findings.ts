@@ -2,7 +2,10 @@ import { inspect } from "node:util";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import type { ServiceDefinition, TableDefinition } from "./definition.ts";
 
-/** What speaks against a version or a start. Each kind is named once, with its first case and the number of the others. */
+/**
+ * The problems that block a version change or a start. Each kind is listed once, with its first case and the number of
+ * the others.
+ */
 export class Findings {
   readonly #kinds = new Map<string, { readonly text: string; others: number }>();
 
@@ -22,7 +25,7 @@ export class Findings {
   }
 }
 
-/** A value of users on one line, with its control characters escaped. */
+/** Formats a user's value on one line, with its control characters escaped. */
 export function shown(value: unknown): string {
   return inspect(value, { breakLength: Number.POSITIVE_INFINITY, compact: true, maxStringLength: 100 });
 }

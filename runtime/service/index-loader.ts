@@ -12,11 +12,11 @@ import type { RowText } from "./row-text.ts";
  */
 export class IndexLoader {
   readonly #texts: RowText[] = [];
-  /** The keys of each order, at the positions of their rows. */
+  /** The keys for each index, at the positions of their rows. */
   readonly #waiting: { readonly order: RowOrder; readonly keys: (TreeKey | undefined)[] }[];
   #rowsInTurn = 0;
 
-  /** The order of the table's own key comes first. */
+  /** `orders`: the table's primary key first, then its indexes. */
   constructor(orders: readonly RowOrder[]) {
     this.#waiting = orders.map((order) => ({ order, keys: [] }));
   }
@@ -54,7 +54,7 @@ export class IndexLoader {
     return true;
   }
 
-  /** The event loop must answer probes meanwhile. */
+  /** Whether to yield to the event loop now, so that it can answer health probes during a long load. */
   #isTurnOver(rowCount: number): boolean {
     this.#rowsInTurn += rowCount;
     if (this.#rowsInTurn < ROWS_PER_TURN) return false;
@@ -63,7 +63,10 @@ export class IndexLoader {
   }
 }
 
-/** A snapshot has its rows in the order of their table, and an index of times often has the same. */
+/**
+ * Whether the keys are already sorted. A snapshot has its rows in key order, and an index of times often has the same
+ * order.
+ */
 function isAscending(keys: readonly (TreeKey | undefined)[], positions: Uint32Array): boolean {
   for (let at = 1; at < positions.length; at++) {
     if ((keys[positions[at - 1] as number] as TreeKey) >= (keys[positions[at] as number] as TreeKey)) return false;

@@ -3,21 +3,22 @@ import type { WorkId } from "../protocol/replicated/state-machine.ts";
 /** An unfinished job, as a handler sees it. */
 export interface JobState {
   /**
-   * `queued`: behind the first job of its line. `delayed`: before its first or next attempt. `waiting`: for a worker. `failed`: its
-   * last attempt has failed. `done`: a worker's result is stored, because the handler `done` has thrown or waits for a migration.
+   * `queued`: behind the first job of its ordered queue. `delayed`: before its first or next attempt. `waiting`: for a
+   * worker. `failed`: its last attempt has failed. `done`: a worker's result is stored, because the handler `done` has
+   * thrown or waits for a migration.
    */
   readonly state: "queued" | "delayed" | "waiting" | "running" | "failed" | "done";
-  /** How many attempts have started and count. */
+  /** The number of started attempts, without those that do not count against `attemptsMax`. */
   readonly attempts: number;
-  /** False only if no worker can have started the job, so that it has had no effect outside. */
+  /** False only if no worker can have started the job, so that it has had no side effects. */
   readonly mayHaveRun: boolean;
   /** The id of the combined job of which it is a part. `state` and `attempts` are then those of that job. */
   readonly partOf?: WorkId | undefined;
 }
 
 /**
- * The state of a job; `undefined` if it has ended or never existed. It needs format 3 of the log. It is no method, so that a
- * context which a test builds by hand needs no further one.
+ * The state of a job; `undefined` if it has ended or never existed. It needs format 3 of the log. This is a function
+ * and not a method, so that contexts that tests build by hand need not implement it.
  *
  * @example
  * ```ts

@@ -10,28 +10,33 @@ import type { ServiceMessages } from "./service-messages.ts";
 import type { StoredCatalog } from "./system/stored-catalog.ts";
 import type { SystemTables } from "./system/system-tables.ts";
 
-/** What the service itself keeps besides its rows. */
+/** What the service itself stores besides its rows. */
 export interface KeptByService {
   readonly system: SystemTables | undefined;
   readonly storedCatalog: StoredCatalog | undefined;
 }
 
-/** A way back to an older version of the schema, after which code without the newer ones must be able to start. */
+/** A rollback to an older version of the schema, after which code without the newer ones must be able to start. */
 export interface WayBack {
   readonly version: number;
   readonly acceptsLoss: boolean;
-  /** Whether it calls off a migration. That restores the timers which the migration has changed, and calls no `versionChanged`. */
+  /**
+   * Whether it cancels a migration. That restores the timers which the migration has changed, and calls no
+   * `versionChanged`.
+   */
   readonly isUndo?: boolean;
 }
 
-/** The change that is tried. A start without a change has none. */
+/** The version change that is in its dry run. A start without a change has none. */
 export interface KeptTrial {
   /** The context that `versionChanged` has used. What the handler has cancelled cannot be cancelled again. */
   readonly context: ApplyContext;
   readonly wayBack: WayBack | undefined;
 }
 
-/** Says which stored work, timers and idempotency keys would be lost, because the code that runs next cannot read them. */
+/**
+ * Says which stored jobs, timers and idempotency keys would be lost, because the code that runs next cannot read them.
+ */
 export function keptProblems(
   { definition, messages, handlers }: ServiceCode,
   kept: KeptMessages,

@@ -1,4 +1,4 @@
-/** What a store keeps about its schema. `hawser generate` writes it to `catalog.ts`. */
+/** The description of its schema that a store saves. `hawser generate` writes it to `catalog.ts`. */
 export interface ServiceCatalog {
   /** The whole schema in the schema language, with its imports and without its docs. */
   readonly schema: string;
@@ -11,7 +11,7 @@ export interface ServiceCatalog {
   readonly renames?: Renames;
 }
 
-/** The former names of fields, enum values and cases, each with today's. */
+/** The former names of fields, enum values and cases, each with its current name. */
 export type Renames = readonly (readonly [former: string, name: string])[];
 
 /** Whether the `schema` of a catalog comes from the short form. */
@@ -19,7 +19,7 @@ export function isShortForm(schema: string): boolean {
   return schema.includes(',"shortForm":{"format":');
 }
 
-/** How a row, a job, a result of work or the key of a timer is stored. */
+/** How a row, a job, a job's result or the key of a timer is stored. */
 export interface Layout {
   readonly kind: "row" | "work" | "workResult" | "timer";
   /**
@@ -52,7 +52,7 @@ export function misreading(
   const pending: (readonly [Value, Value])[] = [[treeOf(stored), treeOf(own)]];
   const compared = new Map<readonly Value[], Set<readonly Value[]>>();
   for (const [was, is] of pending) {
-    // A type can contain itself.
+    // Skips pairs that were already compared, because a type can contain itself.
     const partners = compared.get(was.contents) ?? new Set();
     if (partners.has(is.contents)) continue;
     compared.set(was.contents, partners.add(is.contents));
@@ -73,7 +73,7 @@ export function fieldsLacking(other: Layout, own: Layout): readonly string[] {
   const isHeld = (value: Value, among: readonly Value[], compared: Map<Value, Set<Value>>): boolean => {
     const namesake = among.find(({ name }) => name === value.name);
     if (namesake === undefined) return false;
-    // A type can contain itself.
+    // Skips pairs that were already compared, because a type can contain itself.
     const partners = compared.get(value) ?? new Set();
     if (partners.has(namesake)) return true;
     compared.set(value, partners.add(namesake));

@@ -10,7 +10,7 @@ export function versionsFrom({ versions }: ServiceDefinition, first: number, las
   return first < last ? between : between.reverse();
 }
 
-/** The fields of a row that hold something in one of the `others`, for which `version` has no place. */
+/** The fields of a row that hold something in one of the `others` that `version` cannot represent. */
 export function fieldsLost(
   { catalog }: ServiceDefinition,
   table: TableDefinition,
@@ -36,7 +36,7 @@ export function firstLost(fields: readonly string[], given: Row, stored: Row): s
   return (fields.includes("") ? Object.keys(given) : fields).find((name) => !isKept(given[name], stored[name]));
 }
 
-/** What was left out may be stored as its default. */
+/** Whether a value survived being stored. A value that was left out may be stored as its default. */
 function isKept(given: unknown, stored: unknown): boolean {
   if (given === undefined || isDeepStrictEqual(given, stored)) return true;
   if (!(isRecord(given) || Array.isArray(given)) || typeof stored !== "object" || stored === null) return false;

@@ -28,8 +28,8 @@ export class Pager {
   }
 
   /**
-   * A page is full when it reaches its limit of rows, of scanned rows or of bytes. One with `until` is due for a split at twice as
-   * much. It goes on up to four times the scan or the bytes, so that its client still shows every row meanwhile.
+   * A page is full when it reaches its limit of rows, of scanned rows or of bytes. One with `until` should be split at
+   * twice as much. It can grow to four times the scan or the bytes, so that its client still shows every row meanwhile.
    */
   page(
     { cursor, until, limit = ROWS }: PageRequest,
@@ -38,7 +38,7 @@ export class Pager {
     reader: PageReader,
   ): Page<unknown> {
     const { filter, map, scanMax, range } = checked(given);
-    // These come from the caller, so they are refusals and no bugs.
+    // These come from the caller, so they are refusals and not bugs.
     if (!Number.isSafeInteger(limit) || limit < 1) throw new Error("the limit of a page must be a whole number from 1");
     const [first, last] = [cursor, until === "end" ? undefined : until].map((one) => this.#keyAt(one));
     const rows: unknown[] = [];
@@ -85,7 +85,10 @@ export class Pager {
     return Buffer.from(bytes).toString("base64url");
   }
 
-  /** Any key of the right type is safe, because it is only ever compared with the bounds of the handler's range. */
+  /**
+   * Decodes a cursor. Any key of the right type is safe, because it is only ever compared with the bounds of the
+   * handler's range.
+   */
   #keyAt(cursor: string | undefined): TreeKey | undefined {
     if (cursor === undefined) return undefined;
     let key: TreeKey | undefined;
@@ -93,7 +96,7 @@ export class Pager {
       const { message } = decodeCursorMessage(Buffer.from(cursor, "base64url"));
       key = message.type === "NumberCursor" ? message.key : message.key.map((one) => String.fromCharCode(one)).join("");
     } catch {
-      // It is refused below.
+      // An invalid cursor is refused below.
     }
     const isOwn = (typeof key === "number") === this.#order.keys.isNumber;
     if (key !== undefined && isOwn && this.#cursorAt(key) === cursor) return key;
@@ -123,6 +126,6 @@ const KEYS: readonly (keyof PageRange<Row, unknown[]>)[] = [
 
 const ROWS = 20;
 const SCANNED = 1_000;
-/** `COST_MAX` times as much still leaves a quarter of an answer for the rest. */
+/** A page's size in bytes. Even `COST_MAX` times as much leaves a quarter of the longest answer for other fields. */
 const BYTES = 192 * 1_024;
 const COST_MAX = 4;

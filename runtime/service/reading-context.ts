@@ -3,7 +3,7 @@ import { ownError } from "../protocol/shared/own-errors.ts";
 import type { Context } from "./service-code.ts";
 import type { ServiceGuard } from "./service-guard.ts";
 
-/** The query that runs, and what tells who asks it. */
+/** The running query, and the source of its caller and session. */
 export interface Reading {
   readonly query: string;
   readonly guard: ServiceGuard | undefined;

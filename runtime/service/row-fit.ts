@@ -15,7 +15,7 @@ import type { UniqueIndex } from "./unique-index.ts";
 export interface RowTarget {
   readonly codec: FamilyCodec;
   readonly version: number;
-  /** The version that is in force. */
+  /** The active version. */
   readonly from: number;
   readonly acceptsLoss: boolean;
 }
@@ -28,7 +28,7 @@ export function fitOf(table: StoredTable, text: RowText, { codec, version, accep
   try {
     const bytes = table.encode(row, version);
     checkRowLength(table, bytes);
-    // Going forwards, the schema itself says that a removed field may be dropped.
+    // In an upgrade the schema itself says that a removed field may be dropped.
     const mayLose = stored.version < version || acceptsLoss;
     const lost = mayLose || saysAll(codec, bytes, stored) ? undefined : lostField(row, table.decodeBytes(bytes));
     return lost === undefined ? bytes.length - text.length : `its ${lost} would be lost; ${ACCEPT_LOSS}`;
@@ -37,7 +37,7 @@ export function fitOf(table: StoredTable, text: RowText, { codec, version, accep
   }
 }
 
-/** Words why a row with this `fit` cannot be in the target's version; `undefined` if it can. */
+/** Describes why a row with this `fit` cannot be in the target's version; `undefined` if it can. */
 export function misfitOf(
   table: StoredTable,
   text: RowText,
@@ -51,7 +51,10 @@ export function misfitOf(
   return () => `${rowName(table, table.decode(text))} does not fit version ${version} of the schema: ${problem}`;
 }
 
-/** The field of a row that a version on the way back would have stored, and that its stored `text` has dropped. */
+/**
+ * The field that a put during a rollback has lost: a version that the rollback passes would have stored it, but the
+ * stored `text` lacks it.
+ */
 export function lostInPut(
   definition: ServiceDefinition,
   table: StoredTable,
@@ -83,7 +86,7 @@ export function rowName({ definition }: StoredTable, row: Row): string {
   return `the row ${shown(definition.key.map(({ name }) => row[name]))} of ${definition.name}`;
 }
 
-/** Visits the rows that the table has now, and lets the server work meanwhile. */
+/** Visits the rows that the table has now, and yields to the event loop meanwhile. */
 export async function visitRows({ rows }: StoredTable, visit: (text: RowText, key: TreeKey) => void): Promise<void> {
   let count = 0;
   for (const [key, text] of rows.tree.clone().entries()) {

@@ -5,8 +5,8 @@ import { weightOf } from "./row-sums.ts";
 import type { RowText } from "./row-text.ts";
 
 /*
- * The heap that rows really take. No outcome depends on these figures, because two releases of one version may have different
- * indexes. The leader only chooses its limits by them.
+ * The heap that rows really take. No outcome depends on these measurements, because two releases of one version may
+ * have different indexes. The leader only chooses its limits by them.
  */
 
 export function rowBytes(text: RowText | undefined): number {
@@ -19,7 +19,10 @@ export function placeBytes(key: TreeKey | undefined): number {
   return SLOT_BYTES + (typeof key === "string" ? textHeapBytes(key) : 0);
 }
 
-/** The most heap that a change leaves to a clone of its tree: the old row, its key, and the leaf that both trees shared. */
+/**
+ * The most heap that a change leaves behind in a clone of its tree: the old row, its key, and the leaf that both trees
+ * shared.
+ */
 export function leftBytes(key: TreeKey, old: RowText | undefined): number {
   return rowBytes(old) + placeBytes(key) + LEAF_BYTES;
 }

@@ -45,7 +45,10 @@ export class RowSums {
   }
 }
 
-/** What a row counts against `limits.tablesBytesMax`. Members must agree on when tables are full, so it never changes. */
+/**
+ * The size that a row counts for against `limits.tablesBytesMax`. Members must agree on when tables are full, so it
+ * never changes.
+ */
 export function weightOf(row: RowText | undefined): number {
   return row === undefined ? 0 : row.length + 64;
 }

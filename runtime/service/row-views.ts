@@ -1,8 +1,8 @@
 import { isHeapTight } from "../shell/heap-gauge.ts";
 
 /**
- * The chunks of a snapshot under way. Its trees keep each row that is replaced meanwhile. If those rows endanger the heap, all
- * remaining chunks are written at once, because bytes lie outside the heap.
+ * The chunks of a snapshot in progress. Its trees keep each row that is replaced meanwhile. If those rows endanger the
+ * heap, all remaining chunks are encoded at once, because bytes are stored outside the heap.
  */
 class RowView implements IterableIterator<Uint8Array> {
   #chunks: IterableIterator<Uint8Array>;
@@ -41,7 +41,7 @@ class RowView implements IterableIterator<Uint8Array> {
 
 /** The views that share rows with a database. */
 export class RowViews {
-  /** Weak, because a reader may drop a view without a word. */
+  /** Weak, because a reader may drop a view without closing it. */
   readonly #views = new Set<WeakRef<RowView>>();
 
   open(chunks: IterableIterator<Uint8Array>): Iterable<Uint8Array> {
@@ -51,7 +51,7 @@ export class RowViews {
     return view;
   }
 
-  /** Notes a change after which only the views need this much heap. */
+  /** Notes that a change has left this much heap that only the views still need. */
   keep(bytes: number): void {
     if (this.#views.size === 0) return;
     for (const reference of this.#views) {

@@ -14,7 +14,7 @@ import type { Transactor } from "./transactor.ts";
 
 type Actions = Pick<Context, "timers" | "work" | "send">;
 
-/** The timers, work and server requests of handlers. One object serves all calls, so a call creates no functions. */
+/** The timers, jobs and server requests of handlers. One object serves all calls, so a call creates no functions. */
 export class ServiceActions implements Actions {
   readonly timers: Actions["timers"];
   readonly work: Actions["work"];
@@ -63,7 +63,7 @@ export class ServiceActions implements Actions {
     };
   }
 
-  /** The name of a timer that the version in force has. */
+  /** The name of a timer. Throws unless the active version has the timer. */
   #settable(timer: TimerDefinition, key: unknown): string {
     const { schemaVersion } = this.#calls;
     if (!existsIn(schemaVersion, timer)) {
@@ -131,7 +131,7 @@ export class ServiceActions implements Actions {
     if (key === undefined) return add();
     const { jobs } = this.#system("the key of a job");
     this.#format3("the key of a job");
-    // Workers put the key into headers of HTTP, which lose spaces at their ends and have no agreed encoding.
+    // Workers put the key into HTTP headers, which lose spaces at their ends and have no agreed encoding.
     if (typeof key !== "string" || !/^[!-~]([ -~]{0,253}[!-~])?$/.test(key)) {
       const rule = "1 to 255 printable characters of ASCII, without a space at either end";
       throw ownError(
@@ -163,7 +163,7 @@ export class ServiceActions implements Actions {
     const usual = code.workOptions.get(job.type) ?? {};
     this.#rules?.jobs.checkFailures();
     let limit: "workPendingMax" | "workPendingBytesMax" = "workPendingMax";
-    // The queue asks for the payload only if it has room for one more job.
+    // The queue asks for the payload only if it has capacity for one more job.
     const payloadOf = () => {
       limit = "workPendingBytesMax";
       return payload;

@@ -39,7 +39,7 @@ export interface ServiceCode {
   readonly handlers: AnyHandlers;
   /** `undefined` unless the schema has `caller`. */
   readonly guard: ServiceGuard | undefined;
-  /** The options that stand beside the handlers of each kind of work. */
+  /** The options that are given beside the handlers of each job type. */
   readonly workOptions: ReadonlyMap<string, WorkOptions>;
   /** See `SystemPort.refuseEntries`. */
   refusedEntries: ReadonlySet<number>;

@@ -166,7 +166,10 @@ export class ServiceInspection implements Inspection {
   }
 }
 
-/** A migration by the rules of 0.2.0 stores an event that meets a closed table like a failure, and only its error tells. */
+/**
+ * Whether a failure is only an event that waits for a migration. The rules of 0.2.0 store an event that hits a locked
+ * table like a failure, and only its error text tells them apart.
+ */
 function isRetriedForMigration(tables: SystemTables | undefined, name: string): boolean {
   const migration = tables?.migration.first();
   return migration !== undefined && !migration.isOrdered && saysClosedTable(tables?.problems.get(name)?.text ?? "");

@@ -3,7 +3,7 @@ import type { ApplyContext, WorkId } from "../protocol/replicated/state-machine.
 import { type AnyJobHandler, OPTIONS_OF_FORMAT_3, ownOption } from "./service-code.ts";
 import type { Transactions } from "./transactions.ts";
 
-/** What format 3 of the log asks a service about its jobs. */
+/** Gives format 3 of the log the information that it needs about a service's jobs. */
 export class ServiceJobs implements JobPort {
   readonly optionOfFormat3: string | undefined;
   /** A restore replaces `calls`. */

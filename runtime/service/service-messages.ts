@@ -21,8 +21,8 @@ export class ServiceMessages {
   }
 
   /**
-   * Decodes a message from the log, which must not be newer than the version in force. During an upgrade only some members
-   * know the next version, and all must refuse its messages with the same words. So the details are in `cause`.
+   * Decodes a message from the log, which must not be newer than the active version. During an upgrade only some
+   * members know the next version, and all must refuse its messages with the same text. So the details are in `cause`.
    */
   decodeLogged(family: ServiceFamily, bytes: Uint8Array, versionInForce: number): ReturnType<FamilyCodec["decode"]> {
     let cause: unknown;
@@ -39,7 +39,10 @@ export class ServiceMessages {
     });
   }
 
-  /** An answer that does not fit the schema is a bug of its handler, unless only the caller's version lacks a place for it. */
+  /**
+   * An answer that does not fit the schema is a bug of its handler, unless it is only the caller's version that cannot
+   * represent it.
+   */
   encodeAnswer(family: ServiceFamily, answer: Message, version: number): Uint8Array {
     try {
       return this.#encode(family, answer, version);
@@ -56,7 +59,10 @@ export class ServiceMessages {
     }
   }
 
-  /** Whether a refusal with this text says that an answer has no place in the caller's version, or that the call is removed. */
+  /**
+   * Whether a refusal with this text says that an answer cannot be represented in the caller's version, or that the
+   * call is removed.
+   */
   saysAnswerTooNew(text: string): boolean {
     const [, type = ""] = /^(?:message\.type is ")?(\w+)\b.*, version \d+ has no place for it$/s.exec(text) ?? [];
     return this.#definition.flows.some(
@@ -75,7 +81,10 @@ export class ServiceMessages {
     return attempt(() => this.codec(family).decode(frame));
   }
 
-  /** The same message in another version; `undefined` if the frame cannot be read, or that version cannot say all of it. */
+  /**
+   * Transcodes a message to another version; `undefined` if the frame cannot be read, or that version cannot represent
+   * all of it.
+   */
   reworded(family: ServiceFamily, frame: Uint8Array, version: number): Uint8Array | undefined {
     const given = this.tryDecode(family, frame);
     if (given === undefined || given.version === version) return given && frame;
@@ -84,21 +93,27 @@ export class ServiceMessages {
     return other && saysAll(codec, other, given) ? other : undefined;
   }
 
-  /** The frame, or for a newer one its message in this version, which may drop ignorable fields and substitute values. */
+  /**
+   * Transcodes a newer frame down to this version, which may drop ignorable fields and substitute values. Other frames
+   * stay as they are.
+   */
   atMost(family: ServiceFamily, frame: Uint8Array, version: number): Uint8Array | undefined {
     const given = this.tryDecode(family, frame);
     if (given === undefined || given.version <= version) return given && frame;
     return attempt(() => this.#encode(family, given.message, version));
   }
 
-  /** The message in this version if that can say all of it, and otherwise in no newer one, if that is possible. */
+  /**
+   * Transcodes a message to this version if nothing is lost, or else like `atMost`. If both fail, the frame stays as it
+   * is.
+   */
   nearest(family: ServiceFamily, frame: Uint8Array, version: number): Uint8Array {
     return this.reworded(family, frame, version) ?? this.atMost(family, frame, version) ?? frame;
   }
 
   /**
-   * The frames that say the same in other versions. After a way back the code lacks the newer ones, but a message that they
-   * have not changed differs only in the number of the version.
+   * The frames that mean the same in other versions. After a rollback the code lacks the newer versions, but a message
+   * that they did not change differs only in its version number.
    */
   otherFrames(family: ServiceFamily, frame: Uint8Array): readonly Uint8Array[] {
     const { versions } = this.#definition;
@@ -116,8 +131,8 @@ export class ServiceMessages {
   }
 
   /**
-   * The frame with the version of `other`, if it then says the same. A message can end before a new field with `when: rest`, whereas
-   * a reworded one has the default there.
+   * The frame with the version of `other`, if it then means the same. A message can end before a new field with
+   * `when: rest`, whereas a transcoded one has the default there.
    */
   #renumbered(family: ServiceFamily, frame: Uint8Array, other: Uint8Array): Uint8Array | undefined {
     if (other.length <= frame.length) return undefined;
@@ -143,7 +158,7 @@ export class ServiceMessages {
     return this.answers(ask, type) || this.#flows.get(ask.type)?.refusals.includes(type) === true;
   }
 
-  /** Whether the answer is a refusal. Throws `TypeError` if it is no answer to the message. */
+  /** Whether the answer is a refusal. Throws `TypeError` if it does not belong to the message's flow. */
   isRefusal(ask: Message, answer: Message | undefined): boolean {
     const type = answer?.type ?? "nothing";
     if (this.answers(ask, type)) return false;
@@ -151,7 +166,7 @@ export class ServiceMessages {
     throw ownError(new TypeError(`${ask.type} was answered with ${type}, which is not in its flow`));
   }
 
-  /** Whether messages of this type answer `ask`, and are no refusals. */
+  /** Whether messages of this type answer `ask`, and are not refusals. */
   answers(ask: Message, type: string): boolean {
     return this.#flows.get(ask.type)?.answers.includes(type) === true;
   }
@@ -178,7 +193,7 @@ function tooNew({ path, offset, problem }: WireError, version: number): WireErro
   return new WireError("ERR_WIRE_NOT_IN_VERSION", path, offset, `${problem}, version ${version} has no place for it`);
 }
 
-/** The version that is in force according to a refusal of `decodeLogged`; `undefined` for any other text. */
+/** The active version according to a refusal of `decodeLogged`; `undefined` for any other text. */
 export function versionInRefusal(text: string): number | undefined {
   const [, version] = /is not valid in the schema \S+ up to version (\d+), which is in force/.exec(text) ?? [];
   return version === undefined ? undefined : Number(version);
@@ -211,5 +226,5 @@ export function attempt<Result>(run: () => Result): Result | undefined {
 }
 
 const HEAD_BYTES_MAX = 64;
-/** A way back over more versions than this is not expected within the time for which keys are kept. */
+/** A rollback over more versions than this is not expected within the lifetime of idempotency keys. */
 const NEWER_VERSIONS = 8;

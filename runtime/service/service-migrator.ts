@@ -37,7 +37,9 @@ export interface PresentState {
   watcher?: CallWatcher;
 }
 
-/** Tries a service's changes of version, and carries its work and idempotency keys over them. */
+/**
+ * Does the dry runs of a service's version changes, and transcodes its stored jobs and the results of idempotency keys.
+ */
 export class ServiceMigrator implements Migrator {
   readonly system: SystemPort | undefined;
   readonly guard: Migrator["guard"];
@@ -132,7 +134,7 @@ export class ServiceMigrator implements Migrator {
     const [from, to] = [this.#code.schemaVersionOf(fromVersion), this.#code.schemaVersionOf(toVersion)];
     const messages = this.#messages;
     if (from === to) return undefined;
-    // Results stay on the way forwards, because the clients of the older version may still repeat their commands.
+    // An upgrade leaves results unchanged, because the clients of the older version may still retry their commands.
     if (from < to) return { job: (payload) => messages.reworded("work", payload, to) ?? payload, result: undefined };
     return {
       job: (payload) => messages.atMost("work", payload, to) ?? payload,

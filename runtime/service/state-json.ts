@@ -112,7 +112,10 @@ class CatalogJson implements StateJson {
   }
 }
 
-/** JSON fills in the default of a removed field. The short form's rows lack it, and an import would take that for a loss. */
+/**
+ * Drops the defaults that JSON fills in for removed fields. The short form's rows lack them, and an import would treat
+ * that as a loss.
+ */
 function withoutRemovedDefaults(message: Message, { removals }: ServiceDefinition): Message {
   if (removals === undefined) return message;
   const record = (all: object, type: string) => {
@@ -135,7 +138,10 @@ function takeVersion(json: unknown): number | typeof MIXED_VERSION | undefined {
   );
 }
 
-/** A part may also be its text, because a command line and a search field have no types. */
+/**
+ * Converts one part of a key from JSON. It may also be given as text, because a command line and a search field have no
+ * types.
+ */
 function partOf(field: KeyField, json: unknown, owner: string): unknown {
   const isWhole = (typeof json === "string" && /^-?\d{1,20}$/.test(json)) || Number.isSafeInteger(json);
   let part = json;

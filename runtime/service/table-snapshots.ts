@@ -15,8 +15,8 @@ import { catalogChunk, StoredCatalog } from "./system/stored-catalog.ts";
 import { systemCodec } from "./system/system-tables.ts";
 
 /**
- * The chunks of the tables as they are now, while this version of the service is in force. A clone of a tree shares all nodes
- * until one of them changes, so this call takes the same time for any number of rows.
+ * The chunks of the tables as they are now, while this version of the service is active. A clone of a tree shares all
+ * nodes until one of them changes, so this call takes the same time for any number of rows.
  */
 export function viewOf(database: Database, version: VersionInForce): Iterable<Uint8Array> {
   const { definition, stored, system, rewrittenUpTo, views } = database;
@@ -30,7 +30,7 @@ export function viewOf(database: Database, version: VersionInForce): Iterable<Ui
   return views.open(chunksOf(head, rowsOf(stored), rewrittenUpTo, rowsOf(system?.stored ?? []), system?.format));
 }
 
-/** The version that is in force at a snapshot. */
+/** The version that was active at a snapshot. */
 export interface VersionInForce {
   readonly service: number;
   readonly schema: number;
@@ -46,7 +46,8 @@ export async function restored(
   const reader = new ChunkReader(database, version);
   const load = (chunk: Uint8Array) => reader.read(chunk, (table, row, text) => table.load(row, text));
   const limitBytes = heapLimitBytes();
-  // V8 may end the process long before the heap is full. So the last chunks wait outside it until all rows are counted.
+  // V8 may abort the process long before the heap is full. So the last chunks wait outside it until all rows are
+  // counted.
   const waiting: Uint8Array[] = [];
   let waitingBytes = 0;
   const whole = database.system && new WholeChunks();
@@ -78,7 +79,7 @@ export async function restored(
   return database;
 }
 
-/** Refuses code that has rules which the version in force did not have when its rows were written. */
+/** Refuses code that has rules which the active version did not have when its rows were written. */
 async function checkOtherCode(database: Database, version: VersionInForce, hasCatalog: boolean): Promise<void> {
   const { systemTablesSince: since = Number.POSITIVE_INFINITY } = database.definition;
   const isMigrating = database.system?.migration.first() !== undefined;
@@ -103,7 +104,7 @@ async function checkOtherCode(database: Database, version: VersionInForce, hasCa
   }
 }
 
-/** Only a change of the service's version migrates rows, so the version in force must keep its version of the schema. */
+/** Only a change of the service's version migrates rows, so the active version must keep its version of the schema. */
 function checkSchemaVersion(
   { versions }: ServiceDefinition,
   { service, schema }: VersionInForce,
@@ -243,17 +244,17 @@ function decodedRow(
   }
 }
 
-/** No server needs less for its code. */
+/** The least heap that a server needs for its code. */
 const LEAST_PROCESS_BYTES = 8 * 2 ** 20;
 const SAFE_SHARE = 0.6;
 
 /** A chunk takes well under a millisecond to write, so commands go on between chunks. */
 const CHUNK_BYTES = 64 * 1024;
 
-/** The most that the length before a row of a full chunk takes. */
+/** The greatest size of a row's length prefix in a full chunk. */
 const LENGTH_BYTES = 3;
 
-/** The code tells a server that the snapshot is whole, and that this program does not fit it. */
+/** The code tells a server that the snapshot is intact, and that this program does not fit it. */
 export class UnreadableTablesError extends Error {
   readonly code = "ERR_STATE_MACHINE_VERSION";
 }

@@ -34,7 +34,7 @@ export interface ReadTable<Row, Key extends readonly unknown[]> extends Index<Ro
   readonly size: number;
 }
 
-/** An order of a table's rows. The key of an index has the index's own fields, then those of the table's key. */
+/** A sorted view of a table's rows. The key of an index has the index's own fields, then those of the table's key. */
 export interface Index<Row, Key extends readonly unknown[]> {
   range(range?: Range<Key>): Row[];
 }
@@ -45,25 +45,31 @@ export interface Index<Row, Key extends readonly unknown[]> {
  * `Infinity` throws `TypeError`.
  */
 export interface Range<Key extends readonly unknown[]> {
-  /** Rows whose keys begin with these parts. */
+  /** Rows whose keys start with these parts. */
   readonly prefix?: Bound<Key> | undefined;
-  /** Rows from here on. */
+  /** Inclusive lower bound. */
   readonly from?: Bound<Key> | undefined;
-  /** Rows up to here, with those that begin so. */
+  /** Inclusive upper bound. Rows whose keys start with these parts are included. */
   readonly to?: Bound<Key> | undefined;
-  /** Rows after all that begin so. The next page begins after the key of a page's last row. */
+  /**
+   * Exclusive lower bound: skips all rows whose keys start with these parts. For the next page, pass the key of a
+   * page's last row.
+   */
   readonly after?: Bound<Key> | undefined;
-  /** Rows before all that begin so. With `reverse`, the next page begins before the key of a page's last row. */
+  /**
+   * Exclusive upper bound: skips all rows whose keys start with these parts. For the next page with `reverse`, pass the
+   * key of a page's last row.
+   */
   readonly before?: Bound<Key> | undefined;
-  /** The most rows to return. Default: all. */
+  /** The greatest number of rows to return. Default: all. */
   readonly limit?: number | undefined;
   /** Begins with the last row of the range. */
   readonly reverse?: boolean | undefined;
 }
 
 /**
- * The first parts of a key. A bound without parts is no condition. No part may be `undefined`, because a missing user or
- * cursor would then select the wrong rows.
+ * The first parts of a key. A bound without parts matches all rows. No part may be `undefined`, because a missing user
+ * or cursor would then select the wrong rows.
  */
 export type Bound<Key extends readonly unknown[]> =
   | readonly []
@@ -93,7 +99,7 @@ export type UniqueIndexes<Types extends TableTypes> = {
 /** Whether a table is with or without unique indexes. */
 export type UniqueIndexesOf<Types extends TableTypes> = Types extends { readonly unique: object } ? "with" : "without";
 
-/** The method `page` of each table and index. It is no part of `ReadTables`, because tests may build those by hand. */
+/** The method `page` of each table and index. It is not part of `ReadTables`, because tests may build those by hand. */
 export type PagedTables<Types extends ServiceTypes> = {
   readonly [Name in keyof Types["tables"]]: Pages<Types["tables"][Name]["row"], Types["tables"][Name]["key"]> & {
     readonly [Index in keyof Types["tables"][Name]["indexes"]]: Pages<
@@ -110,20 +116,28 @@ export interface Pages<Row, Key extends readonly unknown[]> {
 
 /** The arguments that `pages` gives a query. */
 export interface PageRequest {
-  /** The `next` of the page before. A cursor is a place between two rows, so it stays valid when they change. */
+  /** The `next` of the previous page. A cursor is a place between two rows, so it stays valid when they change. */
   readonly cursor?: string | undefined;
-  /** The most rows. Default: 20. */
+  /** The greatest number of rows. Default: 20. */
   readonly limit?: number | undefined;
   /** For live lists: a cursor or `"end"`, up to which the page goes. It may then exceed its limit. */
   readonly until?: string | undefined;
 }
 
 export interface PageRange<Row, Key extends readonly unknown[], Item = Row> extends Omit<Range<Key>, "limit"> {
-  /** A cursor can show the key of a row that the filter skips, so keep secret rows out of the range itself. */
+  /**
+   * Skips the rows for which it returns false. A cursor can reveal the key of a skipped row, so keep secret rows out of
+   * the range itself.
+   */
   readonly filter?: ((row: Row) => boolean) | undefined;
-  /** Gives what the page has in place of a row, or `undefined` to skip it. The rows that it reads count for the page's size. */
+  /**
+   * Returns the item that replaces a row in the page, or `undefined` to skip the row. Rows that it reads count toward
+   * the page's size.
+   */
   readonly map?: ((row: Row) => Item | undefined) | undefined;
-  /** The most rows to look at. A page can therefore be short or empty, and still have `next`. Default: 1,000. */
+  /**
+   * The greatest number of rows to scan. A page can therefore be short or empty, and still have `next`. Default: 1,000.
+   */
   readonly scanMax?: number | undefined;
 }
 
@@ -135,7 +149,9 @@ export interface Page<Row> {
   readonly split?: string;
 }
 
-/** The methods `insert` and `patch` of each table. They are no part of `Tables`, because tests may build those by hand. */
+/**
+ * The methods `insert` and `patch` of each table. They are not part of `Tables`, because tests may build those by hand.
+ */
 export type EditableTables<Types extends ServiceTypes> = {
   readonly [Name in keyof Types["tables"]]: Edits<Types["tables"][Name]["row"], Types["tables"][Name]["key"]>;
 };

@@ -10,7 +10,10 @@ import type { Row } from "./stored-table.ts";
 import { SystemRules } from "./system/system-rules.ts";
 import type { Transactor } from "./transactor.ts";
 
-/** Runs handlers on one database. The rows, timers, work and server requests of each take effect together, or not at all. */
+/**
+ * Runs handlers on one database. The rows, timers, jobs and server requests of each take effect together, or not at
+ * all.
+ */
 export class Transactions implements Transactor {
   readonly code: ServiceCode;
   readonly database: Database;
@@ -69,7 +72,7 @@ export class Transactions implements Transactor {
         const table = stored.definition.name;
         const before = old === undefined ? undefined : stored.decode(old);
         const after = text === undefined ? undefined : stored.decode(text);
-        // The same row has other bytes in another version.
+        // Skips a row that was only rewritten in another version.
         if (before !== undefined && after !== undefined && areEqual(before, after)) continue;
         if (round > ROUNDS_MAX)
           throw ownError(
@@ -81,7 +84,10 @@ export class Transactions implements Transactor {
     }
   }
 
-  /** The end of a transaction that is not kept drops all that the state machine's call has staged, also before it began. */
+  /**
+   * Commits or rolls back. A rollback drops everything that the state machine's call has staged, even before this
+   * transaction began.
+   */
   end(isKept: boolean): void {
     const { context } = this;
     this.#context = undefined;

@@ -3,9 +3,9 @@ import { type RowSums, weightOf } from "./row-sums.ts";
 import type { RowText } from "./row-text.ts";
 
 /**
- * Ends the trial of a version before it exhausts the heap. The trial runs on a copy of the tables, so each row that it replaces
- * or deletes stays in the heap. These rows count against the room that the heap has left to `limits.tablesBytesMax`. Only the
- * leader runs trials, so no replicated outcome depends on this.
+ * Aborts the dry run of a version before it exhausts the heap. The dry run uses a copy of the tables, so each row that
+ * it replaces or deletes stays in the heap. These rows count against what is left of `limits.tablesBytesMax`, as
+ * lowered for the heap. Only the leader does dry runs, so no replicated outcome depends on this.
  */
 export class TrialRoom {
   readonly #sums: RowSums;
@@ -21,7 +21,7 @@ export class TrialRoom {
     this.#replacedBytes += weightOf(old);
   }
 
-  /** Throws if the heap has no room for so many more bytes of rows. */
+  /** Throws if the heap cannot hold this many more bytes of rows. */
   check(limits: ReplicatedLimits, bytes: number): void {
     // A change of version gets twice the usual limit, unless the heap is too small for that.
     if (limits.tablesBytesMax >= 2 * ownLimit(limits, "tablesBytesMax")) return;
@@ -33,16 +33,19 @@ export class TrialRoom {
     throw this.#error;
   }
 
-  /** The room is meant for a handler that reads rows and writes copies of them, so reading alone takes half. */
+  /** The budget is meant for a handler that reads rows and writes copies of them, so reading alone counts half. */
   checkRange(limits: ReplicatedLimits, texts: readonly RowText[]): void {
     this.check(limits, texts.reduce((sum, text) => sum + weightOf(text), 0) / 2);
   }
 
-  /** A handler that has caught the error was not tried as it would run. */
+  /**
+   * Throws the error again, because a dry run in which the handler caught it does not show how the handler would really
+   * run.
+   */
   rethrow(): void {
     if (this.#error !== undefined) throw this.#error;
   }
 }
 
-/** Even a full heap has this much, and must not keep a version from mending a few rows. */
+/** This much is always allowed, so that a full heap does not keep a version from fixing a few rows. */
 const HARMLESS_BYTES = 1024 * 1024;

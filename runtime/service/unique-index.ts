@@ -49,7 +49,9 @@ export class UniqueIndex {
     );
   }
 
-  /** Throws unless a row may take the place of `old`. A duplicate of an earlier version may stay, until a migration mends it. */
+  /**
+   * Throws unless a row may replace `old`. A duplicate from an earlier version may stay, until a migration fixes it.
+   */
   check(row: Row, old: Row | undefined): void {
     const prefix = this.#prefixOf(row);
     if (prefix !== (old && this.#prefixOf(old)) && this.#count(prefix) > 0) throw this.error;

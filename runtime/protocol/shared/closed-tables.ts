@@ -30,6 +30,6 @@ export function saysClosedTable(refusal: string): boolean {
 export const closedRetryMs = 250;
 
 const CLOSED = " is being migrated: try again later";
-/** A string and not a symbol, because a service and its server may come from two copies of the package. */
+/** Errors are marked by a property name, because a service and its server may come from two copies of the package. */
 const MARK = "hawser.closedTable";
 const DEPTH_MAX = 8;

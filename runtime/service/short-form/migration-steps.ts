@@ -36,7 +36,8 @@ export function migrationsOf(
     if (existsIn(since - 1, table) && existsIn(since, table))
       stepsOf(since).up[name] ??= rows.step(table, () => {}, since);
   }
-  // The release has said that these rows are deleted. Without a step, the dry run would take that for a forgotten copy.
+  // The release declares that these rows are deleted. Without a step, the dry run would treat them as rows that a
+  // migration forgot to copy.
   for (const table of definition.tables) {
     if (table.removed !== undefined && table.removed > (definition.versions[0] ?? 1))
       stepsOf(table.removed).up[table.name] ??= (row, { tables }) => tables[table.name]?.delete(...keyOf(table, row));

@@ -19,7 +19,7 @@ import type {
 import type { Service } from "../service.ts";
 import type { Tables } from "../table-types.ts";
 
-/** The types of a service as it is today. The generated `server.ts` has them as `Types`. */
+/** The types of a service in its current release. The generated `server.ts` has them as `Types`. */
 export interface ShortTypes extends ServiceTypes {
   readonly commands: Readonly<Record<string, ShortFlowTypes>>;
   readonly queries: Readonly<Record<string, ShortFlowTypes>>;
@@ -40,7 +40,7 @@ export interface MigrationTypes {
   /** A row in the release before the migration, and in its own. It is `never` if that release lacks the table. */
   readonly before: object;
   readonly after: object;
-  /** The tables that the migration has, and today's handlers lack. */
+  /** The tables that the migration has, and the current handlers lack. */
   readonly removedTables: Readonly<Record<string, TableTypes>>;
 }
 
@@ -48,8 +48,9 @@ export interface MigrationTypes {
 export type ShortContext<Types extends ShortTypes> = ServiceContext<Types> & WriteExtras<Types>;
 
 /**
- * The behaviour of a service. Handlers keep all state in tables, and are synchronous and deterministic: no clock, no randomness,
- * no I/O. One that throws or refuses changes nothing. The handler of a removed call may stay, for old clients.
+ * The behaviour of a service. Handlers keep all state in tables, and are synchronous and deterministic: no clock, no
+ * randomness, no I/O. A handler that throws or refuses changes nothing. The handler of a removed call may stay, for old
+ * clients.
  */
 export type ShortHandlers<Types extends ShortTypes> = Group<
   "commands",
@@ -101,7 +102,7 @@ export type Group<Name extends string, Members, Optional extends string = never>
       ? { readonly [Key in Name]?: Partial<Members> }
       : { readonly [Key in Name]: Omit<Members, Optional> & Partial<Pick<Members, Extract<keyof Members, Optional>>> };
 
-/** A function alone is `up`. A rollback needs `down`, which undoes it. */
+/** A plain function is the same as `{ up }`. A rollback needs `down`, which undoes it. */
 export type Migration<Types extends ShortTypes, Rows extends MigrationTypes> =
   | MigrationStep<Types, Rows, Rows["before"], Rows["after"]>
   | {
@@ -109,7 +110,10 @@ export type Migration<Types extends ShortTypes, Rows extends MigrationTypes> =
       readonly down?: MigrationStep<Types, Rows, Rows["after"], Rows["before"]>;
     };
 
-/** Gets each row of its table. It returns the new row, or nothing if it only writes other tables or deletes the row. */
+/**
+ * Called with each row of its table. It returns the new row, or nothing if it only writes other tables or deletes the
+ * row.
+ */
 export type MigrationStep<Types extends ShortTypes, Rows extends MigrationTypes, From, To> = (
   row: From,
   context: ShortContext<Types> & {
@@ -120,8 +124,9 @@ export type MigrationStep<Types extends ShortTypes, Rows extends MigrationTypes,
 
 export interface ShortServiceOptions {
   /**
-   * `"at-start"` (default): a server activates its release when it starts. `"manual"`: it also runs the release before, and
-   * `hawser upgrade` switches between the two. Use that for an upgrade without a stop, and for a rollback.
+   * `"at-start"` (default): a server activates its release when it starts. `"manual"`: the server can also run the
+   * previous release, and `hawser upgrade` switches between the two. Use that for an upgrade without downtime, and for
+   * a rollback.
    */
   readonly upgrade?: "at-start" | "manual" | undefined;
 }

@@ -59,13 +59,14 @@ function oldestVersionOf(
 }
 
 /**
- * Handlers neither give nor get removed fields, and get no replaced values. A row of an older release keeps both until it is
- * converted, because a migration may read them.
+ * Wraps the codecs, so that handlers neither supply nor see removed fields, and see no replaced values. A row of an
+ * older release keeps both until it is converted, because a migration may read them.
  */
 function codecsOf({ codecs, versions }: ServiceDefinition, { removals }: ShortForm): ServiceDefinition["codecs"] {
   const all = Object.entries(codecs).map(([family, codec]): [string, FamilyCodec] => {
     if (removals?.shapes[family] === undefined) return [family, codec];
-    // Kept answers stay as their callers got them, and a token gets no role that it has not proven.
+    // Values are replaced only in these families. Stored answers stay as their callers got them, and a token must not
+    // gain a role that it has not proven.
     const values = /^(command|query|work|workResult)$/.test(family) ? Number.POSITIVE_INFINITY : 0;
     const encode: FamilyCodec["encode"] = (message, version) =>
       codec.encode(version === versions.at(-1) ? message : withRemovedFields(message, removals, family), version);
@@ -92,7 +93,8 @@ function withRemoved(given: Sections, definition: ServiceDefinition, shortForm: 
     const refuse = () => {
       throw new WireError("ERR_WIRE_NOT_IN_VERSION", ask, 0, `is removed, version ${removed} has no place for it`);
     };
-    // The result of a job that has waited since then is stored with this error, where an operator sees it.
+    // The result of a job that has waited since before the removal is stored with this error, where an operator sees
+    // it.
     const isAdded = kind === "work" ? add("jobs", ask, { done: refuse }) : add(SECTIONS[kind], ask, refuse);
     if (isAdded && definition.callerSince !== undefined) add("allow", ask, () => kind !== "work");
   }

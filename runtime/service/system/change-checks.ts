@@ -3,11 +3,12 @@ import type { Transactions } from "../transactions.ts";
 import { passesOf, versionsBetween } from "./passes.ts";
 import type { SystemRules } from "./system-rules.ts";
 
-/** What speaks against a change of version, whatever the rows contain. */
+/** The problems that block a version change, whatever the rows contain. */
 export function changeProblems({ code, database, system }: Transactions, from: number, to: number): readonly string[] {
   if (system?.migrations.isPassing || database.keepsOrder)
     return [`the migration to version ${from} has not ended: let code with oldestVersion: ${from} run until it has`];
-  // Commands have changed the copies of such rows since, so a deleted row would return.
+  // Old rows of a removed table must be gone first. Commands have changed their copies since, so a deleted row would
+  // reappear.
   const versions = [code.schemaVersionOf(to), ...passesOf(code, from, to).flatMap((pass) => [pass.from, pass.to])];
   const outdated = database.stored.find(
     ({ definition, bytes }) =>
@@ -27,12 +28,12 @@ export function changeProblems({ code, database, system }: Transactions, from: n
   );
 }
 
-/** What a version without system tables has no place for. */
+/** Lists the system rows that a version without system tables cannot store. */
 export function rowsLeftIn({ tables, since, isStalled }: SystemRules): readonly string[] {
   const { failedJobs, failedTimers, lines, repeatingTimers } = tables.figures;
   const counts = {
     "failed jobs": failedJobs,
-    // A stalled migration ends with the rollback that calls it off.
+    // A stalled migration ends with the rollback that cancels it.
     "failed timers": failedTimers - (isStalled ? 1 : 0),
     "lines of jobs": lines,
     "own keys of jobs": lines === 0 ? tables.jobDetails.size : 0,

@@ -4,11 +4,11 @@ import { ownError } from "../../protocol/shared/own-errors.ts";
 import { shown } from "../findings.ts";
 
 /**
- * The first time after `afterUnixMs` at which an expression fires, in a zone with these periods or in UTC; `undefined` if there is
- * none. Throws `TypeError` for an invalid expression.
+ * The first time after `afterUnixMs` at which an expression fires, in a zone with these periods or in UTC; `undefined`
+ * if there is none. Throws `TypeError` for an invalid expression.
  *
- * A change of the clock is met as by Vixie's cron: an expression with fixed hours and minutes fires at the end of a skipped hour,
- * and only in the first of two repeated ones. Any other follows the clock as it is.
+ * Daylight saving changes are handled as in Vixie cron: an expression with fixed hours and minutes fires at the end of
+ * a skipped hour, and only in the first of two repeated ones. Any other follows the clock as it is.
  */
 export function nextOfCron(
   expression: string,
@@ -24,7 +24,7 @@ export function nextOfCron(
   for (let at = first; at < zone.length; at++) {
     const [earlier, period, later] = [zone[at - 1], zone[at] as Period, zone[at + 1]];
     const offsetMs = period.offsetSeconds * 1_000;
-    // The library is asked in UTC, for the times on the zone's clock.
+    // The library runs in UTC, and is given the zone's local times.
     let after = (at === first ? afterUnixMs : period.from - 1) + offsetMs;
     if (isFixedTime && earlier !== undefined) after = Math.max(after, period.from + earlier.offsetSeconds * 1_000 - 1);
     const local = cron.nextRun(new Date(after))?.getTime();
@@ -60,6 +60,6 @@ function parsed(expression: string): Parsed {
 }
 
 const cache = new Map<string, Parsed>();
-/** Each has a list of 10,000 years. */
+/** The cache is small, because each parsed expression has a list of 10,000 years. */
 const CACHED_MAX = 64;
 const UTC: readonly Period[] = [{ from: 0, offsetSeconds: 0 }];

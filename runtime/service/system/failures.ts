@@ -11,12 +11,12 @@ import type { Transactor } from "../transactor.ts";
 import type { SystemTables } from "./system-tables.ts";
 import type { WaitingEvents } from "./waiting-events.ts";
 
-/** What `reject` throws. It is no failure of the handler, so it passes `Failures.attempt`. */
+/** What `reject` throws. It is not a failure of the handler, so `Failures.attempt` rethrows it. */
 export class Rejection extends Error {
   override readonly name = "Rejection";
 }
 
-/** Runs the handlers of events, keeps their errors, and sets the timers for their next tries. */
+/** Runs the handlers of events, stores their errors, and sets the timers for their retries. */
 export class Failures {
   readonly waiting: WaitingEvents;
   readonly #calls: Transactor;
@@ -29,8 +29,8 @@ export class Failures {
   }
 
   /**
-   * Runs `handle`. If that throws, its changes are undone, `keep` runs in a transaction of its own, and the error is reported. If it
-   * has only met a closed table, the event that `toWait` gives waits for the migration instead.
+   * Runs `handle`. If that throws, its changes are undone, `keep` runs in a transaction of its own, and the error is
+   * reported. If it has only hit a locked table, the event that `toWait` returns waits for the migration instead.
    */
   attempt(
     context: ApplyContext,
@@ -46,14 +46,15 @@ export class Failures {
       if (error instanceof Rejection && where.event === "workDone") throw error;
       const waits = toWait !== undefined && this.waiting.isAccepting && isClosedTable(error);
       this.#calls.run(context, () => (waits ? this.waiting.add(...toWait()) : keep(error)));
-      // A closed table is no fault of the handler, and opens soon.
+      // A locked table is not the handler's fault, and is unlocked soon.
       if (!isClosedTable(error)) systemCallsOf(context).report({ ...where, isKept: true }, error);
     }
   }
 
   /**
-   * Stores an error, and sets the timer with this name for the next try. `failedCount`: how many of its kind have failed. Many get
-   * longer pauses, or their tries would take all of the server's time and keep healthy timers waiting.
+   * Stores an error, and sets the timer with this name for the next try. `failedCount`: how many of its kind have
+   * failed. The more have failed, the longer the pauses, or their retries would take all of the server's time and keep
+   * healthy timers waiting.
    */
   tryLater(name: string, throws: number, failedCount: number, error: unknown): void {
     const { context } = this.#calls;
@@ -61,7 +62,7 @@ export class Failures {
     const longestMs = isClosedTable(error) ? CLOSED_PAUSE_MAX_MS : PAUSE_MAX_MS;
     const grownMs = Math.min(FIRST_PAUSE_MS * 2 ** Math.min(throws - 1, 32), longestMs);
     const pauseMs = Math.max(grownMs, Math.floor(failedCount / TRIES_PER_MS));
-    // An entry is refused because its handler ends the process, which the next try would do too.
+    // An operator refuses an entry because its handler crashes the process, which a retry would do too.
     systemCallsOf(context).keepTimer(name, this.#isRefused(context) ? NEVER : context.atUnixMs + pauseMs);
     problems.delete(name);
     if (problems.stored.bytes < PROBLEM_BYTES_MAX) problems.put({ name, text: shortened(textOfThrown(error)) });
@@ -89,7 +90,7 @@ export class Failures {
   }
 }
 
-// These two run for each job, and a spread with a rest takes microseconds.
+// This and `sessionInfoOf` list each field, because they run for each job and a spread with a rest takes microseconds.
 export function storedSession({ sessionId, capabilities, owner, sessionIndex, createdAtUnixMs }: SessionInfo): Session {
   return { sessionId, capabilities, owner, sessionIndex, createdAt: createdAtUnixMs };
 }
@@ -109,14 +110,14 @@ function shortened(text: string): string {
   return (text.length > PROBLEM_LENGTH_MAX ? `${text.slice(0, PROBLEM_LENGTH_MAX)}…` : text).toWellFormed();
 }
 
-/** The time of a try that only an operator brings about. */
+/** The retry time of a failure that only an operator can retry. */
 export const NEVER: number = DATE_MS_MAX;
 
 const FIRST_PAUSE_MS = 1_000;
 const PAUSE_MAX_MS = 5 * 60_000;
 const CLOSED_PAUSE_MAX_MS = 8_000;
-/** So many tries take about a quarter of a processor. */
+/** Retries at this rate take about a quarter of a processor. */
 const TRIES_PER_MS = 4;
 const PROBLEM_LENGTH_MAX = 1_000;
-/** Beyond this, a failure is kept without its text. The report has it all the same. */
+/** Beyond this, a failure is stored without its error text. The report still has the text. */
 const PROBLEM_BYTES_MAX = 32 * 2 ** 20;

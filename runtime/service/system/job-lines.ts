@@ -9,20 +9,23 @@ import type { Message } from "../definition.ts";
 import type { Transactor } from "../transactor.ts";
 import type { SystemRow, SystemTables } from "./system-tables.ts";
 
-/** The job that becomes the head of a line, and the queued ones that it stands for. */
+/** The job that becomes the head of an ordered queue, and the queued jobs that it combines. */
 interface NextHead {
   readonly capability: string;
   readonly payload: Uint8Array;
   readonly parts: readonly SystemRow<"Queued">[];
 }
 
-/** Jobs that run one after the other. Only the head of a line is a job of the replicated state, so a line may be very long. */
+/**
+ * Ordered queues ("lines"): jobs that run one after the other. Only the head of a queue is a job of the replicated
+ * state, and the rest are rows, so a queue may be very long.
+ */
 export class JobLines {
   readonly #calls: Transactor;
   readonly #tables: SystemTables;
   readonly #checkRoom: (byteLength: number) => void;
 
-  /** `checkRoom` throws if the replicated state has no room for another job. */
+  /** `checkRoom` throws if the replicated state has no capacity for another job. */
   constructor(calls: Transactor, tables: SystemTables, checkRoom: (byteLength: number) => void) {
     this.#calls = calls;
     this.#tables = tables;
@@ -54,7 +57,10 @@ export class JobLines {
     return line === undefined ? [] : [...jobParts.all({ prefix: [line] })];
   }
 
-  /** Puts the parts of a combined job back at the front of their line, where each runs alone. Returns false if it has none. */
+  /**
+   * Puts the parts of a combined job back at the front of their queue, where each runs alone. Returns false if it has
+   * none.
+   */
   split(workId: WorkId, freesRoom: boolean): boolean {
     const { queued, jobParts, jobDetails } = this.#tables;
     const parts = this.partsOf(workId);
@@ -68,8 +74,9 @@ export class JobLines {
   }
 
   /**
-   * Notes that a job is over, and lets the next one of a line begin if it was the head. `freesRoom`: whether it leaves the replicated
-   * state in this call. Otherwise the next one needs room, and nothing has changed if there is none.
+   * Notes that a job has ended, and starts the next job of its queue if it was the head. `freesRoom`: whether the job
+   * leaves the replicated state in this call. Otherwise the next job needs capacity; if there is none, this throws and
+   * changes nothing.
    */
   release(workId: WorkId, freesRoom: boolean): void {
     const { heads, queued, jobParts, jobDetails } = this.#tables;
@@ -91,7 +98,7 @@ export class JobLines {
     const isCombined = next.parts.length > 1;
     for (const part of next.parts) queued.delete(line, part.workId);
     if (isCombined && system.hasFormat3()) for (const part of next.parts) jobParts.put(part);
-    // Under the id of a part, a cancel of that part would end the others too.
+    // A combined job gets a new id. With the id of a part, cancelling that part would end the others too.
     this.#begin(line, isCombined ? system.reserveWorkId() : first.workId, next.capability, next.payload);
   }
 
@@ -139,7 +146,7 @@ export class JobLines {
       const bytes = copyOfPayload(codec.encode(combined, schemaVersion), "the combined job");
       return { capability: combined.type, payload: bytes, parts };
     } catch (cause) {
-      // The line goes on, only slower.
+      // The queue continues without combining, only more slowly.
       const error = new Error(`work.${piece.type}.combine has failed, so job ${workId} runs alone`, { cause });
       systemCallsOf(context).report({ event: "workDone", workId, capability: piece.type, isKept: true }, error);
       return alone;
@@ -148,5 +155,5 @@ export class JobLines {
 }
 
 const LINE_LENGTH_MAX = 1_024;
-/** A frame has this much room beside the longest job. It is enough for 20,000 parts without own keys. */
+/** A frame has this much space beside the longest job. It is enough for 20,000 parts without custom keys. */
 const KEY_BYTES_MAX = 200_000;

@@ -19,7 +19,7 @@ import type { SystemRow, SystemTables } from "./system-tables.ts";
 
 type EndedJob = SystemRow<"FailedJob">;
 
-/** Ends the jobs of a service, and keeps each one until a handler or an operator has dealt with it. */
+/** Ends the jobs of a service, and stores each one until a handler or an operator has dealt with it. */
 export class KeptJobs {
   readonly #calls: Transactor;
   readonly #tables: SystemTables;
@@ -33,7 +33,9 @@ export class KeptJobs {
     this.#lines = new JobLines(calls, tables, (byteLength) => this.#checkRoom(byteLength));
   }
 
-  /** Failures are never refused, so new jobs are, when the failed ones take too much memory. */
+  /**
+   * Refuses new jobs while failed and waiting ones take too much memory, because a failure itself can never be refused.
+   */
   checkFailures(): void {
     const bytes = this.#tables.failedJobs.stored.bytes + this.#tables.waiting.stored.bytes;
     if (bytes === 0) return;
@@ -67,7 +69,9 @@ export class KeptJobs {
     return key === undefined && parts.length === 0 ? undefined : { key, parts: parts.length > 0 ? parts : undefined };
   }
 
-  /** The state of a job that is a row here, or has some. `replicated`: what the replicated state says about any job. */
+  /**
+   * The state of a job that has rows in the system tables. `replicated`: what the replicated state says about any job.
+   */
   stateOf(workId: WorkId, replicated: (workId: WorkId) => JobState | undefined): JobState | undefined {
     const { heads, queued, failedJobs, jobParts, jobDetails } = this.#tables;
     const system = systemCallsOf(this.#calls.context);
@@ -89,7 +93,7 @@ export class KeptJobs {
     return { ...job, mayHaveRun, ...(partOf && { partOf }) };
   }
 
-  /** Forgets the parts of combined jobs, and that jobs were such parts. No job has an own key by now. */
+  /** Forgets the parts of combined jobs, and that jobs were such parts. No job has a custom key by now. */
   leaveFormat3(): void {
     const { jobParts, jobDetails } = this.#tables;
     for (const { line, workId } of jobParts.all()) jobParts.delete(line, workId);
@@ -141,7 +145,7 @@ export class KeptJobs {
   /** Calls `done` or `failed` for a job whose end has waited for a migration. */
   resumed(event: Event & { readonly type: "Job" }, context: ApplyContext): void {
     const { workId, piece, policy, attempts, end, endedAt } = event;
-    // If the migration was called off, the job still has the messages and claims of the version that is gone.
+    // If the migration was cancelled, the job still has the messages and claims of the abandoned version.
     this.#tellLate(this.reword({ workId, piece, policy, attempts, end, failedAt: endedAt, throws: 0 }), context);
   }
 
@@ -153,7 +157,7 @@ export class KeptJobs {
     return true;
   }
 
-  /** Writes the messages of a row of a system table in the version in force. */
+  /** Transcodes the messages in a row of a system table to the active version. */
   reword<Row extends { readonly piece: Uint8Array; readonly end?: JobEnd }>(row: Row): Row {
     const { code, schemaVersion } = this.#calls;
     const piece = code.messages.nearest("work", row.piece, schemaVersion);
@@ -173,7 +177,10 @@ export class KeptJobs {
     if (job !== undefined) this.#tellLate(job, context);
   }
 
-  /** The replicated state no longer has the job, so it cannot begin the next attempt after a `Rejection`. */
+  /**
+   * Calls the handler of a job that the replicated state no longer has. After a `Rejection` this method must therefore
+   * start the next attempt itself.
+   */
   #tellLate(job: EndedJob, context: ApplyContext): void {
     const capability = this.#calls.code.messages.tryDecode("work", job.piece)?.message.type ?? "";
     try {
@@ -205,7 +212,7 @@ export class KeptJobs {
     });
   }
 
-  /** Whether the job leaves the replicated state in the running call, which frees its room there. */
+  /** Whether the job leaves the replicated state in the running call, which frees its capacity there. */
   #isLeaving(job: EndedJob): boolean {
     return job.throws === 0 && !this.#failures.waiting.isResuming;
   }
@@ -224,7 +231,10 @@ export class KeptJobs {
     this.#lines.release(workId, this.#isLeaving(job));
   }
 
-  /** The rule holds for each call of `done`, so a kept result does not count once its worker is dismissed. */
+  /**
+   * Checks the access rule again for each call of `done`, so a stored result does not count once its worker has lost
+   * access.
+   */
   #callerOf(piece: Message, worker: Asking): unknown {
     const { code, schemaVersion } = this.#calls;
     try {
@@ -311,7 +321,7 @@ export class KeptJobs {
   }
 }
 
-/** The timer for the next call of a job's handler. Its error has the same name. */
+/** The name of the timer that retries a job's handler. The stored error has the same name. */
 export function jobTimer(workId: WorkId): string {
   return `${JOB_TIMER}${workId}`;
 }
@@ -328,7 +338,7 @@ export function reject(problem: string): never {
   throw new Rejection(String(problem));
 }
 
-/** The policy with at least one attempt after these. */
+/** The policy, changed to allow at least one more attempt. */
 function withAttempt(policy: Policy, attempts: number): Policy {
   return { ...policy, attemptsMax: Math.max(policy.attemptsMax, attempts + 1) };
 }

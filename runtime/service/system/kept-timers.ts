@@ -29,7 +29,10 @@ export class KeptTimers {
     this.#failures = failures;
   }
 
-  /** A handler has set or cancelled the timer. Returns whether it was waiting for a migration. */
+  /**
+   * Forgets a timer's schedule and failure, because a handler has set or cancelled it. Returns whether it was waiting
+   * for a migration.
+   */
   forget(name: string): boolean {
     this.#tables.schedules.delete(name);
     this.#failures.forgetTimer(name);
@@ -60,7 +63,7 @@ export class KeptTimers {
     const schedule = first === undefined ? this.#after(begun, now) : begun;
     if (schedule === undefined) return;
     const timerAt = systemCallsOf(this.#calls.context).timerAt(name);
-    // Both can meet a limit, and a handler may go on after the error.
+    // Both writes can hit a limit, and a handler may catch the error, so the first is undone if the second fails.
     timers.set(name, this.#timeOf(schedule));
     try {
       this.#tables.schedules.put(schedule);
@@ -83,7 +86,8 @@ export class KeptTimers {
       this.#failures.forgetTimer(name);
       if (failed?.events !== undefined) return this.#tell(failed.events, own);
       if (schedule !== undefined) {
-        // The time has gone back, and a restore that moves timers with it leaves the rows alone. Cron keeps to its calendar.
+        // The time has gone back: a restore moves timers with the time, but leaves these rows unchanged. A cron
+        // schedule keeps to its calendar.
         if (schedule.at > own.atUnixMs) {
           const isDue = schedule.rule.type === "Every" || (failed !== undefined && !schedule.awaitsZone);
           const at = Math.min(dueAtUnixMs, own.atUnixMs);
@@ -108,7 +112,10 @@ export class KeptTimers {
     ]);
   }
 
-  /** Without `endReason` the session has begun. The end of a session waits behind a beginning that has failed or waits. */
+  /**
+   * Handles the start of a session, or with `endReason` its end. The end waits behind a start that has failed or is
+   * still waiting.
+   */
   sessionChanged(info: SessionInfo, endReason: SessionEndReason | undefined, context: ApplyContext): void {
     const name = `session ${info.sessionId}`;
     const { waiting } = this.#failures;
@@ -179,7 +186,7 @@ export class KeptTimers {
     return next;
   }
 
-  /** Asks the leader for rules that are missing, or that will end. */
+  /** The rules of a schedule's time zone. It asks the leader for new ones if they are missing, or will run out. */
   #rulesOf({ rule }: Schedule): ZoneRules | undefined {
     const zone = zoneOf(rule);
     if (zone === undefined) return undefined;
@@ -214,6 +221,6 @@ export function timerStateOf(tables: SystemTables | undefined, name: string, atU
   return { dueAtUnixMs, repeats: schedule && repetitionOf(schedule.rule), throws: failed?.throws ?? 0 };
 }
 
-/** The leader answers with its next entry. */
+/** How long a schedule waits for its time zone's rules. The leader writes them in its next entry. */
 const ZONE_WAIT_MS = 1_000;
 const RENEWED_BEFORE_MS = 10 * 365 * 86_400_000;

@@ -31,7 +31,7 @@ export function encodeOrder(calls: Transactions, order: Order, version: number):
   return refusing(undefined, () => {
     if (order.type !== "ChangeRows") return { payload: payloadOf(order), addedCount: 0, ids: [] };
     const { changes, rows, table, addedCount } = changesOf(calls, order, version);
-    // The repair of one row brings no new key.
+    // Repairing a row adds no new key, so no ids need to be skipped.
     const isRepair = order.changes.some((change) => "put" in change && change.was !== undefined);
     const ids = isRepair ? [] : rows.flatMap((row) => idsIn(table, row));
     return { payload: payloadOf({ type: "ChangeRows", changes, onlyNew: order.onlyNew }), addedCount, ids };
@@ -105,7 +105,8 @@ function changesOf(calls: Transactions, order: RowsOrder, version: number) {
   const replacesAll = !order.onlyNew && own.every((change) => change.type === "Put" && change.was === undefined);
   const inTheWay = replacesAll ? rowImport.inTheWay(rows) : [];
   const added = inTheWay.map((row) => deletion(table.definition.key.map(({ name }) => row[name])));
-  // A migration that has stopped is tried again by a timer, which may convert a row just before this order is applied.
+  // Pins each put to the stored row, because a timer retries a stalled migration and may convert the row just before
+  // this command is applied.
   const pinned = (change: RowChange, position: number): RowChange => {
     const stored = table.rows.tree.get(table.keyOf(rows[position] as Row));
     return change.type === "Put" && stored !== undefined ? { ...change, was: bytesOf(stored) } : change;
@@ -114,7 +115,10 @@ function changesOf(calls: Transactions, order: RowsOrder, version: number) {
   return { table, rowImport, rows, changes, addedCount: added.length };
 }
 
-/** The codec drops the values of `ignorable` fields that the version lacks, such as those of an export from before a migration. */
+/**
+ * Encodes a row, and throws if that loses a value. The codec drops `ignorable` fields that the version lacks, such as
+ * those of an export from before a migration.
+ */
 function encodeWhole(
   { code: { definition } }: Transactions,
   table: StoredTable,
@@ -130,7 +134,10 @@ function encodeWhole(
   );
 }
 
-/** A migration that has stopped at a row of a removed table needs that row mended, in the nearest version that has it. */
+/**
+ * The schema version for an operator's rows: the nearest one that has the table. A migration may have stalled at a row
+ * of a removed table, which must then be fixed.
+ */
 function versionOfRows({ code, system }: Transactions, { definition }: StoredTable, version: number): number {
   const own = code.schemaVersionOf(version);
   const from = code.schemaVersionOf(system?.migrations.present?.from ?? version);
@@ -142,10 +149,11 @@ function changeRow(calls: Transactions, system: SystemRules, change: RowChange, 
   const { database, code, context, schemaVersion } = calls;
   const open = (table: StoredTable | undefined): StoredTable => {
     if (table === undefined) throw new Error("this code lacks the table");
-    // The rest of an undo would overwrite the repair.
+    // A locked table accepts repairs only while its migration has stalled, and not during an undo, which would
+    // overwrite them.
     const isUndoing = system.migrations.present?.step.type === "Undo";
     if (table.isClosed && (!system.isStalled || isUndoing)) throw closedTableError(table.definition.name);
-    // The handlers `changed` may read what the operator mends.
+    // The handlers `changed` may read what the operator repairs.
     database.opensAll = system.isStalled;
     database.rowVersions = system.migrations.rowVersions();
     return table;

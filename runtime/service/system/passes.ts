@@ -2,24 +2,24 @@ import type { TableDefinition } from "../definition.ts";
 import type { Context, ServiceCode } from "../service-code.ts";
 import type { Row } from "../stored-table.ts";
 
-/** A function of `migrations` with its table. */
+/** A migration step ("pass"): a function of `migrations` with its table. */
 export interface Pass {
   /** Such as `migrations.2.up.users`. */
   readonly name: string;
   readonly version: number;
   readonly table: TableDefinition;
-  /** The version of the service that would be in force if the versions were taken one by one. */
+  /** The version of the service that would be active if the versions were taken one by one. */
   readonly inForce: number;
   /** The versions of the schema before and after that step, and after the whole change. */
   readonly from: number;
   readonly to: number;
   readonly target: number;
-  /** The passes of the change that follow this one. */
+  /** The steps of the change that follow this one. */
   readonly later: readonly Pass[];
   run(row: Row, context: Context): unknown;
 }
 
-/** The passes of a change between two versions of the service, in their order. */
+/** The migration steps of a change between two versions of the service, in their order. */
 export function passesOf(
   { handlers, definition, schemaVersionOf }: ServiceCode,
   from: number,

@@ -12,8 +12,8 @@ import { passesOf } from "./passes.ts";
 import type { SystemRules } from "./system-rules.ts";
 
 /**
- * What the leader decides about rows for one table, before they get into the log. None of this may move to where orders are applied,
- * because an order must have the same outcome in every release.
+ * The leader's checks of rows for one table, before they get into the log. None of this may move to where admin
+ * commands are applied, because a command must have the same outcome in every release.
  */
 export class RowImport {
   readonly #calls: Transactions;
@@ -65,8 +65,8 @@ export class RowImport {
   }
 
   /**
-   * The stored rows that must be deleted before these rows are put in their order, because an earlier row takes a unique value
-   * which they give up. Each of them is among these rows, so handlers see one change of it.
+   * The stored rows that must be deleted before these rows are put in their order, because an earlier row takes a
+   * unique value which they give up. Each of them is among these rows, so handlers see only one change for it.
    */
   inTheWay(rows: readonly Row[]): readonly Row[] {
     if (this.#uniques.length === 0) return [];

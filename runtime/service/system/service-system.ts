@@ -15,7 +15,7 @@ import { checkRows, encodeOrder, obey } from "./orders.ts";
 import { passesOf } from "./passes.ts";
 import type { SystemRules } from "./system-rules.ts";
 
-/** Gives a member the system tables of a service, whichever database a snapshot has brought. */
+/** Gives a member access to a service's system tables, also after a snapshot has replaced the database. */
 export class ServiceSystem implements SystemPort {
   readonly since: number;
   readonly #calls: () => Transactions;
@@ -59,7 +59,7 @@ export class ServiceSystem implements SystemPort {
     const { storedCatalog, commandLayouts } = database;
     if (storedCatalog === undefined || commandLayouts === "stored") return undefined;
     const decoded = code.messages.tryDecode("command", command);
-    // Any code refuses a command that is newer than the active version, as a rollback leaves them.
+    // All code refuses a command that is newer than the active version. A rollback can leave such commands in the log.
     const versionMax = code.schemaVersionOf(version);
     // A frame that cannot be read does not say which command it is.
     if (decoded === undefined) return storedCatalog.anyCommandProblem(versionMax);

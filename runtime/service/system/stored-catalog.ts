@@ -21,7 +21,7 @@ export function catalogChunk(catalog: ServiceCatalog, schemaVersion: number | un
   return chunk;
 }
 
-/** The layouts in which other code has written a snapshot. Only those count in which something is stored. */
+/** The layouts in which other code has written a snapshot. Only layouts in which something is stored are compared. */
 export class StoredCatalog {
   readonly #stored: readonly AnyLayout[];
   readonly #own: readonly AnyLayout[];
@@ -62,14 +62,20 @@ export class StoredCatalog {
     return undefined;
   }
 
-  /** Says why this code misreads what it takes for the table, message or timer with this name; `undefined` if it does not. */
+  /**
+   * Says why this code misreads what it regards as the table, message or timer with this name; `undefined` if it does
+   * not.
+   */
   problemOf(kind: AnyLayout["kind"], name: string, version: number): string | undefined {
     const key = `${kind} ${version} ${name}`;
     if (!this.#problems.has(key)) this.#problems.set(key, this.#compare(kind, name, version));
     return this.#problems.get(key);
   }
 
-  /** The layout of a timer has the enum values of all versions, so only those count that this timer's key has. */
+  /**
+   * Like `problemOf`, for one timer. A timer's layout has the enum values of all versions, so only those in this
+   * timer's key are compared.
+   */
   problemOfTimer(kind: string, timer: string): string | undefined {
     if (this.problemOf("timer", kind, 0) === undefined) return undefined;
     const parts: readonly unknown[] = JSON.parse(timer);

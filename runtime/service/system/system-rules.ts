@@ -11,16 +11,17 @@ import { type Waiting, WaitingEvents } from "./waiting-events.ts";
 /**
  * The rules that a service follows from `systemTables.since` on.
  *
- * Theory of operation. The replicated state forgets a timer when it fires, and a job when its last attempt ends. So these rules
- * catch what the handler throws, undo its transaction, and store the event in a second one, with a timer for the next try.
- * Lines, repetitions and migrations are rows as well, and only what is next to happen is a job or a timer of the replicated state.
+ * Theory of operation. The replicated state forgets a timer when it fires, and a job when its last attempt ends. So
+ * these rules catch what the handler throws, undo its transaction, and store the event in a second one, with a timer
+ * for the retry. Ordered queues, timer schedules and migrations are rows as well, and only their next step is a job or
+ * a timer of the replicated state.
  *
- * Invariants: (1) before `since` no system row is written and no digest changes, unless a way back has left rows; (2) recording a
- * failure meets no limit, and no digest has the text of an error; (3) a timer ends only by a handler that returns, a cancel or a
- * drop, and a job only as done, handled, cancelled or dropped; (4) each failed timer and each schedule has a timer or a
- * waiting event with its name;
- * (5) a line with jobs has one head, which is a job of the replicated state or a failed one; (6) a removed table loses no row before
- * all passes of its migration have ended; (7) no closed table opens while an event waits.
+ * Invariants: (1) before `since` no system row is written and no digest changes, unless a rollback has left rows; (2)
+ * recording a failure hits no limit, and no digest has the text of an error; (3) a timer ends only by a handler that
+ * returns, a cancel or a drop, and a job only as done, handled, cancelled or dropped; (4) each failed timer and each
+ * schedule has a timer or a waiting event with its name; (5) an ordered queue with jobs has one head, which is a job of
+ * the replicated state or a failed one; (6) a removed table loses no row before all steps of its migration have ended;
+ * (7) no locked table is unlocked while an event waits.
  */
 export class SystemRules {
   readonly since: number;
@@ -47,12 +48,15 @@ export class SystemRules {
     return this.tables.failedTimers.get(REWRITE_TIMER) !== undefined;
   }
 
-  /** Whether failures are kept in this version. A way back has its own to finish. */
+  /**
+   * Whether these rules apply in this version. They also apply after a rollback below `since`, while system rows
+   * remain.
+   */
   holdIn(version: number): boolean {
     return version >= this.since || !this.tables.isEmpty;
   }
 
-  /** Returns false if the timer goes on with a rewriting of rows that began without these rules. */
+  /** Returns false if the timer continues a rewriting of rows that began without these rules. */
   timerFired(name: string, context: ApplyContext): boolean {
     if (name === REWRITE_TIMER) return this.migrations.goOn(context);
     if (!this.jobs.timerFired(name, context)) this.timers.fired(name, context);

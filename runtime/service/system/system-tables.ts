@@ -19,7 +19,7 @@ interface RowWriter {
   delete(table: StoredTable, key: readonly unknown[]): boolean;
 }
 
-/** The tables in which hawser keeps what a service has not finished. `schema/tables.yaml` describes their rows. */
+/** The tables in which hawser stores what a service has not finished. `schema/tables.yaml` describes their rows. */
 export class SystemTables {
   readonly heads: SystemTable<"Head">;
   readonly queued: SystemTable<"Queued">;
@@ -37,7 +37,10 @@ export class SystemTables {
   readonly jobDetails: SystemTable<"JobDetail">;
   readonly jobParts: SystemTable<"JobPart">;
   readonly stored: StoredTable[] = [];
-  /** These sums cover the rows that no limit refuses. If such rows counted, failures at full tables would keep the tables full. */
+  /**
+   * These sums cover the rows to which no limit applies. If such rows counted, failures at full tables would keep the
+   * tables full.
+   */
   readonly unlimitedSums: RowSums = new RowSums();
   /** These sums cover the texts of errors. No digest has them, because versions of Node word errors differently. */
   readonly problemSums: RowSums = new RowSums();
@@ -130,7 +133,7 @@ export class SystemTable<Type extends SystemMessage["type"]> {
     return this.#first(this.stored.indexes.get(INDEX) as RowOrder, value === undefined ? {} : { prefix: [value] });
   }
 
-  /** The table may change meanwhile. */
+  /** Yields the rows of a range. The table may change meanwhile. */
   *all(range: Range<unknown[]> = {}): Generator<SystemRow<Type>, void, undefined> {
     for (const row of this.stored.rows.walk(range)) yield this.#decoded(row) as SystemRow<Type>;
   }

@@ -12,16 +12,17 @@ import { type SystemRow, type SystemTables, systemCodec } from "./system-tables.
 import type { WaitingEvents } from "./waiting-events.ts";
 
 /**
- * The rows and timers that a migration has replaced, so that it can be called off. Its `down` could not do that: it expects tables
- * that are wholly converted, and may lose values. All that is in the log is closed, so no command has built on what is put back.
+ * The rows and timers that a migration has replaced, so that it can be cancelled. Its `down` could not do that: it
+ * expects fully converted tables, and may lose values. Everything in this log is locked, so no command has built on
+ * what is restored.
  *
- * The log lacks what the handlers `changed` have written. They hear of each row that is put back, as of any change, so they take
- * back their sums themselves, and go on with their counters and jobs.
+ * The log lacks what the `changed` handlers have written. They are called for each restored row, as for any change, so
+ * they reverse their sums themselves, and continue with their counters and jobs.
  */
 export class UndoLog {
-  /** Whether a pass or `versionChanged` is running, in a migration that can be called off. */
+  /** Whether a migration step or `versionChanged` is running, in a migration that can be cancelled. */
   isRecording = false;
-  /** The jobs that these have cancelled in the running transaction. */
+  /** The jobs that those handlers have cancelled in the running transaction. */
   cancelledJobs = 0;
   readonly #calls: Transactor;
   readonly #tables: SystemTables;
@@ -52,7 +53,7 @@ export class UndoLog {
     follow();
     const isFollowed = ({ table, key, text }: (typeof changes)[number]) =>
       database.changeCount !== changeCount && table.rows.get(key) !== text;
-    // A row that `changed` has also written is put back last, when that handler has taken back its own part.
+    // A row that `changed` has also written is restored last, when that handler has reversed its own part.
     this.#addBatch(changes.filter(isFollowed));
     this.#addBatch(changes.filter((change) => !isFollowed(change)));
   }
@@ -70,7 +71,7 @@ export class UndoLog {
     undoTimers.put({ name, at, rows });
   }
 
-  /** Takes back the newest batch of rows, or after the last one some timers. Returns whether anything is left. */
+  /** Undoes the newest batch of rows, or after the last one some timers. Returns whether anything is left. */
   undoBatch(): boolean {
     const { undoLog, undoTimers } = this.#tables;
     const prefix = [this.newestBatch];
@@ -132,7 +133,7 @@ export class UndoLog {
     context.timers.cancel(name);
     this.#waiting.remove(name);
     if (at === undefined) return;
-    // A timer that has come due meanwhile must run before the tables open.
+    // A timer that has come due meanwhile must run before the tables are unlocked.
     if (at <= context.atUnixMs) this.#waiting.insert(name, { type: "Timer", dueAt: at }, at);
     else systemCallsOf(context).keepTimer(name, at);
   }
@@ -155,6 +156,9 @@ function tableOf(tables: readonly StoredTable[], message: string): StoredTable {
   return tables.find(({ definition }) => definition.message === message) as StoredTable;
 }
 
-/** With these a part fits a chunk of a snapshot, unless one row is longer, and has fewer changes than its list can count. */
+/**
+ * These sizes ensure that a part fits into a snapshot chunk, unless one row is longer, and that its list of changes
+ * does not overflow.
+ */
 const PART_BYTES = 32 * 1024;
 const CHANGE_BYTES = 4;

@@ -11,8 +11,8 @@ import { rowsLeftIn } from "./change-checks.ts";
 import type { SystemRules } from "./system-rules.ts";
 
 /**
- * The dry run for calling off a migration. The undo log restores the closed tables, but commands have gone on in the others, so their
- * rows, jobs and timers must fit the former version as in any rollback.
+ * The dry run for cancelling a migration. The undo log restores the locked tables, but commands have kept changing the
+ * others, so their rows, jobs and timers must fit the former version as in any rollback.
  */
 export async function tryUndo(
   present: () => Transactions,
@@ -35,7 +35,7 @@ export async function tryUndo(
   } catch (error) {
     return { steps: [], finish: () => [`a handler changed throws when the rows are put back: ${textOfThrown(error)}`] };
   }
-  // These tables have been closed all the time, so only `changed` can have left rows in them.
+  // These tables have been locked all the time, so only `changed` can have left rows in them.
   const added = code.definition.tables.filter((table) => !existsIn(target.version, table));
   const rows = new RowTrial(undone.database, target, new Set(added.map(({ name }) => name)));
   await rows.lookAhead();

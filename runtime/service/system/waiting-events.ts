@@ -5,13 +5,13 @@ import type { SystemRow, SystemTables } from "./system-tables.ts";
 export type Waiting = SystemRow<"Waiting">;
 
 /**
- * The timers, ends of jobs and events of sessions whose handlers have met a table that a migration has closed. They have not
- * failed. They run in their order before the tables open, so no later command overtakes them there.
+ * The timers, job completions and session events whose handlers have hit a table that a migration has locked. They have
+ * not failed. They run in order before the tables are unlocked, so no later command overtakes them there.
  *
- * A waiting event has no timer in the replicated state. Until it has run, its timer or job is closed like a table.
+ * A waiting event has no timer in the replicated state. Until it has run, its timer or job is locked like a table.
  */
 export class WaitingEvents {
-  /** Whether the waiting events are running, with the tables open for them. */
+  /** Whether the waiting events are running, with the tables unlocked for them. */
   isResuming = false;
   readonly #calls: Transactor;
   readonly #tables: SystemTables;
@@ -21,7 +21,7 @@ export class WaitingEvents {
     this.#tables = tables;
   }
 
-  /** Whether an event that meets a closed table waits here. Otherwise it is retried like a failure. */
+  /** Whether an event that hits a locked table waits here. Otherwise it is retried like a failure. */
   get isAccepting(): boolean {
     return this.#calls.database.keepsOrder && !this.isResuming;
   }
@@ -49,7 +49,10 @@ export class WaitingEvents {
     return waiting !== undefined && this.#tables.waiting.delete(waiting.at, waiting.position);
   }
 
-  /** Throws the error of a closed table for a timer or a job whose event waits, and for a timer that the migration has changed. */
+  /**
+   * Throws the error of a locked table for a timer or a job whose event waits, and for a timer that the migration has
+   * changed.
+   */
   checkOpen(name: string, what: "timer" | "job"): void {
     const { database } = this.#calls;
     if (!this.isAccepting || database.opensAll) return;
