@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders } from "node:http";
 import { isIP, SocketAddress } from "node:net";
 import { namesThisMachine } from "./local.ts";
 
-/** A client that asks for a WebSocket or calls the HTTP API, as its request describes it. */
+/** A peer that asks for a WebSocket or calls the HTTP API, as its request describes it. */
 export interface Visitor {
   /** The token that the client gave to `webSocket()`, or in `Authorization: Bearer …`; empty if it gave none. */
   readonly token: string;
@@ -17,21 +17,25 @@ export interface Visitor {
 /** The user behind a connection. */
 export interface WebSocketUser {
   readonly name: string;
-  /** When the user's token ends. The server then ends the connection, and the client connects again with a new token. */
+  /**
+   * When the user's token expires. The server then closes the connection, and the client connects again with a new
+   * token.
+   */
   readonly until?: Date | undefined;
   /** For a service whose schema has `caller`: a value of that struct. Properties that the struct lacks are dropped. */
   readonly claims?: unknown;
   /**
-   * Whether the server asks about this token every few seconds while a connection, watch or poll stays open. Give false for a
-   * token that is good for one use. Default: true if the schema has `caller`, or if the same function serves the HTTP API.
+   * Whether the server checks this token again every few seconds while a connection, watch or poll stays open. Give
+   * false for a token that is good for one use. Default: true if the schema has `caller`, or if the same function
+   * serves the HTTP API.
    */
   readonly recheck?: boolean | undefined;
 }
 
-/** Longest name of a user, in bytes. The log has room for no more. */
+/** Longest name of a user, in bytes. The log cannot store a longer one. */
 export const userNameBytesMax = 250;
 
-/** Finds the user to whom a visitor's token belongs. */
+/** Finds the user to whom a peer's token belongs. */
 export type FindUser = (
   visitor: Visitor,
 ) => string | WebSocketUser | undefined | Promise<string | WebSocketUser | undefined>;
@@ -63,9 +67,10 @@ export function parseForwardedAddress(entry: string): string | undefined {
 }
 
 /**
- * Whether a visitor's page may connect. Programs send no origin, and may. Without named origins, a page of this machine may
- * connect to this machine. A comparison of the origin with the header `Host` would not be enough: anybody can make a name
- * lead to 127.0.0.1, and controls both. Behind a proxy, `Host` is often the proxy's word, and `localhost` the visitor's machine.
+ * Whether a peer's page may connect. Programs send no origin, and may. Without named origins, a page of this machine
+ * may connect to this machine. A comparison of the origin with the header `Host` would not be enough: anybody can make
+ * a name resolve to 127.0.0.1, and controls both. Behind a proxy, `Host` is often set by the proxy, and an origin
+ * `localhost` means the peer's own machine.
  */
 export function isOriginAdmitted({ origin, headers }: Visitor, origins: readonly string[], proxies: number): boolean {
   if (origin === undefined) return !isEmbedded(headers);

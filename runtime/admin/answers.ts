@@ -40,15 +40,15 @@ export interface MemberStatus {
   readonly sessionCount: number;
 }
 
-/** The timers, work, idempotency keys and watches of the service. */
+/** The timers, jobs, idempotency keys and watches of the service. */
 export interface ServiceAnswer {
   readonly timers: number;
   readonly nextDeadlineUnixMs: number | null;
   readonly keys: number;
   readonly watches: number;
-  /** The capabilities with the most unfinished jobs, by name. */
+  /** The job types with the most unfinished jobs, by name. */
   readonly work: readonly WorkRow[];
-  /** Number of all capabilities with unfinished jobs. */
+  /** Number of all job types with unfinished jobs. */
   readonly workKinds: number;
   readonly workUnfinished: number;
   readonly workFailed: number;
@@ -116,7 +116,7 @@ export interface FailedTimer {
   readonly error?: string;
 }
 
-/** The unfinished work of one capability. */
+/** The unfinished jobs of one job type. */
 export interface WorkRow {
   readonly capability: string;
   readonly delayed: number;
@@ -240,7 +240,7 @@ export interface LeaderAnswer extends Pick<MemberStatus, "memberId" | "phase" | 
   readonly logId?: string | null;
   /** The newest version of the state machine that the member's code has. */
   readonly newestVersion?: number | null;
-  /** The version of the state machine that is in force. */
+  /** The active version of the state machine. */
   readonly version?: number | null;
 }
 

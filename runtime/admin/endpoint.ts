@@ -65,7 +65,8 @@ export class AdminEndpoint implements AsyncDisposable {
     });
     this.#http = createServer(httpOptions(), (request, response) => void handler.handle(request, response));
     this.#http.maxConnections = limits.adminConnectionsMax;
-    // A failed accept, as for lack of file descriptors, costs one request. It must not end the server that clients use.
+    // A failed accept, as for lack of file descriptors, costs one request. It must not crash the server that clients
+    // use.
     this.#http.on("error", () => {});
   }
 

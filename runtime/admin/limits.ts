@@ -11,7 +11,10 @@ export class AdminLimits {
   readonly adminRequestTimeoutMs: number = 5_000;
   /** Time limit for sending an answer to a slow reader. */
   readonly adminAnswerTimeoutMs: number = 10_000;
-  /** Number of backups that are sent at the same time. Each takes the room of a snapshot in the temporary directory. */
+  /**
+   * Number of backups that are sent at the same time. Each needs as much space as a snapshot in the temporary
+   * directory.
+   */
   readonly adminBackupsMax: number = 2;
   /** How long the reader of a backup or a list may need for the next 256 KiB before its connection is closed. */
   readonly adminBackupSilenceMaxMs: number = 120_000;
@@ -23,7 +26,7 @@ export class AdminLimits {
   readonly adminTokenCharactersMax: number = 512;
   /** Number of committed entries that a member may have yet to apply and still count as ready. */
   readonly adminReadyLagEntriesMax: number = 100;
-  /** Time between two samples of the figures for the charts. */
+  /** Time between two samples of the metrics for the charts. */
   readonly adminSampleIntervalMs: number = 2_000;
   /** Number of samples that are kept: ten minutes, in less than 200 KB. */
   readonly adminSamplesMax: number = 300;
@@ -35,11 +38,11 @@ export class AdminLimits {
   readonly adminFilterCharactersMax: number = 128;
   /** Number of characters of a session's capabilities that the page shows. */
   readonly adminCapabilitiesCharactersMax: number = 256;
-  /** How long a search through the sessions may run before clients get their turn. */
+  /** How long a search through the sessions may run before it yields to clients' requests. */
   readonly adminScanBurstMs: number = 2;
-  /** Number of searches through the sessions that may wait for their turn. Further ones are refused for now. */
+  /** Number of searches through the sessions that may be queued. Further ones are refused until the queue shrinks. */
   readonly adminScansWaitingMax: number = 8;
-  /** Number of capabilities whose unfinished work the page lists. A service may have one for each customer. */
+  /** Number of job types whose unfinished jobs the admin page lists. A service may have one type for each customer. */
   readonly adminWorkRowsMax: number = 20;
   /** @internal Number of rows, jobs or timers in a page, unless the request has a `limit`. */
   readonly adminItemsPerPage: number = 100;
@@ -47,13 +50,18 @@ export class AdminLimits {
   readonly adminItemsPerPageMax: number = 1_000;
   /** @internal Number of characters of JSON after which a page takes no further item. */
   readonly adminPageCharactersMax: number = 1024 * KiB;
-  /** Number of whole lists that are sent at the same time. Each keeps the rows that change meanwhile in memory. */
+  /**
+   * Number of complete lists that are streamed at the same time. Each keeps the rows that change meanwhile in memory.
+   */
   readonly adminStreamsMax: number = 4;
-  /** Greatest number of rows, jobs or timers in one change by an operator. Commands wait while it is applied. */
+  /** Greatest number of rows, jobs or timers in one admin command. Clients' commands wait while it is applied. */
   readonly adminOrderLinesMax: number = 1_000;
-  /** @internal The same for rows that exchange unique values, and so cannot be divided. The size of an entry limits them too. */
+  /**
+   * @internal Replaces `adminOrderLinesMax` for rows that swap unique values, and so cannot be split over several admin
+   * commands. The size of an entry limits them too.
+   */
   readonly adminCycleLinesMax: number = 32_000;
-  /** Greatest length of the JSON of one change by an operator. JSON is several times as long as the row that it describes. */
+  /** Greatest length of the JSON of one admin command. JSON is several times as long as the row that it describes. */
   readonly adminOrderBytesMax: number = 16 * 1024 * KiB;
 }
 

@@ -32,15 +32,16 @@ export interface AdminOptions {
    * the request, and warns once.
    */
   readonly localOnly?: boolean | undefined;
-  /** Gets that warning. Default: none, and then it is a warning of the process. */
+  /** Receives the warning that `localOnly` describes. Default: none, and it is emitted as a process warning. */
   readonly logger?: Logger | undefined;
   /**
-   * The token of those who may take backups, which hold all data, and who may upgrade or retire the service. It has the same
-   * form as `token`. Use another value, because dashboards and Prometheus know that one. Default: none, so nobody may.
+   * The token that allows taking backups, which hold all data, and upgrading or retiring the service. It has the same
+   * form as `token`. Use a different value, because dashboards and Prometheus know `token`. Default: none, so nobody
+   * may do these things.
    */
   readonly operatorToken?: string | undefined;
   /**
-   * The telemetry that was given to the server. `/metrics` and the charts show its figures. Default: none, and then
+   * The telemetry that was given to the server. `/metrics` and the charts show its metrics. Default: none, and then
    * neither exists.
    */
   readonly telemetry?: PrometheusTelemetry | undefined;

@@ -115,7 +115,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     try {
       await client.connect({ signal: options.signal });
     } catch (error) {
-      // The caller still has the token of a session that this client did not begin.
+      // If the session was resumed, do not end it: the caller still has its token.
       if (client.#session.sessionId === options.resumed?.sessionId)
         await client.#end({ type: "leave", reason: "connect failed" });
       else await client.close();
@@ -172,14 +172,18 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   }
 
   /**
-   * Whether the service runs a newer version of its schema than this client's codec, so that a newer release of the client should
-   * exist. Calls go on as long as their answers fit. The option `onOutdated` tells of changes.
+   * Whether the service runs a newer version of its schema than this client's codec, so that a newer release of the
+   * client should exist. Calls go on as long as the codec can decode their answers. The option `onOutdated` reports
+   * changes.
    */
   get isOutdated(): boolean {
     return this.#isOutdated;
   }
 
-  /** Whether the option `consistentWatches` has its effect. It has none while the server is too old for version 4 of the protocol. */
+  /**
+   * Whether the option `consistentWatches` is in effect. It has no effect while the server is too old for version 4 of
+   * the protocol.
+   */
   get hasConsistentWatches(): boolean {
     return this.#hasGroups && this.#options.consistentWatches === true;
   }
@@ -231,7 +235,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   /**
    * Yields the answer to a query: first as `query` gives it, then again after each change and each reconnection. A slow
    * reader skips answers. Each loop is a watch of its own, which ends when the loop is left or the client is closed.
-   * The option `onStale` tells when the last answer may be out of date.
+   * The option `onStale` reports when the last answer may be out of date.
    *
    * A loop throws `RequestError` if the query is refused or the server is too old, and `SessionError` when the session
    * ends. Needs version 3 of the protocol.
@@ -249,8 +253,9 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   }
 
   /**
-   * Calls `listener` with the state of a query at each change, until you call `stop` or close the client. Unlike a loop over
-   * `watch` it goes on after an error: the query runs again when something changes that it or its rule has read.
+   * Calls `listener` with the state of a query at each change, until you call `stop` or close the client. Unlike a loop
+   * over `watch` it goes on after an error: the query runs again when something changes that the query or its access
+   * rule has read.
    *
    * Throws `InvalidArgumentError` for a wrong query, and without the option `consistentWatches`.
    *
@@ -268,14 +273,15 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     return this.#watches.subscribe(query, listener) as Subscription<never>;
   }
 
-  /** For hawser's own use. Submits a command of a gateway, or its request about work. */
+  /** For hawser's own use. Submits a command of a gateway, or its request about a job. */
   request(payload: Uint8Array, options: SubmitOptions, extras: CallExtras): Promise<Uint8Array> {
     return this.#calls.make("submit", payload, options, extras) as Promise<Uint8Array>;
   }
 
   /**
-   * Resolves when there is room for one more call, first come, first served. Rejects with the reason of `signal` when
-   * that fires. A call made right after it, in the same turn of the event loop, does not fail with `ERR_OVERLOADED`:
+   * Resolves when the client has capacity for one more call, first come, first served. Rejects with the reason of
+   * `signal` when that fires. A call made right after it, in the same turn of the event loop, does not fail with
+   * `ERR_OVERLOADED`:
    *
    *     for (const command of commands) {
    *       await client.capacity();
@@ -308,7 +314,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
 
   /**
    * Closes the connection. Every call that waits for an answer fails with `ERR_DISCONNECTED`. The session continues for
-   * as long as the cluster keeps it without a sign of life. Calls made meanwhile wait for `connect()`.
+   * as long as the cluster keeps it without contact. Calls made meanwhile wait for `connect()`.
    */
   async disconnect(): Promise<void> {
     this.#step({ type: "disconnect" });
@@ -357,8 +363,8 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   }
 
   /**
-   * Closes a worker gently: it starts no more jobs, lets the running handlers end, reports their outcomes, and then
-   * closes. That takes until their time limits at most. `close()` cuts it short.
+   * Shuts a worker down gracefully: it starts no more jobs, lets the running handlers finish, reports their outcomes,
+   * and then closes. This takes at most until the jobs time out. `close()` cuts it short.
    */
   drain(): Promise<void> {
     this.#options.closing?.();
@@ -382,7 +388,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     await Promise.all(this.#hangUps);
   }
 
-  /** The figures that telemetry reads from this client. */
+  /** The metrics that telemetry reads from this client. */
   #measured(): MeasuredClient {
     return {
       state: () => this.#session.state,

@@ -31,8 +31,9 @@ export interface ClientCodec {
     | (PayloadDecoder<unknown> & {
         readonly versions?: readonly number[] | undefined;
         /**
-         * Writes a result in the version of its job, if that is older. `readBack` is `frame` in the result's version again,
-         * so it differs from the result if fields were dropped. Throws if the job's version cannot say the result.
+         * Transcodes a result to the version of its job, if that is older. `readBack` is `frame` converted back to the
+         * result's version, so it differs from the result if fields were dropped. Throws if the job's version cannot
+         * represent the result.
          */
         readonly answerInVersionOf?:
           | ((
@@ -68,7 +69,7 @@ export type QueryResultOf<Codec extends ClientCodec> = Decoded<Codec["queryResul
 /** The type of server request payloads with this codec. */
 export type ServerRequestOf<Codec extends ClientCodec> = Decoded<Codec["serverRequest"]>;
 
-/** The answers of a codec's part by the type of the message that asks. `hawser generate` takes them from `flows`. */
+/** Maps each request type of a codec's part to its answer types. `hawser generate` takes them from `flows`. */
 export type FlowsOf<Part> = Part extends { readonly answerTo?: infer Flows } ? NonNullable<Flows> : unknown;
 
 /** The members of `Answer` that `Part` allows for a message of this `Type`; all of them if it is in no flow. */
@@ -102,8 +103,8 @@ export function checkCodec(codec: ClientCodec | undefined): ClientCodec {
 }
 
 /**
- * Encodes the payload of a command, a query or a result of work. The caller cannot change the returned bytes later. Throws
- * `InvalidArgumentError` for a value that the codec does not take.
+ * Encodes the payload of a command, a query or a job's result. The caller cannot change the returned bytes later.
+ * Throws `InvalidArgumentError` for a value that the codec does not take.
  */
 export function encoded(encoder: PayloadEncoder<never> | undefined, value: unknown, what: string): Uint8Array {
   const payload = encoder === undefined ? value : encodedBy(encoder, value, what);

@@ -4,7 +4,7 @@ export class ClientLimits {
   readonly requestTimeoutMs: number = 60_000;
   /** Default of the client's `connectTimeoutMs`, for `connect` as a whole. */
   readonly connectTimeoutMs: number = 30_000;
-  /** Default of `sessionTimeoutMs` in a web page, which browsers may stop for minutes while nobody looks at it. */
+  /** Default of `sessionTimeoutMs` in a web page, which browsers may freeze for minutes while it is hidden. */
   readonly pageSessionTimeoutMs: number = 300_000;
   /** Greatest `workConcurrency`. The reports of so many jobs still fit among a client's calls. */
   readonly workConcurrencyMax: number = 9_999;

@@ -38,7 +38,7 @@ export interface ConnectOptions<Codec extends ClientCodec = BytesCodec> extends 
   readonly members: Readonly<Record<string, string>>;
   /**
    * The client's capabilities, each a name with a version or a setting. The state machine sees them, and servers route
-   * work by them. Names that begin with `zraft-` are reserved for the protocol.
+   * jobs by them. Names that begin with `zraft-` are reserved for the protocol.
    */
   readonly capabilities?: Readonly<Record<string, string | number>> | undefined;
   /**
@@ -67,11 +67,15 @@ export interface ConnectOptions<Codec extends ClientCodec = BytesCodec> extends 
    */
   readonly renewSession?: boolean | undefined;
   /**
-   * Whether all watches change together, and a command resolves only when they show its effect. `subscribe` needs it. A loop over
-   * a watch then gets its answers also while it does not read them. Default: false, and true for generated clients and hooks.
+   * Whether all watches update together, and a command resolves only once they show its effect. `subscribe` needs this
+   * option. With it, the server sends a watch's answers even while its loop is not reading. Default: false, and true
+   * for generated clients and hooks.
    */
   readonly consistentWatches?: boolean | undefined;
-  /** Is called when `client.isOutdated` changes: with true after an upgrade of the service, and with false after a rollback. */
+  /**
+   * Called when `client.isOutdated` changes: with true after an upgrade of the service, and with false after a
+   * rollback.
+   */
   readonly onOutdated?: ((isOutdated: boolean) => void) | undefined;
   /**
    * When a server request counts as received. `"taken"` (default): when the application takes it from `serverRequests`.
@@ -80,13 +84,13 @@ export interface ConnectOptions<Codec extends ClientCodec = BytesCodec> extends 
    */
   readonly acknowledge?: "taken" | "explicit" | undefined;
   /**
-   * How long the session survives after this client's last sign of life. The server keeps the value within its own
-   * bounds, and the status `connected` reports the granted value. Default: the server's own setting, and 5 minutes in a
-   * web page. Version 1 of the protocol does not support this option.
+   * How long the session survives after this client's last contact. The server keeps the value within its own bounds,
+   * and the status `connected` reports the granted value. Default: the server's own setting, and 5 minutes in a web
+   * page. Version 1 of the protocol does not support this option.
    */
   readonly sessionTimeoutMs?: number | undefined;
   /**
-   * Time between two signs of life. Default: a third of the session timeout if the server reports it, at most 30 s.
+   * Time between two keep-alives. Default: a third of the session timeout if the server reports it, at most 30 s.
    * Choose a value no greater than that.
    */
   readonly keepAliveIntervalMs?: number | undefined;
@@ -132,13 +136,16 @@ export interface CallOptions {
 /** Options of one command. */
 export interface SubmitOptions extends CallOptions {
   /**
-   * Names the command beyond this session, in 1 to 255 bytes. While the cluster keeps the key, a command of the same
-   * owner with this key is not applied again and gets the first one's result, in any session and process. With other
-   * bytes it fails with `ERR_IDEMPOTENCY_KEY_REUSED`. A key that begins like `hawser-ttl-120s:` is kept only for that
-   * many seconds. Needs version 3 of the protocol.
+   * An idempotency key of 1 to 255 bytes, which identifies the command across sessions and processes. While the cluster
+   * stores the key, a command of the same owner with this key is not applied again and gets the first one's result. If
+   * its payload differs, it fails with `ERR_IDEMPOTENCY_KEY_REUSED`. A key with a prefix like `hawser-ttl-120s:` is
+   * stored only for that many seconds. Needs version 3 of the protocol.
    */
   readonly idempotencyKey?: string | undefined;
-  /** @internal Is called together with the listeners that get the command's effect, if the command has waited for them. */
+  /**
+   * @internal If the command's result was held until watches show its effect, this is called together with their
+   * listeners.
+   */
   readonly onShown?: (() => void) | undefined;
 }
 
@@ -147,8 +154,8 @@ export interface WatchOptions {
   /** Ends the watch. Its loop then throws `ERR_ABORTED`. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * Called while the loop waits, when its last answer may be out of date or its first is held up, and again if the reason
-   * changes. The next answer of the loop is fresh. If this function throws, the loop throws that error.
+   * Called while the loop waits, if its last answer may be out of date or its first answer is delayed, and again if the
+   * reason changes. The next answer of the loop is fresh. If this function throws, the loop throws that error.
    */
   readonly onStale?: ((staleness: Staleness) => void) | undefined;
   /** For hawser's own use. The client that a gateway acts for. */
@@ -274,8 +281,8 @@ function pageTimeoutMs(protocolVersionMax: ProtocolVersion): number | undefined 
 }
 
 /**
- * Requires `saveSession` with `session`, because without a stored successor the next process would use the same request
- * ids again.
+ * Requires `saveSession` with `session`, because unless a new token is stored, the next process would use the same
+ * request ids again.
  */
 function savedSession(
   { session, saveSession }: ConnectOptions<ClientCodec>,

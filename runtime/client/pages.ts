@@ -4,17 +4,19 @@ import type { Client } from "./client.ts";
 import type { AnswerOf, Asking, ClientCodec, QueryOf, QueryResultOf } from "./codec.ts";
 import type { Subscription, WatchState } from "./watches.ts";
 
-/** The beginning of a live list. The object stays the same until one of its values changes. */
+/** The loaded part of a live list. The object stays the same until one of its values changes. */
 export interface PagesState<Answer> {
-  /** The first rows of the list at one moment, without a gap or a repetition. There are none after an error or a refusal. */
+  /**
+   * The first rows of the list at one moment, without gaps or duplicates. There are none after an error or a refusal.
+   */
   readonly rows: readonly RowOf<Answer>[];
-  /** Whether the list may go on behind these rows. */
+  /** Whether the list may have more rows after these. */
   readonly hasMore: boolean;
-  /** Whether further rows are on their way: the first ones, or those of `more`. */
+  /** Whether further rows are loading: the first ones, or those of `more`. */
   readonly isLoading: boolean;
   /** Whether the rows may be out of date, as during a lost connection. */
   readonly isStale: boolean;
-  /** The query's answer, if it is no page. */
+  /** The query's answer, if it is a refusal instead of a page. */
   readonly refusal: Exclude<Answer, { readonly rows: unknown }> | undefined;
   readonly error: Error | undefined;
 }
@@ -73,18 +75,19 @@ interface PageAnswer {
 
 interface Page extends Bounds {
   readonly watch: Subscription<WatchState<PageAnswer>>;
-  /** The most rows that it has had. */
+  /** The greatest number of rows that this page has had. */
   rowsMax: number;
 }
 
 type Open = (bounds: Bounds, changed: () => void) => Page["watch"];
 
 /**
- * Each page is a watch between two fixed cursors, and begins where the one before it ends. All watches show one moment, so each
- * row is in exactly one page. A new page has no end at first, and gets the one that its answer names.
+ * Each page is a watch between two fixed cursors, and begins where the one before it ends. All watches show one moment,
+ * so each row is in exactly one page. A new page has no end at first, and gets the one that its answer names.
  *
- * Pages that have grown are split, and pages that have shrunk are joined. The old ones stay until their successors have loaded, so
- * the list is current meanwhile. Beyond a number of pages that only `more` raises, the list drops its last ones.
+ * Pages that have grown are split, and pages that have shrunk are joined. The old ones stay until their successors have
+ * loaded, so the list is current meanwhile. The number of pages has a limit, which only `more` raises. Beyond it the
+ * list drops its last pages.
  */
 class PageChain implements LiveList<PageAnswer> {
   readonly #open: Open;
@@ -112,7 +115,7 @@ class PageChain implements LiveList<PageAnswer> {
     this.#replace(0, 0, [undefined, undefined]);
   }
 
-  /** Another listener may read this before those of the pages have run. */
+  /** Updates the state first, because another listener may read it before the pages' listeners have run. */
   get state(): PagesState<PageAnswer> {
     const before = this.#state;
     if (!this.#isStopped) this.#settle();
@@ -142,7 +145,7 @@ class PageChain implements LiveList<PageAnswer> {
 
   #settle(): void {
     const change = this.#change;
-    // A page beyond a quota is sent again, and must not take the rows that are shown.
+    // A page that exceeds a quota is retried. Its error must not replace the rows that are shown.
     const waits = ({ isLoading, error }: WatchState<unknown>) =>
       isLoading || (this.#state.rows.length > 0 && isRequestError(error) && error.retryAfterMs !== undefined);
     if (change?.pages.every(({ watch }) => !waits(watch.state))) {
@@ -174,7 +177,7 @@ class PageChain implements LiveList<PageAnswer> {
       this.#mayRestart = true;
       this.#isRestarting = false;
     }
-    // A stale page is of another moment than the others, so together they could have a row twice.
+    // A stale page shows a different moment than the others, so together they could have a row twice.
     if (this.#isRestarting || states.some((one) => one.isStale)) this.#state = { ...this.#state, isStale: true };
     else this.#state = { ...FIRST_PAGES, rows: rows as never[], hasMore, isLoading };
     for (const page of this.#pages) page.rowsMax = Math.max(page.rowsMax, countOf(page));
@@ -216,7 +219,7 @@ class PageChain implements LiveList<PageAnswer> {
     }
   }
 
-  /** Pages that were always short have met the limit of their scan, and would only be split again. */
+  /** Does not join pages that were always short: they hit their scan limit, and would only be split again. */
   #canJoin(first: Page, second: Page): boolean {
     const count = countOf(first) + countOf(second);
     return count <= this.#limit && count < first.rowsMax + second.rowsMax;

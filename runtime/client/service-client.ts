@@ -35,7 +35,7 @@ export async function connectService<Codec extends ClientCodec>(
     readonly codec: Codec;
     readonly commands: readonly string[];
     readonly queries: readonly string[];
-    /** Only a service with pages gives it, so that the pages of others do not load it. */
+    /** Passed only for a service with paged queries, so that the browser bundles of other services leave it out. */
     readonly subscribePages?: typeof subscribePages;
   },
   { token, ...options }: ServiceClientOptions<Codec> = {},
@@ -79,7 +79,10 @@ export function addressOf(url: unknown): string {
   return /^https?:/.test(url) ? `ws${url.slice("http".length).replace(/(?<=[^/])(\/hawser)?\/?$/, "")}/hawser` : url;
 }
 
-/** Decoders give the fields of all releases, and an older server can send values that the client's release has replaced. */
+/**
+ * Makes decoded messages match the client's release. Decoders return the fields of all releases, and an older server
+ * can send values that this release has replaced.
+ */
 export function withTodaysShape<Codec extends ClientCodec>(codec: Codec, removals: Removals): Codec {
   const upTo = { fields: Number.POSITIVE_INFINITY, values: Number.POSITIVE_INFINITY };
   const parts = (["result", "queryResult", "work"] as const).flatMap((family) => {

@@ -22,8 +22,8 @@ import { limits } from "./limits.ts";
 /** The options of `connect` that make a client a worker. They need version 3 of the protocol. */
 export interface WorkerOptions<Codec extends ClientCodec = BytesCodec> {
   /**
-   * A handler for each job type that this client does. The session announces each name as a capability. The cluster
-   * gets what a handler returns; a throw fails the attempt.
+   * A handler for each job type that this client runs. The session announces each name as a capability. A handler's
+   * return value is the job's result. If it throws, the attempt fails.
    */
   readonly jobs?: WorkHandlers<Codec> | undefined;
   /** How many jobs the worker takes at once, of all types together. Default: 1. */
@@ -34,7 +34,7 @@ export interface WorkerOptions<Codec extends ClientCodec = BytesCodec> {
   readonly workConcurrency?: number | undefined;
 }
 
-/** Handlers by capability. If the codec's part `work` decodes messages, the capabilities are their types. */
+/** Handlers by job type. If the codec's part `work` decodes messages, the job types are their message types. */
 export type WorkHandlers<Codec extends ClientCodec = BytesCodec> = [Decoded<Codec["work"]>] extends [
   { readonly type: string },
 ]
@@ -46,7 +46,7 @@ export type WorkHandlers<Codec extends ClientCodec = BytesCodec> = [Decoded<Code
     }
   : Readonly<Record<string, WorkHandler<Decoded<Codec["work"]>, Encoded<Codec["workResult"]>>>>;
 
-/** Does one attempt at a job. A handler whose result is bytes may also return nothing. */
+/** Runs one attempt at a job. A handler whose result is bytes may also return nothing. */
 export type WorkHandler<Job = Uint8Array, Result = Uint8Array> = (
   job: Job,
   attempt: WorkAttempt,
@@ -70,11 +70,15 @@ export interface WorkAttempt {
   /** The job's number within its store. It is the same in all attempts. */
   readonly workId: number;
   /**
-   * The idempotency key for other services: the same in all attempts at the job, and different in every store, unless the
-   * service has given the job its own key. It is `undefined` only if the server is of a release whose stores have no identity.
+   * The idempotency key for other services: the same in all attempts at the job, and different in every store, unless
+   * the service has given the job its own key. It is `undefined` only if the server runs an older release whose stores
+   * have no id.
    */
   readonly workKey?: string | undefined;
-  /** For a combined job: the `workKey` of each part, in the order in which `combine` has got them. It needs format 3 of the log. */
+  /**
+   * For a combined job: the `workKey` of each part, in the order in which `combine` received them. It needs format 3 of
+   * the log.
+   */
   readonly partKeys?: readonly string[] | undefined;
   /** The number of the attempt, from 1. The cluster counts the attempts of all workers. */
   readonly attempt: number;
@@ -83,11 +87,13 @@ export interface WorkAttempt {
 }
 
 /**
- * Asks for more time: the attempt's time limit ends no sooner than `timeoutMs` from now, and its `signal` follows. Resolves with
- * the milliseconds that are left. `attempt` is the second argument of a handler, or an attempt of `hawser/testing`. It has no
- * such method, because programs build attempts of their own, and those must still compile.
+ * Asks for more time: the attempt's time limit ends no sooner than `timeoutMs` from now, and its `signal` follows.
+ * Resolves with the milliseconds that are left. `attempt` is the second argument of a handler, or an attempt of
+ * `hawser/testing`. This is a function and not a method of `WorkAttempt`, so that programs that build their own
+ * attempts still compile.
  *
- * Rejects with `ERR_ATTEMPT_OVER` if the attempt has ended, and with `ERR_UNSUPPORTED` if the service cannot extend time limits.
+ * Rejects with `ERR_ATTEMPT_OVER` if the attempt has ended, and with `ERR_UNSUPPORTED` if the service cannot extend
+ * time limits.
  *
  * @example
  * ```ts
@@ -154,7 +160,9 @@ export class Worker {
   readonly #step: (event: ClientEvent) => void;
   readonly #running = new Map<WorkRequest, AbortController>();
   readonly #workMax: number;
-  /** The newest results by job, oldest first. The leader asks again for one whose version it cannot read. */
+  /**
+   * The newest results by job, oldest first. The leader sends a job again if it cannot read the version of its result.
+   */
   readonly #results = new Map<number, { readonly attempt: number; readonly result: Uint8Array }>();
   /** Lets handlers run. They wait until `connect` has resolved, because they may use its result. */
   open!: () => void;
@@ -207,14 +215,17 @@ export class Worker {
   #keep({ workId, attempt }: WorkRequest, result: Uint8Array): void {
     this.#results.delete(workId);
     this.#results.set(workId, { attempt, result });
-    // A returned job may come after those that have taken the free places.
+    // Keeps twice `workMax` results, because a resent job may arrive after other jobs have taken the free slots.
     for (const oldest of this.#results.keys()) {
       if (this.#results.size <= 2 * this.#workMax) break;
       this.#results.delete(oldest);
     }
   }
 
-  /** The result in the version of its job, if that says it. Ignorable fields are dropped only if the leader has asked again. */
+  /**
+   * Transcodes the result to its job's version, if that version can represent it. Ignorable fields are dropped only if
+   * the leader has sent the job again.
+   */
   #answer(job: Uint8Array, result: Uint8Array, isAgain: boolean): Uint8Array {
     try {
       const { frame, readBack } = this.#codec.work?.answerInVersionOf?.(job, result) ?? {};

@@ -59,9 +59,12 @@ export interface ConsensusEngine {
    * the previous snapshot and the log are unchanged.
    */
   saveSnapshot(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void>;
-  /** @internal The value of `performance.now()` at the last sign of life of the leader. Without it, the leader counts as alive. */
+  /**
+   * @internal The value of `performance.now()` when the leader was last heard from. Without it, the leader counts as
+   * alive.
+   */
   readonly leaderHeardAt?: number | undefined;
-  /** The present figures of the store, for metrics. The call must not wait for anything, and may come before `start`. */
+  /** The current metrics of the store. The call must not wait for anything, and may come before `start`. */
   figures?(): EngineFigures;
   /**
    * Lets another member lead. The engine settles and delivers the outstanding proposals, resigns, and never claims the
@@ -73,10 +76,12 @@ export interface ConsensusEngine {
    */
   handOver?(timeoutMs: number): Promise<MemberId | undefined>;
   /**
-   * @internal Asks another member to claim the leadership. This member leads until that happens, and may lead again later. The
-   * promise resolves with the new leader, or with `undefined` if none is known soon after `timeoutMs`. It never rejects.
+   * @internal Asks another member to claim the leadership. This member leads until that happens, and may lead again
+   * later. The promise resolves with the new leader, or with `undefined` if none is known soon after `timeoutMs`. It
+   * never rejects.
    *
-   * The server makes one such call at a time, and holds its commands back meanwhile. It also needs `notes` for a move.
+   * The server makes one such call at a time, and holds its commands back meanwhile. It also needs `notes` for a
+   * leadership transfer.
    */
   invite?(memberId: MemberId, timeoutMs: number): Promise<MemberId | undefined>;
   /**
@@ -86,8 +91,8 @@ export interface ConsensusEngine {
    */
   standAside?(index: number): Promise<void>;
   /**
-   * @internal Says that the leader's event loop may stand still for this long from now on, so that its silence is no reason
-   * for an election. The server calls this within `onEntry` on every member, and with 0 when the pause is over.
+   * @internal Says that the leader's event loop may be blocked for this long from now on, so that its silence is no
+   * reason for an election. The server calls this within `onEntry` on every member, and with 0 when the pause is over.
    */
   expectPause?(forMs: number): void;
   /**
@@ -95,7 +100,7 @@ export interface ConsensusEngine {
    * restored copy. `undefined` until it is known.
    */
   readonly logId?: string | undefined;
-  /** @internal Tells a copy of the store from the original. */
+  /** @internal Distinguishes a copy of the store from the original. */
   readonly home?: StoreHome | undefined;
   /** One short note of each member, outside the log. An engine of one member leaves the property out. */
   readonly notes?: MemberNotes | undefined;
@@ -103,15 +108,15 @@ export interface ConsensusEngine {
   stop(): Promise<void>;
 }
 
-/** @internal The place in which a store was last served. A store that is found in another one is a copy. */
+/** @internal The location in which a store was last served. A store that is found in another location is a copy. */
 export interface StoreHome {
   /** The directory of a store on this machine. */
   readonly directory?: string;
-  /** Whether the start has found a copy, and this member has not settled in since. */
+  /** Whether the store was a copy at the start, and this member has not called `settleIn` since. */
   readonly wasCopy: boolean;
-  /** Looks again, because another member may have settled in. */
+  /** Checks again whether the store is a copy, because another member may have called `settleIn`. */
   isCopy(): Promise<boolean>;
-  /** Makes the present place the store's home. */
+  /** Records the current location as the store's home, so that it no longer counts as a copy. */
   settleIn(): Promise<void>;
 }
 
@@ -153,7 +158,10 @@ export interface Application {
    * an empty store. An engine that cannot do this ignores the property.
    */
   readonly firstPayload?: Uint8Array | undefined;
-  /** @internal Whether the application looks at the engine's `home`, and settles a copy in. Otherwise copies are not told apart. */
+  /**
+   * @internal Whether the application checks the engine's `home`, and calls `settleIn` for a copy. Otherwise copies are
+   * not detected.
+   */
   readonly watchesHome?: boolean | undefined;
   /** Called when another process already runs under this member's name, and again when it no longer does. */
   onNameTaken?(isTaken: boolean): void;
@@ -166,7 +174,7 @@ export interface Application {
   onReport?(report: EngineReport): void;
   /**
    * Called whenever loading has advanced in a way that `onSnapshot` and `onEntry` do not show. Probes tell a long start
-   * from a hang by these calls, so an attempt that merely begins again is no reason for one.
+   * from a hang by these calls, so do not call it for an attempt that merely restarts.
    */
   onProgress?(progress: LoadProgress): void;
   /**
@@ -190,7 +198,7 @@ export interface LoadProgress {
   readonly totalBytes?: number | undefined;
 }
 
-/** The figures of an engine. It leaves out those that it does not have, or does not know yet. */
+/** The metrics of an engine. It leaves out those that it does not have, or does not know yet. */
 export interface EngineFigures {
   /** Bytes that count against `storageQuotaBytes`. */
   readonly storageBytes?: number | undefined;
@@ -198,7 +206,7 @@ export interface EngineFigures {
   readonly storageQuotaBytes?: number | undefined;
   /** Whether the store refuses writes for lack of space, as far as this member knows, whether or not it leads. */
   readonly isStorageFull?: boolean | undefined;
-  /** How long the write that is under way has lasted; 0 if there is none. */
+  /** How long the current write has lasted; 0 if there is none. */
   readonly writeWaitMs?: number | undefined;
   /** Whether the log grows because too few members store snapshots on their own disks. */
   readonly lacksCopies?: boolean | undefined;

@@ -10,7 +10,7 @@ export class EngineLimits {
    * bounds the memory that a slow disk or a slow state machine can occupy.
    */
   readonly proposalBytesMax: number = 64 * MiB;
-  /** How long an engine applies entries before timers and sockets get their turn. */
+  /** How long an engine applies entries before it yields to timers and sockets. */
   readonly applyBurstMs: number = 5;
   /**
    * No effect: a transaction of the embedded store writes one entry or one chunk of a snapshot. The name remains for

@@ -30,15 +30,15 @@ export interface LogStore {
   append(entry: Entry): Promise<void>;
   /** Replaces the stored snapshot by one of the state after entry `index`, and deletes the entries up to it. */
   saveSnapshot(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void>;
-  /** The present figures, for metrics. You may call it at any time. */
+  /** The current metrics. You may call it at any time. */
   figures?(): EngineFigures;
   /** Waits for writes in flight, then releases everything. You may call it twice. */
   close(): Promise<void>;
 }
 
-/** What a store tells its engine unasked. */
+/** Notifications from a store to its engine. */
 export interface StoreListener extends Required<Pick<Application, "onReport">> {
-  /** Called when a snapshot should replace the log now, because a later one might find no room. */
+  /** Called when a snapshot should replace the log now, because a later one might find no space. */
   onShortOfSpace(): void;
 }
 
@@ -72,7 +72,7 @@ export class StoreWriteError extends Error {
   }
 }
 
-/** Turns an error during or after a write into one that ends the store, because nobody knows what the disk has. */
+/** Turns an error during or after a write into a fatal one, because the contents of the disk are unknown. */
 export function unknownOutcome(error: unknown): StoreWriteError {
   return new StoreWriteError("unknown", true, error instanceof Error ? error.message : String(error), { cause: error });
 }

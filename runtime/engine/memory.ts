@@ -40,8 +40,8 @@ class ForgetfulStore implements LogStore {
   confirmClaim(): void {}
 
   /**
-   * A turn of the event loop takes a third as long as a lone command, so few appends wait for one. Without any, commands
-   * that cause commands could keep timers and sockets waiting for ever.
+   * Only some appends wait for a turn of the event loop, because a turn takes a third as long as a single command. If
+   * none waited, commands that cause more commands could starve timers and sockets.
    */
   append(): Promise<void> {
     this.#appends += 1;

@@ -50,8 +50,8 @@ export class HttpApi implements AsyncDisposable {
     exchangeByFetch(request, peer, (incoming) => this.#responder.answer(incoming));
 
   /**
-   * Answers a request of Node's server, and never rejects. It is a middleware of Express too: if there is `next`, it gets the
-   * requests for other paths. Nothing must read the body before.
+   * Answers a request of Node's server, and never rejects. It is a middleware of Express too: if there is `next`, it
+   * gets the requests for other paths. No earlier middleware may read the body.
    */
   readonly handle = async (request: IncomingMessage, response: ServerResponse, next?: () => unknown): Promise<void> => {
     if (next !== undefined && !this.#responder.routes.owns(request.url ?? "")) await next();

@@ -2,17 +2,23 @@
 export class HttpLimits {
   /** Greatest length of a request's body. JSON has two characters for each byte of the longest payload, and names for fields. */
   readonly httpBodyBytesMax: number = 4 * MiB;
-  /** Bytes of the bodies of all requests that are under way. */
+  /** Bytes of the bodies of all requests that are in progress. */
   readonly httpBodiesBytesMax: number = 256 * MiB;
-  /** Bytes of the bodies of one caller's requests that are under way, so that one caller cannot take all the room. */
+  /**
+   * Bytes of the bodies of one caller's requests that are in progress, so that one caller cannot use all of
+   * `httpBodiesBytesMax`.
+   */
   readonly httpCallerBodiesBytesMax: number = 64 * MiB;
-  /** @internal Bytes of all answers that are expected or not sent yet. A caller holds no more of them than are free. */
+  /**
+   * @internal Bytes of all answers that are expected or not sent yet. One caller can use at most half of what the
+   * others leave free.
+   */
   readonly httpAnswersBytesMax: number = 256 * MiB;
   /** @internal Bytes of one caller's answers that are expected or not sent yet. Its further requests wait. */
   readonly httpCallerAnswersBytesMax: number = 64 * MiB;
   /**
-   * @internal How many times those two limits may be filled by answers that cannot wait. All queries that a caller can run at
-   * once then fit, even with answers of the greatest length.
+   * @internal Factor by which answers that cannot wait may exceed the two limits above. All queries that a caller can
+   * run at once then fit, even with answers of the greatest length.
    */
   readonly httpAnswersExcessFactor: number = 4;
   /**
@@ -23,19 +29,20 @@ export class HttpLimits {
   /** @internal Bytes that each unsent answer counts beyond its length, so that the objects of short ones cannot fill the heap. */
   readonly httpAnswerOverheadBytes: number = 16 * KiB;
   /**
-   * @internal The same for an answer that waits behind others on its connection. No other limit bounds the number of pipelined
-   * requests, and each keeps Node's objects in the heap. One caller can then have about 5,400, which is more than
-   * `httpCallerRequestsMax`, so a caller that reads is not cut off.
+   * @internal Replaces `httpAnswerOverheadBytes` for an answer that waits behind others on its connection. No other
+   * limit bounds the number of pipelined requests, and each keeps Node's objects in the heap. One caller can then have
+   * about 5,400, which is more than `httpCallerRequestsMax`, so a caller that reads is not cut off.
    */
   readonly httpQueuedAnswerOverheadBytes: number = 48 * KiB;
   /**
-   * @internal How long a connection or stream may take no piece of an answer, before it is closed. Linux takes the next one only
-   * when a third of its buffer has left, which can be 1.4 MB. A caller that reads 3 KiB a second needs eight minutes for that.
+   * @internal How long a connection or stream may accept no part of an answer before it is closed. Linux accepts more
+   * only when a third of its send buffer has drained, which can be 1.4 MB. A caller that reads 3 KiB a second needs
+   * eight minutes for that.
    */
   readonly httpSendTimeoutMs: number = 600_000;
-  /** @internal Age from which the check of a caller is repeated before its request takes effect. */
+  /** @internal If the check of a caller's access is this old, it is repeated before the request takes effect. */
   readonly httpRecheckMs: number = 1_000;
-  /** @internal Characters of the keys that a member remembers from batches of which it has refused a part. */
+  /** @internal Total characters of the idempotency keys that a member remembers from partly refused batches. */
   readonly httpRepeatedKeysLengthMax: number = 4 * MiB;
   /** Bytes of one caller's messages that wait for the cluster. All callers of a member share `requestBytesInFlightMax`. */
   readonly httpCallerMessagesBytesMax: number = 4 * MiB;
@@ -63,14 +70,20 @@ export class HttpLimits {
    * takes 100 bytes.
    */
   readonly httpValidTokensMax: number = 131_072;
-  /** How long a request waits for the cluster's answer. This outlasts a change of leader, and not a caller's patience. */
+  /**
+   * How long a request waits for the cluster's answer. This is longer than a change of leader, but shorter than callers
+   * usually wait.
+   */
   readonly httpCallTimeoutMs: number = 10_000;
   /**
    * After this time without a leader, a request waits only a tenth of this time, and stale watches end, so that callers can
    * ask another member.
    */
   readonly httpLeaderWaitMs: number = 5_000;
-  /** How long a worker's poll waits for work, unless it asks for another time. Clients for Java often give up after 10 s. */
+  /**
+   * How long a worker's poll waits for a job, unless it asks for another time. Clients for Java often give up after 10
+   * s.
+   */
   readonly httpPollMs: number = 8_000;
   /** Longest time that a worker's poll may ask for. */
   readonly httpPollMaxMs: number = 300_000;
@@ -79,8 +92,8 @@ export class HttpLimits {
   /** How long a reserved job waits for its worker to begin it, before it goes to another. At most half of its own time limit is used. */
   readonly httpReservationMs: number = 5_000;
   /**
-   * @internal Number of begun jobs of one kind that a member remembers, for workers that repeat their request. Each takes
-   * 150 bytes.
+   * @internal Number of started jobs of one type that a member remembers, for workers that repeat their request. Each
+   * takes 150 bytes.
    */
   readonly httpBegunJobsMax: number = 65_536;
   /** Time after which a silent watch sends a comment, so that proxies and clients keep it open. */
@@ -89,13 +102,22 @@ export class HttpLimits {
   readonly httpReceiveTimeoutMs: number = 60_000;
   /** How long a connection without a request is kept. Load balancers keep theirs for 60 s, and must be the first to close. */
   readonly httpKeepAliveMs: number = 75_000;
-  /** Number of open requests of one connection of HTTP/2. It is above one caller's limits, which answer with a status. */
+  /**
+   * Number of open requests on one HTTP/2 connection. It is above the limits for one caller, so a caller reaches those
+   * first and gets an HTTP status.
+   */
   readonly httpConnectionStreamsMax: number = 8_000;
-  /** Number of open requests of all connections of HTTP/2. A connection gets no more than are free, and always one. */
+  /**
+   * Number of open requests on all HTTP/2 connections. One connection is granted no more streams than are still free,
+   * but always at least one.
+   */
   readonly httpStreamsMax: number = 100_000;
-  /** Bytes that wait in one connection of HTTP/2, above which it takes no new request. Node's 10 MB are only ten long answers. */
+  /**
+   * Queued bytes above which an HTTP/2 connection accepts no new request. Node's default of 10 MB holds only ten long
+   * answers.
+   */
   readonly httpConnectionBytesMax: number = 128 * MiB;
-  /** How long a stop waits for the answers that are under way. */
+  /** How long a stopping server waits for the answers that are in progress. */
   readonly httpStopTimeoutMs: number = 3_000;
 }
 

@@ -21,8 +21,9 @@ export interface HttpApiOptions {
    */
   readonly user?: FindUser | undefined;
   /**
-   * For a schema without `caller`: the users who may take and end jobs. The list holds for WebSocket too, unless the server has
-   * `workers` or `authorize`. Default: the server's `workers`, or nobody; every caller if there are no users.
+   * For a schema without `caller`: the users who may take jobs and report on them. The list applies to WebSocket too,
+   * unless the server has `workers` or `authorize`. Default: the server's `workers`, or nobody; every caller if there
+   * are no users.
    */
   readonly workers?: readonly string[] | undefined;
   /**
@@ -47,7 +48,7 @@ export interface HttpApiOptions {
    * Default: 10,000.
    */
   readonly requestsPerSecond?: number | undefined;
-  /** Gets a line for each request, with its route, status, duration, address and user. Default: none. */
+  /** Receives a log line for each request, with its route, status, duration, address and user. Default: none. */
   readonly requestLogger?: Logger | undefined;
   /** Lets other machines call without users, or without TLS. Default: false. */
   readonly insecure?: boolean | undefined;
@@ -58,11 +59,11 @@ export interface HttpApiOptions {
    * - `requests`: headers like `X-Idempotency-Key`, and all URL parameters beside a body, are ignored and not refused.
    * - `map-order`: a command with an idempotency key keeps the order of its maps.
    * - `rates`: the server's `admission.perClient` and the `limits` of `authorize` do not count HTTP requests.
-   * - `workers`: the list `workers` does not hold for WebSocket.
+   * - `workers`: the list `workers` does not apply to WebSocket.
    * - `no-batches`: each call has one path, so there is no `/commands/batch`, and no path with a version.
    */
   readonly legacy?: readonly string[] | undefined;
-  /** @internal What the status 403 calls the options `user`, `tls` and `proxies`. */
+  /** @internal How the text of a 403 response names the options `user`, `tls` and `proxies`. */
   readonly nameOption?: NameOption | undefined;
 }
 

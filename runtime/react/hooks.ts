@@ -34,16 +34,16 @@ export type HooksOptions<Codec extends ClientCodec = BytesCodec> = Pick<
 
 /** Props of `ClientProvider`. */
 export interface ClientProviderProps {
-  /** Names and addresses of the members: `{ a: "wss://example.com/hawser" }`. Other members get a new client. */
+  /** Names and addresses of the members: `{ a: "wss://example.com/hawser" }`. Changing them creates a new client. */
   readonly members: Readonly<Record<string, string>>;
   /**
-   * Proves who the user is. A function is called before each connection. Another string takes effect at once, by a new
-   * connection. Default: none.
+   * Proves who the user is. A function is called before each connection. A changed string takes effect at once, through
+   * a new connection. Default: none.
    */
   readonly token?: string | (() => string | Promise<string>) | undefined;
   /**
-   * Any name for the owner of the token; the server never sees it. Another user gets a new client, and none of the earlier
-   * answers. Without `user`, each new string in `token` counts as another user.
+   * Any name for the owner of the token; the server never sees it. Changing it creates a new client, which shows none
+   * of the earlier answers. Without `user`, each new string in `token` counts as another user.
    */
   readonly user?: string | undefined;
   /** `false` keeps the provider from connecting, as before a login. Default: true. */
@@ -60,7 +60,8 @@ export interface UseWatchOptions {
 /** A provider and its hooks, with the types of one codec. */
 export interface Hooks<Codec extends ClientCodec = BytesCodec> {
   /**
-   * Has one client for all components within it. It connects when it mounts, and closes the client when it unmounts.
+   * Provides one client to all components within it. It connects when it mounts, and closes the client when it
+   * unmounts.
    *
    * @example
    * ```tsx
@@ -147,7 +148,9 @@ export function createHooks<Codec extends ClientCodec = BytesCodec>(options: Hoo
   return hooks;
 }
 
-/** Another user gets another connection in the same render, so no render has the new user with the old answers. */
+/**
+ * A change of user replaces the connection in the same render, so no render shows the new user the old user's answers.
+ */
 function useConnection(
   options: HooksOptions,
   { members, token, user, enabled = true }: ClientProviderProps,

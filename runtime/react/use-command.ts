@@ -23,9 +23,11 @@ export interface CommandState<Args, Result, Refusal> {
   readonly error: Error | undefined;
   /** Sends the command, and resolves when the watches show it. It never rejects, and stays the same function. */
   readonly send: (args: Args, options?: SubmitOptions) => Promise<CommandOutcome<Result, Refusal>>;
-  /** Whether a command has not ended yet. */
+  /** Whether any sent command is still pending. */
   readonly isPending: boolean;
-  /** The commands that the watches do not show yet, oldest first. Each leaves in the render that has its effect. */
+  /**
+   * The commands that the watches do not show yet, oldest first. Each is removed in the render that shows its effect.
+   */
   readonly optimistic: readonly Args[];
 }
 
@@ -65,7 +67,7 @@ export function commandHook<Codec extends ClientCodec, const Names extends Refus
   const { useProvided } = partsOf(hooks);
   return function useCommand(type) {
     const connection = useProvided("useCommand");
-    // Another user gets another store, and sees no result of the one before.
+    // A change of user creates a new store, so the new user sees no result of the previous one.
     const store = useMemo(() => new CommandStore(connection, type, refusals[type] ?? []), [connection, type]);
     const state = () => store.state as never;
     return useSyncExternalStore(store.subscribe, state, state);
@@ -133,7 +135,7 @@ class CommandStore {
   }
 }
 
-/** A user can be faster than the first connection. */
+/** Waits for the client, because a user can send a command before the first connection is open. */
 function firstClient(connection: Connection): Promise<Client> {
   return new Promise((resolve, reject) => {
     const look = (): void => {

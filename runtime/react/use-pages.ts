@@ -6,8 +6,8 @@ import type { Source } from "./shared-watches.ts";
 import { keyOf, partsOf, usePrevious, useShared } from "./use-shared.ts";
 
 /**
- * Returns the first rows of a live list, and `more`, which loads another page. Another query begins with one page again, and
- * `undefined` shows nothing. Throws `InvalidArgumentError` outside `ClientProvider`.
+ * Returns the first rows of a live list, and `more`, which loads another page. A changed query starts with one page
+ * again, and `undefined` shows nothing. Throws `InvalidArgumentError` outside `ClientProvider`.
  */
 export type UsePages<Codec extends ClientCodec> = <Type extends string = string>(
   query: (Asking<QueryOf<Codec>, Codec["queryResult"], Type> & { cursor?: never; until?: never }) | undefined,

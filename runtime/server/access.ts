@@ -14,8 +14,8 @@ import { warn } from "../shell/harmless.ts";
 export type Authorize = (request: AuthorizationRequest) => Decision | Promise<Decision>;
 
 /**
- * Greatest rates of clients. Requests above a rate are refused until the rate allows more. One long request may overdraw a
- * rate, and in a service without `caller` so may the requests of one frame.
+ * Greatest rates of clients. Requests above a rate are refused until the rate allows more. One long request may exceed
+ * a rate, and in a service without `caller` so may the requests of one frame.
  */
 export interface AdmissionOptions {
   /**
@@ -37,7 +37,10 @@ export function checkAuthorize(authorize: Authorize | undefined): Authorize | un
   throw wrongOption("authorize", `is ${describe(authorize)}, it must be a function`);
 }
 
-/** A misspelt `limits` would switch a rate off in silence. It refuses nobody, because earlier releases ignored it. */
+/**
+ * Warns of unknown properties, because a misspelt `limits` would silently disable a rate limit. It refuses no client,
+ * because earlier releases ignored such properties.
+ */
 function warningOfUnknownProperties(authorize: Authorize): Authorize {
   let hasWarned = false;
   return async (request) => {
@@ -91,7 +94,7 @@ export function askHook(
     );
 }
 
-/** The kinds of work in the schema of a state machine that `service()` has made. */
+/** The job types in the schema of a state machine that `service()` has made. */
 export function kindsOfWork(stateMachine: object): readonly string[] {
   const flows: unknown = Reflect.get(stateMachine, "definition")?.flows;
   return Array.isArray(flows) ? flows.filter((flow) => flow?.kind === "work").map(({ ask }) => ask) : [];

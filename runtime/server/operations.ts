@@ -2,13 +2,17 @@ import type { MigrationStep } from "../protocol/replicated/system-port.ts";
 
 /** Options of `Server.upgrade`. */
 export interface UpgradeOptions {
-  /** The version to activate, which may be a lower one. The former version calls off a stalled migration. Default: the state machine's `version`. */
+  /**
+   * The version to activate, which may be a lower one. Naming the previous version cancels a stalled migration.
+   * Default: the state machine's `version`.
+   */
   readonly version?: number | undefined;
   /** How long to wait for the members' answers. Default: 30 s. */
   readonly timeoutMs?: number | undefined;
   /**
-   * Lets a service's change go on although it loses data that the version has no place for: values of ignorable fields on a
-   * way back, answers that idempotency keys keep, and rows of a removed table that `versionChanged` has not carried over.
+   * Lets the upgrade or rollback proceed although it loses data that the target version cannot hold: values of
+   * ignorable fields in a rollback, answers stored with idempotency keys, and rows of a removed table that
+   * `versionChanged` has not carried over.
    */
   readonly acceptLoss?: boolean | undefined;
   /**
@@ -16,11 +20,16 @@ export interface UpgradeOptions {
    * members can use it, unless the version is a lower one.
    */
   readonly logFormat?: 2 | 3 | undefined;
-  /** Only tries a service's change on a copy, and rejects as the change would. No other member is asked. */
+  /**
+   * Only does a dry run on a copy of the service's state, and rejects as the real change would. No other member is
+   * asked.
+   */
   readonly onlyTry?: boolean | undefined;
 }
 
-/** The version that is in force, and the entry at which `Server.upgrade` has put it in force or, if it was already, confirmed it. */
+/**
+ * The active version, and the entry at which `Server.upgrade` activated it, or confirmed that it was already active.
+ */
 export interface Upgrade {
   readonly index: number;
   readonly version: number;
@@ -38,11 +47,16 @@ export interface MoveLeadershipOptions {
 
 /** Options of `Server.setTime`. */
 export interface SetTimeOptions {
-  /** Whether to move the time by more than `limits.clockCatchUpMaxMs` although timers, work or keys depend on it. */
+  /**
+   * Whether to move the time by more than `limits.clockCatchUpMaxMs` although timers, jobs or idempotency keys depend
+   * on it.
+   */
   readonly force?: boolean | undefined;
 }
 
-/** The entry from which on the service's time is the leader's wall clock. `movedMs` is negative if the time went back. */
+/**
+ * The entry from which the service's time equals the leader's wall clock. `movedMs` is negative if the time went back.
+ */
 export interface TimeSet {
   readonly index: number;
   readonly movedMs: number;

@@ -31,19 +31,21 @@ export interface ServerStatus {
   /** Whether the member needs the snapshot of another member and cannot get it. Left out otherwise. */
   readonly lacksSnapshot?: boolean;
   /**
-   * Why commands are not committed at present, although queries may work: the store lacks space, a write does not end, or
-   * the last commit failed for another reason, which the report `commitFailed` has. Left out if there is no such problem.
+   * Why commands are not committed at present, although queries may work: the store lacks space, a write hangs, or the
+   * last commit failed for another reason, which the report `commitFailed` gives. Left out if there is no such problem.
    */
   readonly commitProblem?: "storageFull" | "storageStalls" | "failed";
-  /** The version of the state machine that is in force. Left out if the server does not know. */
+  /** The active version of the state machine. Left out if the server does not know. */
   readonly version?: number;
-  /** Whether the rows of a service are still being written in that version. Left out otherwise. */
+  /** Whether the rows of a service are still being rewritten in the active version. Left out otherwise. */
   readonly isRewriting?: boolean;
   /** @internal Whether the last batch of a migration has failed. Left out otherwise. */
   readonly isMigrationStalled?: boolean;
   /** @internal The newest version that this member's code has. Left out if the server does not know. */
   readonly newestVersion?: number;
-  /** @internal Whose data the store has. A restored copy has the same. Left out until the log names it. */
+  /**
+   * @internal Identifies the store's data. A restored copy has the same identity. Left out until the log records it.
+   */
   readonly identity?: StoreIdentity;
   /** @internal Equal on the members that share a log at present, and different on all others. Left out if the engine has none. */
   readonly logId?: string;
@@ -64,7 +66,7 @@ export interface ServerStatus {
   readonly storage?: { readonly bytes: number; readonly quotaBytes: number };
   /** @internal Whether the member has the option `continuousBackup`. Left out otherwise. */
   readonly hasContinuousBackup?: boolean;
-  /** @internal When this member last refused an idempotency key for lack of room. */
+  /** @internal When this member last refused an idempotency key for lack of capacity. */
   readonly keyRefusedAtUnixMs?: number;
   /** @internal Left out unless the member leads, has the option `continuousBackup`, and has something to back up. */
   readonly continuousBackup?: ContinuousBackupStatus;

@@ -9,14 +9,14 @@ import type { WatchLoad } from "../protocol/server/server-load.ts";
 import { CallMeter, type HandlerFigures } from "./call-meter.ts";
 import { limits } from "./limits.ts";
 
-/** The timers, work, idempotency keys and watches of a service, as one member sees them now. */
+/** The timers, jobs, idempotency keys and watches of a service, as one member sees them now. */
 export interface ServiceStatus extends WatchLoad {
   readonly timers: number;
   /** The memory of the timers, as `limits.timersBytesMax` counts it. */
   readonly timerBytes: number;
-  /** The earliest time of a timer, or of a delay or time limit of work; `undefined` if there is none. */
+  /** The earliest time of a timer, or of a job's delay or timeout; `undefined` if there is none. */
   readonly nextDeadlineUnixMs: number | undefined;
-  /** Number of kept idempotency keys. Expired keys leave with later entries. */
+  /** Number of stored idempotency keys. Expired keys are removed when later entries are applied. */
   readonly keys: number;
   /** The memory of the keys, as `limits.idempotencyKeysBytesMax` counts it. */
   readonly keyBytes: number;
@@ -24,17 +24,20 @@ export interface ServiceStatus extends WatchLoad {
   readonly tables: { readonly bytes: number; readonly bytesMax: number } | undefined;
   /** @internal Only a service whose schema has `systemTables` has them. */
   readonly systemTables?: SystemFigures | undefined;
-  /** @internal Whether the last batch of the migration that is under way has thrown. */
+  /** @internal Whether the last batch of the running migration has thrown. */
   readonly isMigrationStalled?: boolean | undefined;
   /** @internal Each table of a service. `bytes` counts as `limits.tablesBytesMax` does. */
   readonly tableSizes?: readonly { readonly name: string; readonly rows: number; readonly bytes: number }[] | undefined;
-  /** @internal Each command and query of a service, if the server has a telemetry. */
+  /** @internal Each command and query of a service, if the server has telemetry. */
   readonly handlers?: readonly HandlerFigures[] | undefined;
   /** @internal How often each rule has refused a caller in this process. Only a service whose schema has `caller` has rules. */
   readonly refusalsByRule?: Readonly<Record<string, number>> | undefined;
-  /** @internal The heap that this member uses, and the size at which it would refuse new rows, timers and work as the leader. */
+  /**
+   * @internal The heap that this member uses, and the size at which it would refuse new rows, timers and jobs as the
+   * leader.
+   */
   readonly heap?: { readonly bytes: number; readonly bytesMax: number } | undefined;
-  /** The unfinished work of each capability that has some. */
+  /** The unfinished jobs of each job type that has any. */
   readonly work: readonly UnfinishedWork[];
   /** Number of jobs whose last attempt has failed, since the store began. */
   readonly workFailed: number;
@@ -42,7 +45,7 @@ export interface ServiceStatus extends WatchLoad {
   readonly failedAttempts: readonly FailedAttempt[];
 }
 
-/** The unfinished jobs of one capability. */
+/** The unfinished jobs of one job type. */
 export interface UnfinishedWork extends WorkCounts {
   readonly capability: string;
 }
@@ -74,7 +77,7 @@ export class ServiceMonitor {
     this.#machine = machine;
   }
 
-  /** Final failures have places of their own, so that many retries do not push them out. */
+  /** Final failures have a separate limit, so that many retries do not push them out of the list. */
   attemptFailed(
     { type, isKept, ...failure }: ServerReport & { readonly type: "attemptFailed" },
     atUnixMs: number,

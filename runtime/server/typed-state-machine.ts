@@ -126,7 +126,7 @@ export interface TypedWork<Codec extends StateMachineCodec> extends Omit<Work, "
  * ```
  */
 export function typed<const Codec extends StateMachineCodec, Snapshot = SnapshotOf<Codec>>(
-  // The function leaves the union if `snapshot` is missing, so that the compiler names that mistake first.
+  // If `snapshot` is missing, the function type drops out of the union, so that the compiler reports that error first.
   codec:
     | (Codec & WithSnapshot<Codec, Snapshot>)
     | (unknown extends WithSnapshot<Codec, Snapshot> ? (version: number) => Codec : never),
@@ -207,7 +207,7 @@ function withCodecs<Codec extends StateMachineCodec>(codecs: Codecs, machine: Ty
       const own = typedContext(context);
       return machine.versionChanged?.(from, own);
     },
-    // The core refuses timers and work that no method would receive, so these exist only if the machine has them.
+    // The core refuses timers and jobs that no method would receive, so these exist only if the machine has them.
     ...(isHook(machine.timerFired) && {
       timerFired: (name, context) => machine.timerFired?.(name, typedContext(context)),
     }),

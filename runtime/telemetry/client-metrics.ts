@@ -1,5 +1,5 @@
 /**
- * The metrics of clients. Figures of all clients in one process that share a telemetry are summed, because an attribute
+ * The metrics of clients. Values of all clients in one process that share a telemetry are summed, because an attribute
  * for each client would have as many values as there are clients.
  */
 export const clientMetrics = {

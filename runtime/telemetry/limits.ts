@@ -8,8 +8,8 @@ export class TelemetryLimits {
    */
   readonly logSubjectLinesMax: number = 1_000;
   /**
-   * @internal Number of lines in `logIntervalMs` about failures that a service keeps. Few lines suffice, because a command lists
-   * all, and each is tried again and again.
+   * @internal Number of lines in `logIntervalMs` about failures that a service retains. Few lines suffice, because a
+   * CLI command lists them all, and each is retried repeatedly.
    */
   readonly logKeptLinesMax: number = 10;
   /** @internal Number of characters of an application's or a worker's text in a line of the log. */

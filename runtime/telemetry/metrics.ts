@@ -5,7 +5,7 @@ import { serviceMetrics } from "./service-metrics.ts";
 
 /**
  * The kind of a metric, in OpenTelemetry's terms. A `counter` only grows. An `updowncounter` goes up and down, and its
- * figures can be summed over all attributes. The figures of a `gauge` cannot be summed, for example because they are
+ * values can be summed over all attributes. The values of a `gauge` cannot be summed, for example because they are
  * percentiles, or because every member has a copy of the same value. A `histogram` holds durations.
  */
 export type MetricKind = "counter" | "updowncounter" | "gauge" | "histogram";
@@ -17,8 +17,8 @@ export interface Metric {
   readonly unit: string;
   readonly description: string;
   /**
-   * The attributes that distinguish the metric's figures, each with all of its possible values. An empty list stands
-   * for the names in a service's schema, or for the statuses of HTTP.
+   * The attributes that distinguish the metric's series, each with all of its possible values. An empty list stands for
+   * the names in a service's schema, or for the statuses of HTTP.
    */
   readonly attributes: Readonly<Record<string, readonly string[]>>;
 }
@@ -26,7 +26,7 @@ export interface Metric {
 /** The names of all metrics. */
 export type MetricName = keyof Catalogue;
 
-/** The names of metrics that are read when figures are collected. */
+/** The names of metrics that are read when metrics are collected. */
 export type CollectedName = NameOfKind<"counter" | "updowncounter" | "gauge">;
 
 /** The names of metrics that are recorded with each event. */

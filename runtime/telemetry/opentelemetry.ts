@@ -6,7 +6,7 @@ import { type Figure, Sources } from "./sources.ts";
 import type { MetricSource, Recorder, Span, SpanOptions, Telemetry, Tracer } from "./telemetry.ts";
 
 /**
- * The destinations of figures and spans. Default: the providers that the application has registered with
+ * The destinations of metrics and spans. Default: the providers that the application has registered with
  * `@opentelemetry/api`.
  */
 export interface OpenTelemetryOptions {
@@ -15,8 +15,8 @@ export interface OpenTelemetryOptions {
 }
 
 /**
- * Creates a telemetry that passes figures and traces to OpenTelemetry: entry point `hawser/opentelemetry`. One for the
- * whole process is enough, because figures with the same name and attributes are summed.
+ * Creates a telemetry that passes metrics and traces to OpenTelemetry: entry point `hawser/opentelemetry`. One for the
+ * whole process is enough, because values with the same name and attributes are summed.
  *
  *     const telemetry = openTelemetry();
  *     const client = await connect({ …, telemetry });
@@ -31,10 +31,10 @@ export function openTelemetry(options: OpenTelemetryOptions = {}): Telemetry {
 }
 
 /**
- * Passes figures and spans to OpenTelemetry's API. Gauges are observed when figures are collected. Sums are kept in
+ * Passes metrics and spans to OpenTelemetry's API. Gauges are observed when metrics are collected. Sums are kept in
  * instruments that record changes, updated at the same moment. An SDK adds up recorded changes if a view drops an
  * attribute, or if two telemetries have the same metric. For observed sums, `@opentelemetry/sdk-metrics` 2.12 would
- * keep only the last figure.
+ * keep only the last value.
  */
 class OpenTelemetryAdapter implements Telemetry {
   readonly #sources = new Sources();
@@ -80,17 +80,17 @@ class OpenTelemetryAdapter implements Telemetry {
   }
 }
 
-/** An instrument that records how much each figure has changed. */
+/** An instrument that records how much each value has changed. */
 class Sum {
   readonly #instrument: Pick<Api.UpDownCounter, "add">;
-  /** The figures recorded so far, by the values of all attributes. */
+  /** The measurements recorded so far, by the values of all attributes. */
   #told: ReadonlyMap<string, Figure> = new Map();
 
   constructor(instrument: Pick<Api.UpDownCounter, "add">) {
     this.#instrument = instrument;
   }
 
-  /** Records new figures. A figure that no longer exists becomes 0. */
+  /** Records new measurements. A measurement that no longer exists becomes 0. */
   become(figures: readonly Figure[]): void {
     const before = this.#told;
     this.#told = new Map(figures.map((figure) => [JSON.stringify(Object.values(figure.attributes)), figure]));

@@ -8,7 +8,7 @@ import type { Telemetry } from "./telemetry.ts";
 /** Options for observing a server or a client. */
 export interface ObservationOptions {
   /**
-   * The destinations of figures and traces: `openTelemetry()` from `hawser/opentelemetry`, `prometheus()` from
+   * The destinations of metrics and traces: `openTelemetry()` from `hawser/opentelemetry`, `prometheus()` from
    * `hawser/prometheus`, or several. Default: none, at no cost.
    */
   readonly telemetry?: Telemetry | readonly Telemetry[] | undefined;

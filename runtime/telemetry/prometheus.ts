@@ -11,17 +11,17 @@ import type { Attributes, MetricSource, Recorder, Telemetry } from "./telemetry.
 
 export type { Attributes, CollectedName, Figure, HistogramName };
 
-/** A telemetry whose figures Prometheus can read. */
+/** A telemetry whose metrics Prometheus can read. */
 export interface PrometheusTelemetry extends Telemetry {
-  /** Returns the answer to a scrape: every figure with its present value. */
+  /** Returns the answer to a scrape: every series with its present value. */
   text(): string;
   /** The media type of the answer. */
   readonly contentType: string;
-  /** Returns the same figures as numbers. */
+  /** Returns the same series as numbers. */
   figures(): PrometheusFigures;
 }
 
-/** Every figure, by the name of its metric. */
+/** Every series, by the name of its metric. */
 export interface PrometheusFigures {
   readonly values: ReadonlyMap<CollectedName, readonly Figure[]>;
   readonly histograms: ReadonlyMap<HistogramName, readonly HistogramFigure[]>;
@@ -39,7 +39,7 @@ export interface HistogramFigure {
 }
 
 /**
- * Creates a telemetry that keeps all figures, for Prometheus to fetch: entry point `hawser/prometheus`. One for the
+ * Creates a telemetry that keeps all metrics, for Prometheus to fetch: entry point `hawser/prometheus`. One for the
  * whole process is enough.
  *
  *     const telemetry = prometheus();

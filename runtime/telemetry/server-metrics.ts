@@ -1,8 +1,8 @@
 /**
- * The metrics of servers. Every figure of a server has the attribute `member`, its `memberId`. The attributes listed
+ * The metrics of servers. Every series of a server has the attribute `member`, its `memberId`. The attributes listed
  * here are the additional ones, with all of their values.
  *
- * Histograms hold seconds and are recorded with each event. All other metrics are read when figures are collected.
+ * Histograms hold seconds and are recorded with each event. All other metrics are read when they are collected.
  */
 export const serverMetrics = {
   "hawser.server.sessions": {

@@ -1,4 +1,7 @@
-/** The metrics of a server's tables, handlers, timers, work, idempotency keys and watches. They have the attribute `member` too. */
+/**
+ * The metrics of a server's tables, handlers, timers, jobs, idempotency keys and watches. They have the attribute
+ * `member` too.
+ */
 export const serviceMetrics = {
   "hawser.server.handlers.calls": {
     kind: "counter",

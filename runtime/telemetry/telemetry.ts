@@ -2,10 +2,10 @@ import type { TraceContext } from "../protocol/shared/trace-context.ts";
 import type { AttributesOf, CollectedName, HistogramName } from "./metrics.ts";
 
 /**
- * A destination for the figures of servers and clients, for the option `telemetry`. `hawser/opentelemetry` and
+ * A destination for the metrics of servers and clients, for the option `telemetry`. `hawser/opentelemetry` and
  * `hawser/prometheus` provide implementations.
  *
- * All figures except histograms are plain numbers that are always counted, and are read when someone collects them.
+ * All metrics except histograms are plain numbers that are always counted, and are read when someone collects them.
  * Only durations cost extra time to measure, and they are measured only if there is a telemetry.
  */
 export interface Telemetry {
@@ -16,18 +16,18 @@ export interface Telemetry {
   attach(source: MetricSource): Recorder;
 }
 
-/** A server or client whose figures can be read. */
+/** A server or client whose metrics can be read. */
 export interface MetricSource {
-  /** Attributes that all figures of this source have, besides their own. */
+  /** Attributes that all metrics of this source have, besides their own. */
   readonly attributes: Attributes;
-  /** Reports the present value of every figure except histograms, which go to the recorder. */
+  /** Reports the present value of every metric except histograms, which go to the recorder. */
   collect(observe: Observe): void;
 }
 
 /** Values by the names of attributes. */
 export type Attributes = Readonly<Record<string, string>>;
 
-/** Receives one figure. */
+/** Receives one measurement. */
 export type Observe = <Name extends CollectedName>(
   name: Name,
   value: number,

@@ -30,7 +30,7 @@ export interface ReplayOptions<Codec extends ClientCodec = BytesCodec>
   readonly backup?: string | BackupBytes | undefined;
 }
 
-/** How much of a store a replay has tried. */
+/** How much of a store a replay has covered. */
 export interface Replayed {
   /** The last entry of the snapshot that was restored; 0 without a snapshot. */
   readonly snapshotIndex: number;
@@ -78,10 +78,11 @@ export async function replayed<Codec extends ClientCodec>(
   const loaded =
     backup === undefined ? await loadDirectory(log, text("directory", directory)) : await loadBackup(member, backup);
   const { replicated, versions } = member;
-  // A final backup is made to be served again.
+  // The backup of a retired store is meant to be served again.
   replicated.service.isRetired = false;
   log.nowUnixMs = replicated.newestUnixMs;
-  // The entry leaves a version that the code can no longer run, and begins format 2, which timers and work need.
+  // The first entry upgrades from a version that the code can no longer run, and starts format 2, which timers and jobs
+  // need.
   await log.start(replicated.service.version < versions.oldestVersion ? versions.version : replicated.service.version);
   await log.compareWith(twin);
   return { machine: Object.assign(new Machine<Codec>(log, options), { replayed: loaded }), log };
@@ -91,7 +92,7 @@ async function loadBackup(member: TestMember, backup: string | BackupBytes): Pro
   const parts = readBackup(typeof backup === "string" ? createReadStream(backup) : backup);
   const chunks: Uint8Array[] = [];
   let index = 0;
-  // The backup is read to its end first, so that damage is not taken for a fault of the state machine.
+  // The backup is read to its end first, so that damage is not mistaken for a bug in the state machine.
   for await (const { records, format, info } of parts) {
     chunks.push(encodeChunk(records, format));
     index = info.index;

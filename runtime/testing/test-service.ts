@@ -29,13 +29,13 @@ export interface TestService<Types extends ServiceTypes, Codec extends ClientCod
   session(
     options?: TestSessionOptions<Types["caller"]>,
   ): Promise<TestSession<Codec> & (Types extends { readonly codec: object } ? WithTakeJob<Codec> : unknown)>;
-  /** The tables as a query has them. They can be read during a migration too. */
+  /** The tables as a query sees them. They can be read during a migration too. */
   readonly tables: ReadTables<Types> & PagedTables<Types>;
   /** Needs `systemTables` in the schema. */
   readonly operator: TestOperator<Types>;
-  /** The jobs of this moment, failed ones first. */
+  /** The current jobs, failed ones first. */
   jobs(selection?: { readonly onlyFailed?: boolean }): TestJob<Types>[];
-  /** The timers of this moment, failed ones first. */
+  /** The current timers, failed ones first. */
   timers(selection?: { readonly onlyFailed?: boolean }): TimerSummary[];
 }
 
@@ -49,8 +49,8 @@ export interface TestJob<Types extends ServiceTypes> extends JobSummary {
 export type JobOrTimer = { readonly workId: number } | { readonly name: string };
 
 /**
- * Gives the orders of an operator. Each resolves with whether it has changed anything. An order that is refused rejects and
- * changes nothing, and the test can go on.
+ * Runs admin commands. Each resolves with whether it changed anything. A refused command rejects and changes nothing,
+ * and the test can continue.
  */
 export interface TestOperator<Types extends ServiceTypes> {
   /** Adds or replaces a row. The handler `changed` sees it. */
@@ -66,13 +66,13 @@ export interface TestOperator<Types extends ServiceTypes> {
   retry(what: JobOrTimer | { readonly workId: number; readonly split: true }): Promise<boolean>;
   /** Ends a job or a timer in any state, with its repetition. */
   cancel(what: JobOrTimer): Promise<boolean>;
-  /** Gives up a failure. The job's line or the timer's repetition goes on. */
+  /** Discards a failure. The job's ordered queue, or the timer's schedule, continues. */
   drop(what: JobOrTimer): Promise<boolean>;
 }
 
 /**
- * Like `testMachine`, for a function that returns a service. Resolves when the service has begun: with its
- * `rows`, and after their migration if the code no longer has their version.
+ * Like `testMachine`, for a function that returns a service. Resolves when the service has started: with its `rows`,
+ * and after their migration if the code no longer has their version.
  *
  * @example
  * ```ts

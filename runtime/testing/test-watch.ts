@@ -14,7 +14,7 @@ export interface TestWatch<Answer> {
   close(): void;
 }
 
-/** Runs its query after every entry, and so finds the changes of which a real watch would never hear. */
+/** Runs its query after every entry, and so finds changes that a real watch would miss. */
 export class Watch<Answer> implements TestWatch<Answer> {
   readonly close: () => void;
   readonly #run: () => QueryRun;

@@ -4,15 +4,17 @@ import { EXTEND, type Extensible } from "../protocol/client/extension-calls.ts";
 import type { RunningAttempt } from "../protocol/replicated/state-effect.ts";
 import type { keysOf } from "../protocol/shared/work-notices.ts";
 
-/** The jobs of a capability. If the codec's part `work` decodes messages, the capabilities are their types. */
+/**
+ * The job messages of one job type. If the codec's part `work` decodes messages, the job types are their message types.
+ */
 export type PieceOf<Codec extends ClientCodec, Capability> =
   Decoded<Codec["work"]> extends { readonly type: string }
     ? Extract<Decoded<Codec["work"]>, { readonly type: Capability }>
     : Decoded<Codec["work"]>;
 
 /**
- * An attempt at a job, which the test ends.
- * To play a worker that hangs or dies, move the clock instead. `extendAttempt` of `hawser/client` gives it more time.
+ * An attempt at a job, which the test ends. To simulate a worker that hangs or dies, move the clock instead.
+ * `extendAttempt` of `hawser/client` gives it more time.
  */
 export interface TestAttempt<Piece, Result> {
   readonly piece: Piece;

@@ -17,12 +17,12 @@ export type { EtcdEngineOptions, EtcdEngineReport, EtcdSnapshotOptions } from ".
  * `start` resolves when the member has applied the stored log. The member may become leader later, or never. While etcd
  * does not answer or has no majority, proposals fail with `UnavailableError` or `AmbiguousCommitError`. The engine
  * continues by itself when etcd returns. If the stored data cannot be trusted, the engine stops and calls `onFatal`;
- * end the process then.
+ * exit the process then.
  *
  * Errors: `InvalidArgumentError` for invalid options, at once. `EngineError` from `start`: `ERR_STORE_UNAVAILABLE`,
  * `ERR_STORE_DENIED`, `ERR_STORE_UNSUITABLE`, and with the option `snapshots` also `ERR_SNAPSHOT_MISSING`,
- * `ERR_DATA_DIRECTORY_IN_USE`, `ERR_DATA_DIRECTORY_UNUSABLE`. From `start` or by `onFatal`: `ERR_STORE_CORRUPT`, `ERR_STORE_VERSION`,
- * `ERR_STORE_REPLACED`, `ERR_STORE_FAILED`.
+ * `ERR_DATA_DIRECTORY_IN_USE`, `ERR_DATA_DIRECTORY_UNUSABLE`. From `start` or by `onFatal`: `ERR_STORE_CORRUPT`,
+ * `ERR_STORE_VERSION`, `ERR_STORE_REPLACED`, `ERR_STORE_FAILED`.
  *
  * @example
  * ```ts

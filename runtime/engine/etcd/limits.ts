@@ -47,8 +47,8 @@ export class EtcdLimits {
    */
   readonly etcdDeletionsMax: number = 1_000;
   /**
-   * Time between two looks of the leader at the members' own snapshots, after which it deletes entries. Each member looks
-   * at its own file and its free space as often.
+   * Time between the leader's checks of the members' local snapshots, after which it deletes entries. Each member
+   * checks its own file and its free space at the same interval.
    */
   readonly etcdCutIntervalMs: number = 5_000;
   /** How long the log keeps the entries after a snapshot that a member is fetching from another one. */
@@ -69,7 +69,8 @@ export class EtcdLimits {
   /** Pause between a failed attempt and the next. */
   readonly etcdRetryPauseMs: number = 50;
   /**
-   * How long a watch may be silent before the engine requests a sign of life, and the time between two such requests.
+   * How long a watch may be silent before the engine requests a progress notification, and the time between two such
+   * requests.
    */
   readonly etcdProgressIntervalMs: number = 300;
   /** How long a watch may be silent before the engine replaces it: three requests without an answer. */

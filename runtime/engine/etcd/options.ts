@@ -31,9 +31,9 @@ export interface EtcdEngineOptions {
   readonly username?: string | undefined;
   readonly password?: string | undefined;
   /**
-   * How long members wait for a sign of life of their leader before one of them takes over. The wait may be half as
-   * long again. A short time makes a change of leader faster, but also makes unnecessary changes more likely. Choose a
-   * few times the duration of a slow request to etcd, and the same value for all members. Default: 1 s.
+   * How long members wait for a heartbeat from their leader before one of them takes over. The wait may be up to 1.5
+   * times this value. A short time makes a change of leader faster, but also makes unnecessary changes more likely.
+   * Choose a few times the duration of a slow request to etcd, and the same value for all members. Default: 1 s.
    */
   readonly electionTimeoutMs?: number | undefined;
   /**
@@ -47,8 +47,8 @@ export interface EtcdEngineOptions {
    */
   readonly snapshots?: EtcdSnapshotOptions | undefined;
   /**
-   * Whether the start fails with `ERR_STORE_REPLACED` if etcd has no store under `prefix`. Set it once the service has run.
-   * Otherwise a server that is restarted after etcd has lost its data begins an empty service. Default: `false`.
+   * Whether the start fails with `ERR_STORE_REPLACED` if etcd has no store under `prefix`. Set it once the service has
+   * run. Otherwise a server that is restarted after etcd has lost its data starts an empty service. Default: `false`.
    */
   readonly mustExist?: boolean | undefined;
   /** Called with the engine's reports. The server gets them as well, for its own `onReport`, `logger` and metrics. */
@@ -57,14 +57,19 @@ export interface EtcdEngineOptions {
 
 /** Where a member keeps its own snapshots. At least two members need this option, because two must have each snapshot. */
 export interface EtcdSnapshotOptions {
-  /** A directory on a local disk, for this member alone, with room for two snapshots. It is created if it is missing. */
+  /**
+   * A directory on a local disk, for this member alone, with space for two snapshots. It is created if it is missing.
+   */
   readonly directory: string;
   /**
    * Where the other members fetch this member's snapshots: `https://10.0.0.1:7100`. They must reach the address, so it cannot
    * be `0.0.0.0`. With `http://` only a numeric loopback address is allowed.
    */
   readonly address: string;
-  /** Where this member listens for that, as in a container with a mapped port: `https://0.0.0.0:7100`. Default: `address`. */
+  /**
+   * Where this member listens for those requests, as in a container with a mapped port: `https://0.0.0.0:7100`.
+   * Default: `address`.
+   */
   readonly listen?: string | undefined;
   /**
    * The certificate for `https://`, and its key. It may be self-signed, because members compare it with the digest that they
@@ -73,9 +78,9 @@ export interface EtcdSnapshotOptions {
   readonly tls?: Pick<EtcdTls, "cert" | "key"> | undefined;
   /**
    * Whether the leader stores snapshots in etcd as well. Set `false` on every member once all of them have the option
-   * `snapshots`. The leader then deletes the snapshot in etcd, as soon as two members have one. After that a state can have
-   * any length, and members without the option stop with `ERR_STORE_VERSION`. `true` is the way back, for a state that fits
-   * into etcd. Default: it stays as it is, and a new store begins with snapshots in etcd.
+   * `snapshots`. The leader then deletes the snapshot in etcd, as soon as two members have one. After that a state can
+   * have any length, and members without the option stop with `ERR_STORE_VERSION`. `true` reverts this, if the state
+   * fits into etcd. Default: the store keeps its current setting, and a new store begins with snapshots in etcd.
    */
   readonly inEtcd?: boolean | undefined;
 }
@@ -101,8 +106,8 @@ export type EtcdEngineReport =
   /** Some data that a snapshot replaces could not be deleted. The next snapshot deletes it. */
   | { readonly type: "cleanupFailed"; readonly error: Error }
   /**
-   * Fewer than two members run and have a recent snapshot on their own disks, so the log cannot be cut, and etcd's store
-   * has reached a quarter of `storageQuotaBytes`. The report is repeated at each further percent.
+   * Fewer than two members run and have a recent snapshot on their own disks, so the log cannot be truncated, and
+   * etcd's store has reached a quarter of `storageQuotaBytes`. The report is repeated at each further percent.
    */
   | { readonly type: "copiesMissing"; readonly storageBytes: number }
   /**

@@ -19,7 +19,7 @@ export interface LmdbEngineOptions {
   readonly directory: string;
   /**
    * Whether the directory must have a store already. If it has none, as when its disk is not mounted, the start fails
-   * with `ERR_STORE_REPLACED` instead of beginning an empty service. Set it after the first start. Default: false.
+   * with `ERR_STORE_REPLACED` instead of starting an empty service. Set it after the first start. Default: false.
    */
   readonly mustExist?: boolean | undefined;
 }
@@ -27,15 +27,16 @@ export interface LmdbEngineOptions {
 /**
  * Creates an engine with a durable log on the disk of one machine. Needs the package `lmdb`.
  *
- * Each entry is flushed to the disk before its proposal resolves. If the process is killed or the power fails, the next start
- * finds every acknowledged entry, once and in the same order. Every start begins a new term.
+ * Each entry is flushed to the disk before its proposal resolves. If the process is killed or the power fails, the next
+ * start finds every acknowledged entry, once and in the same order. Every start begins a new term.
  *
- * New entries are in write-ahead files first, up to 12 MiB. A clean shutdown moves them into LMDB, so that released versions of
- * hawser can use the directory.
+ * New entries are in write-ahead files first, up to 12 MiB. A clean shutdown moves them into LMDB, so that released
+ * versions of hawser can use the directory.
  *
  * If the disk is full except for `limits.diskReserveBytes`, proposals fail with `UnavailableError` until there is space
- * again, and the engine asks for a snapshot that replaces the log. The engine ends with `onFatal` if a write fails, if the
- * store's files are removed or replaced, and if a second process takes over the directory. End the process then.
+ * again, and the engine asks for a snapshot that replaces the log. The engine stops and calls `onFatal` if a write
+ * fails, if the store's files are removed or replaced, and if a second process takes over the directory. Exit the
+ * process then.
  *
  * Errors: `InvalidArgumentError` for invalid options, at once, and from `start` if the package is not installed.
  * `EngineError` from `start`: `ERR_DATA_DIRECTORY_IN_USE`, `ERR_DATA_DIRECTORY_UNUSABLE`, `ERR_STORE_CORRUPT`,

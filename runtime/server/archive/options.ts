@@ -3,7 +3,7 @@ import { wrongOption } from "../../protocol/shared/option-errors.ts";
 import { checkKeys, count, text } from "../../shell/check-options.ts";
 import { Archive } from "./archive.ts";
 
-/** Where a leader ships its snapshots and its log. `hawser restore` reads them. */
+/** Where a leader uploads its snapshots and its log. `hawser restore` reads them. */
 export interface ContinuousBackupOptions {
   /** A directory, or `s3://BUCKET/PREFIX`, which needs the package `@aws-sdk/client-s3`. */
   readonly to: string;
