@@ -49,7 +49,7 @@ export const clientMetrics = {
     kind: "counter",
     unit: "{call}",
     description:
-      "Settled commands and queries, by their outcome: ok, or the code of the error. A reused key and a missing feature count as ERR_INVALID_REQUEST, no room for keys as ERR_OVERLOADED.",
+      "Settled commands and queries, by their outcome: ok, or the code of the error. A reused key and a missing feature count as ERR_INVALID_REQUEST, a full quota of idempotency keys as ERR_OVERLOADED.",
     attributes: {
       kind: ["command", "query"],
       outcome: [

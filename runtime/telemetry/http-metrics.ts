@@ -20,7 +20,7 @@ export const httpMetrics = {
   "hawser.server.http.requests.within": {
     kind: "counter",
     unit: "{request}",
-    description: "Those requests that took at most so many seconds.",
+    description: "Those requests that took at most this many seconds.",
     attributes: {
       route: [] as readonly string[],
       seconds: ["0.001", "0.005", "0.025", "0.1", "0.5", "2.5", "10", "60"],
@@ -35,7 +35,7 @@ export const httpMetrics = {
   "hawser.server.certificate.time_left": {
     kind: "gauge",
     unit: "s",
-    description: "Time until the certificate of HTTP_CERT or ETCD_CERT ends.",
+    description: "Time until the certificate of HTTP_CERT or ETCD_CERT expires.",
     attributes: { use: ["http", "etcd"] },
   },
 } as const;
@@ -46,7 +46,7 @@ export const laterHttpMetrics = {
     kind: "updowncounter",
     unit: "By",
     description:
-      "Bytes of answers and events that callers of the HTTP API have not taken yet. Each counts 16 KiB more than its length, or 48 KiB if it waits behind others.",
+      "Bytes of answers and events that callers of the HTTP API have not read yet. Each counts 16 KiB more than its length, or 48 KiB if it waits behind others.",
     attributes: {},
   },
 } as const;

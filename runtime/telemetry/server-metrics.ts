@@ -9,7 +9,7 @@ export const serverMetrics = {
     kind: "updowncounter",
     unit: "{session}",
     description:
-      "Sessions that this leader serves: with a connection, without one, or with an end on its way into the log. 0 on a follower.",
+      "Sessions that this leader serves: with a connection, without one, or with an end that is not committed yet. 0 on a follower.",
     attributes: { state: ["connected", "detached", "ending"] },
   },
   "hawser.server.table.sessions": {
@@ -33,7 +33,7 @@ export const serverMetrics = {
   "hawser.server.sessions.ended": {
     kind: "counter",
     unit: "{session}",
-    description: "Sessions that ended, by the reason in the log. Expired: no sign of life came in time.",
+    description: "Sessions that ended, by the reason in the log. Expired: the client was not heard from in time.",
     attributes: { reason: ["ClientShutdown", "Expired", "CommandRefused", "QueryRefused", "WindowExceeded"] },
   },
   "hawser.server.handshakes.rejected": {
@@ -133,7 +133,7 @@ export const serverMetrics = {
     kind: "counter",
     unit: "{refusal}",
     description:
-      "Refusals of callers who have used up their own share of a limit or a rate, over all transports. Other callers are still served.",
+      "Refusals of callers who have used up their own quota of a limit or a rate, over all transports. Other callers are still served.",
     attributes: {
       limit: [
         "connectionsPerSecond",
@@ -223,13 +223,13 @@ export const serverMetrics = {
   "hawser.server.state_machine.version": {
     kind: "gauge",
     unit: "{version}",
-    description: "The version of the state machine that is in force, and the newest one that this member's code has.",
+    description: "The active version of the state machine, and the newest one that this member's code has.",
     attributes: { which: ["in_force", "newest"] },
   },
   "hawser.server.state_machine.rewriting": {
     kind: "gauge",
     unit: "{change}",
-    description: "1 while the rows of a service are being written in the version that is in force.",
+    description: "1 while the rows of a service are being rewritten in the active version.",
     attributes: {},
   },
   "hawser.server.divergences": {
@@ -287,7 +287,7 @@ export const serverMetrics = {
     kind: "gauge",
     unit: "By",
     description:
-      "Greatest length of a snapshot. Only engines with a limit have this figure, such as the one on etcd. It has 64 MiB there, or what fits on the server's disk.",
+      "Greatest length of a snapshot. Only engines with a limit have this metric, such as the one on etcd. It is 64 MiB there, or what fits on the server's disk.",
     attributes: {},
   },
   "hawser.server.snapshot.responsible": {
@@ -312,7 +312,7 @@ export const serverMetrics = {
     kind: "gauge",
     unit: "s",
     description:
-      "The age of the backup. continuous: how long the oldest change has waited that a restore would lack; only the leader has it. file: the time since this process last gave out a backup.",
+      "The age of the backup. continuous: how long the oldest change has waited that a restore would lack; only the leader has it. file: the time since this process last delivered a backup.",
     attributes: { kind: ["continuous", "file"] },
   },
   "hawser.server.backup.problem": {
@@ -375,7 +375,7 @@ export const serverMetrics = {
   "hawser.server.connections": {
     kind: "updowncounter",
     unit: "{connection}",
-    description: "Connections: established, or with a transport handshake under way.",
+    description: "Connections: established, or with a transport handshake in progress.",
     attributes: { state: ["ready", "handshaking"] },
   },
   "hawser.server.connections.dropped": {
@@ -424,7 +424,7 @@ export const laterServerMetrics = {
     kind: "gauge",
     unit: "{warning}",
     description:
-      "1 while the leader's continuous backup may not save the service: a file is damaged, the files cannot be read, the archive was empty within the last day, or it is on the disk of the data.",
+      "1 while the leader's continuous backup may not be enough to restore the service: a file is damaged, the files cannot be read, the archive was empty within the last day, or it is on the disk of the data.",
     attributes: { kind: ["damaged", "unreadable", "was_empty", "same_disk"] },
   },
 } as const;

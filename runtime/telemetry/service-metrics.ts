@@ -18,7 +18,7 @@ export const serviceMetrics = {
     kind: "counter",
     unit: "s",
     description:
-      "The time that those calls took, without any waiting. Its rate is the share of the server's thread; divided by the rate of handlers.calls it is the mean time of a call.",
+      "The time that those calls took, without any waiting. Its rate is the fraction of the server's thread that they use; divided by the rate of handlers.calls it is the mean time of a call.",
     attributes: { kind: ["command", "query"], message: [] as readonly string[] },
   },
   "hawser.server.rules.refusals": {
@@ -44,7 +44,7 @@ export const serviceMetrics = {
     kind: "gauge",
     unit: "{row}",
     description:
-      "What a service with systemTables keeps. failed_timers: timers and other events whose handlers throw; failed_jobs: they wait for an operator, or their handler throws; handled_jobs: the latest that the handler failed has dealt with; queued_jobs: behind the heads of their lines; errors: the stored texts of what handlers have thrown.",
+      "Rows in the system tables of a service with systemTables. failed_timers: timers and other events whose handlers throw; failed_jobs: they wait for an operator, or their handler throws; handled_jobs: the latest that the handler failed has dealt with; queued_jobs: behind the first job of their ordered queue; errors: the stored texts of what handlers have thrown.",
     attributes: {
       table: [
         "failed_timers",
@@ -62,14 +62,14 @@ export const serviceMetrics = {
     kind: "gauge",
     unit: "{piece}",
     description:
-      "Unfinished jobs. delayed: before their first or next attempt; waiting: no worker has room for them; running: a worker has them.",
+      "Unfinished jobs. delayed: before their first or next attempt; waiting: no worker has a free slot for them; running: a worker has them.",
     attributes: { state: ["delayed", "waiting", "running"] },
   },
   "hawser.server.work.attempts": {
     kind: "counter",
     unit: "{attempt}",
     description:
-      "Attempts at work that ended while this member led. retried: it failed, and another follows; failed: it was the last one.",
+      "Job attempts that ended while this member led. retried: it failed, and another follows; failed: it was the last one.",
     attributes: { outcome: ["done", "retried", "failed"] },
   },
   "hawser.server.work.failed": {
@@ -88,7 +88,7 @@ export const serviceMetrics = {
     kind: "gauge",
     unit: "s",
     description:
-      "How long ago the earliest deadline of a timer or of work was due, by the service's time. 0 if none is due.",
+      "How long ago the earliest deadline of a timer or a job was due, by the service's time. 0 if none is due.",
     attributes: {},
   },
   "hawser.server.deadlines.wakes": {
@@ -100,7 +100,7 @@ export const serviceMetrics = {
   "hawser.server.idempotency_keys": {
     kind: "gauge",
     unit: "{key}",
-    description: "Kept idempotency keys. Expired keys leave with later entries.",
+    description: "Stored idempotency keys. Expired keys are removed when later entries are applied.",
     attributes: {},
   },
   "hawser.server.watches": {
@@ -125,7 +125,7 @@ export const serviceMetrics = {
     kind: "gauge",
     unit: "By",
     description:
-      "Memory of the timers, the kept idempotency keys, the watches, the tables and the failed jobs, as it counts against memory.limit. heap: what the state really takes of Node's heap, with indexes and work.",
+      "Memory of the timers, the stored idempotency keys, the watches, the tables and the failed jobs, as it counts against memory.limit. heap: what the state really takes of Node's heap, with indexes and jobs.",
     attributes: { part: ["timers", "idempotency_keys", "watches", "tables", "failed_jobs", "heap"] },
   },
   "hawser.server.memory.limit": {
