@@ -30,7 +30,10 @@ export function checkAdmissionRules(
   return { user, origins, proxies };
 }
 
-/** Throws `InvalidArgumentError`. A list beside rules would promise a restriction that nothing enforces. */
+/**
+ * Checks the option `workers`. Throws `InvalidArgumentError`, also if the service has rules: nothing would enforce the
+ * list then.
+ */
 export function checkWorkers(workers: readonly string[], hasRules: boolean): readonly string[] {
   if (!Array.isArray(workers) || !workers.every((name) => typeof name === "string")) {
     throw wrongOption("workers", `is ${describe(workers)}, it must be an array of names of users`);
@@ -48,7 +51,7 @@ function checkOrigin(origin: unknown): void {
   throw wrongOption("origins", `has ${describe(origin)}, an origin is written like https://example.com`);
 }
 
-/** Why a visitor is refused. Only the operator sees `detail`. */
+/** Why a peer is refused. Only the operator sees `detail`. */
 export interface Refusal {
   /** `ended`: a new token will help. `undecided`: the server could not check the token, so a later attempt may pass. */
   readonly cause: "refused" | "ended" | "undecided";
@@ -56,7 +59,7 @@ export interface Refusal {
   readonly detail?: string;
 }
 
-/** Finds out who the visitor is. Resolves with `undefined` if the server identifies nobody. Never rejects. */
+/** Authenticates a peer. Resolves with `undefined` if the server identifies nobody. Never rejects. */
 export async function identify(
   visitor: Visitor,
   { user, origins, proxies }: AdmissionRules,
@@ -81,7 +84,7 @@ export function hasEnded(user: WebSocketUser | undefined): boolean {
   return user?.until !== undefined && user.until.getTime() <= Date.now();
 }
 
-/** What a door has learned from a token. It is kept apart from `ClientIdentity`, which reports and logs show. */
+/** What a transport has learned from a token. It is kept apart from `ClientIdentity`, which reports and logs show. */
 export interface Proof extends Pick<WebSocketUser, "claims" | "recheck"> {
   /** The function that has found the user. */
   readonly source: FindUser | undefined;
@@ -89,7 +92,10 @@ export interface Proof extends Pick<WebSocketUser, "claims" | "recheck"> {
   again(): Promise<Finding>;
 }
 
-/** The proof behind each identity that a transport reports. It reaches the gate so even through a program's wrapper of the transport. */
+/**
+ * The proof behind each identity that a transport reports. Through this map it reaches the gate even if a program wraps
+ * the transport.
+ */
 export const proofs: WeakMap<ClientIdentity, Proof> = new WeakMap();
 
 export function proofOf(visitor: Visitor, user: WebSocketUser | undefined, rules: AdmissionRules): Proof {
@@ -97,7 +103,7 @@ export function proofOf(visitor: Visitor, user: WebSocketUser | undefined, rules
   return { claims: user?.claims, recheck: user?.recheck, source: rules.user, again };
 }
 
-/** Calls `ended` when a token ends. Returns a function that stops the wait. */
+/** Calls `ended` when a token expires. Returns a function that stops the wait. */
 export function atEndOfToken(until: Date, ended: () => void): () => void {
   // The alarm may ring early: a timer has a longest delay, and the machine's clock can be set.
   const alarm = new Alarm((asOf) => {

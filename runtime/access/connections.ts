@@ -12,7 +12,10 @@ export interface ConnectionHolder {
   step(event: ServerEvent & { readonly type: "dismissed" | "connectionLost" }): void;
 }
 
-/** Brings the connections of all transports before the gate: at their beginning, at each handshake, and while they stay. */
+/**
+ * Runs the gate's access checks on the connections of all transports: when they open, at each handshake, and while they
+ * stay open.
+ */
 export class GatedConnections {
   readonly #gate: Gate;
   readonly #stays: Stays;
@@ -25,7 +28,7 @@ export class GatedConnections {
     this.#holder = holder;
   }
 
-  /** Returns the stamp and the account of the connection, if the service has rules. */
+  /** Returns the caller context and the account of the connection, if the service has rules. */
   connected(connectionId: ConnectionId, client: ClientIdentity): Pass | undefined {
     const proof = proofs.get(client);
     const { hasRules } = this.#gate;
@@ -58,7 +61,7 @@ export class GatedConnections {
     if (denial?.type === "undecided") throw denial.error;
     if (denial !== undefined) return { allow: false, reason: denial.reason };
     if (stay === undefined) return undefined;
-    // The kinds of an earlier handshake still count, because this one may yet fail.
+    // The job types of an earlier handshake still count, because this one may yet fail.
     stay.work = [...new Set([...(stay.work ?? []), ...work])];
     this.#stays.judge(stay);
     return undefined;
@@ -69,7 +72,10 @@ export class GatedConnections {
     this.#holder.step({ type: "dismissed", connectionId, mayReturn, kindsOfWork: this.#gate.kindsOfWork });
   }
 
-  /** The client connects again, and is refused or continues its session with its new claims. */
+  /**
+   * Closes a connection whose access has changed. The client reconnects, and is refused or continues its session with
+   * its new claims.
+   */
   #shutOut(connectionId: ConnectionId, { type }: Ending): void {
     this.#holder.drop(connectionId);
     if (type !== "outdated") this.dismiss(connectionId, type === "unproven");

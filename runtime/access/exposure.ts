@@ -22,7 +22,10 @@ export interface Protection {
   readonly nameOption?: NameOption | undefined;
 }
 
-/** What a service lacks to be served with this reach; `undefined` if it lacks nothing. A proxy carries other machines' calls. */
+/**
+ * The protection that a service lacks for callers with this reach; `undefined` if it lacks none. A proxy counts as
+ * access from other machines.
+ */
 function missingProtection(
   { isLocal, isEncrypted }: Reach,
   given: Protection,
@@ -38,7 +41,10 @@ function missingProtection(
   return missing.length === 0 ? undefined : missing.join(", and ");
 }
 
-/** Throws `InvalidArgumentError` if other machines could call without a proof, or with one that anybody can read. */
+/**
+ * Throws `InvalidArgumentError` if other machines could call without authentication, or with a token that is sent in
+ * clear text.
+ */
 export function assertProtected(reach: Reach, given: Protection): void {
   if (missingProtection(reach, given) === undefined) return;
   throw wrongOption("address", (_, the) => {
@@ -47,7 +53,7 @@ export function assertProtected(reach: Reach, given: Protection): void {
 }
 
 /**
- * Whether other machines can reach a listener without proving anything. `address`: where the server actually listens.
+ * Whether other machines can reach a listener without authentication. `address`: where the server actually listens.
  * Throws `InvalidArgumentError` if this is the case and not wanted.
  */
 export function checkExposure(
@@ -65,15 +71,15 @@ export function checkExposure(
   });
 }
 
-/** Whether the caller has reset a new connection of TCP. Its address is lost then, so its request cannot be judged. */
+/** Whether the caller has reset a new TCP connection. Its address is lost then, so its request cannot be judged. */
 export function wasReset(socket: Socket): boolean {
   return socket.remoteAddress === undefined && socket.localAddress !== undefined;
 }
 
 /**
- * Why a request may not be served; `undefined` if it may. A program's own server may listen at every address, or stand behind a
- * proxy, without saying so. So each request is judged by itself. A foreign page can make its own name lead to this machine, so the
- * name that it asks for counts as well.
+ * Why a request may not be served; `undefined` if it may. A program's own server may listen at every address, or stand
+ * behind a proxy, without saying so. So each request is judged by itself. A foreign page can make its own name resolve
+ * to this machine, so the name that it asks for counts as well.
  */
 export function exposureProblem(
   headers: IncomingHttpHeaders,
@@ -105,7 +111,7 @@ function isForwarded(headers: IncomingHttpHeaders): boolean {
   return (named ?? headers.forwarded ?? headers["via"] ?? headers["x-real-ip"]) !== undefined;
 }
 
-/** Most requests have the address and the host of the one before, so the last answer is kept. */
+/** Most requests have the address and the host of the one before, so the last answer is cached. */
 function areLocal(address: string, host: string | undefined): boolean {
   if (last?.address !== address || last.host !== host)
     last = { address, host, areLocal: isLoopback(address) && namesThisMachine(host) };

@@ -18,13 +18,13 @@ export interface GateParts {
   readonly workers: readonly string[] | undefined;
   /** Whether the server has the option `authorize`. */
   readonly hasAuthorize: boolean;
-  /** The version of the state machine that is in force. */
+  /** The active version of the state machine. */
   version(): number;
-  /** Whether the tables and the version say nothing about the service at present, as during a load. Default: never. */
+  /** Whether the tables and the version are unusable at present, as during a load. Default: never. */
   lacksState?(): boolean;
 }
 
-/** A client, and what the gate has made of its claims. */
+/** A client, and what the gate has derived from its claims. */
 export interface Entrant extends Pass {
   readonly client: ClientIdentity;
   /** The claims that came with its token. */
@@ -36,21 +36,25 @@ export interface Entrant extends Pass {
 }
 
 /**
- * Why a client may not come in. `undecided`: a later attempt may pass, and only the operator sees `error`.
- * `isOfRule`: the service has thrown it, and not a source of claims. `lacksState`: no rule was asked, and nothing has failed.
+ * Why a client is not admitted. `undecided`: a later attempt may pass, and only the operator sees `error`. `isOfRule`:
+ * the service has thrown it, and not a source of claims. `lacksState`: no rule was asked, and nothing has failed.
  */
 export type Denial =
   | { readonly type: "forbidden"; readonly reason: string }
   | { readonly type: "undecided"; readonly error: unknown; readonly isOfRule?: boolean; readonly lacksState?: boolean };
 
-/** What a door has found when it has checked a token again. `undecided`: it cannot check tokens at present. */
+/**
+ * What a transport has found when it has checked a token again. `undecided`: the transport cannot check tokens at
+ * present.
+ */
 export type Finding =
   | { readonly name: string | undefined; readonly claims?: unknown }
   | { readonly cause: "refused" | "ended" | "undecided" };
 
 /**
- * Why a connection, watch or poll ends. `outdated`: the token has ended or the claims have changed, so the client may return.
- * It has a `failure` if a rule has thrown, and `isOfVersion` if the claims must be encoded for another version of the service.
+ * Why a connection, watch or poll ends. `outdated`: the token has expired or the claims have changed, so the client may
+ * return. It has a `failure` if a rule has thrown, and `isOfVersion` if the claims must be encoded for another version
+ * of the service.
  */
 export type Ending =
   | { readonly type: "outdated"; readonly failure?: Denial | undefined; readonly isOfVersion?: true }
@@ -58,13 +62,14 @@ export type Ending =
   | { readonly type: "forbidden"; readonly reason: string };
 
 /**
- * Decides for every door who a client is, whether it may come in, and whether it may stay. It has no clock and no I/O: doors find
- * the proof, and `Stays` asks again. Whether a single call is allowed is the state machine's decision, from the stamp that is made here.
+ * The access check for every transport: decides who a client is, whether it is admitted, and whether it may stay
+ * connected. It has no clock and no I/O: transports find the token or key, and `Stays` repeats the check. Whether a
+ * single call is allowed is the state machine's decision, from the caller context that is built here.
  */
 export class Gate {
   readonly #parts: GateParts;
   readonly #kindsOfWork: Set<string>;
-  /** The only users whose connections may take work; `undefined` if all may. */
+  /** The only users whose connections may take jobs; `undefined` if all may. */
   #workers: readonly string[] | undefined;
 
   constructor(parts: GateParts) {
@@ -88,8 +93,8 @@ export class Gate {
   }
 
   /**
-   * Notes an HTTP API, and returns the users who may work by it. The workers that it names hold for connections too, unless the
-   * server says who may work there, by `workers` or `authorize`, or `bindsConnections` is false.
+   * Registers an HTTP API, and returns the users who may take jobs through it. The workers that it names apply to
+   * connections too, unless the server decides that by `workers` or `authorize`, or `bindsConnections` is false.
    */
   addApi(kindsOfWork: readonly string[], named: readonly string[], bindsConnections = true): readonly string[] {
     const { workers, hasAuthorize } = this.#parts;
@@ -100,7 +105,7 @@ export class Gate {
     return named;
   }
 
-  /** The kinds of work among these capabilities. */
+  /** The job types among these capabilities. */
   workIn(capabilities: readonly string[]): readonly string[] {
     return capabilities.filter((name) => this.#kindsOfWork.has(name));
   }
@@ -115,7 +120,7 @@ export class Gate {
     try {
       const claims = proven ?? this.#parts.claims?.(client);
       if (claims instanceof Promise) {
-        // No code awaits this promise, so its rejection would end the process.
+        // No code awaits this promise, so its rejection would crash the process.
         claims.catch(() => {});
         throw new TypeError("claims must not be async: the function returned a promise");
       }
@@ -137,7 +142,9 @@ export class Gate {
     }
   }
 
-  /** Why a client may not come in with these capabilities; `undefined` if it may. `workers`: what `addApi` has returned. */
+  /**
+   * Why a client is not admitted with these capabilities; `undefined` if it is. `workers`: what `addApi` has returned.
+   */
   refusal(
     entrant: Entrant,
     capabilities: readonly string[],
@@ -152,11 +159,12 @@ export class Gate {
   }
 
   /**
-   * Why a client that has come in must leave; `undefined` if it may stay. An outage of the source of tokens or claims ends
-   * nothing, and neither does a table that is being loaded. `"migrating"`: it may stay until a closed table opens, and is judged then.
+   * Why a client that was admitted must be disconnected; `undefined` if it may stay. An outage of the source of tokens
+   * or claims ends nothing, and neither does a table that is being loaded. `"migrating"`: it may stay until a locked
+   * table is unlocked, and is checked then.
    *
-   * `work`: the kinds that it does; `undefined` before its handshake. `found`: absent if its token was not checked again.
-   * `reader` learns which rows the rules have read.
+   * `work`: the job types that it runs; `undefined` before its handshake. `found`: absent if its token was not checked
+   * again. `reader` learns which rows the rules have read.
    */
   ending(
     entrant: Entrant,
@@ -174,12 +182,13 @@ export class Gate {
     const present = fresh.denial?.type === "undecided" ? entrant : fresh;
     const denial = work && (present.denial ?? this.#byRules(present, work, reader));
     if (denial?.type === "forbidden") return denial;
-    // A rule that fails allows nothing. The client's next attempt brings the error to the operator.
+    // A rule that throws denies access. The error is reported to the operator at the client's next attempt.
     const hasFailed = denial !== undefined && !isClosedTable(denial.error);
     const hasChanged = present.caller !== entrant.caller || present.denial?.type !== entrant.denial?.type;
     if (hasFailed) return { type: "outdated", failure: denial };
     const isOfVersion = entrant.version !== undefined && entrant.version !== this.#parts.version();
-    // The client could not return before the table opens, so claims that only the version has changed must do until then.
+    // The client could not reconnect before the table is unlocked, so until then it keeps claims that differ only by
+    // version.
     const isSame = () =>
       isOfVersion && this.enter(entrant.client, fresh.proven, entrant.version).caller === entrant.caller;
     if (denial !== undefined && (!hasChanged || isSame())) return "migrating";

@@ -5,7 +5,7 @@ import { BlockList, isIPv4, isIPv6 } from "node:net";
  * spelling, IPv6 with or without brackets. A name never counts, because a resolver decides where it leads.
  */
 export function isLoopback(host: string): boolean {
-  // HTTP requests ask this, and `BlockList` makes an object for each question.
+  // A fast path, because this runs for each HTTP request, and `BlockList` creates an object for each check.
   if (isIPv4(host)) return host.startsWith("127.");
   const bare = host.startsWith("[") && host.endsWith("]") ? host.slice(1, -1) : host;
   return isIPv6(bare) && loopback.check(bare, "ipv6");
@@ -18,9 +18,9 @@ export function isOnLoopback(address: string): boolean {
 }
 
 /**
- * Whether the header `Host`, or the host of an origin, is one of this machine's own names. A foreign page can make its own
- * host name lead to this machine (DNS rebinding), and its scripts could then read the answers. But the browser still sends
- * that foreign name.
+ * Whether the header `Host`, or the host of an origin, is one of this machine's own names. A foreign page can make its
+ * own host name resolve to this machine (DNS rebinding), and its scripts could then read the answers. But the browser
+ * still sends that foreign name.
  */
 export function namesThisMachine(authority: string | undefined): boolean {
   const host = hostOf(authority);

@@ -6,12 +6,12 @@ import type { Proof } from "./admission.ts";
 import type { Ending, Entrant, Finding, Gate } from "./gate.ts";
 import type { FindUser } from "./visitor.ts";
 
-/** Something that outlasts the moment of its check: a connection, a watch over HTTP, or a poll. */
+/** Something that stays open after its access check: a connection, a watch over HTTP, or a poll. */
 export interface Stay {
   readonly entrant: Entrant;
-  /** Keys have none: their transport ends their connections. */
+  /** `undefined` for a client with a key, whose connection its transport closes if necessary. */
   readonly proof: Proof | undefined;
-  /** The kinds of work that it does; `undefined` until a connection has had a handshake. */
+  /** The job types that it runs; `undefined` until a connection has had a handshake. */
   work: readonly string[] | undefined;
   end(ending: Ending): void;
 }
@@ -38,8 +38,9 @@ const machineClock: StayClock = {
 };
 
 /**
- * Asks the gate again about everything that stays open. Each stay has its own time for that, so the checks are spread as the
- * arrivals were, and none waits for another's token. A stay whose rules have read a row is also checked when that row changes.
+ * Repeats the access check for everything that stays open. Each stay has its own schedule, so the checks are spread out
+ * like the arrivals, and none waits for another's token. A stay whose rules have read a row is also checked when that
+ * row changes.
  */
 export class Stays {
   readonly #gate: Gate;
@@ -50,7 +51,7 @@ export class Stays {
   readonly #due = new Map<Stay, number>();
   /** Since when a stay waits for the check of its token. */
   readonly #asking = new Map<Stay, number>();
-  /** The stays whose rules have met a table that a migration has closed. */
+  /** The stays whose rules have hit a table that a migration has locked. */
   readonly #migrating = new Set<Stay>();
   readonly #reads = new RuleReads<Stay>();
   readonly #repeatable = new Set<FindUser | undefined>();
@@ -69,7 +70,10 @@ export class Stays {
     return this.#reviewCount;
   }
 
-  /** Notes a function that serves the HTTP API. It gets the same token again and again there, so its tokens are not for one use. */
+  /**
+   * Notes a function that serves the HTTP API. It gets the same token again and again there, so its tokens cannot be
+   * single-use.
+   */
   addRepeatable(user: FindUser | undefined): void {
     this.#repeatable.add(user);
   }
@@ -103,11 +107,11 @@ export class Stays {
     stay.end(ending);
   }
 
-  /** Call this after each entry. `changes`: `undefined` if the version or the whole state is another. */
+  /** Call this after each entry. `changes`: `undefined` if the version or the whole state has changed. */
   applied(changes: EntryChanges | undefined): void {
     if (!this.#gate.hasRules) return;
     for (const stay of changes === undefined ? [...this.#all] : this.#reads.take(changes)) this.judge(stay);
-    // Tables open together, so the first stay that still waits speaks for the others.
+    // Tables are unlocked together, so if the first stay still waits, all others do too.
     for (const stay of this.#migrating) {
       this.judge(stay);
       if (this.#migrating.has(stay)) break;
@@ -133,7 +137,7 @@ export class Stays {
     for (const stay of this.#all) this.leave(stay);
   }
 
-  /** Earlier releases checked the token of a connection once, so programs without rules may have tokens for one use. */
+  /** Earlier releases checked the token of a connection once, so programs without rules may have single-use tokens. */
   #rechecks(proof: Proof | undefined): proof is Proof {
     if (proof === undefined) return false;
     return proof.recheck ?? (this.#gate.hasRules || this.#repeatable.has(proof.source));
@@ -167,6 +171,6 @@ export class Stays {
   }
 }
 
-/** A source of users that hangs gets another question about the same token only after so many periods. */
+/** If the check of a token hangs, it is repeated only after this many periods. */
 const PERIODS_FOR_AN_ANSWER = 3;
 const TIMERS_PER_PERIOD_MAX = 20;

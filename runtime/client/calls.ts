@@ -113,7 +113,10 @@ export class Calls {
     call.settle(answer);
   }
 
-  /** The watches have got the effect of a command. Its promise settles after the loops over them have run, and after React has. */
+  /**
+   * Resolves a command whose effect the watches have received. Its promise settles after their loops have run, and
+   * after React has rendered.
+   */
   resolveShown(call: Call, result: Uint8Array): void {
     (call.attachment as Attachment | undefined)?.onShown?.();
     inNextTurn(() => this.resolve(call, result));

@@ -3,11 +3,11 @@ import { inNextTurn } from "../shell/next-turn.ts";
 import { onAbort } from "./signals.ts";
 
 /**
- * Callers that wait for room for one more call, first come, first served.
+ * Callers that wait for capacity for one more call, first come, first served.
  *
- * An admitted caller must make its call in the same turn of the event loop; otherwise the room goes to others. Each
- * permit reserves room for a payload of the greatest length. The call replaces that reservation with its real length,
- * which may admit the next caller at once.
+ * An admitted caller must make its call in the same turn of the event loop; otherwise the capacity goes to others. Each
+ * permit reserves capacity for a payload of the greatest length. The call replaces that reservation with its real
+ * length, which may admit the next caller at once.
  */
 export class Capacity {
   readonly #room: () => number;
@@ -21,7 +21,7 @@ export class Capacity {
     this.#room = room;
   }
 
-  /** Resolves when there is room; rejects with the signal's reason. */
+  /** Resolves when there is capacity; rejects with the signal's reason. */
   wait(signal: AbortSignal | undefined): Promise<void> {
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted();
@@ -44,13 +44,13 @@ export class Capacity {
     });
   }
 
-  /** Notes that a call was made, with or without a permit. A short call leaves room for the next caller. */
+  /** Notes that a call was made, with or without a permit. A short call leaves capacity for the next caller. */
   called(): void {
     if (this.#permits > 0) this.#permits -= 1;
     this.admit();
   }
 
-  /** Admits as many waiting callers as there is room for. Call this whenever room may have grown. */
+  /** Admits as many waiting callers as there is capacity for. Call this whenever capacity may have grown. */
   admit(): void {
     if (this.#waiting.size === 0) return;
     for (let room = this.#room() - this.#permits; room > 0 && this.#waiting.size > 0; ) {

@@ -22,7 +22,8 @@ import { problemOf } from "./worker.ts";
 
 /**
  * Connects a client that acts for many callers. Servers accept its requests only if they know it as their gateway.
- * `onWork` gets each attempt once that the cluster assigns after `takeWork`. One that is over has the `timeout` 0.
+ * `onWork` is called once for each attempt that the cluster assigns after `takeWork`. An attempt that is over has the
+ * `timeout` 0.
  */
 export async function connectGateway(
   options: ConnectOptions,
@@ -41,7 +42,7 @@ export async function connectGateway(
     // The callback may call the client, which must not interrupt the effects of this step.
     inMicrotask(capability === recallNotice ? handBack : () => onWork(own));
   };
-  // A command that had to wait for room would hold up those of all other callers, so the leader refuses it instead.
+  // A command that had to wait for capacity would hold up those of all other callers, so the leader refuses it instead.
   const capabilities = { ...options.capabilities, [refusalsCapability]: "1" };
   let work: GatewayWork | undefined;
   const opening = Client.open<BytesCodec>({
@@ -55,16 +56,16 @@ export async function connectGateway(
   return await opening;
 }
 
-/** An attempt that a gateway has got. */
+/** An attempt that a gateway has received. */
 export interface TakenJob extends Pick<WorkRequest, "workId" | "attempt" | "capability" | "payload"> {
   /** The milliseconds that were left when the job arrived. */
   readonly timeout: number | undefined;
-  /** The job's key for other services; `undefined` if the leader has not named its store. */
+  /** The job's idempotency key for other services; `undefined` if the leader has not named its store. */
   readonly workKey: string | undefined;
   /** The keys of the parts of a combined job. */
   readonly partKeys?: readonly string[];
   readonly hasOwnPartKeys?: boolean;
-  /** Whether the leader follows the notices about work. */
+  /** Whether the leader understands job notices. */
   readonly hasNotices: boolean;
 }
 
@@ -95,7 +96,7 @@ export class Gateway {
     return { result, isRepeated };
   }
 
-  /** Sets how many more jobs of a capability the session wants. A renewed session begins with 0. */
+  /** Sets how many more jobs of a type the session wants. A renewed session begins with 0. */
   async takeWork(capability: string, count: number, options: CallOptions = {}): Promise<void> {
     const request = { type: "TakeWork", capability, count: Math.min(count, COUNT_MAX) } as const;
     await this.client.request(new Uint8Array(0), options, { request });

@@ -13,7 +13,9 @@ export class SessionClaim {
   isLost = false;
   readonly #sessionId: SessionId;
   #reservedBefore: RequestId;
-  /** The newest save. Saves take turns, so that the token of an earlier client never replaces a newer one. */
+  /**
+   * The newest save. Saves run one after the other, so that the token of an earlier client never replaces a newer one.
+   */
   #saving: Promise<unknown> | undefined;
 
   /** The first request id of a session that no client of this process has reserved. */
@@ -52,7 +54,10 @@ export class SessionClaim {
 
 /** The newest claim of each session, in the order of their last saves. */
 const claims = new Map<SessionId, SessionClaim>();
-/** One number stands for all sessions that were dropped from `claims`. Ids may be skipped, so it is safe for each. */
+/**
+ * An upper bound for the reserved ids of all sessions that were dropped from `claims`. Ids may be skipped, so it is
+ * safe for each.
+ */
 let forgottenBefore: RequestId = 1;
-/** Bounds the memory of a process that begins sessions without end: a claim takes about 300 bytes. */
+/** Bounds the memory of a process that keeps creating sessions: a claim takes about 300 bytes. */
 const CLAIMS_MAX = 20_000;

@@ -156,7 +156,7 @@ class Tab {
       closing: () => {
         if (this.#token !== own) return;
         this.#token = undefined;
-        // Unlike the database, this is done before the page can be loaded again.
+        // Unlike a write to the database, this completes before the page can reload.
         page.sessionStorage.removeItem(this.#name);
       },
     });
@@ -208,7 +208,7 @@ const LOCK_TIMEOUT_MS = 1_000;
 /** How long a call of `connect` waits for the one before it. */
 const TURN_TIMEOUT_MS = 3_000;
 
-/** What this file uses of a page. The types of browsers would hide mistakes in code that also runs in Node. */
+/** What this file uses of a page. The types of browsers would hide bugs in code that also runs in Node. */
 interface Page {
   readonly navigator?: { readonly locks?: Locks };
   readonly sessionStorage: {

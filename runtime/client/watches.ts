@@ -112,10 +112,12 @@ export class Watches {
     return this.#lastWatchId;
   }
 
-  /** Ends a loop, which throws `error` if there is one. A subscription shows the error, and goes on if it `isKept`. */
+  /**
+   * Ends a loop, which throws `error` if there is one. A subscription shows the error, and continues if it `isKept`.
+   */
   end(watchId: WatchId, error?: Error, isKept = false): void {
     const state = this.#subscribers.get(watchId)?.[0].state;
-    // A watch beyond a quota is sent again, and its last answer is better than none.
+    // A watch that exceeds a quota is retried, and its last answer is better than none meanwhile.
     const waits = isKept && state?.data !== undefined && (error as RequestError).retryAfterMs !== undefined;
     if (error !== undefined) this.#show(watchId, waits ? { ...state, isStale: true } : { ...SKIPPED, error });
     if (!isKept) this.#subscribers.delete(watchId);

@@ -7,7 +7,8 @@ import { describe, withMethods } from "../shell/check-options.ts";
 export function checkStateMachine(name: string, value: unknown): void {
   withMethods(name, value, ["apply", "query", "snapshot", "restore"]);
   const { snapshotView, version, oldestVersion } = value as Readonly<Record<string, unknown>>;
-  // A state machine from before versions may have both properties for its own data. Then neither looks like a version.
+  // A state machine written before hawser had versions may have both properties for its own data. Then neither looks
+  // like a version.
   const isMeant = oldestVersion !== undefined && [version, oldestVersion].some(looksLikeVersion);
   if (isMeant && !(isVersion(version) && isVersion(oldestVersion) && oldestVersion <= version)) {
     throw wrongOption(

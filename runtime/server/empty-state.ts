@@ -1,7 +1,10 @@
 import { SnapshotSkippedError } from "../protocol/member/snapshots.ts";
 import type { SnapshotView } from "./snapshot.ts";
 
-/** The same view, which fails at its end if the state machine has returned no byte, because its `snapshot` may not be written yet. */
+/**
+ * Wraps a view so that it fails at its end if the state machine returned no bytes, because its `snapshot` may not be
+ * implemented yet.
+ */
 export function refusingEmptyState(view: SnapshotView): SnapshotView {
   const { application } = view;
   return { ...view, application: Symbol.iterator in application ? checked(application) : checkedLater(application) };

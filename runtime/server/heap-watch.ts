@@ -14,14 +14,14 @@ import { type Collection, heapLimitBytes, heapUsedBytes, lastCollection } from "
  */
 export class HeapWatch {
   readonly budget: HeapBudget;
-  /** The server's limits, with less room for watches and sessions if the heap is small. */
+  /** The server's limits, with lower limits for watches and sessions if the heap is small. */
   readonly endpointLimits: ServerEndpointLimits;
   readonly #limitBytes = heapLimitBytes();
   readonly #replicated: ReplicatedState;
   readonly #machine: StateMachine & { tableSizes?(): TableSizes | undefined };
   readonly #onReport: (report: ServerReport) => void;
   #collection: Collection | undefined = lastCollection();
-  /** The share of its room at which the heap is reported next. */
+  /** The fraction of the usable heap at which the next report is due. */
   #reportAt = FIRST_REPORT_AT;
 
   constructor(
@@ -44,7 +44,10 @@ export class HeapWatch {
     this.#update();
   }
 
-  /** Notes that the state has changed. The limits change only here, so the trial of an entry has those of the entry. */
+  /**
+   * Notes that the state has changed. The limits change only here, so the dry run of an entry has the same limits as
+   * the entry.
+   */
   changed(): void {
     const { revision } = this.budget;
     this.#update();

@@ -41,7 +41,9 @@ export function checkLimits(given: GivenLimits = {}): OwnLimits {
   return { member: own(member), replicated: own(replicated), endpoint: own(endpoint) };
 }
 
-/** An entry has room for no longer batch or record than the default, and a timer of Node for no longer time. */
+/**
+ * Upper bounds: an entry cannot hold a longer batch or record than the default, and a Node timer cannot wait longer.
+ */
 const MOST: Readonly<Record<string, number>> = {
   batchBytesMax: member.batchBytesMax,
   runBytesMax: endpoint.runBytesMax,

@@ -36,7 +36,7 @@ export class LoadWatch {
     this.#alarm.clear();
   }
 
-  /** The same snapshot, whose reading counts as progress and lets probes and timers have their turn. */
+  /** Wraps a snapshot so that reading it counts as progress, and yields to probes and timers. */
   watching({ index, chunks }: SnapshotRef): SnapshotRef {
     this.advanced({ step: "restoring", doneBytes: 0 });
     return { index, chunks: this.#counted(chunks) };

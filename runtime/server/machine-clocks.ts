@@ -1,6 +1,6 @@
 import { uptime } from "node:os";
 
-/** Reads the wall clock, and a monotonic clock that goes on while the machine is suspended. */
+/** Reads the wall clock, and a monotonic clock that keeps running while the machine is suspended. */
 export class MachineClocks {
   /** The time for which the machine was suspended, which `performance.now()` leaves out. */
   #suspendedMs = 0;
@@ -9,8 +9,8 @@ export class MachineClocks {
   #uptimeLeadMs = uptimeLeadMs();
 
   /**
-   * A machine that wakes up looks like a step of the wall clock, but its uptime has grown too. Reading that is slow, so it
-   * is read only when the two other clocks have moved apart.
+   * A machine that wakes up looks like a jump of the wall clock, but its uptime has grown too. Reading that is slow, so
+   * it is read only when the two other clocks have moved apart.
    */
   readonly read = (): [wallUnixMs: number, now: number] => {
     const [wallUnixMs, now] = [Date.now(), performance.now()];
@@ -24,7 +24,7 @@ export class MachineClocks {
   };
 }
 
-/** `NaN` where a sandbox hides the uptime. A suspension counts as a step there. */
+/** `NaN` where a sandbox hides the uptime. A suspension counts as a jump of the clock there. */
 function uptimeLeadMs(): number {
   try {
     return uptime() * 1_000 - performance.now();

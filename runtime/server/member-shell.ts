@@ -255,12 +255,12 @@ export class MemberShell {
     return leadership.term;
   }
 
-  /** A leader that stops goes on shipping, also after it has handed over. */
+  /** A stopping leader keeps uploading its backup, even after the handover. */
   #updateShipper(): void {
     if (this.core.phase === "serving") this.shipper?.setLeading(this.#options.engine.leadership.role === "leader");
   }
 
-  /** Passes the chunks of a state with everything that was answered to `store`. */
+  /** Passes to `store` the chunks of a state that includes every answered command. */
   #copy(store: Store): Promise<Answers["backup"]> {
     this.#lastId += 1;
     const copyId = this.#lastId;
@@ -348,7 +348,10 @@ export class MemberShell {
     this.step({ type: "connectionLost", connectionId });
   }
 
-  /** Asks the gate, and then the application. The gate is asked about a gateway's callers instead of the gateway. */
+  /**
+   * Checks access: first the `Gate`, then the application's `authorize`. The gate checks a gateway's callers instead of
+   * the gateway.
+   */
   #authorizing(connectionId: RoutingId): Authorize {
     return (request) => {
       const { door } = this;
@@ -356,7 +359,8 @@ export class MemberShell {
       if (isGateway) this.#gated.forget(connectionId);
       const refusal = isGateway ? undefined : this.#gated.refusal(connectionId, request);
       if (refusal === undefined) return door.authorize(request);
-      // A refusal ends the client, and a leader that was replaced without knowing it has outdated rows.
+      // Confirms the leadership first, because a refusal ends the client, and a former leader that does not know it yet
+      // has outdated rows.
       return this.gate.hasRules ? this.#options.engine.readBarrier().then(() => refusal) : refusal;
     };
   }

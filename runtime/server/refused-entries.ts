@@ -5,8 +5,8 @@ import { entryRefusedError } from "../protocol/replicated/state-machine-report.t
 
 /**
  * Hides some log entries from the state machine. Their commands and workers' results are refused, and it is not told of
- * other events in them. This is necessary if an entry makes the state machine end the process, because it would do so again
- * at every start. A service with system tables keeps such events as failures, for the operator to retry or drop.
+ * other events in them. This is necessary if an entry makes the state machine crash the process, because it would do so
+ * again at every start. A service with system tables stores such events as failures, for the operator to retry or drop.
  */
 export function refusingEntries(stateMachine: StateMachine, indexes: readonly number[]): StateMachine {
   if (indexes.length === 0) return stateMachine;

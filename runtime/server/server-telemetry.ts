@@ -15,7 +15,7 @@ import { collectService } from "./service-figures.ts";
 import type { ServiceStatus } from "./service-status.ts";
 import { type EngineTimes, engineTimes, TimedEngine } from "./timed-engine.ts";
 
-/** The figures that telemetry reads from a server. */
+/** The metrics that telemetry reads from a server. */
 export interface MeasuredServer {
   memberId(): string;
   sessionCount(): number;
@@ -280,7 +280,8 @@ class ReportCounts {
         this.#faults.snapshot += 1;
         return;
       case "overloaded":
-        // Alerts on overload mean the server, and not one caller that is held to its share.
+        // Overload alerts are about the whole server, so a caller that only exceeds its own quota is counted
+        // separately.
         if (report.account === undefined) this.#overloads[limitOf(report.limit)] += 1;
         else this.#refusedShare(report.limit);
         return;

@@ -3,7 +3,9 @@ import type { Observe } from "../telemetry/telemetry.ts";
 import type { OwnLimits } from "./limit-option.ts";
 import type { ServiceStatus } from "./service-status.ts";
 
-/** Reads the metrics of tables, handlers, timers, work, idempotency keys and watches. `nowUnixMs`: the service's time. */
+/**
+ * Reads the metrics of tables, handlers, timers, jobs, idempotency keys and watches. `nowUnixMs`: the service's time.
+ */
 export function collectService(
   observe: Observe,
   status: ServiceStatus,

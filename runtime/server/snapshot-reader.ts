@@ -142,8 +142,9 @@ export class SnapshotReader {
 }
 
 /**
- * Cuts the reading of a view into slices, between which commands go on. A command needs two or three turns of the event loop, and
- * waits for a slice in each. Slices grow with the other work of a turn, so that a busy server finishes its snapshots too.
+ * Cuts the reading of a view into slices, between which commands run. A command needs two or three turns of the event
+ * loop, and waits for a slice in each. Slices grow with the other work of a turn, so that a busy server finishes its
+ * snapshots too.
  */
 function slices(): () => Promise<void> | undefined {
   let endsAt = performance.now() + SLICE_MS;

@@ -89,7 +89,7 @@ class RecordPacker {
     this.#records = [first];
   }
 
-  /** Adds a record. If the chunk has no room for it, returns that chunk and begins the next one. */
+  /** Adds a record. If it does not fit into the chunk, returns that chunk and begins the next one. */
   add(record: SnapshotRecord): Uint8Array | undefined {
     const recordBytes = weight(record);
     const full = this.#byteLength + recordBytes > limits.snapshotChunkBytesMax ? this.take() : undefined;
@@ -213,7 +213,10 @@ class StoredRecords {
   }
 }
 
-/** Whether a codec, or `service()`, cannot read a chunk. They may come from another copy of hawser, so the code decides. */
+/**
+ * Whether a codec, or `service()`, cannot read a chunk. They may come from another copy of hawser, so this checks the
+ * error's code and not its class.
+ */
 function isUnreadable(error: unknown): error is Error & { readonly code: unknown } {
   return error instanceof Error && "code" in error && /^ERR_(WIRE_|STATE_MACHINE_VERSION)/.test(String(error.code));
 }

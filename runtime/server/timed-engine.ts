@@ -138,7 +138,7 @@ export class TimedEngine implements ConsensusEngine {
       }
       this.#snapshotBytes = byteLength;
     } finally {
-      // The engine may have given up early, and the state is no shorter for that.
+      // An engine that gave up early has read only a part, which does not mean that the state has shrunk.
       this.#snapshotBytes = Math.max(this.#snapshotBytes ?? 0, byteLength);
     }
   }

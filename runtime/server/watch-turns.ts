@@ -13,16 +13,16 @@ export interface WatchedServer {
 }
 
 /**
- * Gives watches their share of the event loop. They are served in short turns, between which sockets and disks are read.
- * While entries keep coming, each turn is followed by a rest, so commands keep most of the time and watchers skip more
- * results. After the last entry the turns follow each other at once.
+ * Gives watches their fraction of the event loop's time. They are served in short time slices ("turns"), between which
+ * sockets and disks are read. While entries keep coming, each slice is followed by a pause, so commands keep most of
+ * the time and watchers skip more results. After the last entry the slices follow each other at once.
  */
 export class WatchTurns {
   readonly #server: WatchedServer;
   readonly #alarm = new Alarm(() => this.#takeOrRest(performance.now()));
   #isScheduled = false;
   #isStopped = false;
-  /** The time that watches have used beyond their share is made up for at this instant. */
+  /** Watches pause until this instant, to make up for the time that they used beyond `limits.watchShare`. */
   #restsUntil = Number.NEGATIVE_INFINITY;
   #busyUntil = Number.NEGATIVE_INFINITY;
 
@@ -48,7 +48,7 @@ export class WatchTurns {
     this.#alarm.clear();
   }
 
-  /** A shorter rest would cost more in timers than it gives, so it is added to the next one. */
+  /** A shorter pause would cost more in timers than it gives, so it is added to the next one. */
   #mustRest(now: number): boolean {
     return now + REST_MIN_MS < this.#restsUntil && now < this.#busyUntil;
   }
@@ -72,7 +72,7 @@ export class WatchTurns {
       const isBusy = began < this.#busyUntil;
       const owedUntil = Math.max(this.#restsUntil, began) + (now - began) / limits.watchShare;
       this.#restsUntil = isBusy ? Math.min(owedUntil, now + limits.watchRestMaxMs) : Number.NEGATIVE_INFINITY;
-      // No entry could come during the turn, so its time does not show that the server is idle.
+      // No entry could come during the time slice, so its time does not show that the server is idle.
       if (isBusy) this.#busyUntil += now - began;
       this.#isScheduled = false;
       if (server.isDue()) this.schedule(now);

@@ -7,7 +7,7 @@ export async function* ahead<Item, Result>(
   const loading: Promise<Result>[] = [];
   for (const item of items) {
     const result = load(item);
-    // A failure is thrown when its turn comes.
+    // Prevents an unhandled rejection. The failure is thrown later, when this result is awaited.
     result.catch(() => {});
     loading.push(result);
     if (loading.length > count) yield await (loading.shift() as Promise<Result>);

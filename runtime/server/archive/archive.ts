@@ -9,12 +9,14 @@ import { S3Error } from "./s3-connection.ts";
 import { s3Place } from "./s3-place.ts";
 import { DamagedFileError, seal, unseal } from "./sealing.ts";
 
-/** The chains and files of a continuous backup. A failure of the place rejects with `ERR_STORE_UNAVAILABLE`. */
+/**
+ * The chains and files of a continuous backup. A failure of the backing storage rejects with `ERR_STORE_UNAVAILABLE`.
+ */
 export class Archive {
   readonly name: string;
   readonly #place: Place;
   readonly #key: string | undefined;
-  /** The chains without a file. A bucket with versions goes on listing their folders. */
+  /** The chains without a file. A versioned bucket keeps listing their folders. */
   readonly #emptied = new Set<string>();
   /** The bytes of all files that were read. */
   readBytes = 0;
@@ -77,8 +79,8 @@ export class Archive {
   }
 
   /**
-   * The mark of the snapshot goes first, so that a chain which is half removed does not look complete. Resolves with whether the
-   * chain had files.
+   * Removes a chain. The snapshot's marker file is deleted first, so that a half-removed chain does not look complete.
+   * Resolves with whether the chain had files.
    */
   async remove(chain: Chain): Promise<boolean> {
     const names = await this.#place.files(chain.name).catch(this.#unavailable);
@@ -102,7 +104,7 @@ export class Archive {
     this.#place.close();
   }
 
-  /** A place that only forbids deleting still takes backups, so its error must not sound like an outage. */
+  /** Storage that only forbids deleting still takes backups, so its error must not sound like an outage. */
   #removeNamed({ name }: Chain, names: readonly string[]): Promise<void> {
     return this.#place.remove(name, names).catch((cause) => this.#unavailable(cause, `cannot delete files of ${name}`));
   }

@@ -62,5 +62,5 @@ export async function checkInBackground(
 
 /** Providers charge for each request, so a short file counts as this long. */
 const REQUEST_COST_BYTES = 64 * 1024;
-/** One failed request is no news. */
+/** Failed reads are reported only after this many, because a single failed request is normal. */
 const FAILURES_REPORTED = 3;

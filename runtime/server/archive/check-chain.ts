@@ -19,8 +19,8 @@ export interface ChainCheck {
 }
 
 /**
- * Each file has a digest of its path and content, so reading it proves it. `afterFile` can slow the check down. Resolves with
- * `undefined` if the chain is being removed. Rejects with `ERR_STORE_UNAVAILABLE`.
+ * Each file has a digest of its path and content, so reading it verifies it. `afterFile` can slow the check down.
+ * Resolves with `undefined` if the chain is being removed. Rejects with `ERR_STORE_UNAVAILABLE`.
  */
 export async function checkChain(
   archive: Archive,
@@ -48,7 +48,7 @@ export async function checkChain(
     await afterFile();
   }
   if (damages.length === 0) return { damages: foreign };
-  // A removal takes the mark first, and then the other files.
+  // Checks whether the chain is being removed. A removal deletes the snapshot's marker first, and then the other files.
   const present = await archive.pathsOf(chain);
   const isRemoved = snapshot === undefined ? present.size === 0 : !present.has(snapshotPath(snapshot));
   return isRemoved ? undefined : { damages: [...damages, ...foreign] };

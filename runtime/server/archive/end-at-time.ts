@@ -1,6 +1,7 @@
 /**
- * Finds the state that a service had at a time. It goes by the times of entries, and these need not grow: an operator can set the time
- * back, and a restore goes on from an earlier entry. So all chains are read, and their numbers and indexes say what came later.
+ * Finds the state that a service had at a time. It goes by the times of entries, and these need not grow: an operator
+ * can set the time back, and a restore continues from an earlier entry. So all chains are read, and their numbers and
+ * indexes say what came later.
  */
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { ahead } from "./ahead.ts";
@@ -37,7 +38,10 @@ function lastUpTo({ snapshot, logs }: ChainFiles, atUnixMs: number): End | undef
   return isSnapshot ? snapshot : log;
 }
 
-/** The entries before a chain's snapshot are only repeated. Without one, nothing but the name says when the chain began. */
+/**
+ * Whether a chain had started by this time. Entries before its snapshot only repeat an earlier chain. Without a
+ * snapshot, only the name says when the chain started.
+ */
 function hadBegun({ chain, snapshot }: ChainFiles, end: End | undefined, atUnixMs: number): boolean {
   if (end === undefined) return false;
   if (snapshot === undefined) return chain.beganAtUnixMs <= atUnixMs;
@@ -49,7 +53,7 @@ function assertNothingBetween(end: End, files: readonly ChainFiles[], atUnixMs: 
   const { index } = end;
   const logs = files.flatMap((one) => one.logs).filter((log) => log.index > index);
   const snapshots = files.slice(0, -1).flatMap(({ snapshot }) => snapshot ?? []);
-  /** The later times at which the archive goes on, each with the last entry that must be known before. */
+  /** The later times at which the archive continues, each with the last entry that must be known before. */
   const later = [
     ...logs.map((log) => ({
       atUnixMs: earliestOf(log),

@@ -10,14 +10,17 @@ import { type BackupWarning, BackupWarnings } from "./warnings.ts";
 export interface KeepingMember {
   /** The directory of the store, if it is on this machine. */
   readonly dataDirectory: string | undefined;
-  /** The service's time, and whether this machine's clock says another. */
+  /** The service's time, and whether this machine's clock disagrees with it. */
   time(): { readonly unixMs: number; readonly differs: boolean };
   warn(warning: BackupWarning): void;
   /** A file of this chain is damaged. */
   damaged(chain: Chain): void;
 }
 
-/** Looks after the chains that an archive already has, during one leadership: it removes old ones, verifies the others, and warns. */
+/**
+ * Maintains the chains that an archive already has, during one leadership: it removes old ones, verifies the others,
+ * and warns.
+ */
 export class ArchiveKeeper {
   readonly #options: CheckedContinuousBackup;
   readonly #member: KeepingMember;
@@ -62,7 +65,7 @@ export class ArchiveKeeper {
     let removedCount = 0;
     for (const chain of await expiredChains(earlier, time, spans, (one) => archive.hasSnapshot(one))) {
       if (await archive.remove(chain)) removedCount += 1;
-      // A look removes only a few chains, so that a new snapshot does not wait for a long clean-up.
+      // One check removes only a few chains, so that a new snapshot does not wait for a long clean-up.
       if (removedCount === CHAINS_REMOVED_MAX) break;
     }
   }

@@ -1,14 +1,15 @@
 /**
- * The names in an archive. A folder is a *chain*: one snapshot and the entries after it, from one leadership. Its name is
- * unique, so two servers never write the same file. A write that has failed may still arrive, so a name never gets other bytes.
+ * The names in an archive. A folder is a *chain*: one snapshot and the entries after it, from one leadership. Its name
+ * is unique, so two servers never write the same file. A write that has failed may still arrive, so a name never gets
+ * other bytes.
  *
  *     000017-20300101T120000Z-STORE-WRITER/
  *       part-ATTEMPT-000001 …                         the snapshot
- *       snapshot-INDEX-EPOCH-TIME-ATTEMPT-PARTS       its mark, written when all parts of that attempt are stored
+ *       snapshot-INDEX-EPOCH-TIME-ATTEMPT-PARTS       its marker, written when all parts of that attempt are stored
  *       log-FIRST-LAST-BEFORE-EPOCH-FIRSTTIME-TIME    entries of one epoch; BEFORE is the epoch of the entry before them
  *
- * Two stores with the same epoch at an index have the same entries up to there. So the names alone say which files continue
- * each other, and files of two histories never fit together.
+ * Two stores with the same epoch at an index have the same entries up to there. So the names alone say which files
+ * continue each other, and files of two histories never fit together.
  */
 
 import { randomInt } from "node:crypto";

@@ -1,4 +1,4 @@
-/** Where an archive is: folders with files, one level deep. */
+/** The storage of an archive: folders with files, one level deep. */
 export interface Place {
   /** For messages. It has no secret. */
   readonly name: string;
@@ -14,9 +14,9 @@ export interface Place {
   remove(folder: string, names: readonly string[]): Promise<void>;
   /** The file system of the place, if it is a directory that exists. */
   device?(): Promise<number | undefined>;
-  /** Ends the requests under way. */
+  /** Aborts the requests in progress. */
   close(): void;
 }
 
-/** Hears of a read that has failed, and will be tried again. */
+/** Called when a read has failed and will be retried. */
 export type OnRetry = (problem: string) => void;

@@ -6,7 +6,7 @@ import { type Listing, planRestore } from "./restore-plan.ts";
 export interface Span {
   readonly fromUnixMs: number;
   readonly toUnixMs: number;
-  /** Why a restore refuses these times. Left out if it gives them. */
+  /** Why a restore refuses these times. Left out if it can restore them. */
   readonly refusal?: Error;
 }
 
@@ -45,7 +45,7 @@ export function listingOf(all: readonly ChainFiles[]): Listing {
   return { chains: async () => [...byChain.keys()], filesOf: async (chain) => byChain.get(chain) as ChainFiles };
 }
 
-/** Joins sound files that continue each other, because a week can have 600,000. */
+/** Joins intact files that continue each other, because a week can have 600,000. */
 function runsOf(logs: readonly LogFile[], damaged: ReadonlySet<string>): readonly LogFile[] {
   const runs: LogFile[] = [];
   let isOpen = false;

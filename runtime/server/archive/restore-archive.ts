@@ -97,13 +97,14 @@ class Course {
       if (record.type !== "Version" || record.version === this.#version) continue;
       const versions = `${Math.min(record.version, this.#version)} and ${Math.max(record.version, this.#version)}`;
       const problem = `Entry ${index} changes the version after the snapshot, so only code with both versions ${versions} can start this state. Set oldestVersion, or restore the state before it with --at ${index - 1}.`;
-      // A filled store would not be restored again, and neither release would start it.
+      // Fails before the store is filled, because a filled store is not restored again, and neither release could start
+      // it.
       if (this.#version < (this.#oldestVersion ?? 0)) throw new EngineError("ERR_STATE_MACHINE_VERSION", problem);
       this.#say(problem);
     }
   }
 
-  /** The time that a server would give its first entry. It knows of a clock that the log has noted as ahead. */
+  /** The time that a server would give its first entry. It allows for a clock that the log has noted as ahead. */
   timeAt(wallUnixMs: number): number {
     const report = (found: ClockReport) => {
       if (found.type === "timeSkipped")

@@ -101,7 +101,7 @@ async function endOf(
   let end: End | undefined;
   for (const [position, chain] of chains.entries()) {
     const files = await filesOf(chain);
-    // A leader that died early may have shipped only repetitions, or nothing.
+    // A leader that died early may have uploaded only repeated entries, or nothing.
     const tip = tipOf(files);
     if (end === undefined || (tip && (await continues(tip, end, chains.slice(position), filesOf)))) end = tip;
     if (files.snapshot !== undefined) break;

@@ -1,4 +1,7 @@
-/** A whole restore from an archive: it plans, reads, takes other files for damaged ones, and tells an operator what it does. */
+/**
+ * Runs a complete restore from an archive: it plans, reads, replaces damaged files by others, and tells the operator
+ * what it does.
+ */
 import { NotLeaderError } from "../../engine/consensus.ts";
 import type { RestoreTarget } from "../backup/fill-store.ts";
 import type { Archive } from "./archive.ts";
@@ -7,8 +10,8 @@ import { planRestore, type RestorePlan, type Wanted } from "./restore-plan.ts";
 import { DamagedFileError } from "./sealing.ts";
 
 /**
- * Fills a store, or without one only reads the files of the state. Resolves with `undefined` if the archive has no state. Rejects with
- * `ERR_BACKUP_DAMAGED` if no sound files lead to the state.
+ * Fills a store, or without one only reads the files of the state. Resolves with `undefined` if the archive has no
+ * state. Rejects with `ERR_BACKUP_DAMAGED` if no intact files lead to the state.
  */
 export async function restoreState(
   archive: Archive,

@@ -8,10 +8,12 @@ export interface TimeOfLook {
 }
 
 /**
- * The chains that no restore within the kept time needs, oldest first. `chains` are those before the leader's own, newest first.
+ * The chains that no restore within the retention period needs, oldest first. `chains` are those before the leader's
+ * own, newest first.
  *
- * A start cannot tell a clock that is ahead from a long stop. So until the time has been steady, age counts only up to the last chain that
- * began at least `doubtMs` ago: a clock that is wrong for a shorter while removes nothing early, however often the server restarts.
+ * A starting server cannot tell a clock that is ahead from a long downtime. So until the time has been steady, age
+ * counts only up to the last chain that began at least `doubtMs` ago: a clock that is wrong for a shorter while removes
+ * nothing early, however often the server restarts.
  */
 export async function expiredChains(
   chains: readonly Chain[],
@@ -21,7 +23,7 @@ export async function expiredChains(
 ): Promise<readonly Chain[]> {
   const times = chains.map(({ beganAtUnixMs }) => beganAtUnixMs).filter((time) => time <= unixMs - doubtMs);
   const sureUnixMs = isSteady ? unixMs : times.reduce((latest, time) => Math.max(latest, time), 0);
-  // The newest complete chain that began before the kept time stays, because a restore to that time needs it.
+  // The newest complete chain that began before the retention period stays, because a restore to that time needs it.
   for (const [position, kept] of chains.entries()) {
     if (kept.beganAtUnixMs > sureUnixMs - keepMs) continue;
     const before = chains.slice(position + 1);

@@ -22,7 +22,10 @@ export class S3Error extends Error {
   }
 }
 
-/** AWS's client, with a limit on silence, with credentials that are read again after a refusal, and with errors that name their status. */
+/**
+ * AWS's client, with an idle timeout, with credentials that are read again after a refusal, and with errors that name
+ * their status.
+ */
 export class S3Connection {
   readonly #sdk: Sdk;
   readonly #endpoint: string | undefined;
@@ -84,7 +87,7 @@ export class S3Connection {
 
   #renew({ name }: Error): void {
     if (WRONG_REGION.has(name)) this.#usesProfileRegion = !this.#usesProfileRegion;
-    // The connections stay, with the requests that are under way on them.
+    // The connections stay, with the requests that are in progress on them.
     this.#client = this.#newClient({ requestHandler: this.#client.config.requestHandler });
   }
 
@@ -119,7 +122,10 @@ interface Message {
 
 type Send = (args: { request: Message }) => Promise<{ response: Message }>;
 
-/** The step is the last before the network, so the request is signed already, and each retry of the library passes it anew. */
+/**
+ * The step is the last before the network, so the request is signed already, and each retry of the library passes it
+ * again.
+ */
 function watched<Command extends { readonly middlewareStack: unknown }>(
   command: Command,
   progressed: () => void,
@@ -139,7 +145,7 @@ function watched<Command extends { readonly middlewareStack: unknown }>(
       const result = await next({ ...args, request });
       const { response } = result;
       const answer = response.body as Readable;
-      // The library would take a page with the status 200 for an empty listing, or for a stored file.
+      // The library would mistake a web page with the status 200 for an empty listing, or for a stored file.
       if (response.headers["content-type"]?.startsWith("text/html")) {
         answer.destroy();
         throw new S3Error(`status ${response.statusCode} with a web page, as from a proxy or a wrong endpoint`, true);

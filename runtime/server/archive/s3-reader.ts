@@ -24,7 +24,10 @@ export class S3Reader {
     this.#onRetry = onRetry;
   }
 
-  /** After a cut answer it asks only for the rest, which is safe because a name never gets other bytes. */
+  /**
+   * Reads a file. After a truncated answer it asks only for the rest, which is safe because a name never gets other
+   * bytes.
+   */
   async read(path: string): Promise<Uint8Array | undefined> {
     const { sdk, Bucket, prefix } = this.#folder;
     let [pieces, size, sizeMax]: [Uint8Array[], number, number] = [[], 0, 0];
@@ -77,7 +80,7 @@ export class S3Reader {
     return names;
   }
 
-  /** `received` counts the bytes so far. A read that advances is never given up. */
+  /** `received` counts the bytes so far. A read that advances is never abandoned. */
   async #patiently<Result>(
     what: string,
     call: (attempt: Attempt) => Promise<Result>,

@@ -64,7 +64,7 @@ function fileOf(path: string, bytes: Uint8Array): FileMessage {
 
 function bodyOf(path: string, file: FileMessage, key: string | undefined): Uint8Array {
   if (file.type === "Plain") {
-    // Otherwise anybody who can write to the place could replace an encrypted file.
+    // Otherwise anybody who can write to the archive could replace an encrypted file.
     if (key !== undefined) throw new InvalidArgumentError(`${path} is not encrypted: if you trust it, give no key`);
     if (!digestOf(path, file.body).equals(file.digest)) throw changed(path);
     return file.body;

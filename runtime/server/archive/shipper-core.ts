@@ -9,7 +9,7 @@ export interface ShippedEntry extends Point {
 }
 
 export type ShipperEvent =
-  /** `changesVersion`: the entry puts another version in force, whose code may be unable to apply the earlier ones. */
+  /** `changesVersion`: the entry activates another version, whose code may be unable to apply the earlier ones. */
   | { readonly type: "entry"; readonly entry: ShippedEntry; readonly changesVersion: boolean }
   /** The state was replaced by a snapshot, so the next entry does not follow the last one. */
   | { readonly type: "restored" }
@@ -33,7 +33,7 @@ export interface StoredParts {
 /** `rival`: another server writes to the archive. `loss`: files of this chain are gone. */
 export type Finding = "rival" | "loss" | undefined;
 
-/** `look`: examine the archive, and if all is well, remove old chains. */
+/** `look`: check the archive, and if all is well, remove old chains. */
 export type Task =
   | { readonly type: "open" }
   | { readonly type: "storeParts"; readonly chain: Chain; readonly attempt: number }
@@ -47,11 +47,12 @@ export type ShipperEffect =
   | { readonly type: "backupResumed" };
 
 /**
- * Decides what a leader ships to the archive, and when. It has no I/O and no clock; `now` is monotonic.
+ * Decides what a leader uploads to the archive, and when. It has no I/O and no clock; `now` is monotonic.
  *
- * Each leadership begins a chain, because its code may differ from that of the last one. Entries go on while the snapshot is
- * stored, and the first of them repeat the last seconds, so they continue the chain of a leader that has died. For that, every
- * member keeps the newest entries. If the place cannot keep up, the waiting entries are given up, and a new chain closes the gap.
+ * Each leadership begins a chain, because its code may differ from that of the last one. Entries are still uploaded
+ * while the snapshot is stored, and the first of them repeat the last seconds, so they continue the chain of a leader
+ * that has died. For that, every member keeps the newest entries. If the storage cannot keep up, the waiting entries
+ * are dropped, and a new chain closes the gap.
  */
 export class ShipperCore {
   readonly #limits: ServerLimits;
@@ -173,7 +174,7 @@ export class ShipperCore {
       this.#drop(task.entries.at(-1)?.index ?? 0);
     }
     const { problem } = term;
-    // A stop ends the snapshot under way. What the archive lacks then is reported once, at the end.
+    // A shutdown aborts the snapshot in progress. What the archive lacks then is reported once, at the end.
     if (this.#isStopping && lane === term.chores) return;
     if (problem !== before)
       effects.push(problem === undefined ? { type: "backupResumed" } : { type: "backupFailed", problem });
@@ -213,7 +214,7 @@ export class ShipperCore {
 
   #nextChore(term: Term, now: number): Task {
     const { chain } = term;
-    // A mark whose write has failed may still arrive, so its parts must stay, and no new attempt follows it.
+    // A marker whose write has failed may still arrive, so its parts must stay, and no new attempt follows it.
     if (term.unmarked !== undefined) return { type: "storeMark", snapshot: term.unmarked.snapshot };
     if (chain === undefined || now >= this.#chainDueAt(term)) {
       term.wantsChain = false;
@@ -227,7 +228,10 @@ export class ShipperCore {
 
 /** How a leader's continuous backup is doing. */
 export interface ContinuousBackupStatus {
-  /** How long the oldest change has waited that a restore would lack. Until its first snapshot is stored, a leader counts from its start. */
+  /**
+   * The age of the oldest change that a restore would lack. Until its first snapshot is stored, a leader counts from
+   * its start.
+   */
   readonly ageMs: number;
   /** Why the archive cannot be written or trusted. Left out if all is well. */
   readonly problem?: string;
@@ -238,24 +242,24 @@ export interface ContinuousBackupStatus {
 /** What the core knows of the present leadership. */
 class Term {
   readonly logs = new Lane();
-  /** Opening a chain, storing its snapshot, and looking at the others. */
+  /** The lane for opening a chain, storing its snapshot, and checking the other chains. */
   readonly chores = new Lane();
   chain: Chain | undefined;
   openedAt = 0;
   logBytes = 0;
   /** How often the chain's snapshot was begun. */
   attempts = 0;
-  /** Set while the parts of the snapshot wait for its mark. */
+  /** Set while the parts of the snapshot wait for its marker. */
   unmarked: StoredParts | undefined;
   /** `undefined` until the chain's snapshot is stored. */
   snapshotBytes: number | undefined;
   wantsChain = true;
-  /** Whether entries were given up since the last snapshot began. */
+  /** Whether entries were dropped since the last snapshot began. */
   hasGap = false;
   /** Set while the entries that were shipped are not known to continue a snapshot. */
   unsafeSince: number | undefined;
   lookDueAt = 0;
-  /** Set from a look that finds another writer until one finds none for long enough. */
+  /** Set from a check that finds another writer, until checks have found none for long enough. */
   #rivalSeenAt: number | undefined;
   #hasLoss = false;
   #retakenAt = Number.NEGATIVE_INFINITY;

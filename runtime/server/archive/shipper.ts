@@ -70,7 +70,8 @@ export class Shipper {
     return () => {
       if (replicated.appliedIndex === 1 && replicated.newestUnixMs >= this.#createdAtUnixMs)
         this.#newStoreUnixMs = replicated.newestUnixMs;
-      // A restore must not retire its store, and format 1 cannot tell histories apart.
+      // Skips the entries of a retired store, because a restore must not retire its store, and those of format 1, which
+      // cannot tell histories apart.
       if (service.isRetired || service.format === 1) return;
       const epoch = service.epochs.at(-1)?.epoch ?? 0;
       const entry = { index: replicated.appliedIndex, epoch, atUnixMs: replicated.newestUnixMs, epochBefore, payload };
@@ -168,7 +169,7 @@ export class Shipper {
     const identity = () => this.#member.replicated.service.identity?.storeId;
     if (identity() === undefined) await this.#member.confirm();
     const chains = await this.#archive.chains(identity());
-    // A deposed leader must not number a chain above those of its successor.
+    // Confirms the leadership, because a former leader must not number a chain above those of its successor.
     await this.#member.confirm();
     const storeId = identity();
     if (storeId === undefined) throw new Error("a log in format 1 cannot be archived: run hawser upgrade");
@@ -196,7 +197,7 @@ export class Shipper {
   }
 
   async #storeParts({ chain, attempt }: Task & { readonly type: "storeParts" }): Promise<StoredParts> {
-    // The parts of failed attempts would fill the place.
+    // Removes the parts of failed attempts, which would fill the storage.
     if (attempt > 1) await this.#archive.removeParts(chain);
     let point: Point | undefined;
     let [partCount, byteLength] = [0, 0];

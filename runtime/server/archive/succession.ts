@@ -25,7 +25,7 @@ export async function chainAhead(
       if (hasReached({ ...history, restoreIndex: 0 }, tip)) return undefined;
       ahead = chain;
     }
-    // The restore is no news if the archive has its entry.
+    // A restore does not count as new if the archive already has its entry.
     const isKnown =
       restoreEpoch === undefined || [files.snapshot, ...files.logs].some((file) => file?.epoch === restoreEpoch);
     if (ahead !== undefined && isKnown) return ahead;

@@ -1,4 +1,4 @@
-/** Why an archive that takes every write may still not save the service. */
+/** Why an archive that accepts every write may still not be enough to restore the service. */
 export interface BackupWarning {
   readonly kind: "damaged" | "unreadable" | "was_empty" | "same_disk";
   readonly text: string;

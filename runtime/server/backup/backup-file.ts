@@ -21,7 +21,7 @@ export interface BackupInfo {
   /** The last entry of the log that it contains. */
   readonly index: number;
   readonly takenAtUnixMs: number;
-  /** The version of the state machine that was in force. */
+  /** The version of the state machine that was active. */
   readonly version: number;
   /** Whether it was taken after `retire`, so that its store has answered nothing after it. */
   readonly isFinal: boolean;
@@ -29,7 +29,7 @@ export interface BackupInfo {
   /** Number of jobs that are not done. */
   readonly workCount: number;
   readonly byteLength: number;
-  /** @internal Whose data it is. Left out if it is from a release that did not record that. */
+  /** @internal Identifies the store's data. Left out if it is from a release that did not record that. */
   readonly identity?: StoreIdentity;
   /** @internal Only `restoreBackup` gives it, if the backup's time was ahead of this machine's clock. */
   readonly timeRepair?: TimeRepair;
@@ -38,7 +38,7 @@ export interface BackupInfo {
 /** The records of one chunk of a backup. */
 export interface BackupPart {
   readonly format: LogFormat;
-  /** The first part begins with `Start`, and in format 2 goes on with `Service`. The last one ends with `End`. */
+  /** The first part begins with `Start`, and in format 2 continues with `Service`. The last one ends with `End`. */
   readonly records: readonly SnapshotRecord[];
   /** Its counts and its length include this part, and nothing after it. */
   readonly info: BackupInfo;
@@ -160,7 +160,7 @@ class Contents {
     }
   }
 
-  /** The jobs behind the head of a line are rows of the system tables, and have no record `Work` yet. */
+  /** The jobs behind the head of an ordered queue are rows of the system tables, and have no record `Work` yet. */
   #countQueuedJobs(chunk: Uint8Array): void {
     const message = this.#tables?.read(chunk);
     if (message === undefined) this.#tables = undefined;

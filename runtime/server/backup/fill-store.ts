@@ -15,8 +15,9 @@ export interface RestoreTarget {
 }
 
 /**
- * Gives an empty store a snapshot and the entries after it, and stops the engine. The log begins with a mark that servers
- * refuse. The snapshot is stored last and replaces the mark, so a restore takes effect at once or not at all.
+ * Gives an empty store a snapshot and the entries after it, and stops the engine. The log begins with a marker entry
+ * that servers refuse. The snapshot is stored last and replaces the marker, so a restore takes effect at once or not at
+ * all.
  */
 export async function fillStore(
   engine: ConsensusEngine,
@@ -25,7 +26,7 @@ export async function fillStore(
   hasData?: RestoreTarget["hasData"],
 ): Promise<void> {
   let failure: Error | undefined;
-  /** Entries in the term of a mark belong to that restore. A server has a later term. */
+  /** Entries in the term of a marker belong to that restore. A server has a later term. */
   let markTerm: number | undefined;
   const record = { type: "LogEntry", proposedAt: 0, records: [], service: [{ type: "Restoring" }] } as const;
   const mark = encodeLogMessage(record, 2);
@@ -43,7 +44,8 @@ export async function fillStore(
     },
   });
   try {
-    // An engine shows no snapshot of entries that it has delivered, so only a look at the store tells that another restore has finished.
+    // An engine does not announce a snapshot of entries that it has already delivered, so only checking the store shows
+    // that another restore has finished.
     const assertStillEmpty = async () => {
       if (engine.notes !== undefined && (await hasData?.())) throw notEmpty("another restore has filled it");
     };
@@ -59,8 +61,8 @@ export async function fillStore(
       await (turn % TURNS_PER_LOOK === 0 ? assertStillEmpty() : delay(TURN_MS));
     }
     await assertStillEmpty();
-    // A store that was there before has no mark yet. The snapshot replaces the marks and names its own index, and servers
-    // add the difference, because engines count from 1.
+    // A store that was there before has no marker yet. The snapshot replaces the markers and names its own index, and
+    // servers add the difference, because engines count from 1.
     const { index } = await engine.propose(mark);
     for await (const payload of payloads) await engine.propose(payload);
     await engine.readBarrier();

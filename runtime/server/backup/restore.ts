@@ -11,8 +11,8 @@ import { repaired, timeRepair } from "./restored-time.ts";
 /** Options of `restoreBackup`. */
 export interface RestoreOptions {
   /**
-   * Whether this is a move, in which the sessions go on. It needs a final backup, from which no other store has served.
-   * Default: false, so all sessions end, and indexes and ids jump ahead.
+   * Whether the service is moving to this store, so that its sessions continue. This needs a final backup, from which
+   * no other store has served. Default: false, so all sessions end, and indexes and ids jump ahead.
    */
   readonly keepSessions?: boolean | undefined;
 }

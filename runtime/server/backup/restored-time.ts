@@ -5,7 +5,10 @@ import { limits } from "../../protocol/server/limits.ts";
 export interface TimeRepair {
   /** By how much the service's time went back. */
   readonly backMs: number;
-  /** Whether timers, work and keys went back with it and so keep their remaining time. Otherwise they keep their dates. */
+  /**
+   * Whether timers, jobs and idempotency keys went back with it and so keep their remaining time. Otherwise they keep
+   * their dates.
+   */
   readonly movesDeadlines: boolean;
 }
 
