@@ -26,13 +26,13 @@ export class AdminAnswers {
     this.#sampler = new Sampler(server.status().memberId);
   }
 
-  /** Takes one sample of the figures for the charts. */
+  /** Takes one sample of the metrics for the charts. */
   takeSample(): void {
     if (this.#telemetry === undefined) return;
     this.#sampler.take(this.#telemetry.figures(), Date.now(), performance.now());
   }
 
-  /** Every figure for Prometheus, with its media type; `undefined` without a telemetry. */
+  /** Every metric for Prometheus, with its media type; `undefined` without telemetry. */
   metrics(): { readonly text: string; readonly contentType: string } | undefined {
     const telemetry = this.#telemetry;
     return telemetry && { text: telemetry.text(), contentType: telemetry.contentType };

@@ -17,7 +17,7 @@ export interface OperatorRoute {
   answer(parameters: URLSearchParams, response: ServerResponse): Promise<Answer | undefined>;
 }
 
-/** The routes that change the service or give its data out, by path. */
+/** The routes that change the service or expose its data, by path. */
 export function operatorRoutes(server: Server): Readonly<Record<string, OperatorRoute>> {
   let backupCount = 0;
   const backup = async (response: ServerResponse) => {
@@ -39,7 +39,7 @@ export function operatorRoutes(server: Server): Readonly<Record<string, Operator
       const { logFormat } = server.status();
       return json(200, { ...upgraded, ...(logFormat !== before && { newLogFormat: logFormat }) });
     }),
-    // A path of its own, so that no earlier release can take a trial for an upgrade.
+    // A separate path, so that no earlier release can mistake a dry run for an upgrade.
     "/api/try-upgrade": route("POST", async (parameters) =>
       json(200, await server.upgrade({ ...upgradeOf(parameters), onlyTry: true })),
     ),

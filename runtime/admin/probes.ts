@@ -12,7 +12,7 @@ export class Probes {
   readonly #server: Server;
   readonly #isLinked: (() => Promise<boolean>) | undefined;
 
-  /** `isLinked`: whether the member's HTTP API has found its way to the leader. */
+  /** `isLinked`: whether the member's HTTP API has connected to the leader. */
   constructor(server: Server, isLinked?: () => Promise<boolean>) {
     this.#server = server;
     this.#isLinked = isLinked;

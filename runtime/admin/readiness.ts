@@ -25,7 +25,7 @@ export function readinessOf(status: ServerStatus): Readiness {
   return { ready: reason === undefined, reason: reason ?? null, ...(problem !== undefined && { problem }) };
 }
 
-/** The member stays ready, because it serves the open tables, and all members have the same stall. */
+/** The member stays ready, because it serves the unlocked tables, and all members have the same stall. */
 function migrationProblem({ isMigrationStalled = false }: ServerStatus): string | undefined {
   return isMigrationStalled
     ? "a migration has stalled, so its tables are closed: hawser timers --failed shows why, and hawser upgrade --to calls it off"

@@ -145,7 +145,7 @@ interface Route {
   answer(parameters: URLSearchParams, isWanted: () => boolean): Answer | undefined | Promise<Answer | undefined>;
 }
 
-/** The page takes a third of a MiB of the heap, and most members are never asked for it. */
+/** Loaded on demand, because the page takes a third of a MiB of the heap, and most members are never asked for it. */
 async function page(): Promise<Answer> {
   const { adminPage } = await import("./generated/page.ts");
   const { html, scriptHash, styleHash } = adminPage;

@@ -6,7 +6,7 @@ import { limits } from "./limits.ts";
 import { type CounterChoice, type SeriesSource, series, seriesIds } from "./series.ts";
 
 /**
- * Takes samples of one member's figures for the charts. It keeps the newest ones, so that an operator who opens the
+ * Takes samples of one member's metrics for the charts. It keeps the newest ones, so that an operator who opens the
  * page also sees the recent past.
  */
 export class Sampler {
@@ -36,7 +36,7 @@ export class Sampler {
   }
 }
 
-/** The figures of one member at one moment. */
+/** The metrics of one member at one moment. */
 class Moment {
   readonly #figures: PrometheusFigures;
   readonly #memberId: string;
@@ -84,7 +84,7 @@ class Moment {
     return sums;
   }
 
-  /** Figures of the process have no attribute `member`. Other members may run in the same process. */
+  /** Metrics of the process have no attribute `member`. Other members may run in the same process. */
   #isWanted({ member = this.#memberId, ...own }: Attributes, values: readonly string[] | undefined): boolean {
     return (
       member === this.#memberId && (values === undefined || Object.values(own).some((own) => values.includes(own)))

@@ -69,7 +69,7 @@ export type SeriesSource =
   /** A quantile, in seconds, of the durations that were recorded since the previous sample. */
   | { readonly kind: "quantile"; readonly of: HistogramName; readonly quantile: number };
 
-/** The figures of a metric, for some or all values of its attribute. */
+/** The series of a metric, for some or all values of its attribute. */
 export interface CounterChoice {
   readonly name: CollectedName;
   readonly values?: readonly string[];

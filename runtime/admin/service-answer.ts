@@ -2,7 +2,9 @@ import type { ServiceStatus } from "../server/service-status.ts";
 import type { ServiceAnswer, WorkRow } from "./answers.ts";
 import { limits } from "./limits.ts";
 
-/** The part of the status that shows timers, work, keys and watches. Its length is bounded, whatever the service does. */
+/**
+ * The part of the status that shows timers, jobs, keys and watches. Its length is bounded, whatever the service does.
+ */
 export function serviceAnswer({ work, failedAttempts, nextDeadlineUnixMs, ...counts }: ServiceStatus): ServiceAnswer {
   const largest = work.toSorted((one, other) => sizeOf(other) - sizeOf(one)).slice(0, limits.adminWorkRowsMax);
   return {

@@ -13,7 +13,10 @@ import { IMPORTED_ID_MAX } from "../protocol/shared/imported-ids.ts";
 import { limits } from "./limits.ts";
 import { checkParameters, tableOf } from "./state-lists.ts";
 
-/** Reads the order of a request. Throws `OrderError` for a wrong line, and `InvalidArgumentError` for a wrong parameter. */
+/**
+ * Reads the admin command of a request. Throws `OrderError` for a wrong line, and `InvalidArgumentError` for a wrong
+ * parameter.
+ */
 export type OrderReader = (body: string, parameters: URLSearchParams, json: StateJson) => Order;
 
 /** By path. Each body has JSON lines. */
@@ -59,7 +62,10 @@ export function rowsToPut(body: string, parameters: URLSearchParams, json: State
   return { ...order, changes: puts };
 }
 
-/** What the log says about the giver of an order. All operators share one token, so the name is only a claim. */
+/**
+ * The operator's name that the log records with an admin command. All operators share one token, so the name is only a
+ * claim.
+ */
 export function operatorOf(parameters: URLSearchParams): string {
   const name = parameters.get("operator") ?? "operator";
   // The log has 255 bytes for it, and a character takes up to four.
@@ -84,7 +90,7 @@ function actionReaders(action: Action): Readonly<Record<string, OrderReader>> {
   };
 }
 
-/** A row that is there twice loses nothing. */
+/** Refuses different rows with the same key. An exact duplicate is allowed, because it loses nothing. */
 function refuseRepeatedKeys({ table, changes }: RowsOrder, json: StateJson): void {
   const rows = (changes as readonly RowPut[]).map(({ put }) => put);
   const positions = new Map<string, number>();
@@ -119,7 +125,7 @@ function nameIn(line: string): string {
   throw new InvalidArgumentError("the name of a timer must be a string in JSON");
 }
 
-/** An unknown table is no fault of the first line. */
+/** Checks the table first, so that an unknown table is not reported as an error in the first line. */
 function knownTable(parameters: URLSearchParams, json: StateJson): string {
   const table = tableOf(parameters);
   json.readKey(table, undefined, "[]");

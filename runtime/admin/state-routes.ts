@@ -78,7 +78,7 @@ function posted(answer: (body: string, parameters: URLSearchParams) => object | 
   return { ...route("POST", withBody), hasBody: true };
 }
 
-/** Returns a refusal if the body is too long, or no text. */
+/** Returns a refusal if the body is too long, or is not UTF-8. */
 async function bodyOf(request: AsyncIterable<Buffer>): Promise<string | Answer> {
   const { adminOrderBytesMax: most } = limits;
   const pieces: Buffer[] = [];

@@ -34,7 +34,10 @@ interface Place {
 type Method = (this: unknown, ...parts: unknown[]) => unknown;
 type Replacement = readonly [owner: object, name: string, value: unknown];
 
-/** Lies on the other side of Greenwich, so that the first moment of a test's clock has another year, day, hour and minute. */
+/**
+ * Chooses a zone on the other side of Greenwich, so that the first moment of a test's clock has another year, day, hour
+ * and minute.
+ */
 function otherPlace(): Place {
   const locale = new Intl.NumberFormat().resolvedOptions().locale.startsWith("en") ? "de-DE" : "en-US";
   return new Date(Date.UTC(2030, 0)).getTimezoneOffset() > 0

@@ -1,11 +1,12 @@
 import { StateMachineFault } from "./fault.ts";
 
 /**
- * Runs a function that must be deterministic, while the clocks and `Math.random` are watched. Throws `StateMachineFault`
- * afterwards if the program's own code has used one; at once, the state machine would take that for a refusal.
+ * Runs a function that must be deterministic, while the clocks and `Math.random` are watched. Throws
+ * `StateMachineFault` afterwards if the program's own code has used one; throwing during the call would look like a
+ * refusal to the state machine.
  *
- * Libraries may use them, because loggers and the test runner's `console` do. If such a value reaches the state, the twin
- * shows it, since its clock is ahead by `skewMs`.
+ * Libraries may use them, because loggers and the test runner's `console` do. If such a value reaches the state, the
+ * twin shows it, since its clock is ahead by `skewMs`.
  */
 export function withoutChance<Result>(run: () => Result, skewMs: number): Result {
   let fault: StateMachineFault | undefined;

@@ -8,7 +8,7 @@ import { textOf } from "./test-member.ts";
 export interface Answer {
   readonly result?: Uint8Array | undefined;
   readonly error?: RequestError;
-  /** The attempt that a request for work has begun. */
+  /** The attempt that a request for a job has started. */
   readonly assigned?: RunningAttempt | undefined;
 }
 

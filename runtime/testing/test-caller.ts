@@ -36,7 +36,7 @@ export class TestCaller {
     this.#enter();
   }
 
-  /** The field `caller` of a record. It follows the version in force, as it does for a client that connects again. */
+  /** The field `caller` of a record. It follows the active version, as it does for a client that connects again. */
   get stamp(): string | undefined {
     return this.#hasClaims ? this.#enter().caller : undefined;
   }
@@ -46,7 +46,7 @@ export class TestCaller {
     return this.#enter().tenant;
   }
 
-  /** Why the caller may not do the kinds of work among these capabilities. Throws what a rule throws. */
+  /** Why the caller may not run the job types among these capabilities. Throws what a rule throws. */
   refusalOfWork(capabilities: readonly string[]): string | undefined {
     const work = this.#gate.workIn(capabilities);
     const denial = work.length === 0 ? undefined : this.#gate.refusal(this.#enter(), work);

@@ -18,7 +18,7 @@ export class TestJobs {
   readonly #timeLimits = new Schedule<WorkId>();
   /** The sessions that get jobs as server requests, with their slots by job type. */
   readonly #clients = new Map<SessionId, Map<string, ClientSlots>>();
-  /** The sessions that missed a time limit. As on a server, they get no jobs until their next sign of life. */
+  /** The sessions that missed a time limit. As on a server, they get no jobs until they are heard from again. */
   readonly #silent = new Set<SessionId>();
   #choice: Choice | undefined;
 
@@ -148,7 +148,7 @@ class ClientSlots implements Taker {
     return Math.min(workHeldMax - heldCount, serverRequestsPendingMax - session.outbox.length);
   }
 
-  /** A server request has no place for an own key. */
+  /** A server request has no field for a custom key. */
   accepts({ workId }: Job): boolean {
     return this.#replicated.jobPort?.keysOf(workId)?.key === undefined;
   }

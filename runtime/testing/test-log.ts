@@ -46,7 +46,7 @@ export class TestLog {
   #lastStep: Promise<unknown> = Promise.resolve();
   /** The entry that has not begun, and that further records join. */
   #open: { readonly records: LogRecord[]; readonly effects: Promise<readonly StateEffect[]> } | undefined;
-  /** After a fault the members may differ, so every later step would only show its consequences. */
+  /** After a bug was found the members may differ, so every later step would only show its consequences. */
   #fault: unknown;
   readonly #expectedErrors: RegExp | undefined;
   /** Whether a call waits for a migration, and so tells the test if that stalls. */
@@ -60,7 +60,7 @@ export class TestLog {
     this.nowUnixMs = nowUnixMs;
     this.core = new MemberCore({
       ...member,
-      // A server only reports a difference of code without a version, and a test would not notice that.
+      // A server only reports a divergence of code without a version, and a test would not notice that.
       versions: { ...member.versions, isDeclared: true },
       memberIds: () => [],
       engine: {},
@@ -105,8 +105,8 @@ export class TestLog {
   }
 
   /**
-   * Ends the loading, puts a version in force if one is given, and lets the member lead. Rejects with the error that would end
-   * the start of a server.
+   * Ends the loading, activates a version if one is given, and lets the member lead. Rejects with the error that would
+   * end the start of a server.
    */
   async start(to?: number): Promise<void> {
     throwError(await this.#call({ type: "start" }));
@@ -116,7 +116,7 @@ export class TestLog {
     if (to !== undefined && to !== from) throwFault(await this.#migrate());
   }
 
-  /** Puts the first version in force. With `chunks`, the state machine begins from that snapshot, as after a deployment. */
+  /** Activates the first version. With `chunks`, the state machine begins from that snapshot, as after a deployment. */
   begin(version: number, twin: Twin | undefined, chunks?: Iterable<Uint8Array>): Promise<unknown> {
     return this.#step(async () => {
       // With rows the twin begins afterwards, because code cannot write the snapshot of a version that it no longer has.
@@ -137,7 +137,10 @@ export class TestLog {
     this.#twin = twin;
   }
 
-  /** Puts a version in force. Rejects with `StateMachineFault` if its trial fails or its migration stalls; the test can go on then. */
+  /**
+   * Activates a version. Rejects with `StateMachineFault` if its dry run fails or its migration stalls; the test can
+   * continue then.
+   */
   async change(change: VersionChange, waits: boolean): Promise<void> {
     const outcome = await this.#step(async () => {
       const earlier = waits ? await this.#migrate() : undefined;
@@ -152,7 +155,7 @@ export class TestLog {
     throwFault(outcome);
   }
 
-  /** Gives the order of an operator. Rejects with `OrderError` if it is refused; the test can go on then. */
+  /** Runs an admin command. Rejects with `OrderError` if it is refused; the test can continue then. */
   async order(order: Order): Promise<OrderDone> {
     const outcome = await this.#step(() => this.#call({ type: "order", order, operator: "test" }));
     if ("error" in outcome) throw outcome.error;
@@ -225,7 +228,7 @@ export class TestLog {
     const system = migratorOf(stateMachine)?.system;
     if (system === undefined) return { value: undefined };
     this.#awaitsMigration = true;
-    // A stalled migration goes on if an operator has asked for a retry.
+    // A stalled migration continues if an operator has asked for a retry.
     const isDue = () => (replicated.scheduled.timerAt(REWRITE_TIMER) ?? 0) <= this.nowUnixMs + 1;
     while (replicated.isRewriting && isDue()) {
       this.nowUnixMs += 1;

@@ -1,7 +1,10 @@
 import type { Inspection } from "../protocol/replicated/system-port.ts";
 import type { TableDefinition } from "../service/definition.ts";
 
-/** The tables of a service as a query has them. They show the state at each call, also while a migration has closed them. */
+/**
+ * The tables of a service as a query sees them. They show the state at each call, also while a migration has locked
+ * them.
+ */
 export function testTables(tables: readonly TableDefinition[], inspect: () => Inspection): object {
   return Object.fromEntries(tables.map((table) => [table.name, testTable(table, inspect)]));
 }

@@ -61,7 +61,7 @@ export class KeptFailures {
   }
 
   async #retry(kind: Kind, id: Failure["id"], title: string): Promise<void> {
-    // The button may leave with its failure.
+    // Moves the focus, because the button may disappear together with its failure.
     this.#outcome.focus({ preventScroll: true });
     try {
       const path = `/api/${kind}/retry?operator=admin+page`;
@@ -78,7 +78,7 @@ type Kind = "jobs" | "timers";
 
 interface Failure {
   readonly title: string;
-  /** Names it in an order; `undefined` if it cannot be retried. */
+  /** Identifies it in an admin command; `undefined` if it cannot be retried. */
   readonly id: number | string | undefined;
   readonly facts: readonly (string | false)[];
   readonly data: readonly unknown[];

@@ -4,7 +4,10 @@ import { element, setText } from "./element.ts";
 import { KeptFailures } from "./kept-failures.ts";
 import { RowBrowser } from "./row-browser.ts";
 
-/** Asks for the operator's token, and then shows what has users' data: the rows, and the failures with their errors. */
+/**
+ * Asks for the operator's token, and then shows the parts that contain users' data: the rows, and the failures with
+ * their errors.
+ */
 export class OperatorPart {
   readonly element: HTMLElement = element("div", { class: "operator" });
   readonly #connection = new Connection("hawser-operator-token");

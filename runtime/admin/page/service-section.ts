@@ -3,7 +3,10 @@ import { element, setText, showChanged } from "./element.ts";
 import { formatDuration, formatNumber, formatTime, formatValue } from "./format.ts";
 import { OperatorPart } from "./operator-part.ts";
 
-/** The service's tables and handlers, its timers, idempotency keys and watches, its unfinished work, and the latest failed attempts. */
+/**
+ * The service's tables and handlers, its timers, idempotency keys and watches, its unfinished jobs, and the latest
+ * failed attempts.
+ */
 export class ServiceSection {
   readonly #facts = new Map<string, HTMLElement>();
   readonly #work: HTMLElement = element("div");

@@ -61,7 +61,7 @@ export class TroubleList {
   }
 }
 
-/** The problems that a service keeps until they are mended. */
+/** The problems that a service retains until they are fixed. */
 export function problemsOf({ systemTables, isMigrationStalled }: ServiceAnswer): readonly string[] {
   const failed = (noun: string, count = 0) =>
     count === 0 ? [] : [count === 1 ? `1 ${noun} has failed.` : `${formatNumber(count)} ${noun}s have failed.`];
