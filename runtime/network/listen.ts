@@ -4,7 +4,7 @@ import { limits } from "../transport/limits.ts";
 import { listenError } from "./listen-error.ts";
 import { resolveHost, type TcpAddress } from "./tcp-address.ts";
 
-/** Lets a server listen. `address`: as the user wrote it. Rejects with `ListenError`. */
+/** Starts listening. `address`: as the user wrote it. Rejects with `ListenError`. */
 export async function listenOn(server: Server, { host, port }: TcpAddress, address: string): Promise<void> {
   try {
     // Without `exclusive` the workers of node:cluster share the port, and each would serve some of the clients.

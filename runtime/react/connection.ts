@@ -23,18 +23,24 @@ export interface ConnectionState<Codec extends ClientCodec = BytesCodec> {
   readonly status: ConnectionStatus;
   /** Why the connection has failed, or why it is still `connecting` after `connectTimeoutMs`. */
   readonly error: Error | undefined;
-  /** Is true while the service runs a newer version of its schema than this page, so that a reload should bring a newer page. */
+  /**
+   * True while the service runs a newer version of its schema than this page, so that a reload should bring a newer
+   * page.
+   */
   readonly isOutdated?: boolean | undefined;
-  /** Is true while the server is too old to show a command in the watches before it resolves, or all watches at one moment. */
+  /**
+   * True while the server is too old to update the watches before a command resolves, or to update all watches
+   * atomically.
+   */
   readonly lacksConsistency?: boolean | undefined;
-  /** Connects again with the newest token, and repeats the watches that have failed. Calls that wait go on. */
+  /** Connects again with the newest token, and repeats the watches that have failed. Pending calls continue. */
   readonly reconnect: () => void;
 }
 
 /** The client of one provider, for one user. It does nothing before `open`, so React may create one and discard it. */
 export class Connection {
   readonly watches: SharedWatches = new SharedWatches();
-  /** The state on a server, and so during hydration. */
+  /** The state during server-side rendering, and so during hydration. */
   readonly initial: ConnectionState;
   state: ConnectionState;
   /** Whether `close` was called after the last `open`. */
@@ -44,7 +50,7 @@ export class Connection {
   readonly #listeners = new Set<() => void>();
   #token: WebSocketOptions["token"];
   #transport: DroppableTransport | undefined;
-  /** Ends the present client, or the attempt to get one. It is set while the connection is open. */
+  /** Aborts the current client, or the connection attempt. Set while the connection is open. */
   #run: AbortController | undefined;
 
   constructor(options: ConnectOptions, user: string | undefined, isEnabled: boolean) {
@@ -60,7 +66,7 @@ export class Connection {
     return () => this.#listeners.delete(listener);
   };
 
-  /** Another string takes effect at once. Another function does not, because each render may create one. */
+  /** A new token string takes effect at once. A new function does not, because each render may create one. */
   setToken(token: WebSocketOptions["token"]): void {
     const isChanged = token !== this.#token && (typeof token !== "function" || typeof this.#token !== "function");
     this.#token = token;
@@ -82,7 +88,8 @@ export class Connection {
   close(): void {
     this.isClosed = true;
     this.#end();
-    // The state may be the same, and a command may wait for the first client. Strict mode opens again at once.
+    // Notifies even if the state is unchanged, because a command may be waiting for the first client. Deferred, because
+    // strict mode reopens at once.
     queueMicrotask(() => this.#tell());
   }
 
@@ -103,7 +110,7 @@ export class Connection {
     else this.#transport?.drop("the application connects again");
   }
 
-  /** Shows the life of one client. Rejects with the reason of its end. */
+  /** Runs one client and publishes its state. Rejects with the reason why the client ended. */
   async #serve(signal: AbortSignal): Promise<void> {
     const name = takeSessionName(this.#options.members, this.#user, signal);
     const client = await this.#connect(name, signal);
@@ -135,7 +142,7 @@ export class Connection {
       if (!signal.aborted) this.#show({ isOutdated });
     };
     for (;;) {
-      // A page without https or storage has no session of its tab. It begins a new session at each load.
+      // Without https or storage a page cannot persist its tab's session, so it starts a new session at each load.
       const tab = await tabSession(name).catch(() => ({}));
       try {
         return await connect({

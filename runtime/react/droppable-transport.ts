@@ -2,7 +2,10 @@ import type { Transport } from "../transport/transport.ts";
 
 /** A transport whose connections can be ended from outside. */
 export interface DroppableTransport extends Transport {
-  /** The client takes its connection as lost, so it connects again and repeats its calls. After `disconnect()` they would fail. */
+  /**
+   * Makes the client treat its connection as lost, so it reconnects and retries its calls. After `disconnect()` they
+   * would fail.
+   */
   drop(reason: string): void;
 }
 

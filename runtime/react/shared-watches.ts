@@ -11,18 +11,18 @@ export interface Source<State> {
 interface Watch {
   readonly source: Source<unknown>;
   readonly listeners: Set<() => void>;
-  /** A watch that waits for a client has none. */
+  /** `undefined` while the watch waits for a client. */
   subscription: Subscription<unknown> | undefined;
 }
 
 /** The watches of one connection. Components with the same query share a watch, so they always show the same answer. */
 export class SharedWatches {
-  /** Why the connection has failed for good. */
+  /** Why the connection has failed permanently. */
   error: Error | undefined;
   readonly #watches = new Map<string, Watch>();
   #client: Client | undefined;
 
-  /** A render may come before the listeners of a round have run, so components read the subscription itself. */
+  /** Components read the subscription directly, because a render may happen before all listeners were notified. */
   subscriptionOf(key: string): Subscription<unknown> | undefined {
     return this.#watches.get(key)?.subscription;
   }
@@ -35,7 +35,7 @@ export class SharedWatches {
     this.#start(watch);
     return () => {
       watch.listeners.delete(listener);
-      // Strict mode subscribes again at once, and so may a component that replaces this one. The watch then goes on.
+      // Strict mode subscribes again at once, and so may a component that replaces this one. The watch then continues.
       queueMicrotask(() => {
         if (watch.listeners.size > 0 || this.#watches.get(key) !== watch) return;
         this.#watches.delete(key);
@@ -44,7 +44,7 @@ export class SharedWatches {
     };
   }
 
-  /** Starts the watches that wait. */
+  /** Starts the watches that were waiting for a client. */
   connected(client: Client): void {
     this.#client = client;
     for (const watch of this.#watches.values()) this.#start(watch);

@@ -7,11 +7,13 @@ import type { Source } from "./shared-watches.ts";
 
 export interface HookParts {
   readonly codec: ClientCodec;
-  /** `hook` is the name for the error outside of a provider. */
+  /** `hook` names the caller in the error that is thrown outside a provider. */
   useProvided(hook: string): Connection;
 }
 
-/** The parts of each result of `createHooks`. The further hooks are functions of their own, so only their users load them. */
+/**
+ * The shared parts of each `createHooks` result. The other hooks are separate functions, so only their users load them.
+ */
 export const hookParts: WeakMap<object, HookParts> = new WeakMap();
 
 export function partsOf(hooks: object): HookParts {

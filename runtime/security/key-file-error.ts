@@ -1,4 +1,3 @@
-/** Codes of `KeyFileError`. */
 export type KeyFileErrorCode =
   | "ERR_KEY_FILE_EXISTS"
   | "ERR_KEY_FILE_EXPOSED"

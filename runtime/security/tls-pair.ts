@@ -4,7 +4,7 @@ import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { keyFileText } from "./key-file-text.ts";
 
-/** A file, and the words by which messages call it. */
+/** A file's contents, and its name in error messages. */
 type NamedFile = readonly [bytes: Uint8Array, name: string];
 
 /** A chain of certificates and its key in PEM, with the time in which the first certificate and its issuer are valid. */
@@ -13,7 +13,7 @@ export interface TlsPair {
   readonly key: string;
   readonly fromUnixMs: number;
   readonly untilUnixMs: number;
-  /** False if the certificate names its uses, and a server is none of them. */
+  /** False if the certificate lists its extended key usages and server authentication is not among them. */
   readonly mayServe: boolean;
 }
 
@@ -31,7 +31,8 @@ export function parseTlsPair(certFile: NamedFile, keyFile: NamedFile): TlsPair {
   if (own !== chain[0]) {
     throw new InvalidArgumentError(`${certFile[1]} has its chain in the wrong order: put the own certificate first`);
   }
-  // Clients may have other versions of the certificates further up, so the ends of those say nothing.
+  // Only the direct issuer counts: clients may have other versions of the certificates further up, so their expiry
+  // dates mean nothing.
   const issuers = chain.filter((other) => other.subject !== other.issuer && own.checkIssued(other));
   const issuerEnd = Math.max(...(issuers.length > 0 ? issuers : [own]).map(({ validTo }) => Date.parse(validTo)));
   return {
@@ -56,7 +57,10 @@ export function parseCertificates([bytes, name]: NamedFile): readonly X509Certif
   }
 }
 
-/** The same check for a program's option `tls`. Lists of pairs, and all other mistakes, are left to OpenSSL. */
+/**
+ * Checks that the key matches the certificate in a program's `tls` option. Lists of pairs, and all other mistakes, are
+ * left to OpenSSL.
+ */
 export function checkKeyFits({ cert, key, passphrase }: SecureContextOptions = {}): void {
   if (cert === undefined || key === undefined || Array.isArray(cert) || Array.isArray(key)) return;
   try {
@@ -77,7 +81,7 @@ function parseKey([bytes, name]: NamedFile): KeyObject {
     try {
       return createPrivateKey(form);
     } catch {
-      // The file may have the next form.
+      // Try the next format.
     }
   }
   const content = text.includes("CERTIFICATE-") ? "a certificate, but no private key" : "no private key in PEM or DER";

@@ -1,8 +1,8 @@
 import { inNextTurn, type Turn } from "./next-turn.ts";
 
 /**
- * Called when a deadline has come. `asOf`: the instant at which to judge deadlines. It may be slightly earlier than the
- * `now` of steps that came since. `lateMs`: for how long the process stood still and could not call this.
+ * Called when a deadline is due. `asOf`: the time against which to check deadlines. It may be slightly earlier than the
+ * `now` of steps that ran since. `lateMs`: how long the process was stalled and could not call this.
  */
 export type Ring = (asOf: number, lateMs: number) => void;
 
@@ -16,7 +16,7 @@ export type Ring = (asOf: number, lateMs: number) => void;
  * the alarm rings late and `received` shows that more data keeps arriving, it waits for the first turn without new
  * data, but at most for as long as it was late.
  *
- * A timer is reused if the next delay is the same. Otherwise ten thousand connections with a sign of life every half a
+ * A timer is reused if the next delay is the same. Otherwise ten thousand connections with a keep-alive every half a
  * minute would each leave an object behind every time, old enough to need a full garbage collection.
  *
  * Units: instants are monotonic milliseconds of `performance.now()`.
@@ -77,7 +77,8 @@ export class Alarm {
   };
 
   #letSocketsBeRead(): void {
-    // If a test has faked the timers, this turn belongs to their time, so that advancing the time makes the alarm ring.
+    // If a test has faked the timers, this uses the fake `setImmediate`, so that advancing the fake time rings the
+    // alarm.
     this.#reading = inNextTurn(this.#haveRead, globalThis.setImmediate);
     this.#receivedBefore = this.#received();
   }
@@ -98,7 +99,7 @@ export class Alarm {
 }
 
 /**
- * Calls `giveUp` after `delayMs`. If the process stood still at the end of that time, this waits once more for as long
+ * Calls `giveUp` after `delayMs`. If the process was stalled at the end of that time, this waits once more for as long
  * as the pause lasted, because peers could not be heard then. Returns a function that stops the wait.
  */
 export function afterAwake(delayMs: number, giveUp: () => void, received: () => number): () => void {

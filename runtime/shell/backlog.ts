@@ -25,7 +25,6 @@ export class Backlog {
     return false;
   }
 
-  /** Stops the detection. */
   stop(): void {
     if (this.#looking !== undefined) this.#looking.run = undefined;
     this.#looking = undefined;

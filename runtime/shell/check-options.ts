@@ -75,7 +75,7 @@ export function memberList(
     try {
       checkAddress(text(`members.${memberId}`, address));
     } catch (cause) {
-      // A transport calls every address "address", which is another option.
+      // Transports blame the option "address" for every invalid address, but here the wrong option is `members`.
       if (!(cause instanceof InvalidArgumentError) || cause.option !== "address") throw cause;
       throw Object.assign(new InvalidArgumentError(cause.message, { cause }), { option: "members" });
     }

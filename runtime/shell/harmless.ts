@@ -2,9 +2,9 @@ import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { withoutSecrets } from "../protocol/shared/without-secrets.ts";
 
 /**
- * Calls a function of the application on whose success nothing depends. Errors that it throws, and rejections of its
- * promise, are passed to `failed`. An error that was thrown further would interrupt a step, and an unhandled rejection
- * would end the process.
+ * Calls an application callback whose failure must not affect hawser. Errors that it throws, and rejections of its
+ * promise, are passed to `failed`. Rethrowing would interrupt a step, and an unhandled rejection would crash the
+ * process.
  */
 export function harmlessly<Value>(
   act: (value: Value) => unknown,

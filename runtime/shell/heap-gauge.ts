@@ -1,14 +1,14 @@
 import { getHeapSpaceStatistics, getHeapStatistics } from "node:v8";
 import { resourceLimits } from "node:worker_threads";
 
-/** What a full collection of garbage has left. Each collection gives a new object. */
+/** The result of a full garbage collection. Each collection creates a new object. */
 export interface Collection {
   readonly liveBytes: number;
 }
 
 /**
- * The size at which V8 ends the process: that of the old generation, where all lasting objects lie. V8 tells only the sum
- * with the young generation, which is a large part of a small heap.
+ * The heap size at which V8 crashes the process: the limit of the old generation, which holds all long-lived objects.
+ * V8 reports only its sum with the young generation, which is a large part of a small heap.
  */
 export function heapLimitBytes(): number {
   const total = getHeapStatistics().heap_size_limit;
@@ -21,18 +21,18 @@ export function heapLimitBytes(): number {
   return total - (semiMiB === undefined ? Math.min(total / 16, YOUNG_BYTES_MAX) : youngBytesMax);
 }
 
-/** The living objects and the garbage. */
+/** The size of live objects plus garbage. */
 export function heapUsedBytes(): number {
   return getHeapStatistics().used_heap_size;
 }
 
-/** Whether `spareBytes` of the heap, which the caller could free, are worth some effort now. */
+/** Whether the heap is so full that it is worth freeing the `spareBytes` that the caller could free. */
 export function isHeapTight(spareBytes: number): boolean {
   limitBytes ??= heapLimitBytes();
   return spareBytes > limitBytes / 32 && heapUsedBytes() > limitBytes * 0.7;
 }
 
-/** The last full collection since the first call. Between two of them nobody can tell the living objects from garbage. */
+/** The last full collection since the first call. Between collections, live objects cannot be told from garbage. */
 export function lastCollection(): Collection | undefined {
   registry ??= awaitCollection(
     new FinalizationRegistry(() => {
@@ -61,5 +61,5 @@ let limitBytes: number | undefined;
 let last: Collection | undefined;
 
 const MiB = 2 ** 20;
-/** The greatest default of all versions of Node. */
+/** The largest default in any version of Node. */
 const YOUNG_BYTES_MAX = 192 * MiB;

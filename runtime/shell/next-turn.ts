@@ -1,6 +1,7 @@
 /**
- * Ways to run a function a moment later. They only order work and measure no time, so they go on when an application's
- * test fakes the timers. The runtime uses them instead of `setImmediate`, `process.nextTick` and `queueMicrotask`.
+ * Ways to run a function a moment later. They only order work and measure no time, so they still work when an
+ * application's test fakes the timers. The runtime uses them instead of `setImmediate`, `process.nextTick` and
+ * `queueMicrotask`.
  */
 
 /** A function that runs in a later turn of the event loop. Set `run` to `undefined` to stop it. */
@@ -33,7 +34,7 @@ export function atEndOfTurn(run: () => void): void {
   else nextTick(run);
 }
 
-/** Runs `run` as soon as the present call has returned, in the order of promises. */
+/** Runs `run` as soon as the current call has returned, as a microtask. */
 export function inMicrotask(run: () => void): void {
   void Promise.resolve().then(run);
 }

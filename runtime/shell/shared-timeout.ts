@@ -9,7 +9,7 @@ export class SharedTimeout {
   #timer: NodeJS.Timeout | undefined;
   #timerMs = 0;
 
-  /** Programs may change a limit at any time, so `timeoutMs` is asked for each wait. */
+  /** `timeoutMs` is called for each wait, because programs may change a limit at any time. */
   constructor(timeoutMs: () => number) {
     this.#timeoutMs = timeoutMs;
   }

@@ -1,6 +1,6 @@
 import type { ZoneData } from "../protocol/member/member-events.ts";
 
-/** The time zones that this process knows. Only a leader reads them, and writes what it has read into the log. */
+/** The time zone data of this process. Only a leader reads it, and writes what it has read into the log. */
 export const ownZones: ZoneData = { release: process.versions["tz"] ?? "", rulesOf };
 
 function rulesOf(zone: string, nowUnixMs: number): ReturnType<ZoneData["rulesOf"]> {

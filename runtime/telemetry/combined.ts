@@ -1,6 +1,8 @@
 import type { Recorder, Telemetry } from "./telemetry.ts";
 
-/** Combines several telemetries into one. Each gets every figure, and the first one with a tracer gets the spans. */
+/**
+ * Combines several telemetry objects into one. Each gets every metric, and the first one with a tracer gets the spans.
+ */
 export function combined(telemetries: readonly Telemetry[]): Telemetry | undefined {
   if (telemetries.length < 2) return telemetries[0];
   return {

@@ -1,4 +1,4 @@
-/** The first line of the stack that belongs to the program itself; otherwise the first one, unless that is hawser's own. */
+/** The first stack frame in the application's own code; otherwise the top frame, unless that is hawser's. */
 export function placeOf(error: unknown): { readonly at?: string } {
   const frames = error instanceof Error ? framesOf(error) : [];
   const ownFolder = findOwnFolder();

@@ -2,8 +2,8 @@ import { harmlessly, warnOnceOf } from "../shell/harmless.ts";
 import type { Recorder, Span, Telemetry, Tracer } from "./telemetry.ts";
 
 /**
- * Wraps a telemetry so that its errors affect neither server nor client. The first error is written to standard error,
- * and the work continues without the figure.
+ * Wraps a telemetry object so that its errors affect neither server nor client. The first error is written to standard
+ * error, and processing continues without the metric.
  */
 export function harmlessTelemetry(telemetry: Telemetry): Telemetry {
   const failed = (error: unknown): void =>

@@ -2,7 +2,10 @@ import { visibleText } from "../protocol/shared/visible-text.ts";
 import { withoutSecrets } from "../protocol/shared/without-secrets.ts";
 import { limits } from "./limits.ts";
 
-/** A text of the application or a worker as a log may have it: one line of limited length, without what looks like a secret. */
+/**
+ * Sanitizes text from the application or a worker for the log: one line of limited length, with anything that looks
+ * like a secret hidden.
+ */
 export function loggedText(text: string): string {
   const { logTextLengthMax } = limits;
   // The cut must not leave half a secret, which would no longer look like one.
@@ -12,8 +15,8 @@ export function loggedText(text: string): string {
 }
 
 /**
- * The kind and the key of a timer for a log. A service's timers have both in their names, as an array in JSON. Nothing is cut
- * or hidden, because many ids look like secrets, and the line is all that is left of the timer.
+ * The kind and key of a timer, for the log. A service's timer names hold both as a JSON array. Nothing is truncated or
+ * hidden, because many ids look like secrets, and the log line is the only record of the timer.
  */
 export function loggedTimer(name: string): { readonly timer: string; readonly key?: readonly unknown[] } {
   const [kind, ...key] = partsOf(name);
@@ -21,7 +24,7 @@ export function loggedTimer(name: string): { readonly timer: string; readonly ke
   return { timer: visibleText(kind), key: key.map((part) => (typeof part === "string" ? visibleText(part) : part)) };
 }
 
-/** Says that the event of a handler that has thrown is kept, and where an operator finds it. */
+/** The log text that says that a failed handler's event is retained, and where an operator finds it. */
 export function keptAdvice({ workId }: { readonly workId?: number }): string {
   const [subject, command] = workId === undefined ? ["event", "timers"] : ["job", "work"];
   return `the ${subject} is kept and tried again, and hawser ${command} --failed shows it`;

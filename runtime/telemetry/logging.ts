@@ -18,7 +18,7 @@ export interface Logger {
   error(fields: object, message: string): void;
 }
 
-/** The same logger, whose errors have no other effect than one warning. */
+/** Wraps a logger so that its errors only cause one warning. */
 export function harmlessLogger(logger: Logger): Logger {
   const at = (level: keyof Logger) => (fields: object, message: string) =>
     harmlessly(
@@ -38,24 +38,27 @@ export interface LoggingOptions {
   readonly fields: Readonly<Record<string, unknown>>;
   /** Whether the log may contain the names of sessions, and the keys and addresses of clients. */
   readonly logSessionIds: boolean;
-  /** Returns the present time in monotonic milliseconds. */
+  /** Returns the current time in monotonic milliseconds. */
   readonly now: () => number;
 }
 
 /** Logs a server's reports. */
 export interface ServerLog {
   (report: ServerReport): void;
-  /** Writes the counts of the lines that were left out, because the server stops. */
+  /** Logs the counts of suppressed lines. Called when the server stops. */
   flush(): void;
-  /** Says that a service loses its failures. It is no report and no warning, because released programs may fail at either. */
+  /**
+   * Logs that the service has no system tables and so does not retain failures. This is neither a report nor a warning,
+   * because released programs may fail on either.
+   */
   lacksSystemTables(): void;
 }
 
 /**
- * Creates a function that logs a server's reports. No line contains payloads or secret keys. An error's message may contain
- * some, so it is left out if a caller gets it; the log then shows only the error's class and code. Errors of timers and work
- * have no caller, and their messages are logged without what looks like a secret. Events that a hostile peer can cause at
- * will are thinned, and a line gives the number of those left out.
+ * Creates a function that logs a server's reports. No line contains payloads or secret keys. An error's message may
+ * contain some, so it is left out if a caller gets it; the log then shows only the error's class and code. Errors of
+ * timers and jobs have no caller, and their messages are logged without what looks like a secret. Events that a hostile
+ * peer can cause at will are rate-limited, and a line gives the number of suppressed ones.
  */
 export function serverLog(options: LoggingOptions): ServerLog {
   const { write, flush } = new Log<ServerReport>(options, serverLines);
@@ -100,10 +103,10 @@ class Log<Event extends { readonly type: string }> {
     return logger[level]({ ...fields, event: event.type, ...line.fields?.(event), ...named, ...counted }, message);
   };
 
-  /** The number of similar events that were left out before this one; `undefined` if this one must be left out too. */
+  /** The number of similar events that were suppressed before this one; `undefined` if this one is suppressed too. */
   #pass(type: string, level: Level, subject: Subject | undefined): number | undefined {
     const now = this.#options.now();
-    // Events of one type have separate gates, so that a flood of lesser ones hides no graver one.
+    // One event type has a rate limit per level and subject, so that a flood of minor events hides no severe one.
     const name = `${type} ${level} ${subject}`;
     const gate = this.#gates.get(name) ?? { type, level, openAt: Number.NEGATIVE_INFINITY, linesLeft: 0, leftOut: 0 };
     this.#gates.set(name, gate);
@@ -117,7 +120,7 @@ class Log<Event extends { readonly type: string }> {
       return takeLeftOut(gate);
     }
     gate.leftOut += 1;
-    // No later event may come to carry the count.
+    // A timer logs the count, because there may be no later event to carry it.
     gate.timer ??= setTimeout(() => this.#tellLeftOut(gate), limits.logIntervalMs).unref();
     return undefined;
   }
@@ -131,7 +134,7 @@ class Log<Event extends { readonly type: string }> {
   }
 }
 
-/** Thins the lines of similar events. */
+/** Rate-limits the log lines of similar events. */
 interface Gate {
   readonly type: string;
   readonly level: Level;
@@ -159,11 +162,11 @@ interface Line<Event> {
   readonly identity?: (event: Event) => Readonly<Record<string, unknown>>;
   /** Set for events that others can cause as often as they like. */
   readonly isFrequent?: true;
-  /** Set if a frequent event is about one timer or job, so that more of them pass. */
+  /** Set if a frequent event is about one timer or job, which raises its rate limit. */
   readonly subject?: (event: Event) => Subject | undefined;
 }
 
-/** `lost`: the line is the only record of what has happened. `kept`: the service has the failure too. */
+/** `lost`: the log line is the only record of the event. `kept`: the service also stores the failure. */
 type Subject = "lost" | "kept";
 
 type Level = "debug" | "info" | "warn" | "error";

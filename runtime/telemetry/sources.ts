@@ -2,16 +2,16 @@ import { type IntervalHistogram, monitorEventLoopDelay } from "node:perf_hooks";
 import { type CollectedName, metrics } from "./metrics.ts";
 import type { Attributes, MetricSource, Observe } from "./telemetry.ts";
 
-/** The present value of one metric with certain attributes. */
+/** The current value of one time series: a metric with certain attributes. */
 export interface Figure {
   readonly attributes: Attributes;
   readonly value: number;
 }
 
 /**
- * Collects the figures of all servers and clients of one telemetry. Figures with the same name and attributes are
- * summed. For gauges, which have no sum, the greatest value is taken. When a server or client has ended, its counters
- * are kept, so that a counter never falls.
+ * Collects the metrics of all servers and clients that share a telemetry object. Values with the same name and
+ * attributes are summed; for gauges the maximum is taken. The counters of a closed server or client are retained, so
+ * that a counter never decreases.
  */
 export class Sources {
   readonly #attached = new Set<MetricSource>();
@@ -30,7 +30,7 @@ export class Sources {
     };
   }
 
-  /** Collects all present figures. */
+  /** Collects the current values of all metrics. */
   collect(): ReadonlyMap<CollectedName, readonly Figure[]> {
     const tallies: Tallies = new Map();
     for (const [name, figures] of this.#retired) tallies.set(name, new Map(figures));
@@ -40,7 +40,7 @@ export class Sources {
   }
 }
 
-/** Figures by name, and then by the values of all attributes. */
+/** Series by metric name, and then by the values of all attributes. */
 type Tallies = Map<CollectedName, Map<string, Figure>>;
 
 function adderTo(tallies: Tallies, common: Attributes, isWanted: (name: CollectedName) => boolean): Observe {
@@ -55,13 +55,13 @@ function adderTo(tallies: Tallies, common: Attributes, isWanted: (name: Collecte
   };
 }
 
-/** Combines two figures of one metric with the same attributes. */
+/** Combines two values of one metric with the same attributes. */
 function together(name: CollectedName, one: number, other: number): number {
   return metrics[name].kind === "gauge" ? Math.max(one, other) : one + other;
 }
 
 /**
- * Measures how late the timers of this process run. It measures only while a telemetry is in use. The result covers the
+ * Measures how late the timers of this process run. It measures only while telemetry is in use. The result covers the
  * last ten to twenty seconds, however often it is read. Two histograms run at the same time and are reset in turn; the
  * one that has run longer is read.
  */
