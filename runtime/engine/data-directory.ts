@@ -37,14 +37,17 @@ export function freeBytes(directory: string): number {
 
 /**
  * Blocks are counted in units of `frsize`, which only recent versions of Node return. `bsize` is the same on most file
- * systems, but those that a virtual machine shares with its host give their length of a transfer there, such as 1 MiB.
+ * systems, but those that a virtual machine shares with its host give their transfer size there, such as 1 MiB.
  */
 export function freeBytesOf(stats: Pick<StatsFs, "type" | "bavail" | "bsize"> & { readonly frsize?: number }): number {
   const { type, bavail, bsize, frsize } = stats;
   return bavail * (frsize || (sharedFileSystems.has(type) ? Math.min(bsize, 4096) : bsize));
 }
 
-/** Whether an error is a lack of descriptors, space, memory or permission. It says nothing about the data, and can pass. */
+/**
+ * Whether an error is a lack of descriptors, space, memory or permission. It says nothing about the data, and may be
+ * temporary.
+ */
 export function isShortage(error: unknown): boolean {
   return shortages.has(errorCodeOf(error));
 }

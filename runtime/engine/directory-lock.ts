@@ -25,8 +25,8 @@ import { lmdbLimits } from "./lmdb/limits.ts";
  */
 export interface DirectoryLock {
   /**
-   * Whether it is certain that no other process has taken the lock. Another process gets past a flag only when its file is
-   * gone or was replaced, as by a copy of the directory. A pipe gives no such proof.
+   * Whether it is certain that no other process has taken the lock. Another process can miss the flag only if its file
+   * is gone or was replaced, for example by a copy of the directory. A pipe gives no such proof.
    */
   isUncontested(): boolean;
   release(): Promise<void>;
@@ -44,7 +44,7 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
 
 /**
  * Whether a process may hold the directory. Unlike `lockDirectory` it changes nothing there. Windows always gives true,
- * because a question would need the pipe.
+ * because checking would need the pipe.
  */
 export async function mayBeLocked(directory: string): Promise<boolean> {
   if (process.platform === "win32") return true;
@@ -155,8 +155,8 @@ async function lookAround(address: SocketAddress, ownName: string): Promise<Hold
         break;
       }
       const [word, pid] = answer.split(" ");
-      // The other process is starting too. It gives way to the lower name, unless it looked around before this one
-      // arrived. Or its flag was just lowered, and the next attempt finds it dead.
+      // The other process is starting too, and yields to the lower name unless it scanned the directory before this
+      // flag existed. Or its flag was just lowered, and the next attempt finds it dead.
       const isGoing = word === loweredWord || (word === startsWord && name > ownName);
       if (!isGoing || performance.now() >= deadline) return { pid };
       await delay(pollMs);
@@ -318,5 +318,5 @@ const temporaryPathBytesMax = 64;
  * enough.
  */
 const attemptsMax = 5;
-/** Time between two questions to another starting process that has to give way. */
+/** The polling interval while waiting for another starting process to yield. */
 const pollMs = 10;

@@ -11,7 +11,7 @@ export function payloadProblem(payload: unknown): InvalidArgumentError | undefin
   return new InvalidArgumentError(`payload is ${payload.length} bytes, the limit is ${limits.entryBytesMax}`);
 }
 
-/** The present state of an engine's snapshots. */
+/** The current state of an engine's snapshots. */
 export interface SnapshotProgress {
   /** Whether a snapshot is being saved. */
   readonly isSaving: boolean;

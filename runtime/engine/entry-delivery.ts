@@ -56,7 +56,8 @@ export class EntryDelivery {
   }
 
   /**
-   * Resolves when entry `index` was applied. Callers must pass the last committed entry, so that `index` never falls.
+   * Resolves when entry `index` was applied. Callers must pass the last committed entry, so that `index` never
+   * decreases.
    */
   reached(index: number): Promise<void> {
     if (this.#ended !== undefined) return Promise.reject(this.#ended.error);

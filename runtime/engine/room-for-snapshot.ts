@@ -1,19 +1,20 @@
 /**
- * Holds entries back from a store that has only just room for the snapshot that it has asked for. A quick client fills that room
- * within the moment that the snapshot needs to begin, and a log that no snapshot can replace stays on the disk for good.
+ * Blocks appends to a store that has only just enough space for the snapshot that it has requested. Otherwise a fast
+ * client fills that space before the snapshot begins, and a log that no snapshot can replace stays on the disk
+ * permanently.
  */
 export class RoomForSnapshot {
   #kept: { readonly freed: Promise<void>; readonly free: () => void } | undefined;
   #timer: NodeJS.Timeout | undefined;
-  /** An application that has not reacted is not waited for before this instant. */
+  /** If the application ignored a request for a snapshot, the engine does not wait for it again before this time. */
   #ignoredUntil = Number.NEGATIVE_INFINITY;
 
-  /** While the room is kept, no entry may be written until this resolves. */
+  /** While the space is reserved, no entry may be written until this resolves. */
   get freed(): Promise<void> | undefined {
     return this.#kept?.freed;
   }
 
-  /** Keeps the room until `free`. If no snapshot is being saved, it waits only briefly for one. */
+  /** Reserves the space until `free`. If no snapshot is being saved, it waits only briefly for one. */
   keep(isSaving: () => boolean): void {
     if (this.#kept !== undefined || performance.now() < this.#ignoredUntil) return;
     let free = () => {};

@@ -20,7 +20,7 @@ import { limits } from "./limits.ts";
 import { type LogStore, type StoreListener, StoreWriteError } from "./log-store.ts";
 import { RoomForSnapshot } from "./room-for-snapshot.ts";
 
-/** The home of a store that one process has to itself. `look` is called once, when the store is claimed. */
+/** The `StoreHome` of a store that only one process uses. `look` is called once, when the store is claimed. */
 export interface OwnHome extends StoreHome {
   look(term: number, report: (problem: string) => void): Promise<void>;
 }
@@ -194,7 +194,7 @@ export class SingleMemberEngine implements ConsensusEngine {
   async #append({ payload, resolve, reject }: Proposal): Promise<void> {
     if (this.#room.freed !== undefined) await this.#room.freed;
     const position = { index: this.#lastIndex + 1, term: this.#term };
-    // A spread of `position` would cost more than everything else here.
+    // Spreading `position` would cost more than everything else here.
     const entry: Entry = { index: position.index, term: position.term, payload };
     try {
       if (this.#state === "failed") throw new StoreWriteError("not-written", true, HAS_FAILED);
@@ -213,8 +213,8 @@ export class SingleMemberEngine implements ConsensusEngine {
   }
 
   /**
-   * Asks for a snapshot if it would let the store delete entries, and returns whether it has. Snapshots that are due need new
-   * entries, and so space.
+   * Asks for a snapshot if that would let the store delete entries, and returns whether it asked. Regular snapshots are
+   * triggered by new entries, which need space.
    */
   #requestSnapshot(): boolean {
     if (this.#state !== "leading" || this.#isSavingSnapshot || performance.now() < this.#snapshotRetryAt) return false;
@@ -285,7 +285,8 @@ export class SingleMemberEngine implements ConsensusEngine {
   }
 
   /**
-   * Ends the engine for good, once. Errors during `start` are not handled here: `#load` makes `start` reject with them.
+   * Ends the engine permanently, once. Errors during `start` are not handled here: `#load` makes `start` reject with
+   * them.
    */
   #fail(error: unknown): void {
     if (this.#state !== "leading") return;
@@ -325,7 +326,7 @@ interface Proposal {
   reject(error: Error): void;
 }
 
-/** A snapshot that found no room has cost much work, and the next one is likely to fail too. */
+/** A snapshot that failed for lack of space was expensive, and the next one is likely to fail too. */
 const SNAPSHOT_RETRY_MS = 5_000;
 const REPLAY_BATCH_BYTES = 2 ** 20;
 const HAS_FAILED = "the engine has failed; onFatal or start said why";

@@ -19,7 +19,7 @@ import type { Entry } from "./consensus.ts";
 
 /** What the embedded store knows about its member. */
 export interface MemberRecord {
-  /** The last leadership. */
+  /** The last term. */
   readonly term: number;
   /** Ids of the write-ahead files that can have entries which the store lacks, oldest first. */
   readonly files: readonly string[];
@@ -74,7 +74,7 @@ export function encodeEntryInto({ term, checksum, payload }: SummedEntry, target
   return encodeStoreMessageInto({ type: "StoredEntry", term, checksum, payload }, formatVersion, target, offset);
 }
 
-/** No record of an entry has more bytes around its payload. */
+/** The maximum overhead of an entry's record, beyond its payload. */
 export const envelopeBytesMax = 64;
 
 export function decodeEntry(bytes: Uint8Array, index: number): Entry {
@@ -242,7 +242,7 @@ function checksumOf(numbers: readonly number[], bytes?: Uint8Array): number {
     scratch.setUint32(8 * position, Math.floor(number / 2 ** 32));
     scratch.setUint32(8 * position + 4, number % 2 ** 32);
   }
-  // A call of zlib takes longer than these few bytes do.
+  // Calling zlib would take longer than summing these few bytes here.
   const checksum = continuedCrc32(scratchViews[numbers.length] as Uint8Array, 0);
   if (bytes === undefined) return checksum;
   // Besides, zlib in Node 20 returns 0 instead of the sum so far for an empty array without memory.
@@ -259,7 +259,7 @@ function textBytes(text: string): Uint8Array {
 }
 
 const utf8 = new TextEncoder();
-/** Room for the four numbers of the longest header. */
+/** Space for the four numbers of the longest header. */
 const scratchBytes = new Uint8Array(32);
 const scratchViews = [0, 8, 16, 24, 32].map((length) => scratchBytes.subarray(0, length));
 const loopedBytesMax = 192;

@@ -1,25 +1,30 @@
 import type { SnapshotRecord } from "../../../generated/log/messages.ts";
 import type { SystemMessage } from "../../../generated/tables/messages.ts";
 
-/** A kind of record. Within a service's state: a system table or the catalog, and `State` for its own rows. */
+/**
+ * A record type in a snapshot. Within a service's state: a system table, the catalog, or `State` for the service's own
+ * rows.
+ */
 export type SnapshotPlace = SnapshotRecord["type"] | SystemMessage["type"] | "Catalog";
 
-/** What a compaction has to tell about a directory. Indexes are those that the state machine and the reports use. */
+/** What a compaction reports about a directory. Indexes are those that the state machine and the reports use. */
 export type Finding =
-  /** The directory keeps the state after this entry. */
+  /** The directory holds a snapshot of the state after this entry. */
   | { readonly type: "snapshot"; readonly index: number }
-  /** Entries after the snapshot have changed the state. They and the snapshot can have deleted rows. */
+  /** Entries after the snapshot have changed the state. They and the snapshot may still contain deleted rows. */
   | { readonly type: "laterEntries"; readonly count: number }
-  /** A member has more snapshots than the one that it has promised, or has several and was not named. */
+  /** A member has more snapshots than the one that it has promised, or has several and its name was not given. */
   | { readonly type: "severalSnapshots"; readonly count: number }
-  /** The former data file stays under other names. */
+  /** The old data file still exists under other names. */
   | { readonly type: "hardLinks"; readonly count: number }
   /** A file or folder that is not hawser's. */
   | { readonly type: "foreignFile"; readonly path: string }
   | { readonly type: "notSearched"; readonly path: string; readonly reason: string }
   | { readonly type: "inFile"; readonly path: string }
   | { readonly type: "inEntries"; readonly count: number; readonly firstIndex: number }
-  /** Records of one type in a snapshot have a text. `expiresAt`: when the last of them expires, if they are keys. */
+  /**
+   * Snapshot records of one type contain a search text. `expiresAt`: when the last of them expires, if they are keys.
+   */
   | {
       readonly type: "inSnapshot";
       readonly index: number;

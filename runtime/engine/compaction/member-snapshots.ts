@@ -31,9 +31,9 @@ export async function* compactSnapshots(
   }
 }
 
-/** The digest of the promised snapshot, after all its parts were read and found whole. */
+/** The digest of the promised snapshot, after all its parts were read and found intact. */
 async function checkedPromise(files: SnapshotFiles, member: EtcdEngineOptions, directory: string): Promise<string> {
-  // The client of etcd needs packages that one machine lacks.
+  // Loaded on demand, because the etcd client needs packages that a single-machine installation lacks.
   const { promisedDigest } = await import("../inspection/etcd-source.ts");
   const digest = await promisedDigest(member);
   const file = files.all.find((candidate) => candidate.digest === digest);

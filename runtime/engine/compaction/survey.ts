@@ -10,7 +10,7 @@ import {
 import type { Finding, SnapshotPlace } from "./findings.ts";
 import type { TextSearch } from "./text-search.ts";
 
-/** Says what the store of one machine still has, and which of its records have a text. */
+/** Reports what a single machine's store still holds, and which of its records contain a search text. */
 export async function* surveyStore(directory: string, search: TextSearch): AsyncIterable<Finding> {
   const source = await openDirectorySource(directory);
   try {
@@ -31,7 +31,7 @@ export async function* surveyStore(directory: string, search: TextSearch): Async
   }
 }
 
-/** Says of which entry a snapshot is, and which of its records have a text. */
+/** Reports a snapshot's index, and which of its records contain a search text. */
 export async function* surveySnapshot(
   chunks: AsyncIterable<Uint8Array>,
   engineIndex: number,
@@ -53,7 +53,10 @@ export async function* surveySnapshot(
   yield* found.values();
 }
 
-/** Where a record has a text: once for each row of a system table, because each kind of them has its own remedy. */
+/**
+ * Where a record contains a search text. Each system table row is listed separately, because each type has its own
+ * remedy.
+ */
 function placesIn(record: SnapshotRecord, state: StateChunks, search: TextSearch): readonly SnapshotPlace[] {
   const chunk = record.type === "State" ? state.read(record.chunk) : undefined;
   if (chunk?.type === "Part") return [];

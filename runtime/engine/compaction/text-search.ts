@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { errorCodeOf } from "../data-directory.ts";
 import type { Finding } from "./findings.ts";
 
-/** Searches for any of some texts, by their bytes in UTF-8. */
+/** Searches for any of several strings, by their UTF-8 bytes. */
 export class TextSearch {
   readonly #texts: readonly Buffer[];
 
@@ -16,7 +16,7 @@ export class TextSearch {
     return this.#texts.length === 0;
   }
 
-  /** Whether a string or bytes anywhere within a decoded record have a text. */
+  /** Whether any string or byte array within a decoded record contains a search text. */
   isIn(value: unknown): boolean {
     if (typeof value === "string") return this.isIn(Buffer.from(value));
     if (typeof value !== "object" || value === null) return false;
@@ -38,7 +38,7 @@ export class TextSearch {
   }
 
   async #isInFile(path: string): Promise<boolean> {
-    // A text can begin in one piece and end in the next.
+    // A match can span two chunks.
     const overlap = Math.max(...this.#texts.map(({ length }) => length));
     let bytes = Buffer.alloc(0);
     for await (const piece of createReadStream(path, { highWaterMark: pieceBytes })) {

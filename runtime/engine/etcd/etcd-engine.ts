@@ -75,7 +75,7 @@ export class EtcdEngine implements ConsensusEngine {
   readonly #events: EtcdEvent[] = [];
   /** The snapshots on this member's disk, if it keeps them there. */
   #own: OwnSnapshots | undefined;
-  /** Whether snapshots belong into etcd, as far as is known. */
+  /** Whether snapshots are to be stored in etcd, as far as is known. */
   #isInEtcd: boolean;
   #state: "new" | "starting" | "running" | "stopped" | "failed" = "new";
   #core: EtcdCore | undefined;
@@ -95,7 +95,7 @@ export class EtcdEngine implements ConsensusEngine {
   #snapshotIndex = 0;
   #isSavingSnapshot = false;
   #wasCopy = false;
-  /** The first entry that the application has decided wrongly, if any. */
+  /** The first entry at which the application's state diverged, if any. */
   #wrongIndex: number | undefined;
   /** The error of the last call for the log, if it failed. */
   #callFailure: string | undefined;
@@ -143,7 +143,7 @@ export class EtcdEngine implements ConsensusEngine {
     return this.#isInEtcd ? Math.min(limits.etcdSnapshotBytesMax, diskBytesMax) : diskBytesMax;
   }
 
-  /** A copy by etcd's own tools has the id of its store, so the cluster counts too. */
+  /** Includes the etcd cluster id, because a copy made with etcd's own tools has the same store id. */
   get logId(): string | undefined {
     const storeId = this.#core?.storeId;
     return storeId && `${storeId}/${this.#client.cluster.id}`;
@@ -176,7 +176,7 @@ export class EtcdEngine implements ConsensusEngine {
       storageBytes: this.#storageUpkeep.storageBytes,
       storageQuotaBytes: this.#options.storageQuotaBytes,
       isStorageFull: member?.isStorageFull === true,
-      // A service that is too young for its first snapshot lacks nothing.
+      // A new service that has no snapshot yet does not count as lacking copies.
       lacksCopies: member?.lackOfCopies === "some",
       lacksSnapshot: member?.lacksSnapshot === true,
     };
@@ -304,7 +304,10 @@ export class EtcdEngine implements ConsensusEngine {
     }
   }
 
-  /** Records the store's cluster of etcd, so that a later start can tell a copy. If that fails, the next start does it. */
+  /**
+   * Records which etcd cluster holds the store, so that a later start can recognize a copy. If that fails, the next
+   * start does it.
+   */
   async #noteHome({ home }: CheckedStore): Promise<void> {
     if (home === "this" || !this.#isAlive()) return;
     if (home === "other") {
@@ -312,7 +315,7 @@ export class EtcdEngine implements ConsensusEngine {
         "the store was copied from another cluster of etcd. That is right after a restore of etcd. If the original " +
           "still runs, stop this server and correct its endpoints",
       );
-      // A copy stays one until its leader has skipped the ids of the original.
+      // A copy counts as a copy until its leader has skipped the ids of the original.
       if (this.#application?.watchesHome) return;
     }
     await this.home.settleIn().catch(ignoreHandledElsewhere);
@@ -586,7 +589,7 @@ export class EtcdEngine implements ConsensusEngine {
     const needsEntry = this.#application?.snapshotNeedsEntry?.() ?? true;
     const watched = each(chunks, () => this.#assertSaving());
     const file = await own.write(storeId, index, watched, needsEntry);
-    // The news of a wrong state may have come while the file was flushed.
+    // A divergence may have been detected while the file was flushed.
     if (this.#wrongIndex !== undefined) await this.standAside(this.#wrongIndex);
     if (!needsEntry) await this.#promised(index);
     this.#snapshotIndex = Math.max(this.#snapshotIndex, index);
@@ -660,7 +663,7 @@ export class EtcdEngine implements ConsensusEngine {
     if (this.#leadership.role !== "leader") throw new NotLeaderError(this.#leadership.leader);
   }
 
-  /** The reason for refusing a request without asking `EtcdCore`. */
+  /** The error with which to refuse a request without asking `EtcdCore`, if any. */
   #refusal(): Error | undefined {
     if (this.#state === "stopped") return new UnavailableError("the engine was stopped");
     if (this.#state === "failed") return new UnavailableError("the engine has failed; onFatal or start said why");

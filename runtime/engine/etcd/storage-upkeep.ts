@@ -23,13 +23,16 @@ export interface StorageUpkeepOptions {
 export class StorageUpkeep {
   readonly #options: StorageUpkeepOptions;
   #timer: NodeJS.Timeout | undefined;
-  /** The last reported percentage. Below the first percentage to report, it stands for no report. */
+  /** The last reported percentage. A value below the reporting threshold means that nothing was reported. */
   #reportedPercent = 0;
-  /** Whether the present lack of copies was reported. */
+  /** Whether the current lack of copies was reported. */
   #isLackReported = false;
   #isSecrecyReported = false;
   #storageBytes: number | undefined;
-  /** Bytes of the entries since copies began to lack. The store has at least these, even if etcd does not say so. */
+  /**
+   * Bytes of the entries since snapshot copies have been lacking. The store is at least this large, even if etcd does
+   * not report its size.
+   */
   #uncutBytes = 0;
   /** The sizes at the last checks, oldest first. */
   #sizes: number[] = [];

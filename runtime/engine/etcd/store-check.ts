@@ -34,7 +34,7 @@ export interface CheckedStore {
 /**
  * Checks the endpoints, and tests that etcd is suitable for a log, before the log is read or written.
  *
- * One endpoint that answers is enough, and from then on the client believes only its cluster. But if the store was copied
+ * One endpoint that answers is enough, and from then on the client trusts only its cluster. But if the store was copied
  * into that cluster, most endpoints must answer, because the silent ones may still have the original.
  *
  * Errors: `EngineError` with `ERR_STORE_UNAVAILABLE`, `ERR_STORE_DENIED` or `ERR_STORE_UNSUITABLE`.
@@ -73,7 +73,7 @@ export function clusterOf(answers: readonly EndpointStatus[]): number | undefine
   throw new EngineError("ERR_STORE_UNSUITABLE", `${problem}: name members of one cluster only`);
 }
 
-/** It looks first, because the conditions of a transaction are not tested yet, and must not be all that protects a store. */
+/** Reads first, because etcd's transaction conditions are not tested yet, and must not be a store's only protection. */
 async function createStore({ client, prefix, firstPayload }: StoreCheck): Promise<void> {
   const transactions = new StoreTransactions(new StoreKeys(prefix));
   const storeId = randomUUID();
@@ -170,11 +170,11 @@ class NobodyAnswers extends Error {
   }
 }
 
-/** Too few endpoints have answered to believe a copy of the store. */
+/** Too few endpoints have answered to trust a copy of the store. */
 class TooFewAnswer extends NobodyAnswers {}
 
 function assertVersion(endpoint: string, { version }: EtcdStatus): void {
-  // Only recent versions keep their number to themselves.
+  // Only recent versions hide their version number.
   if (version === undefined) return;
   const [major = 0, minor = 0] = numbersOf(version);
   if (major > 3 || (major === 3 && minor >= 4)) return;

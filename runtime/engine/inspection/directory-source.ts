@@ -48,7 +48,10 @@ interface End {
   readonly tail: readonly Entry[];
 }
 
-/** A running server writes and removes its files meanwhile, which looks like damage. Only real damage lasts. */
+/**
+ * Retries, because a running server writes and removes its files meanwhile, which looks like damage. Only real damage
+ * persists.
+ */
 async function readEnd(tables: Tables, directory: string): Promise<End> {
   const disk = new DirectoryDisk(directory);
   for (let attempt = 1; ; attempt++) {
@@ -137,7 +140,10 @@ class Tables {
     });
   }
 
-  /** Some of the entries from `from` to `to`. It looks each one up, because a walk over damaged pages kills the process. */
+  /**
+   * Some of the entries from `from` to `to`. It looks each one up, because iterating over damaged pages crashes the
+   * process.
+   */
   entries(from: number, to: number): readonly Entry[] {
     const { log } = this.#tables;
     return this.#read("the log", () => {

@@ -161,6 +161,6 @@ class Reader {
 }
 
 const noStoreId = "00000000-0000-0000-0000-000000000000";
-/** So many entries of the greatest length fit into one answer. */
+/** This many entries of maximum size fit into one answer. */
 const entriesPerRequest = 32;
 const attemptsMax = 5;

@@ -3,7 +3,7 @@ import { EngineError, type Entry } from "../consensus.ts";
 /** The directory or prefix has no store at all. */
 export class NoStoreError extends EngineError {}
 
-/** A stored log that is only read, whether a server uses it or not. All indexes are the engine's. */
+/** Read-only access to a stored log, whether or not a server is using it. All indexes are the engine's. */
 export interface LogSource {
   readonly snapshot: SourceSnapshot | undefined;
   /** The newest entry when the source was opened. */

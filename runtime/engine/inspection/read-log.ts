@@ -5,7 +5,7 @@ import { type LogSource, NoStoreError } from "./log-source.ts";
 
 export type { LogRecord, SnapshotRecord };
 
-/** One thing that a store has. Indexes are those that the state machine and the reports use. */
+/** An item read from a store. Indexes are those that the state machine and the reports use. */
 export type LogItem =
   | { readonly type: "entry"; readonly term: number; readonly entry: AppliedEntry }
   /** The store lacks these entries, because a snapshot has replaced them. */
@@ -46,7 +46,10 @@ export async function hasData(open: () => Promise<LogSource>): Promise<boolean> 
   }
 }
 
-/** Other entries carry only checks and limits. They can follow the snapshot of a clean shutdown. */
+/**
+ * Whether an entry can change the state. Other entries carry only checks and limits, and can follow the snapshot of a
+ * clean shutdown.
+ */
 export function mayChangeState({ records, service = [] }: AppliedEntry): boolean {
   return records.length > 0 || service.some(({ type }) => ["Wake", "Version", "EndSessions", "Format"].includes(type));
 }
@@ -59,8 +62,8 @@ async function indexBaseOf(source: LogSource): Promise<number> {
       if (start.type === "Start") return start.appliedIndex - snapshot.index;
     }
   }
-  // The snapshot may be on a member's disk. Then a check tells the base, because a leader checks up to the entry before the
-  // one that it proposes.
+  // The snapshot may be on a member's disk. Then the index in an entry's check reveals the base, because a leader
+  // checks up to the entry before the one that it proposes.
   const entries = await source.entriesFrom(Math.max(source.lastIndex, 1));
   return Math.max(0, ...entries.map((entry) => (readLogEntry(entry).check?.index ?? 0) + 1 - entry.index));
 }

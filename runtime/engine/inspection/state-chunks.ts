@@ -11,7 +11,7 @@ export type Catalog = TablesMessage & { readonly type: "Catalog" };
 export class StateChunks {
   readonly #whole = new WholeChunks();
 
-  /** Returns a `Part` until its chunk is whole, and `undefined` for the chunk of another state machine. */
+  /** Returns a `Part` until its chunk is complete, and `undefined` for the chunk of another state machine. */
   read(chunk: Uint8Array): TablesMessage | undefined {
     const whole = this.#whole.add(chunk) ?? chunk;
     return tried(() => decodeTablesMessage(whole).message);
@@ -33,7 +33,7 @@ export function systemRowIn(frame: Uint8Array): SystemMessage | undefined {
   return tried(() => decodeSystemMessage(frame).message);
 }
 
-/** `undefined` for the command of a client. */
+/** The admin command in a payload; `undefined` for a client's command. */
 export function orderIn(sessionId: string, payload: Uint8Array): OrderMessage | undefined {
   return sessionId === OPERATOR_SESSION ? tried(() => decodeOrderMessage(payload).message) : undefined;
 }

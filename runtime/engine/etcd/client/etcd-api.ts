@@ -92,7 +92,7 @@ export type RequestFailure = {
     | "denied"
     /** Any other refusal, for example because the request is too large or etcd does not understand it. */
     | "invalid";
-  /** A message for people: etcd's words, and the endpoint. */
+  /** A human-readable message: etcd's text, and the endpoint. */
   readonly message: string;
 };
 

@@ -28,7 +28,7 @@ export interface EtcdTls {
 }
 
 /**
- * A member of etcd, as it describes itself. Some versions tell `version`, `storageBytes` and `leaderId` only to root,
+ * A member of etcd, as it describes itself. Some versions report `version`, `storageBytes` and `leaderId` only to root,
  * among them 3.5.28 and 3.6.0 to 3.6.11.
  */
 export interface EtcdStatus {
@@ -51,7 +51,7 @@ export interface EndpointStatus {
 
 /**
  * Sends requests to a cluster of etcd. Every request goes to the same member until `rotate` or `turnToBest` chooses
- * another. Calls and watches each have their own present member. No request is repeated, except one that was refused
+ * another. Calls and watches each have their own current member. No request is retried, except one that was refused
  * because of an outdated token. Once `cluster.id` is set, an answer of another cluster counts as no answer.
  *
  * Errors: `EtcdRequestError`, which describes the outcome of the request.
@@ -71,7 +71,10 @@ export class EtcdClient {
     this.#authentication = user === undefined ? undefined : new EtcdAuthentication(user.name, user.password);
   }
 
-  /** Sends later calls, or later watches, to the next endpoint. Those of another cluster are skipped, unless all are. */
+  /**
+   * Sends later calls, or later watches, to the next endpoint. Skips endpoints of another cluster, unless there are no
+   * others.
+   */
   rotate(of: "calls" | "watches"): void {
     const { length } = this.#connections;
     const following = this.#connections.map((_, distance) => (this.#current[of] + 1 + distance) % length);
@@ -80,9 +83,9 @@ export class EtcdClient {
   }
 
   /**
-   * Sends later calls to etcd's leader, if that is an endpoint. Any other member has to pass each call on to the leader,
-   * which costs a further round trip. Only the present member is asked who leads, because a member that was split off
-   * names itself. If the present one has failed, the calls go to one that has answered.
+   * Sends later calls to etcd's leader, if that is an endpoint. Any other member has to forward each call to the
+   * leader, which costs a further round trip. Only the current member is asked who leads, because a partitioned member
+   * names itself. If the current one has failed, the calls go to one that has answered.
    */
   turnToBest(statuses: readonly EndpointStatus[]): void {
     const answers = statuses.map(({ status }) => (status instanceof Error ? undefined : status));

@@ -10,9 +10,9 @@ import type { KnownCluster } from "./known-cluster.ts";
 /**
  * The connection to one member of etcd. It is opened for the first call and then kept.
  *
- * gRPC notices a closed connection by itself, but not one that silently leads nowhere: TCP needs a quarter of an hour
- * to give that up. So this class closes the connection when calls have gone unanswered for `limits.etcdSilenceMaxMs`,
- * and the next call opens a new one.
+ * gRPC notices a closed connection by itself, but not one that is silently dead: TCP needs a quarter of an hour to time
+ * that out. So this class closes the connection when calls have gone unanswered for `limits.etcdSilenceMaxMs`, and the
+ * next call opens a new one.
  *
  * Errors: `EtcdRequestError`.
  */
@@ -69,7 +69,7 @@ export class EtcdConnection {
     this.#unansweredSince = undefined;
   }
 
-  /** Refuses further calls. Present calls continue to their end. */
+  /** Refuses further calls. Calls in progress run to completion. */
   close(): void {
     this.#isClosed = true;
     this.#client?.close();
@@ -96,7 +96,7 @@ export class EtcdConnection {
 
 /**
  * `hasleader` makes a member without a leader answer at once with an error. Otherwise the call would wait, and a watch
- * would stand still.
+ * would stall.
  */
 function metadataOf(token: string | undefined): Metadata {
   const metadata = new grpc.Metadata();
@@ -122,12 +122,12 @@ const withoutName = { "grpc.ssl_target_name_override": "etcd" } as const;
 const channelOptions: Readonly<Record<string, number>> = {
   "grpc.initial_reconnect_backoff_ms": 100,
   "grpc.max_reconnect_backoff_ms": 1_000,
-  // etcd closes connections that send keep-alives more often than every five seconds, or while no call is under way.
+  // etcd closes connections that send keep-alives more often than every five seconds, or while no call is in progress.
   "grpc.keepalive_time_ms": 10_000,
   "grpc.keepalive_timeout_ms": 3_000,
   "grpc.keepalive_permit_without_calls": 0,
   "grpc.max_receive_message_length": limits.etcdResponseBytesMax,
-  // The engine decides about repetitions, because it knows what a request would repeat.
+  // The engine decides about retries, because it knows what a retry would repeat.
   "grpc.enable_retries": 0,
   "grpc.service_config_disable_resolution": 1,
   // Two engines in one process must not share a connection, just like two processes.

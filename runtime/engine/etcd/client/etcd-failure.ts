@@ -38,7 +38,7 @@ export function neverSent(message: string): EtcdRequestError {
 
 /**
  * Whether a new token would help: the old one was deleted or is outdated, or there is none because etcd had no users
- * when it was requested. When etcd ends a watch, it gives the reason only as a sentence and not as a code.
+ * when it was requested. When etcd ends a watch, it gives the reason only as text and not as a code.
  */
 export function isTokenRefusal(sentence: string): boolean {
   return /invalid auth token|revision of auth store is old|user name is empty/.test(sentence);

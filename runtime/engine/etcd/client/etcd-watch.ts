@@ -16,7 +16,7 @@ export interface WatchedRange {
 export interface WatchHandlers {
   /** Keys were written. They arrive in the order of their revisions. */
   events(events: readonly WatchEvent[]): void;
-  /** A sign of life: etcd has created the watch, or has answered `askProgress`. */
+  /** Shows that the stream is alive: etcd has created the watch, or has answered `askProgress`. */
   progress(): void;
   ended(failure: RequestFailure): void;
 }
@@ -41,7 +41,7 @@ export class EtcdWatch {
 
   /** Starts the watch on a newly opened stream. */
   begin(stream: WatchStream, { key, rangeEnd, fromRevision }: WatchedRange, tokenRefused: () => void): void {
-    // A cancelled stream emits `error`, which would end the process without a listener.
+    // A cancelled stream emits `error`, which would crash the process without a listener.
     stream.on("error", (error: Error & { readonly code?: number; readonly details?: string }) =>
       this.#failed(error.code ?? UNKNOWN, error.details ?? error.message),
     );
@@ -63,7 +63,7 @@ export class EtcdWatch {
     else this.#failed(UNKNOWN, String(error));
   }
 
-  /** Asks etcd for a sign of life. */
+  /** Asks etcd for a progress notification, which shows that the stream is alive. */
   askProgress(): void {
     if (!this.#isOver) this.#stream?.write({ progressRequest: {} });
   }

@@ -2,18 +2,18 @@ import { limits } from "../limits.ts";
 import { EtcdRequestError } from "./etcd-failure.ts";
 import type { ResponseHeader } from "./etcd-messages.ts";
 
-/** Learns of endpoints that answer for another cluster. */
+/** Is notified of endpoints that answer with another cluster's id. */
 export interface ClusterObserver {
-  /** An endpoint has begun to do so. */
+  /** An endpoint has started to answer with another cluster's id. */
   strange(problem: string): void;
   /** Most endpoints have done so for a while, so the known cluster is gone or was the wrong one. */
   outvoted(endpoints: readonly string[]): void;
 }
 
 /**
- * The cluster of etcd whose answers are believed. An endpoint can come to belong to another one at any time, for example
- * when its member is restored by itself. Such a copy has the store's keys and accepts the leader's writes, so only the id
- * in each answer gives it away.
+ * The etcd cluster whose answers are trusted. An endpoint can become part of another cluster at any time, for example
+ * when its member is restored alone from a backup. Such a copy has the store's keys and accepts the leader's writes, so
+ * only the cluster id in each answer reveals it.
  */
 export class KnownCluster {
   /** `undefined` until the endpoints were compared. */
@@ -32,7 +32,7 @@ export class KnownCluster {
     return this.#strangers.has(endpoint);
   }
 
-  /** The error that takes the place of an answer of another cluster. A proxy may leave the id out of its own answers. */
+  /** The error that replaces an answer from another cluster. A proxy may omit the id from its own answers. */
   refusalOf(endpoint: string, header: ResponseHeader | null | undefined): EtcdRequestError | undefined {
     const clusterId = header?.clusterId ?? 0;
     if (this.id === undefined || clusterId === 0) return undefined;
@@ -48,7 +48,7 @@ export class KnownCluster {
     }
     const lasting = [...this.#strangers].filter(([, sinceMs]) => now - sinceMs >= limits.etcdSilenceMaxMs);
     if (2 * lasting.length > this.#endpointCount) this.#observer?.outvoted(lasting.map(([stranger]) => stranger));
-    // The other cluster may have taken the request, and may be the one that remains.
+    // The other cluster may have applied the request, and may be the one that survives.
     return new EtcdRequestError({ outcome: "unknown", reason: "unavailable", message });
   }
 }

@@ -116,7 +116,7 @@ export class EtcdCore {
     return this.#known.storeId;
   }
 
-  /** When the last sign of a leader came, in monotonic milliseconds. */
+  /** When the leader was last heard from, in monotonic milliseconds. */
   get leaderSignAtMs(): number {
     return this.#known.signAtMs;
   }
@@ -126,7 +126,7 @@ export class EtcdCore {
     return this.#election.leading;
   }
 
-  /** Given if this leader cannot delete entries, because too few members have a snapshot of their own. */
+  /** Set if this leader cannot delete entries, because too few members have a snapshot of their own. */
   get lackOfCopies(): Lack | undefined {
     return this.#cutter?.lack;
   }
@@ -141,7 +141,7 @@ export class EtcdCore {
     return this.#follower.lacksSnapshot;
   }
 
-  /** Whether etcd refuses writes for want of space. A follower learns this by its claims, when heartbeats stop. */
+  /** Whether etcd refuses writes because it is full. A follower finds out when heartbeats stop and its claim fails. */
   get isStorageFull(): boolean {
     return this.#output.fullAtMs !== undefined;
   }
@@ -369,7 +369,7 @@ export class EtcdCore {
     return this.#mindsName() && !this.#name.isTaken && isUpToDate && !this.#appender.isAppending;
   }
 
-  /** Whether this member checks that its name is free, and defends it. */
+  /** Whether this member checks that no other process has its name, and objects to one that wants it. */
   #mindsName(): boolean {
     return this.#state === "running" && this.#follower.hasStarted && this.#follower.isLive;
   }
@@ -387,11 +387,11 @@ export class EtcdCore {
   }
 
   /**
-   * When the last known leader no longer counts as leading: it has failed, or etcd has, or this member receives signs
-   * of neither. By then a new leader would have been visible.
+   * When the last known leader no longer counts as leading: it has failed, or etcd has, or this member hears from
+   * neither. By then a new leader would have been visible.
    */
   #leaderSilentAtMs(): number {
-    // A full store takes no heartbeats and no claims, so the silence says nothing, and the leader stays.
+    // A full store accepts no heartbeats and no claims, so silence means nothing, and the leader stays.
     const signAtMs = Math.max(this.#known.signAtMs, this.#output.fullAtMs ?? 0);
     return signAtMs + SILENT_TIMEOUTS * this.#options.electionTimeoutMs;
   }
@@ -423,7 +423,7 @@ export class EtcdCore {
     this.#output.call(this.#resignation(leading), () => this.#stopped());
   }
 
-  /** Resigns once every proposal is settled and applied, and then looks out for the successor. */
+  /** Resigns once every proposal is settled and applied, and then waits for the successor. */
   #giveWay(handOver: HandOver): void {
     const { leading } = this.#election;
     if (leading !== undefined && this.#isSettled()) {

@@ -21,7 +21,7 @@ export type EtcdEvent =
   | { readonly type: "propose"; readonly proposalId: number; readonly payload: Uint8Array }
   /** Never claim the leadership again, because the application's state is wrong. */
   | { readonly type: "standAside" }
-  /** The leader may be silent for this long, and still leads. 0 ends that. */
+  /** The leader may be silent for this long without losing the leadership. 0 cancels that. */
   | { readonly type: "pauseExpected"; readonly forMs: number }
   /** Pass a read barrier. One `settleBarrier` answers it. `mayFollow`: the member need not lead. */
   | { readonly type: "readBarrier"; readonly barrierId: number; readonly mayFollow?: boolean }
@@ -30,7 +30,7 @@ export type EtcdEvent =
   | { readonly type: "failed"; readonly callId: number; readonly failure: RequestFailure }
   /** Events in the order in which etcd sent them. Events of one revision may arrive in two parts. */
   | { readonly type: "watched"; readonly watchId: number; readonly events: readonly WatchEvent[] }
-  /** Any other sign of life: etcd has established the watch, or has answered `askProgress`. */
+  /** The stream is alive: etcd has established the watch, or has answered `askProgress`. */
   | { readonly type: "progress"; readonly watchId: number }
   /**
    * The stream has ended by itself, or could not be opened. `failure.reason` is `compacted` if etcd has deleted the
@@ -55,13 +55,13 @@ export type EtcdEvent =
   /** The instant `nextDeadline` has come. Early or unnecessary events of this type do no harm. */
   | { readonly type: "deadline" }
   /**
-   * Refuse new requests, settle the present ones, resign, and never lead again. One `handedOver` answers it within
+   * Refuse new requests, settle the pending ones, resign, and never lead again. One `handedOver` answers it within
    * `timeoutMs`. Comes at most once, before `stop`.
    */
   | { readonly type: "handOver"; readonly timeoutMs: number }
   /** Ask this member to take over, for `timeoutMs`. One `invitationEnded` answers it, and no other `invite` comes before. */
   | { readonly type: "invite"; readonly memberId: string; readonly timeoutMs: number }
-  /** Refuse new requests, settle the present ones, resign, and report `stopped`. Repetitions change nothing. */
+  /** Refuse new requests, settle the pending ones, resign, and report `stopped`. Repetitions change nothing. */
   | { readonly type: "stop" };
 
 /** An event about the snapshots on the members' own disks. */
@@ -71,7 +71,7 @@ export type DiskEvent =
    * when an entry follows it.
    */
   | { readonly type: "snapshotWritten"; readonly file: SnapshotFile; readonly needsEntry: boolean }
-  /** The last `fetch` has got further than every earlier one since the application last restored a snapshot. */
+  /** The last `fetch` has made more progress than any earlier one since the application last restored a snapshot. */
   | { readonly type: "fetching" }
   /**
    * The last `fetch` has ended. `file`: the snapshot, flushed and complete. `failure`: the reason why there is none.
@@ -82,8 +82,8 @@ export type DiskEvent =
   /** A file is not on this member's disk, or it was damaged and is deleted. This can come at any time. */
   | { readonly type: "fileLost"; readonly digest: string }
   /**
-   * The file of the last `restore` cannot be read. `isOwnDisk`: it may be whole, but the system refuses, for example for
-   * want of descriptors. Otherwise `fileLost` has come before. The member loads again.
+   * The file of the last `restore` cannot be read. `isOwnDisk`: it may be intact, but the system refuses, for example
+   * for lack of file descriptors. Otherwise `fileLost` has come before. The member loads again.
    */
   | { readonly type: "readFailed"; readonly failure: string; readonly isOwnDisk: boolean }
   /** The outcome of a `probe`. `failure`: why the snapshot does not count. Each probe gets exactly one. */
@@ -95,8 +95,8 @@ export type DiskEvent =
  */
 export type EtcdEffect =
   /**
-   * Send this transaction once, to the present endpoint for calls, and report the outcome within `timeoutMs`. The shell
-   * must not repeat it.
+   * Send this transaction once, to the current endpoint for calls, and report the outcome within `timeoutMs`. The shell
+   * must not retry it.
    */
   | {
       readonly type: "call";
@@ -108,10 +108,10 @@ export type EtcdEffect =
   | { readonly type: "watch"; readonly watchId: number; readonly fromRevision: number }
   /** End this watch, and report nothing more about it. */
   | { readonly type: "unwatch"; readonly watchId: number }
-  /** Ask etcd for a sign of life on the stream of this watch. */
+  /** Ask etcd for a progress notification on the stream of this watch. */
   | { readonly type: "askProgress"; readonly watchId: number }
   /**
-   * Send later calls, or open later watches, at the next endpoint in the list, because the present one does not work.
+   * Send later calls, or open later watches, at the next endpoint in the list, because the current one does not work.
    */
   | { readonly type: "rotate"; readonly of: "calls" | "watches" }
   /** Deliver these entries to the application, after all earlier ones, and report `applied`. */
@@ -162,7 +162,7 @@ export type EtcdEffect =
   | { readonly type: "settle"; readonly proposalId: number; readonly outcome: ProposalOutcome }
   | { readonly type: "settleBarrier"; readonly barrierId: number; readonly outcome: BarrierOutcome }
   /**
-   * The member has failed for good. Earlier effects have settled everything and reported the role "follower". Before
+   * The member has failed permanently. Earlier effects have settled everything and reported the role "follower". Before
    * `started`, `start` rejects with this error.
    */
   | { readonly type: "fatal"; readonly error: Error }
@@ -187,7 +187,7 @@ export interface EtcdCoreOptions {
   readonly hosts: () => readonly Member[];
   /** The prefix of every key, which lets several clusters share an etcd. */
   readonly prefix: string;
-  /** A member claims the leadership if it sees no sign of a leader for this time, or up to half as long again. */
+  /** A member claims the leadership if it hears from no leader for between 1 and 1.5 times this long. */
   readonly electionTimeoutMs: number;
   /**
    * How a read barrier asks etcd for the leader. `write` is correct with every version. `read` saves a write, but needs
@@ -212,11 +212,11 @@ export interface EtcdCoreOptions {
 /** The snapshots on a member's own disk. */
 export interface MemberSnapshots {
   readonly place: CopyPlace;
-  /** The complete snapshots on the disk when the member starts, of whatever store. */
+  /** The complete snapshots on the disk when the member starts, whichever store they belong to. */
   readonly files: readonly SnapshotFile[];
   /**
-   * Whether snapshots are in etcd as well. `false`: the leader ends this as soon as two members have promised theirs.
-   * `true`: it begins again. `undefined`: it stays as it is.
+   * Whether snapshots are also stored in etcd. `false`: the leader stops that as soon as two members have promised
+   * theirs. `true`: it resumes that. `undefined`: no change.
    */
   readonly inEtcd: boolean | undefined;
 }

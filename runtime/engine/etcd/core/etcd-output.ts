@@ -9,17 +9,17 @@ export type Reply =
 
 /** Shared by the parts of a member: the time of the step, its effects, and the calls without an answer. */
 export class EtcdOutput {
-  /** The time of the present step, in monotonic milliseconds. */
+  /** The time of the current step, in monotonic milliseconds. */
   now = 0;
   /** Time limit for one attempt. */
   readonly attemptTimeoutMs: number;
-  /** When etcd last refused a write for want of space; `undefined` if it has taken one since. */
+  /** When etcd last refused a write because it was full; `undefined` if it has accepted one since. */
   fullAtMs: number | undefined;
   #effects: EtcdEffect[] = [];
   readonly #calls = new Map<number, Call>();
   readonly #probes = new Map<number, (failure: string | undefined) => void>();
   #lastCallId = 0;
-  /** Number of changes to another endpoint. It ensures that calls which fail together cause only one change. */
+  /** Counts the switches to another endpoint, so that calls which fail together cause only one switch. */
   #rotation = 0;
 
   constructor(attemptTimeoutMs: number) {

@@ -3,8 +3,8 @@ import { limits } from "../limits.ts";
 import type { EtcdOutput } from "./etcd-output.ts";
 
 /**
- * The last part of a leader's work: it resigns, and waits until the watch shows its successor. The server can then tell
- * its clients where to go. The wait has a time limit, because the other members may be down.
+ * A leader's hand-over: it resigns, and waits until the watch shows its successor. The server can then redirect its
+ * clients. The wait has a time limit, because the other members may be down.
  */
 export class HandOver {
   readonly #output: EtcdOutput;
@@ -22,7 +22,7 @@ export class HandOver {
     this.#isAlone = isAlone;
   }
 
-  /** Whether a resignation is under way. A process that ended now might not have sent it yet. */
+  /** Whether a resignation is in flight. A process that exited now might not have sent it yet. */
   get isResigning(): boolean {
     return this.#isResigning;
   }
@@ -31,7 +31,7 @@ export class HandOver {
     return this.#isOver ? undefined : Math.min(this.#endsAtMs, this.#retry?.atMs ?? this.#endsAtMs);
   }
 
-  /** Sends the resignation until etcd answers. It depends on the term, so a repetition cannot end a later one. */
+  /** Sends the resignation until etcd answers. It is conditional on the term, so a retry cannot end a later one. */
   resign(resignation: Transaction): void {
     this.#retry = undefined;
     this.#isResigning = true;

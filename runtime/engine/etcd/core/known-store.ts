@@ -1,7 +1,7 @@
 import { EngineError } from "../../consensus.ts";
 import type { SeenLeader, StoreView } from "../store/store-transactions.ts";
 
-/** The member's knowledge at the moment of a request. An answer that knows less must be from another store. */
+/** What the member knew when it sent a request. An answer that shows an older state must be from another store. */
 export interface KnowledgeMark {
   readonly committedIndex: number;
   readonly term: number;
@@ -20,9 +20,9 @@ export class KnownStore {
   /** The last member that claimed the leadership, even if it has resigned since. */
   lastLeaderId: string | undefined;
   heartbeatRevision = 0;
-  /** Whether the watch has shown a sign of life of the leader since its claim. */
+  /** Whether the watch has shown any activity of the leader since its claim. */
   hasHeardLeader = false;
-  /** When the last sign of a leader came, in monotonic milliseconds. */
+  /** When the leader was last heard from, in monotonic milliseconds. */
   signAtMs = 0;
 
   /** The newest term; 0 before the first. */
@@ -44,7 +44,7 @@ export class KnownStore {
     return true;
   }
 
-  /** Notes a sign of life of the leader from the watch. */
+  /** Notes that the watch has shown activity of the leader. */
   heardLeader(nowMs: number): void {
     this.signAtMs = nowMs;
     this.hasHeardLeader = true;

@@ -58,7 +58,7 @@ export class LeaderElection {
   #lot: number;
   /** The earliest instant of the next claim after a failed one. */
   #notBeforeMs = 0;
-  /** Until this instant the leader's silence is expected. */
+  /** Until this time the leader is expected to be silent. */
   #pauseEndsAtMs = Number.NEGATIVE_INFINITY;
   /** The revision of the last heartbeat that has invited this member, until the member has made its claim. */
   #invitedRevision: number | undefined;
@@ -142,7 +142,7 @@ export class LeaderElection {
     this.#lot = this.#options.random();
   }
 
-  /** Notes a successful transaction that depended on the term and was sent at this time. */
+  /** Notes a successful transaction that was conditional on the term and was sent at this time. */
   confirmed(sentAtMs: number, isWrite: boolean): void {
     const role = this.#role;
     if (role.type !== "leading") return;
@@ -156,7 +156,7 @@ export class LeaderElection {
     return this.#options.electionTimeoutMs / BEATS_PER_TIMEOUT;
   }
 
-  /** When this member claims the leadership, if it receives no sign of a leader before. */
+  /** When this member claims the leadership, unless it hears from a leader first. */
   #electionAtMs(): number {
     const { electionTimeoutMs, memberId } = this.#options;
     const { leader, hasHeardLeader, lastLeaderId, heartbeatRevision, term } = this.#known;
@@ -292,7 +292,7 @@ interface ClaimingRole {
   readonly claim: number;
   readonly grounds: ClaimGrounds;
   readonly sinceMs: number;
-  /** When the next attempt is due; `undefined` while an attempt is under way. */
+  /** When the next attempt is due; `undefined` while an attempt is in flight. */
   retryAtMs: number | undefined;
 }
 

@@ -26,7 +26,7 @@ export interface LogAppenderOptions {
   readonly leaderHint: () => string | undefined;
   /** Handles a view of the store. Throws if it is a view of another store. */
   readonly viewed: (view: StoreView, mark: KnowledgeMark) => void;
-  /** Called after a successful transaction that depended on the term and was sent at this time. */
+  /** Called after a successful transaction that was conditional on the term and was sent at this time. */
   readonly confirmed: (sentAtMs: number, isWrite: boolean) => void;
   /** Called with an entry that was appended. */
   readonly appended: (entry: Entry) => void;
@@ -38,21 +38,21 @@ export interface LogAppenderOptions {
 /**
  * Appends proposals to the log while this member leads: one after the other, each in a transaction of its own.
  *
- * An append is repeated until it is settled. Every attempt has the same bytes and the same fence, so at most one
- * attempt takes effect. The first of these events settles it:
+ * An append is retried until it is settled. Every attempt has the same bytes and the same fence, so at most one attempt
+ * takes effect. The first of these events settles it:
  *
  * - An attempt succeeds, or fails and shows that the log holds these very bytes: committed.
- * - An attempt fails and shows another entry in that place, or a later term without such an entry: never committed.
+ * - An attempt fails and shows another entry at that index, or a later term without such an entry: never committed.
  * - The followed log continues. Its next entry is of this term (committed), or of another term, or a later term begins
  *   before it (never committed).
  * - etcd refuses an attempt, and no earlier attempt may have had an effect: never committed.
- * - The member reads the place of the entry after etcd has complained about lack of space. This is necessary because
- *   etcd may have written the entry despite that error.
+ * - The member reads the entry's key after etcd has reported lack of space. This is necessary because etcd may have
+ *   written the entry despite that error.
  * - Time runs out. The outcome is then unknown, the member gives up the term, and the log shows the outcome to all
  *   members later.
  *
- * An attempt can also fail and show a later term, an empty place, and a log that continues after it. This settles
- * nothing, because a snapshot may have replaced the entry that was there.
+ * An attempt can also fail and show a later term, no entry at that index, and a log that continues after it. This
+ * settles nothing, because a snapshot may have replaced the entry that was there.
  */
 export class LogAppender {
   readonly #options: LogAppenderOptions;
@@ -78,7 +78,7 @@ export class LogAppender {
     return this.#append === undefined && this.#queue.length === 0;
   }
 
-  /** Whether an append is under way, in this term or an earlier one. */
+  /** Whether an append is in flight, in this term or an earlier one. */
   get isAppending(): boolean {
     return this.#append !== undefined;
   }
@@ -124,7 +124,7 @@ export class LogAppender {
     else this.#refuse(this.#notLeader());
   }
 
-  /** Notes that the log has at least `head` entries, and that a term has begun in which no earlier one can append. */
+  /** Notes that the log has at least `head` entries, and that a term has begun so that no earlier leader can append. */
   fenced(term: number, head: number): void {
     const append = this.#append;
     if (append !== undefined && term > append.term && head <= append.head) this.#refuse(this.#notLeader());
@@ -206,8 +206,8 @@ export class LogAppender {
   }
 
   /**
-   * Handles an attempt whose comparison failed. The answer shows the leader, the length of the log, and the entry in
-   * the expected place.
+   * Handles an attempt whose comparison failed. The answer shows the leader, the length of the log, and the entry at
+   * the expected index.
    */
   #compared(append: Append, result: TransactionResult, mark: KnowledgeMark): void {
     const view = viewOf(result);
@@ -291,7 +291,7 @@ interface Append {
   mayBeWritten: boolean;
   /** Set when etcd's store was full during the only attempt. From then on the member only reads the outcome. */
   complaint: RequestFailure | undefined;
-  /** When the next attempt is due; `undefined` while an attempt is under way. */
+  /** When the next attempt is due; `undefined` while an attempt is in flight. */
   retryAtMs: number | undefined;
 }
 

@@ -26,22 +26,20 @@ export interface LogCutterOptions {
 }
 
 /**
- * Deletes entries of the log that members have in snapshots on their own disks. Only the leader does this.
- *
- * Entries are deleted up to an index only when two members have promised a snapshot of it or of a later one. A record
- * outlives its member and its file, so both members must also answer at their addresses, and find their files whole.
- * Then the index is written, on condition that both promises still stand; from then on members take these entries for
- * deleted.
- *
- * The log keeps one more piece, from the last snapshot to the one before, for members that were away for a short time.
+ * Truncates the log: deletes entries that members have in snapshots on their own disks. Only the leader does this.
+ * Entries are deleted up to an index only when two members have promised a snapshot at that index or a later one. The
+ * record of a promise outlives its member and its file, so both members must also answer at their addresses and find
+ * their files intact. Then the index is written, on condition that both promises still stand; from then on members
+ * treat these entries as deleted.
+ * The log retains the entries between the last two snapshots, for members that were briefly down.
  */
 export class LogCutter {
   readonly #options: LogCutterOptions;
-  /** The term in which this member looks after the log; 0 while it does not lead. */
+  /** The term in which this member truncates the log; 0 while it does not lead. */
   #term = 0;
   #isBusy = false;
   #lack: Lack | undefined;
-  /** How many looks in a row have lacked copies while a member failed to confirm its own. */
+  /** The number of consecutive checks that found too few copies while a member failed to confirm its own. */
   #unconfirmedLooks = 0;
   #dueMs = 0;
   /** Whether entries that an earlier leader has left may still be there. */
@@ -53,7 +51,7 @@ export class LogCutter {
     this.#options = options;
   }
 
-  /** What the last look has found missing; `undefined` if the log can be cut, or if this member does not lead. */
+  /** What the last check found missing; `undefined` if the log can be truncated, or if this member does not lead. */
   get lack(): Lack | undefined {
     return this.#term > 0 ? this.#lack : undefined;
   }
@@ -90,7 +88,7 @@ export class LogCutter {
     });
   }
 
-  /** Chooses the newest copies whose holders have not failed, and cuts the log if they confirm them. */
+  /** Chooses the newest copies whose holders have not failed, and truncates the log if they confirm them. */
   #choose(round: Round): void {
     const { leading, view, copies, failures } = round;
     const goneIndex = goneIndexOf(view);
@@ -109,9 +107,9 @@ export class LogCutter {
     const wanted = Math.min(last.record.index, formerIndex, this.#fetchedIndex(copies, goneIndex));
     const index = Math.max(wanted, goneIndex);
     const isDue = view.cut === undefined || index > goneIndex;
-    // The quick question comes first, so that no member reads its whole file while the other one is down.
+    // The quick probe comes first, so that no member reads its whole file while the other one is down.
     this.#probe(round, relied, false, () => {
-      // A member that runs but stores no snapshots any more lets the log grow as well.
+      // A member that is up but no longer stores snapshots also makes the log grow.
       this.#noteLack(last.record.index < formerIndex ? "some" : undefined, failures);
       if (isDue) this.#probe(round, relied, true, () => this.#cutIfPromised(leading, relied, index));
       else this.#tidy(leading, goneIndex);
@@ -138,7 +136,7 @@ export class LogCutter {
   }
 
   /**
-   * Looks at the records again, because reading a long file takes time. A holder of a busy service may have promised a
+   * Reads the records again, because reading a large file takes time. In a busy service a holder may have promised a
    * newer snapshot meanwhile, which it has just written and flushed.
    */
   #cutIfPromised(leading: Leading, confirmed: readonly HeldCopy[], index: number): void {
@@ -152,19 +150,19 @@ export class LogCutter {
 
   #cut(leading: Leading, view: StoreView, relied: readonly HeldCopy[], index: number): void {
     const formerRevision = view.snapshot?.revision ?? view.cut?.revision ?? 0;
-    // The answer may be lost although the log was cut.
+    // The answer may be lost although the log was truncated.
     this.#mayBeLeft = true;
     this.#ask(this.#options.transactions.cutLog(leading.guard, formerRevision, relied, index), ({ succeeded }) => {
       if (succeeded) this.#forget(leading, index, formerRevision);
     });
   }
 
-  /** Deletes what an earlier cut may have left. */
+  /** Deletes what an earlier truncation may have left. */
   #tidy(leading: Leading, goneIndex: number): void {
     if (this.#mayBeLeft) this.#forget(leading, goneIndex, 0);
   }
 
-  /** Reports the holders that keep the log from being cut, once they have failed for longer than a restart takes. */
+  /** Reports the holders that prevent truncation, once they have failed for longer than a restart takes. */
   #noteLack(lack: Lack | undefined, failures: ReadonlyMap<string, string>): void {
     this.#lack = lack;
     this.#unconfirmedLooks = lack !== undefined && failures.size > 0 ? this.#unconfirmedLooks + 1 : 0;
@@ -174,7 +172,7 @@ export class LogCutter {
     this.#options.output.push({ type: "engineProblem", problem });
   }
 
-  /** The least index that a member has been fetching for less than `limits.etcdFetchPatienceMs`. */
+  /** The lowest index that a member has been fetching for less than `limits.etcdFetchPatienceMs`. */
   #fetchedIndex(copies: readonly SeenCopy[], goneIndex: number): number {
     const { now } = this.#options.output;
     const fetches = copies.filter(({ record }) => record.type === "fetch" && record.index >= goneIndex);
@@ -184,7 +182,7 @@ export class LogCutter {
     return Math.min(...fetches.filter(isRecent).map(({ record }) => record.index));
   }
 
-  /** Deletes the entries up to `index` and all snapshots in etcd, then the history before the previous cut. */
+  /** Deletes the entries up to `index` and all snapshots in etcd, then the history before the previous truncation. */
   #forget(leading: Leading, index: number, formerRevision: number): void {
     const { transactions, output } = this.#options;
     const { guard, storeId } = leading;
@@ -209,7 +207,7 @@ export class LogCutter {
     });
   }
 
-  /** Sends a transaction. After a failure everything begins again with the next look. */
+  /** Sends a transaction. After a failure the next check starts over. */
   #ask(transaction: Transaction, then: (result: TransactionResult) => void): void {
     const { output } = this.#options;
     this.#isBusy = true;
@@ -228,7 +226,7 @@ export class LogCutter {
 /** `all`: no member has stored a snapshot yet. `some`: fewer than two have a recent one and confirm it. */
 export type Lack = "all" | "some";
 
-/** One look at the copies, and what has followed from it. */
+/** One check of the snapshot copies, and its results so far. */
 interface Round {
   readonly leading: Leading;
   readonly view: StoreView;
@@ -239,5 +237,5 @@ interface Round {
 
 /** Number of members whose disks must have what the log no longer has. */
 const COPIES = 2;
-/** Number of looks after which members that do not confirm their copies are reported. */
+/** Number of checks after which members that do not confirm their copies are reported. */
 const REPORTED_LOOKS = 3;

@@ -110,7 +110,7 @@ export class LogFollower {
     return this.#patience === undefined;
   }
 
-  /** Whether changes in the store arrive here soon. */
+  /** Whether a verified watch is open, so that changes in the store arrive promptly. */
   get isLive(): boolean {
     return this.#state.type === "watching" && this.#watch.isVerified;
   }
@@ -177,7 +177,7 @@ export class LogFollower {
     this.#state = { type: "loading", goal, isAsking: false };
   }
 
-  /** Notes that the transfer of another member's snapshot advances. */
+  /** Notes that the transfer of another member's snapshot is making progress. */
   fetching(): void {
     this.#patience?.advanced(this.#output.now);
   }
@@ -194,7 +194,7 @@ export class LogFollower {
   /** Loads again after a file of this member could not be read. `isOwnDisk`: the file is still there. */
   readFailed(failure: string, isOwnDisk: boolean): void {
     if (this.#state.type !== "restoring") return;
-    // A damaged file has a report of its own. It ends a start only if every file that arrives is damaged too.
+    // A damaged file is reported separately. It fails the start only if every fetched file is damaged too.
     if (isOwnDisk) this.#missing(failure, true);
     else this.#patience?.lacksSnapshot(failure, true, this.#output.now);
     this.#pause(() => this.#look(), isOwnDisk ? limits.etcdCopyRetryMs : limits.etcdRetryPauseMs);
@@ -278,7 +278,7 @@ export class LogFollower {
     );
   }
 
-  /** Reads the present state of the store, then loads the entries up to it. */
+  /** Reads the current state of the store, then loads the entries up to it. */
   #look(): void {
     const { mark } = this.#known;
     const look = this.#options.transactions.look(this.#known.storeId ?? "");
@@ -315,12 +315,14 @@ export class LogFollower {
     } else if (snapshot !== undefined) {
       this.#state = { type: "restoring", snapshot, goal, isAsked: false };
     } else {
-      // The members have the snapshots, and this one does not take part in that. The next view ends it.
+      // The snapshots are on the members' disks, but this member keeps none. The next view of the store makes it fail.
       this.#look();
     }
   }
 
-  /** Notes that this member cannot get a snapshot at present, and reports it once. Throws if this ends the start. */
+  /**
+   * Notes that this member cannot get a snapshot at the moment, and reports it once. Throws if this fails the start.
+   */
   #missing(problem: string, isOwnDisk: boolean): void {
     const obstacle = isOwnDisk ? "ownDisk" : "holders";
     if (obstacle !== this.#obstacle) this.#output.push({ type: "snapshotMissing", problem });
@@ -505,5 +507,5 @@ export function heldBytesOf(payload: Uint8Array): number {
   return payload.length + 64;
 }
 
-/** Small enough for entries of the greatest length. Later pages adapt to the length of the entries. */
+/** Small enough for entries of maximum size. Later pages adapt to the size of the entries. */
 const FIRST_PAGE_ENTRIES = 4;

@@ -143,8 +143,8 @@ export class LogWatch {
   }
 
   /**
-   * Notes a sign of life, and returns whether it comes from the present stream. The first one shows that the watch is
-   * established.
+   * Notes a message from etcd, and returns whether it comes from the current stream. The first one shows that the watch
+   * is established.
    */
   #heard(watchId: number): boolean {
     if (watchId !== this.#watchId || this.#state === "off") return false;

@@ -20,17 +20,18 @@ export interface ReadBarriersOptions {
   readonly kind: "write" | "read";
   /** Handles a view of the store. Throws if it is a view of another store. */
   readonly viewed: (view: StoreView, mark: KnowledgeMark) => void;
-  /** Called after a successful transaction that depended on the term and was sent at this time. */
+  /** Called after a successful transaction that was conditional on the term and was sent at this time. */
   readonly confirmed: (sentAtMs: number, isWrite: boolean) => void;
 }
 
 /**
- * Answers read barriers. A barrier asks etcd whether the term still lasts and how long the log is, and then waits until the
- * application has applied that many entries. A follower asks about the newest term that it knows, and again if there is a later
- * one. A leader's barriers are refused when it is deposed, so they never pass in another term.
+ * Answers read barriers. A barrier asks etcd whether the term is still current and how long the log is, and then waits
+ * until the application has applied that many entries. A follower asks about the newest term that it knows, and again
+ * if there is a later one. A leader's barriers are refused when it is deposed, so they never pass in another term.
  *
- * One request is under way at a time. Later barriers wait for the next request, or for the next append, which confirms
- * the same. They cannot join the present request, because another leader may have committed entries since it was sent.
+ * One request is in flight at a time. Later barriers wait for the next request, or for the next append, which confirms
+ * the same. They cannot join the request in flight, because another leader may have committed entries since it was
+ * sent.
  */
 export class ReadBarriers {
   readonly #options: ReadBarriersOptions;
@@ -96,7 +97,10 @@ export class ReadBarriers {
     }
   }
 
-  /** Refuses the open barriers, because this member no longer leads. Barriers that etcd has confirmed remain valid. */
+  /**
+   * Refuses the unconfirmed barriers, because this member no longer leads. Barriers that etcd has confirmed remain
+   * valid.
+   */
   deposed(error: NotLeaderError | UnavailableError): void {
     const open = [...(this.#asked ?? []), ...this.#waiting.splice(0)];
     this.#asked = undefined;
@@ -128,7 +132,7 @@ export class ReadBarriers {
 
   #answered(asked: readonly Barrier[], result: TransactionResult, sent: Sent): void {
     if (!result.succeeded) {
-      // These barriers wait again, so that they are refused with the others if the term is over.
+      // These barriers are queued again, so that they are refused with the others if the term is over.
       this.#waiting.unshift(...asked);
       this.#options.viewed(viewOf(result), sent.mark);
       return;

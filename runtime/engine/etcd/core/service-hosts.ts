@@ -7,7 +7,7 @@ import type { KeyValue } from "../client/etcd-api.ts";
 /**
  * Detects services that use the same prefix by mistake. The key `hosts` holds the addresses at which clients reach the
  * service's members, as its last leader knew them. When a process first sees the key, before it has applied anything,
- * it compares the key with its own list. It ends if the key belongs to another service. Later the lists may differ,
+ * it compares the key with its own list. It exits if the key belongs to another service. Later the lists may differ,
  * because members can move while others run.
  *
  * A server without a list of members neither writes nor compares the key. Versions older than the key do not use it

@@ -22,18 +22,18 @@ export interface SnapshotFinderOptions {
   readonly found: (way: FoundWay, result: TransactionResult) => void;
   /** Called when a fetch begins. */
   readonly fetches: () => void;
-  /** Called when no member can give the snapshot, or when this one's disk cannot take it. The search continues. */
+  /** Called when no member can provide the snapshot, or when this one's disk cannot store it. The search continues. */
   readonly missing: (problem: string, isOwnDisk: boolean) => void;
   readonly unanswered: (failure: RequestFailure) => void;
   readonly answered: () => void;
 }
 
-/** A way that ends the search. */
+/** A step that ends the search. */
 export type FoundWay = Exclude<Way, { readonly type: "fetch" | "announce" | "correct" | "none" }>;
 
 /**
- * Finds the state before the log that is left, on a member that keeps snapshots on its own disk. The snapshot is there
- * already, or it is fetched from another member; then the search begins again, and finds it on the disk.
+ * Finds the snapshot that precedes the remaining log, on a member that keeps snapshots on its own disk. The snapshot is
+ * either there already, or is fetched from another member; the search then restarts and finds it on the disk.
  */
 export class SnapshotFinder {
   readonly #options: SnapshotFinderOptions;
@@ -66,7 +66,7 @@ export class SnapshotFinder {
     if (typeof this.#state === "object" && this.#options.output.now >= this.#state.untilMs) this.begin();
   }
 
-  /** Notes that the last `fetch` has brought the snapshot. */
+  /** Notes that the last `fetch` has succeeded. */
   fetched(): void {
     if (this.#state !== "fetching") return;
     this.#avoided.clear();

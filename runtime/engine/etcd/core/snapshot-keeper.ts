@@ -41,7 +41,7 @@ export class SnapshotKeeper {
   /** The newest file that is not promised. */
   #next: Promised | undefined;
   #promised: Promised | undefined;
-  /** Index of the newest snapshot that this process has promised, even if it is lost since. */
+  /** Index of the newest snapshot that this process has promised, even if it was lost since. */
   #highestIndex = 0;
   /** The revision of this member's record, as far as it is known. */
   #revision = 0;
@@ -66,8 +66,8 @@ export class SnapshotKeeper {
   }
 
   /**
-   * Notes a file that was written and flushed. It is promised when entry `dueIndex` is applied. `formerIndex`: default is
-   * the promised file's.
+   * Notes a file that was written and flushed. It is promised when entry `dueIndex` is applied. `formerIndex` defaults
+   * to the index of the promised file.
    */
   has(file: SnapshotFile, dueIndex: number, formerIndex?: number): void {
     this.#options.files.set(file.digest, file);
@@ -93,7 +93,7 @@ export class SnapshotKeeper {
     if (this.#promised?.file.digest === digest) this.#promised = undefined;
   }
 
-  /** Writes the record that is due. Call this only while this member has its name. */
+  /** Writes the record that is due. Call this only while no other process has taken this member's name. */
   tick(): void {
     if (this.#isWriting || this.#options.output.now < this.#retryAtMs) return;
     const next = this.#due();
@@ -130,7 +130,7 @@ export class SnapshotKeeper {
     const { mark, storeId = "" } = known;
     this.#ask(transactions.lookAtCopies(storeId), (result) => {
       const correction = correctionOf(this.#read(result, mark), [...files.values()]);
-      // The doubt remains after the correction, until the next look has shown it.
+      // The record stays in doubt until the next read shows the correction.
       if (correction === undefined) this.#isDoubted = false;
       else this.#ask(transactions.writeCopy(storeId, memberId, correction.revision, correction.record), () => {});
     });
@@ -160,7 +160,7 @@ export class SnapshotKeeper {
   #wrote(promised: Promised, revision: number): void {
     this.#revision = revision;
     this.#highestIndex = promised.file.index;
-    // The file may have been lost while the promise was under way.
+    // The file may have been lost while the promise was in flight.
     this.#promised = this.#options.files.has(promised.file.digest) ? promised : undefined;
     if (this.#next === promised) this.#next = undefined;
     this.#keep();

@@ -1,7 +1,7 @@
 import type { SnapshotCopy, SnapshotFile } from "../store/copy-records.ts";
 import { goneIndexOf, type SeenCopy, type SeenSnapshot, type StoreView } from "../store/store-transactions.ts";
 
-/** What a member knows when it looks for the state before the log that is left. */
+/** What a member knows when it looks for the snapshot that precedes the remaining log. */
 export interface SearchGrounds {
   readonly view: StoreView;
   readonly copies: readonly SeenCopy[];
@@ -16,12 +16,12 @@ export interface SearchGrounds {
   readonly avoided: ReadonlyMap<string, string>;
 }
 
-/** A snapshot on a member's disk that is complete. */
+/** A complete snapshot on a member's disk. */
 export interface HeldCopy extends SeenCopy {
   readonly record: SnapshotCopy;
 }
 
-/** The next step towards the present state. */
+/** The next step towards the current state. */
 export type Way =
   /** Every entry after the last received one is in the log. */
   | { readonly type: "log" }
@@ -34,7 +34,7 @@ export type Way =
   | { readonly type: "announce"; readonly revision: number; readonly index: number }
   /** Replace the record about this member's own snapshot first, because it is not true. */
   | { readonly type: "correct"; readonly revision: number; readonly record: SnapshotCopy }
-  /** No member that can be reached has a snapshot that the log continues. */
+  /** No reachable member has a snapshot that is recent enough for the remaining log. */
   | { readonly type: "none"; readonly problem: string };
 
 /**
@@ -65,8 +65,8 @@ export function wayToState(grounds: SearchGrounds): Way {
 }
 
 /**
- * A start treats the log up to the refused entry as gone, as long as a member may still give a snapshot that contains it.
- * Without one the start goes the usual way, because the code may have been corrected.
+ * At startup, the log up to the refused entry counts as deleted, as long as a member may still provide a snapshot that
+ * contains it. Otherwise the log is replayed as usual, because the code may have been fixed.
  */
 function skippedIndex({ copies, committedIndex, refusedIndex, avoided }: SearchGrounds): number {
   const isOffered = usableCopies(copies, refusedIndex).some(({ memberId }) => !avoided.has(memberId));
@@ -78,7 +78,7 @@ function wayToOthers(grounds: SearchGrounds, goneIndex: number, own: SeenCopy | 
   const holders = usableCopies(copies, goneIndex).filter((copy) => copy.memberId !== memberId);
   const begunIndex = copies.find((copy) => copy.memberId === memberId && copy.isBeside && copy.record.type === "fetch")
     ?.record.index;
-  // A snapshot that is partly fetched comes first. The leader has enough to do, so it comes last.
+  // Prefers a snapshot that is partly fetched. The leader comes last, because it is the busiest.
   const rank = ({ memberId: holderId, record }: SeenCopy) =>
     record.index === begunIndex ? 0 : holderId === view.leader?.memberId ? 2 : 1;
   const [from] = holders
@@ -116,7 +116,7 @@ export function correctionOf(
   return undefined;
 }
 
-/** The complete snapshots that the log continues. */
+/** The complete snapshots that are recent enough for the remaining log. */
 export function usableCopies(copies: readonly SeenCopy[], goneIndex: number): readonly HeldCopy[] {
   const isUsable = ({ record }: SeenCopy) => record.type === "copy" && !record.isLost && record.index >= goneIndex;
   return copies.filter((copy): copy is HeldCopy => isUsable(copy));

@@ -1,19 +1,18 @@
 import { EngineError } from "../../consensus.ts";
 import { limits } from "../limits.ts";
 
-/** A service of etcd that a start needs: answers, a watch that shows the store, or the chunks of a snapshot. */
+/** What a start needs from etcd: answers, a watch that shows the store, or the chunks of a snapshot. */
 export type Need = "answers" | "watch" | "snapshot";
 
 /**
- * Ends a start that waits too long. Each need has its own clock, which begins with the first failure since the need was
- * last met. So a long log and a slow application do not count as failures.
- *
- * The search for a snapshot on the members' disks has a clock too, which only progress sets back. It is read when an
- * attempt has failed, so it never ends a transfer that works.
+ * Times out a start that waits too long. Each need has its own timeout, which begins with the first failure since the
+ * need was last met. So a long log and a slow application do not count as failures.
+ * The search for a snapshot on the members' disks has a timeout too, which only progress resets. It is checked when an
+ * attempt has failed, so it never ends a working transfer.
  */
 export class StartPatience {
   readonly #unmet = new Map<Need, { readonly sinceMs: number; readonly message: string }>();
-  /** When the search for a snapshot began, or last advanced. */
+  /** When the search for a snapshot began, or last made progress. */
   #advancedAtMs: number | undefined;
 
   /** Notes an attempt to get a snapshot. */
@@ -32,7 +31,7 @@ export class StartPatience {
     this.#advancedAtMs = undefined;
   }
 
-  /** Notes that there is no way to a snapshot at present. Throws an `EngineError` if the time is over. */
+  /** Notes that no snapshot can be obtained at the moment. Throws an `EngineError` after the timeout. */
   lacksSnapshot(problem: string, isOwnDisk: boolean, nowMs: number): void {
     this.searches(nowMs);
     if (nowMs - (this.#advancedAtMs ?? nowMs) < limits.etcdStartTimeoutMs) return;
@@ -56,7 +55,7 @@ export class StartPatience {
     return Math.min(...[...this.#unmet.values()].map(({ sinceMs }) => sinceMs)) + limits.etcdStartTimeoutMs;
   }
 
-  /** Throws an `EngineError` if the time is over. */
+  /** Throws an `EngineError` after the timeout. */
   check(nowMs: number): void {
     const { endsAtMs } = this;
     if (endsAtMs === undefined || nowMs < endsAtMs) return;

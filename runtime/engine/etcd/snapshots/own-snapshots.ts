@@ -7,7 +7,7 @@ import type { SnapshotFile } from "../store/copy-records.ts";
 import { fetchSnapshot, probeSnapshot, SnapshotExchange } from "./snapshot-exchange.ts";
 import { isHoldersFault, type OpenSnapshot, SnapshotFiles } from "./snapshot-files.ts";
 
-/** The engine, as `OwnSnapshots` needs it. */
+/** What `OwnSnapshots` needs from the engine. */
 export interface SnapshotOwner {
   /** Ends transfers and checks. */
   readonly signal: AbortSignal;
@@ -18,8 +18,8 @@ export interface SnapshotOwner {
 }
 
 /**
- * The snapshots in a member's directory, and their exchange with the other members. It looks at the promised file and
- * at the free space regularly, so a member learns of a lost file while it can still write a new one.
+ * Manages the snapshots in a member's directory, and their exchange with the other members. It checks the promised file
+ * and the free space regularly, so a member learns of a lost file while it can still write a new one.
  */
 export class OwnSnapshots {
   readonly #options: CheckedSnapshotOptions;
@@ -29,7 +29,7 @@ export class OwnSnapshots {
   readonly #timer: NodeJS.Timeout = setInterval(() => void this.#inspect(), limits.etcdCutIntervalMs).unref();
   #isInspecting = false;
   #bytesMax = 0;
-  /** How far the attempts to get and check a snapshot have come. An attempt that stays below this is no progress. */
+  /** The furthest that any attempt to fetch or check a snapshot has got. Only going beyond this counts as progress. */
   #furthest = { fetching: 0, checking: 0 };
 
   private constructor(
@@ -73,12 +73,12 @@ export class OwnSnapshots {
     }
   }
 
-  /** What `EtcdCore` knows about them. */
+  /** What `EtcdCore` needs to know about the snapshots. */
   get known(): MemberSnapshots {
     return { place: this.#exchange.place, files: this.#files.all, inEtcd: this.#options.inEtcd };
   }
 
-  /** Greatest length of a snapshot for which the disk had room at the last look. */
+  /** The largest snapshot for which the disk had space at the last check. */
   get bytesMax(): number {
     return this.#bytesMax;
   }
@@ -159,7 +159,7 @@ export class OwnSnapshots {
     await this.#files.close();
   }
 
-  /** Reports progress, and returns whether it is any. */
+  /** Reports progress, and returns whether there was any. */
   #advance(step: "fetching" | "checking", doneBytes: number, { byteLength: totalBytes }: SnapshotFile): boolean {
     if (doneBytes <= this.#furthest[step]) return false;
     this.#furthest[step] = doneBytes;
@@ -179,7 +179,7 @@ export class OwnSnapshots {
   }
 
   async #measure(): Promise<void> {
-    // A directory that cannot be measured has room for nothing. The next snapshot fails with the reason.
+    // A directory that cannot be measured counts as full. The next snapshot fails with the reason.
     this.#bytesMax = await this.#files.bytesMax().catch(() => 0);
   }
 }

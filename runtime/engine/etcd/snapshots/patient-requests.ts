@@ -5,8 +5,8 @@ import { EtcdRequestError } from "../client/etcd-failure.ts";
 import { limits } from "../limits.ts";
 
 /**
- * Sends the requests of snapshots. They may be repeated, because they are not part of the log's work. The member
- * chooses the endpoint, since it soon notices when one does not answer.
+ * Sends snapshot requests to etcd, with retries, which are allowed because these requests are not part of the log's
+ * protocol. The member chooses the endpoint, since it soon notices when one does not answer.
  */
 export class PatientRequests {
   readonly #client: EtcdClient;
@@ -19,8 +19,8 @@ export class PatientRequests {
   }
 
   /**
-   * Repeats a transaction until it is answered, for at most `limits.etcdPatienceMs`. The transaction must be one that
-   * may take effect more than once. Rejects with the last `EtcdRequestError`.
+   * Retries a transaction until it is answered, for at most `limits.etcdPatienceMs`. The transaction must be
+   * idempotent. Rejects with the last `EtcdRequestError`.
    */
   transact(transaction: Transaction): Promise<TransactionResult> {
     return this.#repeat(() => this.#client.transact(transaction, limits.etcdRequestTimeoutMs));

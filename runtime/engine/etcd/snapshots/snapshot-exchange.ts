@@ -28,14 +28,14 @@ import {
 } from "./snapshot-files.ts";
 
 /**
- * Gives this member's snapshots to the others, and gets theirs, by HTTP. `GET /<digest>/manifest` returns a snapshot's
- * description, and `GET /<digest>/parts` its file, with `Range` from a position on. Before a holder returns a manifest, it
- * checks that the files are unchanged. With `Cache-Control: no-cache` it reads them whole, and sends `102 Processing`
- * meanwhile. Earlier versions answer at once, without these checks.
+ * Serves this member's snapshots to the others, and fetches theirs, over HTTP. `GET /<digest>/manifest` returns a
+ * snapshot's description, and `GET /<digest>/parts` its file, with `Range` from a position on. Before a holder returns
+ * a manifest, it checks that the files are unchanged. With `Cache-Control: no-cache` it reads them completely, and
+ * sends `102 Processing` meanwhile. Earlier versions answer at once, without these checks.
  *
- * The record about a snapshot in etcd has a secret and the digest of the holder's certificate. A request proves the secret
- * by an HMAC of what it asks for, and is sent only to a server with that certificate. So exactly the members that can read
- * the store can read its snapshots.
+ * The record about a snapshot in etcd has a secret and the digest of the holder's certificate. A request proves the
+ * secret by an HMAC of what it asks for, and is sent only to a server with that certificate. So exactly the members
+ * that can read the store can read its snapshots.
  */
 export class SnapshotExchange {
   readonly place: CopyPlace;
@@ -105,12 +105,12 @@ export async function fetchSnapshot(
   }
 }
 
-/** Resolves if the holder can give this snapshot. `isThorough`: it reads the whole file first. */
+/** Resolves if the holder can provide this snapshot. `isThorough`: it reads the whole file first. */
 export async function probeSnapshot(copy: SnapshotCopy, isThorough: boolean, signal: AbortSignal): Promise<void> {
   const { digest, byteLength, place } = copy;
   const manifest = await bodyOf(get(place, `/${digest}/manifest`, { isThorough }, signal));
   if (digestOf(manifest) !== digest) throw new DamagedSnapshotError(`${place.address} has sent a damaged manifest`);
-  // An earlier version checks nothing itself. The last byte shows at least that its file is there, and not cut short.
+  // An earlier version checks nothing itself. The last byte shows at least that its file is there, and not truncated.
   if (byteLength > 0) await bodyOf(get(place, `/${digest}/parts`, { offset: byteLength - 1 }, signal));
 }
 
@@ -153,7 +153,7 @@ async function respond(
   await pipeline(createReadStream(path, { start }), response);
 }
 
-/** Keeps a request alive as long as the check of a file advances, and ends the check when nobody waits for it. */
+/** Keeps a request alive as long as the check of a file makes progress, and ends the check when nobody waits for it. */
 function signsOfLife(response: ServerResponse): Progressed {
   return () => {
     if (response.destroyed) throw new Error("the member that has asked is gone");
@@ -215,7 +215,7 @@ function dial({ address, certificate }: CopyPlace, signal: AbortSignal): Socket 
 /** Waits for the connection, and checks the holder's certificate before anything is sent. */
 async function connected(socket: Socket, certificate: string | undefined): Promise<void> {
   await new Promise<void>((resolve, reject) => {
-    // This listener stays, so that the socket's errors have an owner before and after those of the request.
+    // This listener stays, so that the socket's errors are handled before and after those of the request.
     socket.on("error", reject);
     socket.once(certificate === undefined ? "connect" : "secureConnect", resolve);
   });
@@ -248,7 +248,8 @@ function fingerprintOf(text: string): string {
 function listening(server: Server, address: string, option: string): Promise<number> {
   const url = new URL(address);
   return new Promise((resolve, reject) => {
-    // This listener stays for later errors, such as a connection that cannot be accepted. The server goes on after them.
+    // This listener stays for later errors, such as a connection that cannot be accepted. The server continues after
+    // them.
     server.on("error", ({ message }) => {
       reject(wrongOption(`snapshots.${option}`, `is ${address}, where this machine cannot listen: ${message}`));
     });

@@ -13,11 +13,11 @@ import {
 import { type DirectoryLock, lockDirectory } from "../../directory-lock.ts";
 import type { SnapshotFile } from "../store/copy-records.ts";
 
-/** Learns what the checks of the files find, whoever has asked for them. */
+/** Is notified of the results of file checks, whoever requested them. */
 export interface FileObserver {
-  /** A snapshot is not here. `damaged`: given if a check has just found it damaged or gone. */
+  /** A snapshot is not here. `damaged`: set if a check has just found it damaged or gone. */
   lost(digest: string, damaged: SnapshotFile | undefined): void;
-  /** The system refuses to read a snapshot, which may be whole. */
+  /** The system refuses to read a snapshot, which may be intact. */
   unreadable(file: SnapshotFile, error: unknown): void;
 }
 
@@ -71,7 +71,7 @@ export class SnapshotFiles {
     return files;
   }
 
-  /** Every snapshot with a manifest, of whatever store. */
+  /** Every snapshot with a manifest, whichever store it belongs to. */
   get all(): readonly SnapshotFile[] {
     return [...this.#stored.values()].map(({ file }) => file);
   }
@@ -85,7 +85,7 @@ export class SnapshotFiles {
     return this.#lock.release();
   }
 
-  /** The greatest length of a snapshot for which there is room beside the present one. */
+  /** The largest snapshot for which there is space beside the current one. */
   async bytesMax(): Promise<number> {
     const freeBytes = freeBytesOf(await statfs(this.#directory));
     const ownId = this.#stored.get(this.#promised)?.storeId;
@@ -93,7 +93,7 @@ export class SnapshotFiles {
     return Math.floor((freeBytes + own.reduce((sum, { file }) => sum + file.byteLength, 0)) / 2);
   }
 
-  /** Writes and flushes a snapshot. First deletes those before the promised one, to make room. */
+  /** Writes and flushes a snapshot. First deletes those before the promised one, to free space. */
   async write(storeId: string, index: number, chunks: AsyncIterable<Uint8Array>): Promise<SnapshotFile> {
     const path = this.#path(`${randomUUID()}.unfinished`);
     await this.makeRoom(this.#promised);
@@ -131,14 +131,14 @@ export class SnapshotFiles {
     if (!this.#isCopying) await this.#discard(...this.#fetchedPaths(names));
   }
 
-  /** Deletes every file that is no part of a complete snapshot, durably. Rejects if one stays. */
+  /** Deletes every file that is not part of a complete snapshot, durably. Rejects if one cannot be deleted. */
   async dropIncomplete(): Promise<void> {
     await this.#discard(...this.#fetchedPaths(await readdir(this.#directory)));
     await this.#deleteLeftovers();
     await syncDirectory(this.#directory);
   }
 
-  /** Deletes the snapshots of a store that contain an entry, as if they were lost. */
+  /** Deletes the snapshots of a store that include entry `index`, as if they were lost. */
   async disown(storeId: string, index: number): Promise<void> {
     const wrong = [...this.#stored.values()].filter(
       (stored) => stored.storeId === storeId && stored.file.index >= index,
@@ -149,8 +149,8 @@ export class SnapshotFiles {
   }
 
   /**
-   * Whether a snapshot is as it was written. Deletes it if not. Reads the whole file if `isThorough`, or if the system
-   * says that it was changed or replaced since it was last read or written.
+   * Whether a snapshot is intact. Deletes it if not. Reads the whole file if `isThorough`, or if the system says that
+   * it was changed or replaced since it was last read or written.
    */
   async check(digest: string, isThorough: boolean, progressed?: Progressed): Promise<boolean> {
     const stored = this.#stored.get(digest);
@@ -243,7 +243,7 @@ export class SnapshotFiles {
     }
   }
 
-  /** Gives flushed parts their name and their manifest. */
+  /** Renames a flushed parts file to its final name, and writes its manifest. */
   async #finish(path: string, manifest: Uint8Array): Promise<SnapshotFile> {
     const digest = digestOf(manifest);
     const unfinished = this.#path(`${randomUUID()}.unfinished`);
@@ -302,7 +302,7 @@ export class SnapshotFiles {
     return undefined;
   }
 
-  /** Forgets snapshots, and makes their files leftovers. */
+  /** Forgets snapshots, and marks their files for deletion. */
   #drop(isUseless: (stored: StoredFile) => boolean): void {
     for (const [digest, stored] of this.#stored) {
       if (!isUseless(stored)) continue;
@@ -374,11 +374,11 @@ export class SnapshotFiles {
 interface StoredFile {
   readonly storeId: string;
   readonly file: SnapshotFile;
-  /** The stamp of the files when they were last known to be whole and flushed. */
+  /** The stamp of the files when they were last known to be intact and flushed. */
   stamp: string | undefined;
 }
 
-/** The bytes are not those that their digest names. */
+/** The bytes do not match their digest. */
 export class DamagedSnapshotError extends Error {
   override readonly name = "DamagedSnapshotError";
 }
@@ -446,7 +446,7 @@ async function* encodedParts(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<
   if (waiting.length > 0) yield encodeFileMessage({ type: "SnapshotPart", chunks: waiting }, 1);
 }
 
-/** Counts the parts at the beginning of a file that are as they should be. */
+/** Counts the parts at the beginning of a file that are intact. */
 async function wholeParts(
   handle: FileHandle,
   parts: readonly Part[],
@@ -463,7 +463,7 @@ async function wholeParts(
   return { count, byteLength };
 }
 
-/** Reads the part at a position. Returns `undefined` if it is not whole. */
+/** Reads the part at a position. Returns `undefined` if it is not intact. */
 async function readPart(handle: FileHandle, part: Part, position: number): Promise<Uint8Array | undefined> {
   const bytes = Buffer.allocUnsafeSlow(part.byteLength);
   for (let length = 0; length < bytes.length; ) {
@@ -513,7 +513,7 @@ function sha256(bytes: Uint8Array): Buffer {
   return createHash("sha256").update(bytes).digest();
 }
 
-/** The end of the name of a file that is not completely fetched. */
+/** The suffix of a file that is not completely fetched. */
 const FETCHED = ".fetched";
 /** Long enough for fast disks, and short enough to be hashed without a noticeable pause. */
 const PART_BYTES = 1024 * 1024;

@@ -10,7 +10,7 @@ import { goneIndexOf, pageOf, type StoreTransactions, snapshotOf, viewOf } from 
 import type { HistoryCompaction } from "./history-compaction.ts";
 import type { PatientRequests } from "./patient-requests.ts";
 
-/** The leadership in which a snapshot is written. Once it has ended, nothing more is written. */
+/** The leader's term in which a snapshot is written. Once it has ended, nothing more is written. */
 export interface SnapshotAuthority {
   readonly storeId: string;
   readonly term: number;
@@ -20,7 +20,7 @@ export interface SnapshotAuthority {
 
 /**
  * Writes snapshots into etcd. First come the chunks, under a number that no other attempt uses, with pauses that leave
- * room for the writes of the log. Then the header makes them the present snapshot. Last, the data that the snapshot
+ * room for the writes of the log. Then the header makes them the current snapshot. Last, the data that the snapshot
  * replaces is deleted.
  *
  * A failed attempt leaves chunks behind, which the next snapshot deletes.
@@ -41,8 +41,8 @@ export class SnapshotWriter {
   }
 
   /**
-   * Writes a snapshot. Resolves when it is the present one, with the data that `removeReplaced` needs, or with `undefined`
-   * if an earlier leader has stored a snapshot of the same entry.
+   * Writes a snapshot. Resolves when it is the current one, with the data that `removeReplaced` needs, or with
+   * `undefined` if an earlier leader has stored a snapshot of the same entry.
    */
   async write(
     authority: SnapshotAuthority,
@@ -147,7 +147,7 @@ export async function collectChunks(
   return collected;
 }
 
-/** A snapshot that is the present one, while the data that it replaces still exists. */
+/** A snapshot that has become the current one, while the data that it replaces still exists. */
 export interface WrittenSnapshot {
   readonly authority: SnapshotAuthority;
   readonly index: number;

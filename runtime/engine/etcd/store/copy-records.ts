@@ -4,7 +4,7 @@ import type { StoreMessage } from "../../../../generated/member-snapshots/messag
 import { DamagedRecordError } from "../../stored-records.ts";
 
 /**
- * Encodes and decodes the records about snapshots on the members' disks. They lie in etcd.
+ * Encodes and decodes the records about snapshots on the members' disks. They are stored in etcd.
  *
  * Errors: decoding throws `DamagedRecordError`.
  */

@@ -7,13 +7,14 @@
  * - `head`: the length of the log. Every append compares and writes it.
  * - `heartbeat`: written by a leader that has nothing else to write.
  * - `hosts`: the addresses at which clients reach the service's members, as the last leader knew them.
- * - `invite`: the member that the leader asks to take over. It counts until the next heartbeat. Earlier versions ignore it.
+ * - `invite`: the member that the leader asks to take over. It counts until the next heartbeat. Earlier versions ignore
+ *   it.
  * - `join`: written by a process that asks whether its name is free.
  * - `keep`: written by a process that already has the name.
- * - `leader`: the present leader. Only claims and resignations write it, so its revision is the term.
+ * - `leader`: the current leader. Only claims and resignations write it, so its revision is the term.
  * - `log/<index>`: the entries.
  * - `member/<member>`: the note of a member for the others.
- * - `snapshot`: identifies the chunks that form the present snapshot, or says that the members have the snapshots.
+ * - `snapshot`: identifies the chunks that form the current snapshot, or says that the members have the snapshots.
  * - `snapshots/<member>`: the snapshot on a member's disk.
  * - `snapshots/<member>/displaced`: a lost snapshot of that member that is newer than the one on its disk.
  * - `snapshots/<member>/fetch`: the snapshot that the member fetches from another one.
@@ -88,7 +89,7 @@ export class StoreKeys {
     return { key: this.#chunk, rangeEnd: `${this.#chunk}${padded(number)}` };
   }
 
-  /** The key that says that the store is at home in this cluster of etcd. */
+  /** The key that records that the store belongs to this etcd cluster. */
   cluster(clusterId: number): string {
     return `${this.#cluster}${BigInt(clusterId)}`;
   }
@@ -119,8 +120,8 @@ export class StoreKeys {
   }
 
   /**
-   * The key of a further record of a member. Earlier versions take it for that of another member, so they also accept
-   * the displaced snapshot, and keep the log for the fetch.
+   * The key of an additional record of a member. Earlier versions mistake it for another member's, so they also accept
+   * the displaced snapshot, and retain the log for the fetch.
    */
   besideCopy(memberId: string, kind: "displaced" | "fetch"): string {
     return `${this.copy(memberId)}/${kind}`;

@@ -52,9 +52,9 @@ export interface StoreView {
   readonly heartbeatRevision: number;
   /** Index of the newest entry; `undefined` if there is no store. */
   readonly head: number | undefined;
-  /** The present snapshot in etcd, with the revision at which it was written; `undefined` if there is none. */
+  /** The current snapshot in etcd, with the revision at which it was written; `undefined` if there is none. */
   readonly snapshot: SeenSnapshot | undefined;
-  /** In place of `snapshot`, when the members have the snapshots. */
+  /** Set instead of `snapshot` when the snapshots are on the members' disks. */
   readonly cut: SeenCut | undefined;
   /** The key in its stored form, which `ServiceHosts` reads; `undefined` if it was never written. */
   readonly hosts: KeyValue | undefined;
@@ -131,7 +131,7 @@ export class StoreTransactions {
     };
   }
 
-  /** Always fails, with a view that is never stale. */
+  /** Reads a view of the store that is never stale. The transaction always takes its failure branch. */
   look(storeId: string): Transaction {
     return {
       // These conditions contradict each other, because a missing key has no value. So the deletion never happens,
@@ -155,7 +155,7 @@ export class StoreTransactions {
   }
 
   /**
-   * Replaces the record about a member's own snapshot. `revision`: that of the present record, or 0. So an attempt that
+   * Replaces the record about a member's own snapshot. `revision`: that of the current record, or 0. So an attempt that
    * arrives late changes nothing. Fails with a view, and the records of all members.
    */
   writeCopy(storeId: string, memberId: string, revision: number, record: SnapshotCopy): Transaction {
@@ -196,7 +196,7 @@ export class StoreTransactions {
 
   /**
    * Allows the deletion of entries up to `index`, on condition that the copies on which this relies are unchanged.
-   * `formerRevision`: the revision of the previous snapshot in etcd or of the previous cut, or 0.
+   * `formerRevision`: the revision of the previous snapshot in etcd or of the previous truncation, or 0.
    */
   cutLog(guard: readonly Compare[], formerRevision: number, copies: readonly SeenCopy[], index: number): Transaction {
     const key = this.keys.snapshot;
@@ -230,7 +230,7 @@ export class StoreTransactions {
     };
   }
 
-  /** Ends a term, so that other members need not wait for the leader's silence. */
+  /** Ends a term, so that other members need not wait for the election timeout. */
   resign(guard: readonly Compare[], claim: number): Transaction {
     const value = encodeLeader({ memberId: undefined, claim });
     return { compare: guard, success: [{ type: "put", key: this.keys.leader, value }], failure: this.#view };
@@ -270,7 +270,7 @@ export class StoreTransactions {
     return { compare: [], success: [{ type: "range", ...this.keys.clusters }], failure: [] };
   }
 
-  /** Records that the store is at home in this cluster of etcd, and in no other one. */
+  /** Records that the store belongs to this etcd cluster, and to no other one. */
   writeHome(storeId: string, clusterId: number): Transaction {
     const key = this.keys.cluster(clusterId);
     const { key: first, rangeEnd } = this.keys.clusters;
@@ -282,7 +282,7 @@ export class StoreTransactions {
     return { compare: [this.#isStore(storeId)], success: [...others, { type: "put", key, value: EMPTY }], failure: [] };
   }
 
-  /** Appends a record after entry `head`. Fails with a view, and the entry that is in its place. */
+  /** Appends a record after entry `head`. Fails with a view, and the entry that is already at that index. */
   append(guard: readonly Compare[], head: number, record: Uint8Array): Transaction {
     const { keys } = this;
     return {
@@ -296,7 +296,7 @@ export class StoreTransactions {
   }
 
   /**
-   * Asks whether the term still lasts, and how long the log is. The last result holds the length. `kind`: see
+   * Asks whether the term is still current, and how long the log is. The last result holds the length. `kind`: see
    * `EtcdCoreOptions.barrier`.
    */
   barrier(guard: readonly Compare[], kind: "write" | "read"): Transaction {
@@ -316,7 +316,7 @@ export class StoreTransactions {
 
   /**
    * Begins a snapshot. The revision of the successful transaction is the number for the chunks; no other attempt gets
-   * the same one. The last result holds the present snapshot.
+   * the same one. The last result holds the current snapshot.
    */
   beginSnapshot(guard: readonly Compare[]): Transaction {
     const success: readonly Operation[] = [this.#beat(), { type: "range", key: this.keys.snapshot }];
@@ -333,7 +333,7 @@ export class StoreTransactions {
   }
 
   /**
-   * Makes a snapshot the present one when all of its chunks are written. `formerRevision`: the revision of the previous
+   * Makes a snapshot the current one when all of its chunks are written. `formerRevision`: the revision of the previous
    * snapshot, or 0. If a second attempt fails with a view of this snapshot, the first attempt was successful.
    */
   putSnapshot(guard: readonly Compare[], formerRevision: number, snapshot: ClusterSnapshot): Transaction {
@@ -345,7 +345,7 @@ export class StoreTransactions {
     };
   }
 
-  /** Deletes the chunks of snapshots before the one with this number, which must be the present one. */
+  /** Deletes the chunks of snapshots before the one with this number, which must be the current one. */
   forgetChunks(guard: readonly Compare[], number: number): Transaction {
     return { compare: guard, success: [{ type: "delete", ...this.keys.chunksBelow(number) }], failure: this.#view };
   }

@@ -8,7 +8,7 @@ export function unavailable({ reason, message }: RequestFailure): UnavailableErr
   return new UnavailableError(`${noSpaceAdvice} (${message})`, { cause });
 }
 
-/** Tells an operator how to end the alarm. */
+/** Tells an operator how to clear the alarm. */
 export const noSpaceAdvice: string =
   "etcd takes no writes, its store has reached its quota (alarm NOSPACE): make space with etcdctl compact and " +
   "etcdctl defrag, or raise --quota-backend-bytes, then etcdctl alarm disarm";
