@@ -59,20 +59,10 @@ export class RowOrder {
   /** Returns the rows of a range, and tells a query which keys it has looked at. */
   scan(range: Range<unknown[]>, query: RuleReader | undefined): RowText[] {
     const limit = limitOf(range);
-    const { reverse = false } = range;
-    let { low, high } = this.#bounds(range);
     const rows: RowText[] = [];
-    if (limit === 0) return rows;
-    const pairs = reverse ? this.tree.entriesReversed(high, undefined, true) : this.tree.entries(low);
-    for (const [key, row] of pairs) {
-      if (reverse ? low !== undefined && key < low : high !== undefined && key >= high) break;
-      if (rows.push(row) < limit) continue;
-      // Rows beyond a full page cannot change it.
-      if (reverse) low = key;
-      else high = key;
-      break;
-    }
-    this.#depend(query, low, high);
+    // Wrong bounds are refused even if no row is wanted. Rows beyond the limit cannot change the answer.
+    if (limit === 0) this.#bounds(range);
+    else this.visit(range, UNBOUNDED, query, (_, text) => rows.push(text) < limit);
     return rows;
   }
 
@@ -201,6 +191,7 @@ const Tree = defaultOf(sortedBtree);
 const diffAgainst = defaultOf(diffModule);
 const union = defaultOf(unionModule);
 
+const UNBOUNDED = [undefined, undefined] as const;
 const RANGE_KEYS: readonly (keyof Range<unknown[]>)[] = ["prefix", "from", "to", "after", "before", "limit", "reverse"];
 
 /** Larger nodes take less memory, and smaller ones are copied faster while a snapshot shares them. */

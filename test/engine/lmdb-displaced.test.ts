@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { copyFileSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import {
   copyOf,
   interruptedDisk,
@@ -77,6 +77,20 @@ describe("no entry is answered once the store is displaced", () => {
   ];
 
   describe.each(storeChanges)("%s", (_how, change) => {
+    test("while the server is so busy that it checks its directory only after each write", async () => {
+      const { directory, engine, application, older } = await runningEngine();
+      await engine.saveSnapshot(2, application.chunks());
+      await delay(40);
+      // With a clock that stands still, each entry follows the one before at once.
+      const clock = vi.spyOn(performance, "now").mockReturnValue(performance.now());
+      onTestFinished(() => clock.mockRestore());
+      await proposeAll(engine, payloadsOf("c", 100));
+      change(directory, older);
+      expect(await rejectionOf(engine.propose(bytes("d")))).toMatchObject({ code: "ERR_AMBIGUOUS_COMMIT" });
+      expect(application.payloads).not.toContain("d");
+      expect(application.fatalErrors).toMatchObject([{ code: "ERR_STORE_FAILED" }]);
+    });
+
     test.each(["between two entries", "during a write"])("%s", async (when) => {
       const { directory, engine, application, older, duringWrite } = await runningEngine();
       // The store changes, so that the copy of its file is an older one.

@@ -289,3 +289,17 @@ test("a leader logs tenants only once all members can read them, and never stops
   await log.lead("a");
   expect(await isApart()).toBe(true);
 });
+
+test("a rule or a handler that changes the claims it gets changes no later call", async () => {
+  const spoil = (caller: object) => Object.assign(caller, { tenant: "spoiled" });
+  const stateMachine = counter(built, {
+    queries: { Who: (_, { caller }) => ({ type: "Seen", text: `${caller.tenant} ${spoil(caller).tenant}` }) },
+    shareOf: (caller) => spoil(caller).tenant,
+  });
+  const { open } = await start({ stateMachine });
+  const client = await open(() => "ann.acme");
+  for (let count = 1; count <= 3; count++) {
+    expect(await client.query({ type: "Who" })).toMatchObject({ text: "acme spoiled" });
+    expect(await client.submit(ADD)).toMatchObject({ text: `${count} for ann of acme` });
+  }
+});

@@ -35,7 +35,7 @@ const bugs: readonly Mutation[] = [
     seed: 26,
     doc: "a watch whose access a row takes away stays open until its answer changes",
     file: "server/watches/watches.ts",
-    original: "this.#ruleReads.take(this.#parts.replicated.changes)",
+    original: "this.#ruleReads.take(changes)",
     mutated: "[] as Watch[]",
   },
   {

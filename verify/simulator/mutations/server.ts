@@ -140,7 +140,7 @@ export const serverMutations: readonly Mutation[] = [
     name: "not-asked-about-those-who-come-back",
     doc: "a session is continued without a decision",
     file: "server/server-handshakes.ts",
-    original: "this.#authorizes && this.#live.all.has(sessionId)",
+    original: "this.#authorizes() && this.#live.all.has(sessionId)",
     mutated: "this.#options.authorizes === undefined",
   },
   {
