@@ -36,7 +36,9 @@ function headline(recording: Recording): string {
   const { stores, codec } = recording.figures;
   if (stores === undefined || codec === undefined) return MISSING;
   const method = `[Measured side by side](bench/README.md#results) on ${machineText(recording)}.`;
-  return `${contestTable([...mainContests(stores), codecHeadline(codec), ...worstLoss(stores)])}\n\n${method}`;
+  const worst = worstLoss(stores);
+  const others = mainContests(stores).filter(({ task }) => task !== worst[0]?.task);
+  return `${contestTable([...others, codecHeadline(codec), ...worst])}\n\n${method}`;
 }
 
 function growth(recording: Recording): string {
