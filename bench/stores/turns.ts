@@ -60,8 +60,8 @@ export async function measureShape(
     };
     await client.call("disconnect");
     await client.call("check");
-    // A turn may end just before a command.
-    if (shape.name === "1x1" && (cell.flushes ?? 1) < 0.9 * (workloads[workload].commandShare ?? 1)) {
+    const { commandShare = 1 } = workloads[workload];
+    if (shape.name === "1x1" && own.some(({ count, flushes }) => flushes < Math.floor(count * commandShare))) {
       throw new Error(`${stack.name} is not durable: a lone operation has ${cell.flushes} flushes.`);
     }
     const rounds = own.map((turn) => ({ perSecond: rateOf(turn), serverUs: turn.serverUs / turn.count }));
