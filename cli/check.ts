@@ -52,23 +52,11 @@ Examples:
     if (more.length > 0) {
       throw new CommandError(`check takes a schema and an older one, got ${positionals.join(" ")}`);
     }
-    await loadForOneProof();
     const permissions = await parsePermissions(values.allow ?? [], values.because, values["allow-source"] ?? false);
     const older = [old, values.against].filter((operand) => operand !== undefined);
     return checkSchema({ schema, older, permissions, mustBeReleased: values.released }, output);
   },
 };
-
-/**
- * esbuild starts a thread for synchronous calls, which only pays off for many. It reads this variable when it is loaded. The variable
- * must not stay: if esbuild was loaded earlier, its thread would read it too, and never answer.
- */
-async function loadForOneProof(): Promise<void> {
-  const variable = "ESBUILD_WORKER_THREADS";
-  if (variable in process.env) return;
-  process.env[variable] = "0";
-  await import("../codegen/proof/prove-schema.ts").finally(() => delete process.env[variable]);
-}
 
 /** The arguments of `check`. */
 interface CheckTask {
