@@ -1,7 +1,7 @@
 import { copyFileSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { open } from "lmdb";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { lmdbEngine } from "../../runtime/engine/lmdb/index.ts";
 import { DirectoryDisk } from "../../runtime/engine/lmdb/write-ahead-disk.ts";
 import {
@@ -209,3 +209,20 @@ async function formatOf(directory: string): Promise<number | undefined> {
   await root.close();
   return format;
 }
+
+test("a flush that has held up the event loop is reported when it ends", async () => {
+  useLimits({ diskCheckIntervalMs: 3_600_000 });
+  let now = performance.now();
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => now);
+  onTestFinished(() => clock.mockRestore());
+  const directory = await makeDirectory();
+  let stallMs = 0;
+  const disk = interruptedDisk(directory, (write) => {
+    now += stallMs;
+    return write();
+  });
+  const { engine, application } = await startEngine(directory, new Recorder(), disk);
+  for (stallMs of [0, 4_000_000, 0]) await engine.propose(bytes("a"));
+  const stalls = application.reports.filter(({ type }) => type === "storageStalls");
+  expect(stalls).toEqual([{ type: "storageStalls", waitedMs: 4_000_000 }]);
+});

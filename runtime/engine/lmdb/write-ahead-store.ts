@@ -238,6 +238,8 @@ export class WriteAheadStore implements LogStore {
       this.#isFull = error instanceof StoreWriteError && error.lacksSpace;
       throw error;
     } finally {
+      // The regular check cannot run during a flush on the event loop.
+      this.#reportStall();
       this.#writing = undefined;
     }
   }
@@ -316,12 +318,8 @@ export class WriteAheadStore implements LogStore {
 
   /** Finds what no append would, because none comes or the present one does not end. */
   #check(): void {
-    const writing = this.#writing;
-    if (writing !== undefined) {
-      const waitedMs = Math.round(performance.now() - writing.since);
-      if (writing.isReported || waitedMs < lmdbLimits.diskCheckIntervalMs) return;
-      writing.isReported = true;
-      this.#listener?.onReport({ type: "storageStalls", waitedMs });
+    if (this.#writing !== undefined) {
+      this.#reportStall();
       return;
     }
     this.#rescuing ??= this.#checkFiles()
@@ -331,6 +329,15 @@ export class WriteAheadStore implements LogStore {
       .finally(() => {
         this.#rescuing = undefined;
       });
+  }
+
+  #reportStall(): void {
+    const writing = this.#writing;
+    if (writing === undefined || writing.isReported) return;
+    const waitedMs = Math.round(performance.now() - writing.since);
+    if (waitedMs < lmdbLimits.diskCheckIntervalMs) return;
+    writing.isReported = true;
+    this.#listener?.onReport({ type: "storageStalls", waitedMs });
   }
 
   async #checkFiles(): Promise<void> {
