@@ -3,7 +3,10 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { takeCalls } from "../support/counted-work.ts";
 
-// Time passes only when the server reads it, so the machine's speed changes no decision.
+// Time passes only when the server reads it, and no timer fires, so the machine's speed changes no count.
+const realTimeout = setTimeout;
+const never = (run: () => void) => realTimeout(run, 2 ** 30);
+Object.assign(globalThis, { setTimeout: never, setInterval: never });
 let now = 0;
 const startUnixMs = Date.now();
 performance.now = () => (now += 0.001);

@@ -14,7 +14,7 @@ import { type AnyCodec, writeService } from "../support/build-service.ts";
 import { Child } from "../support/child-process.ts";
 
 const ROUNDS = 100;
-/** Calls are counted for this many rounds at a time. The lowest count has no heartbeat or other timer in it. */
+/** Calls are counted for this many rounds at a time. The lowest count has no heartbeat of the client in it. */
 const SPAN = 5;
 const BATCH = 20;
 /** The check of the directory and the two `pread` make sure that the entry has reached a file which the next start will read. */
@@ -30,12 +30,14 @@ test.for([
 ] as const)("%s calls at most %i of hawser's functions", async ([, ceiling, systemCalls, count, run]) => {
   const { name, calls } = await measure(run);
   const total = sum(Object.values(calls)) / SPAN / count;
-  const byFile = Object.entries(calls).map(([file, all]) => `${file} ${all / SPAN / count}`);
+  const byFile = Object.entries(calls)
+    .filter(([, all]) => all > 0)
+    .map(([file, all]) => `${file} ${all / SPAN / count}`);
   expect.soft(total, byFile.join("\n")).toBeLessThanOrEqual(ceiling);
   expect.soft(total, "lower the ceiling").toBeGreaterThan(0.95 * ceiling);
   // How often `node:http` reads and polls depends on the version of Node, and on how its client sends the body.
   if (systemCalls === undefined || !hasStrace) return;
-  // The event loop also waits once for each round, or twice if a timer is due.
+  // How often the event loop polls depends on when the next request arrives.
   const regular = Object.entries(systemCallsOf(name)).filter(([call, all]) => call !== "epoll" && inEachRound(all) > 0);
   expect(Object.fromEntries(regular.map(([call, all]) => [call, inEachRound(all)]))).toEqual(systemCalls);
 });
