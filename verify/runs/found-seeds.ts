@@ -52,4 +52,6 @@ export const foundSeeds: readonly Step[] = [
   "npm run verify -- schemas --seed 148972 --count 1",
   // The law of damaged frames did not know that ignored bytes can be what makes a length a multiple of its unit.
   "npm run verify -- schemas --seed 156996 --count 1",
+  // The vectors took the length around a list for its count, and divided by the size of an element that can take no bytes.
+  "npm run verify -- schemas --seed 204685 --count 1",
 ];

@@ -75,9 +75,11 @@ function overwritten(frame: WrittenFrame, part: WrittenPart, version: VersionMod
     }
     case "length":
     case "count": {
-      const number = part.step && firstNumber(part.step, version);
+      // The count of a list in `sized<L, T>` is not the first number of its field.
+      const step = part.kind === "count" ? content : part.step;
+      const number = step && firstNumber(step, version);
       if (number === undefined || !isPlain(number)) return [];
-      return sizes(frame, part, number, version).map(({ name, rule, size, note }) => {
+      return sizes(frame, { ...part, step }, number, version).map(({ name, rule, size, note }) => {
         return damage(name, rule, withNumber(frame, part, number, size), note);
       });
     }
@@ -182,11 +184,11 @@ function prefixScale(step: Step, version: VersionModel): Scale | undefined {
   return "extent" in base && base.extent.kind === "prefix" ? base.extent.scale : undefined;
 }
 
-/** The fewest bytes of an entry of a list or map. */
+/** The fewest bytes of an entry of a list or map. Decoders refuse one that takes none. */
 function entrySize({ step }: WrittenPart, version: VersionModel): number {
   const base = step && contentOf(step, version);
   if (base?.kind !== "list") return 1;
-  return leastEntryBits(base, version) / 8;
+  return leastEntryBits(base, version) / 8 || 1;
 }
 
 function texts(
