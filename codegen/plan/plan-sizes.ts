@@ -151,7 +151,7 @@ class SizePlanner {
       case "number":
         return sum(numberSizeMax(base));
       case "padding":
-        return sum(base.to - 1);
+        return sum(base.to === 1 ? 7 / 8 : base.to - 1);
       case "bytes": {
         const form = base.form !== "utf8" ? "bytes" : isUtf16(base.encoding) ? "utf16" : "utf8";
         const extent = base.extent.kind === "stop" && form === "utf16" ? 2 : extentSize(base.extent);

@@ -129,6 +129,14 @@ test("the JSON Schema refuses a gap between fields at the end, and an empty valu
   expect(texts.map((fields) => isValid(`{"type":"M",${fields}}`))).toEqual([true, true, false, false]);
 });
 
+test("the bits that fill a byte count for the memory that a frame needs", () => {
+  const codec = Examined.of(completed(rightBytes["padding fills several bytes"]?.schema ?? ""))!.module("./codec.js");
+  const encodeInto = codec["encodeMMessageInto"] as (message: object, target: Uint8Array, offset: number) => number;
+  const message = { type: "M", a: 1, b: 0, c: 1 };
+  expect(outcome(() => encodeInto(message, new Uint8Array(3), 0))).toMatchObject({ name: "WireError" });
+  expect(encodeInto(message, new Uint8Array(4), 0)).toBe(4);
+});
+
 test("a retired version may use a type that only later versions have", () => {
   const written =
     completed(`{ versions: [byte, byte], frame: { version: u8, tag: u8 }, types: { N: { type: u8, since: 2 } },

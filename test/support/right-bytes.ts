@@ -388,6 +388,10 @@ export const rightBytes: Readonly<Record<string, RightBytes>> = {
       messages: { M: { tag: 1, fields: { t: { type: T, when: kind=2 } } } } }`,
     frames: [["01", { type: "M" }]],
   },
+  "padding fills several bytes": {
+    schema: `messages: { M: { tag: 1, fields: { a: u1, p: align<1>, b: u1, q: align<1>, c: u1, r: align<1> } } }`,
+    frames: [["01 80 00 80", { type: "M", a: 1, b: 0, c: 1 }]],
+  },
   "a field with cases is optional": {
     schema: `messages: { M: { tag: 1, fields: { k: u8, x: { type: "u8?", by: k, cases: { 0: u16 } } } } }`,
     frames: [
