@@ -82,6 +82,9 @@ export class GoValues {
       const wanted = contentOf(chosen, all);
       if (typeof value === "string" && (wanted.kind === "float" || (wanted.kind === "number" && wanted.scaling)))
         throw new Error("Go cannot put a text into a float");
+      const shapes = shapesOf(all);
+      if (value === null && shapes.resolved(shapes.of(chosen, family)).kind !== "option")
+        throw new Error("Go would put the zero value of the case in the place of null");
       // A spoiled message can have a number where its case wants a text or a slice. As a text it could be valid, so it keeps its type.
       const isMisplaced = typeof value === "number" && ["bytes", "list"].includes(contentOf(chosen, all).kind);
       const steps = [...base.cases.map((one) => one.step), base.otherwise ?? chosen];
