@@ -253,7 +253,7 @@ test("what is not in every version is said to be so", () => {
   expect(rows).toContainEqual(["commitIndex", "–", "yes", "yes", "yes", "read as 0, and left out when writing"]);
   expect(rows).toContainEqual(["retryAfter", "–", "yes", "yes", "yes", "absent, and left out when writing"]);
   expect(rows).toContainEqual(["UnsupportedVersion", "–", "yes", "yes", "yes", ""]);
-  expect(rows).toContainEqual(["16 to 255 (0x10 to 0xff)", "free", "", ""]);
+  expect(rows).toContainEqual(["17 to 255 (0x11 to 0xff)", "free", "", ""]);
   expect(rows).toContainEqual([
     "Version 2",
     "frozen: spoken, and does not change",

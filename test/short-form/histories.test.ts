@@ -75,7 +75,7 @@ class World {
         const expected = isServed ? this.#expected(rows, table, release) : "Outdated";
         const listed = await this.#call(release, "queries", table.list.name, {});
         if (expected === "Outdated") expect(listed).toBe(expected);
-        else expect(listed).toEqual({ type: `${table.list.name}Result`, rows: expected });
+        else expect(listed).toEqual(withAnyOf(listed, { type: `${table.list.name}Result`, rows: expected }));
 
         const [id, row] = [service.pick([1, 2, 3]), service.record(table.fields, release.state)];
         const answer = await this.#call(release, "commands", table.put.name, {
@@ -126,6 +126,15 @@ class World {
 
 /** A removed field has some empty value, or none. */
 const ANY = { asymmetricMatch: () => true };
+
+/** Replaces each `ANY` by the actual value, because vitest lets no matcher stand for a key that is absent. */
+function withAnyOf(actual: unknown, expected: unknown): unknown {
+  const at = (key: string | number): unknown => Reflect.get(Object(actual), key);
+  if (expected === ANY) return actual;
+  if (Array.isArray(expected)) return expected.map((item, index) => withAnyOf(at(index), item));
+  if (expected?.constructor !== Object) return expected;
+  return Object.fromEntries(Object.entries(expected as object).map(([key, value]) => [key, withAnyOf(at(key), value)]));
+}
 
 function written(record: Stored, fields: readonly Field[], state: State): object {
   const nameOf = (id: unknown) => state.values.find((one) => one.id === id)?.name;

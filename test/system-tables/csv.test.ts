@@ -3,6 +3,7 @@ import { buffer } from "node:stream/consumers";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { columnsOf } from "../../cli/state/csv/columns.ts";
+import { readingsOf } from "../../cli/state/csv/numbers.ts";
 import { type CsvOptions, readCsv } from "../../cli/state/csv/read-csv.ts";
 import { CsvWriter } from "../../cli/state/csv/write-csv.ts";
 import { inUtf8, LineError, wholeText } from "../../cli/state/text-lines.ts";
@@ -121,6 +122,11 @@ describe("an export", () => {
       expect(values.map((one) => [json.rowText("users", one.row), one.version])).toEqual(lines.map((one) => [one, 3]));
     });
     fc.assert(property, { numRuns: 500 });
+  });
+
+  test("with three decimals before an exponent is not read as thousands", () => {
+    expect(readingsOf("3,154e+22")).toEqual([{ number: "3.154e+22", mark: "," }]);
+    expect(readingsOf("3.154e+22")).toEqual([{ number: "3.154e+22", mark: "." }]);
   });
 
   test("of a table with only texts loses no row that looks empty", () => {

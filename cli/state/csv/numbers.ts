@@ -45,7 +45,8 @@ function numberOf(text: string, mark: DecimalMark): string | undefined {
   const match = NUMBER[mark].exec(text);
   const [, sign = "", whole = "", fraction = "", exponent = ""] = match ?? [];
   if (whole === "" && fraction === "") return undefined;
-  if (/\D/.test(whole) && !GROUPED.test(whole)) return undefined;
+  // No program groups the digits before an exponent, so 3,154e22 has a decimal comma.
+  if (/\D/.test(whole) && (exponent !== "" || !GROUPED.test(whole))) return undefined;
   const digits = whole.replace(/\D/g, "").replace(/^0+/, "") || "0";
   return `${sign === "" || sign === "+" ? "" : "-"}${digits}${fraction && `.${fraction}`}${exponent}`;
 }
