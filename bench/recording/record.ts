@@ -10,7 +10,7 @@ import { hasRecording, type Machine, type Recording, readRecording, writeRecordi
 export interface Plan<Name extends string> {
   /** All benchmarks. */
   readonly names: readonly Name[];
-  /** Those to run. The others keep their figures, with the commits that these came from. */
+  /** The benchmarks to run. All others keep their recorded results, and the commit that each was measured on. */
   readonly chosen: readonly Name[];
   /** Called once, before the first benchmark. */
   prepare(): void;

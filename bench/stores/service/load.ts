@@ -48,7 +48,7 @@ class Model {
   readonly #random = randomNumbers(1);
   #operations = 0;
 
-  /** Of ten operations, eight read one row, one reads a range of rows, and one is a transfer. */
+  /** Makes the next call. Real services mostly read, so each transfer comes with eight reads of a row and one of a range. */
   operate(calls: Calls, first: number): Promise<unknown> {
     const random = this.#random;
     const step = this.#operations++ % 10;
