@@ -95,8 +95,8 @@ class PageChain implements LiveList<PageAnswer> {
   readonly #listener: (state: PagesState<PageAnswer>) => void;
   /** All of these have loaded. */
   #pages: Page[] = [];
-  /** The pages that will replace `count` pages from the position `at` on. */
-  #change: { readonly at: number; readonly count: number; readonly pages: Page[] } | undefined;
+  /** The pages that will replace `count` pages from the position `at` on. Those had `rows` rows when these were opened. */
+  #change: { readonly at: number; readonly count: number; readonly rows: number; readonly pages: Page[] } | undefined;
   #rowsWanted: number;
   #pagesMax = SPARE_PAGES;
   #mayRestart = false;
@@ -150,6 +150,8 @@ class PageChain implements LiveList<PageAnswer> {
       isLoading || (this.#state.rows.length > 0 && isRequestError(error) && error.retryAfterMs !== undefined);
     if (change?.pages.every(({ watch }) => !waits(watch.state))) {
       this.#change = undefined;
+      // Rows that were removed while the new pages loaded count as lost by the first one, so that it can be joined again.
+      (change.pages[0] as Page).rowsMax = change.rows - countOf(...change.pages.slice(1));
       for (const { watch } of this.#pages.splice(change.at, change.count, ...change.pages)) watch.stop();
     }
     // A page that could not hold all its rows leaves a gap.
@@ -221,7 +223,7 @@ class PageChain implements LiveList<PageAnswer> {
 
   /** Does not join pages that were always short: they hit their scan limit, and would only be split again. */
   #canJoin(first: Page, second: Page): boolean {
-    const count = countOf(first) + countOf(second);
+    const count = countOf(first, second);
     return count <= this.#limit && count < first.rowsMax + second.rowsMax;
   }
 
@@ -231,7 +233,7 @@ class PageChain implements LiveList<PageAnswer> {
       const bounds = { cursor: cursors[position], until };
       return { ...bounds, watch: this.#open(bounds, this.#changed), rowsMax: 0 };
     });
-    this.#change = { at, count, pages };
+    this.#change = { at, count, rows: countOf(...this.#pages.slice(at, at + count)), pages };
   }
 
   #cutAt(length: number): void {
@@ -244,8 +246,8 @@ function endOf({ watch, until = "end" }: Page): string {
   return watch.state.data?.next ?? until;
 }
 
-function countOf({ watch }: Page): number {
-  return watch.state.data?.rows?.length ?? 0;
+function countOf(...pages: Page[]): number {
+  return pages.reduce((sum, { watch }) => sum + (watch.state.data?.rows?.length ?? 0), 0);
 }
 
 /** How many pages a list may gain without a call of `more`: by growing, or by pages that a filter leaves short. */

@@ -1,5 +1,6 @@
 /** The pages of a table, and the live list that a client makes of them. */
 import fc from "fast-check";
+import { subscribePages } from "hawser/client";
 import { startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { expect, test } from "vitest";
@@ -126,6 +127,35 @@ test("a list that grows at its head keeps its rows at first, and a bounded numbe
   await client.apply({ remove: idsOf(cards(399)) });
   await expect.poll(() => deployment.server.serviceStatus().watches).toBe(1);
   expect(await loaded(list)).toEqual([400]);
+});
+
+test("pages whose rows are removed while they are being split are joined again", async () => {
+  const { connect, deployment } = await startBoard();
+  const client = await connect();
+  await client.apply({ put: cards(5) });
+  // Holds back the watches of the two halves, so that they first load after the removal.
+  const held: (() => void)[] = [];
+  let isHolding = false;
+  let opened = 0;
+  const subscribe = (query: object, listener: () => void) => {
+    const open = () => client.list.subscribe(query, listener);
+    opened++;
+    let watch = isHolding ? { state: { isLoading: true }, stop: () => {} } : open();
+    if (isHolding) held.push(() => (watch = open()));
+    return Object.defineProperty({ stop: () => watch.stop() }, "state", { get: () => watch.state });
+  };
+  const list = subscribePages({ subscribe } as Untyped, { lane: "a", limit: 5 } as Untyped, () => {});
+  await loaded(list);
+  await expect.poll(() => opened).toBe(2);
+  isHolding = true;
+  await client.apply({ put: cards(6, 6) });
+  await expect.poll(() => held.length).toBe(2);
+  await client.apply({ remove: idsOf(cards(10)) });
+  isHolding = false;
+  for (const open of held) open();
+  await expect.poll(() => idsOf(list.state.rows)).toEqual([11]);
+  await client.count();
+  await expect.poll(() => deployment.server.serviceStatus().watches).toBe(1);
 });
 
 test("a list shows a refusal and recovers, and starts again when a release has changed its index", async () => {
