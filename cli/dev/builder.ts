@@ -2,7 +2,7 @@ import { dirname, resolve } from "node:path";
 import { sourceOfGenerated } from "../../codegen/emit/generated-header.ts";
 import { OutputError } from "../../codegen/output.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
-import { readTextFile } from "../schema-file.ts";
+import { readTextFile } from "../schema/schema-file.ts";
 import { compile, linkedImports, possibleImports } from "./compile.ts";
 import { textIfAny } from "./file-watch.ts";
 import { Generator } from "./generator.ts";

@@ -3,10 +3,10 @@ import { join, resolve } from "node:path";
 import { lockPathOf } from "../../codegen/evolution/lock.ts";
 import { readImportedFile } from "../../codegen/schema/imports/import-source.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
-import { checkSchema } from "../check.ts";
 import { CommandError, type CommandOutput, onlySchema, parseOptions } from "../command.ts";
-import { type GenerateTask, generateFiles, parseTarget, targetOptions } from "../generate.ts";
-import { readTextFile } from "../schema-file.ts";
+import { type GenerateTask, generateFiles, parseTarget, targetOptions } from "../generate/generate.ts";
+import { checkSchema } from "../schema/check.ts";
+import { readTextFile } from "../schema/schema-file.ts";
 import { stampOf } from "./file-watch.ts";
 import { generateArguments, generatingScripts } from "./script-commands.ts";
 

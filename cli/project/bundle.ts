@@ -240,6 +240,6 @@ const SERVERS = [
   [...BARE_SERVER, ...inRuntime("run/index")],
 ];
 /** `hawser check` needs these modules and their lazy imports. Most other commands for schemas need a part of that. */
-const CHECK = ["check", "schema-file", "schema-state"].map((name) => `dist/cli/${name}.js`);
+const CHECK = ["check", "schema-file", "schema-state"].map((name) => `dist/cli/schema/${name}.js`);
 /** Only this part of the check needs esbuild, which other commands must not load. */
 const PROOF = "dist/codegen/proof/prove-schema.js";

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { lockPathOf, parseLock } from "../../codegen/evolution/lock.ts";
-import { checkSchema } from "../check.ts";
 import { CommandError, type ExitCode, runCommand } from "../command.ts";
 import { processOutput } from "../process-output.ts";
+import { checkSchema } from "../schema/check.ts";
 import { projectTasks } from "./tasks.ts";
 
 const usage = `Checks every schema of this repository, that each of its frozen versions is what its lock says, and that the

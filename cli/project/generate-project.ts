@@ -3,7 +3,7 @@ import { dirname } from "node:path";
 import { makeDirectory } from "../../codegen/make-directory.ts";
 import { replaceFile } from "../../codegen/output.ts";
 import type { CommandOutput, ExitCode } from "../command.ts";
-import { generateFiles } from "../generate.ts";
+import { generateFiles } from "../generate/generate.ts";
 import { adminPageModule, bundleAdminPage } from "./admin-page.ts";
 import { etcdDefinition, etcdDefinitionModule } from "./etcd-definition.ts";
 import { projectTasks } from "./tasks.ts";

@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
-import { checkLoaded } from "../check.ts";
 import { type Command, CommandError, onlySchema, parseOptions } from "../command.ts";
-import { printDiagnostics, readTextFile } from "../schema-file.ts";
-import { loadSchemaText } from "../schema-state.ts";
+import { checkLoaded } from "../schema/check.ts";
+import { printDiagnostics, readTextFile } from "../schema/schema-file.ts";
+import { loadSchemaText } from "../schema/schema-state.ts";
 import { writeRelease } from "./release.ts";
 
 export const adoptCommand: Command = {

@@ -1,5 +1,5 @@
 import { type Command, onlySchema, parseOptions } from "../command.ts";
-import { loadSchemaFile } from "../schema-file.ts";
+import { loadSchemaFile } from "../schema/schema-file.ts";
 
 export const expandCommand: Command = {
   name: "expand",

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
-import { printFindings } from "../check.ts";
 import { type Command, CommandError, type CommandOutput, parseOptions, usageError } from "../command.ts";
-import { readTextFile } from "../schema-file.ts";
-import { loadSchemaText, readLockOf } from "../schema-state.ts";
+import { printFindings } from "../schema/check.ts";
+import { readTextFile } from "../schema/schema-file.ts";
+import { loadSchemaText, readLockOf } from "../schema/schema-state.ts";
 import { writeRelease } from "./release.ts";
 
 export const recoverCommand: Command = {

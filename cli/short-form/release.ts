@@ -1,10 +1,10 @@
 import { createInterface } from "node:readline/promises";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import type { Question } from "../../codegen/schema/short/next-release.ts";
-import { checkLoaded } from "../check.ts";
 import { type Command, CommandError, type CommandOutput, type ExitCode, onlySchema, parseOptions } from "../command.ts";
-import { readTextFile } from "../schema-file.ts";
-import { type LoadedSchema, loadSchemaText, writeTextFile } from "../schema-state.ts";
+import { checkLoaded } from "../schema/check.ts";
+import { readTextFile } from "../schema/schema-file.ts";
+import { type LoadedSchema, loadSchemaText, writeTextFile } from "../schema/schema-state.ts";
 
 export const releaseCommand: Command = {
   name: "release",

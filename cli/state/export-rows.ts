@@ -1,6 +1,6 @@
 import { MIXED_VERSION, VERSION_PROPERTY } from "../../runtime/protocol/replicated/system-port.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
-import { escaped } from "../log-lines.ts";
+import { escaped } from "../store/log-lines.ts";
 import type { CsvOptions } from "./csv/read-csv.ts";
 import { type ListRequest, type OpenSource, printAll, reading } from "./lists.ts";
 

@@ -6,8 +6,8 @@ import {
 import { lastIdAbove } from "../../runtime/protocol/shared/imported-ids.ts";
 import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
 import { inputFile } from "../input-file.ts";
-import { escaped } from "../log-lines.ts";
-import { countText } from "../schema-file.ts";
+import { countText } from "../schema/schema-file.ts";
+import { escaped } from "../store/log-lines.ts";
 import { type FileOptions, type Section, sectionsOf } from "./import-file.ts";
 import { ImportPlan, type RowLine } from "./import-plan.ts";
 import { served } from "./lists.ts";

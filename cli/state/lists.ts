@@ -1,10 +1,10 @@
 import { json as readJson } from "node:stream/consumers";
 import type { ListName } from "../../runtime/admin/state-lists.ts";
 import type { TableSummary } from "../../runtime/protocol/replicated/system-port.ts";
-import { forPeople } from "../backup-progress.ts";
+import { findLeader, type Leader, UnknownPath } from "../cluster/admin-client.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
-import { escaped } from "../log-lines.ts";
-import { findLeader, type Leader, UnknownPath } from "../operator.ts";
+import { forPeople } from "../progress.ts";
+import { escaped } from "../store/log-lines.ts";
 import type { Source, StateValues } from "./source.ts";
 
 export interface ListRequest {

@@ -1,8 +1,8 @@
 import { userInfo } from "node:os";
 import { json as readJson } from "node:stream/consumers";
 import type { OrderDone } from "../../runtime/protocol/replicated/system-port.ts";
+import { findLeader, type Leader, Refusal } from "../cluster/admin-client.ts";
 import { type CommandOutput, usageError } from "../command.ts";
-import { findLeader, type Leader, Refusal } from "../operator.ts";
 import type { Source, StateValues } from "./source.ts";
 
 /** One line of an order. `name` says where it is from, in errors. */

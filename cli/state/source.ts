@@ -1,5 +1,5 @@
+import { operatorOptions, operatorUsage } from "../cluster/admin-client.ts";
 import { usageError } from "../command.ts";
-import { operatorOptions, operatorUsage } from "../operator.ts";
 
 /** The options that `hawser rows`, `work` and `timers` share, for `parseOptions`. */
 export const stateOptions: typeof operatorOptions & Readonly<Record<"limit" | "as" | "functions", { type: "string" }>> =

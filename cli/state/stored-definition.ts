@@ -9,7 +9,7 @@ import * as wire from "../../runtime/wire/index.ts";
 import { converted } from "../../runtime/wire/json/converted-values.ts";
 import type { JsonRecordShape, JsonShapes } from "../../runtime/wire/json/shapes.ts";
 import { CommandError } from "../command.ts";
-import { ownFunctions } from "../own-functions.ts";
+import { ownFunctions } from "../schema/own-functions.ts";
 import { storedModel } from "./stored-schema.ts";
 
 /** As much of a service's definition as reading its state needs. A store never chooses a module, so `functions` is the user's path. */

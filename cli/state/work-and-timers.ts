@@ -1,8 +1,8 @@
 import type { JobSummary, TimerSummary } from "../../runtime/protocol/replicated/system-port.ts";
 import { type Command, type CommandOutput, type ExitCode, parseOptions, usageError } from "../command.ts";
 import { discreet } from "../discreet-command.ts";
-import { escaped } from "../log-lines.ts";
-import { countText } from "../schema-file.ts";
+import { countText } from "../schema/schema-file.ts";
+import { escaped } from "../store/log-lines.ts";
 import { printList, served } from "./lists.ts";
 import { type OrderLine, Orders, RefusedLine } from "./orders.ts";
 import { parametersOf, refuseOptions, sourceIn, stateOptions, stateUsage } from "./source.ts";

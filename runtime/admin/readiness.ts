@@ -1,6 +1,6 @@
 import { STORAGE_FULL } from "../protocol/server/server-handshakes.ts";
 import { roughDuration } from "../protocol/shared/rough-duration.ts";
-import type { Loading, ServerStatus } from "../server/server-status.ts";
+import type { Loading, ServerStatus } from "../server/monitoring/server-status.ts";
 import type { Readiness } from "./answers.ts";
 import { limits } from "./limits.ts";
 

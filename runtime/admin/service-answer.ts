@@ -1,4 +1,4 @@
-import type { ServiceStatus } from "../server/service-status.ts";
+import type { ServiceStatus } from "../server/monitoring/service-status.ts";
 import type { ServiceAnswer, WorkRow } from "./answers.ts";
 import { limits } from "./limits.ts";
 

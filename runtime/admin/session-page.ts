@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { limits as replicatedLimits } from "../protocol/replicated/limits.ts";
 import { reservedPrefix } from "../protocol/shared/negotiation.ts";
-import type { ServedSession } from "../server/server-status.ts";
+import type { ServedSession } from "../server/monitoring/server-status.ts";
 import type { SessionRow, SessionState, SessionsAnswer, SortKey } from "./answers.ts";
 import { limits } from "./limits.ts";
 

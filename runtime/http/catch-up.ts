@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { reservedPrefix } from "../protocol/shared/negotiation.ts";
-import type { GatewayRoute } from "../server/gateway-door.ts";
+import type { GatewayRoute } from "../server/member/gateway-listener.ts";
 import type { Server } from "../server/server.ts";
 import { withTimeout } from "../shell/with-timeout.ts";
 import type { ClusterLink } from "./cluster-link.ts";

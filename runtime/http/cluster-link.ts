@@ -2,7 +2,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { connectGateway, type Gateway, type TakenJob } from "../client/gateway.ts";
 import { isSessionError } from "../protocol/shared/errors.ts";
 import { gatewayClient } from "../protocol/shared/negotiation.ts";
-import type { GatewayRoute } from "../server/gateway-door.ts";
+import type { GatewayRoute } from "../server/member/gateway-listener.ts";
 import { withTimeout } from "../shell/with-timeout.ts";
 import { limits } from "./limits.ts";
 import { noLeader, stopping } from "./problem.ts";

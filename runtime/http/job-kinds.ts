@@ -1,5 +1,5 @@
 import { attemptOver } from "../protocol/client/extension-calls.ts";
-import type { GatewayRoute } from "../server/gateway-door.ts";
+import type { GatewayRoute } from "../server/member/gateway-listener.ts";
 import type { CatchUp } from "./catch-up.ts";
 import { Problem } from "./problem.ts";
 

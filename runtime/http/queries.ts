@@ -1,7 +1,7 @@
 import type { Client } from "../client/client.ts";
 import { refusedError } from "../protocol/client/call-errors.ts";
 import { givenBytes, isBytes } from "../protocol/shared/own-bytes.ts";
-import type { GatewayRoute } from "../server/gateway-door.ts";
+import type { GatewayRoute } from "../server/member/gateway-listener.ts";
 
 /** Lets this member answer a query as a follower if it can, and otherwise the leader. Both ways reject with the same errors. */
 export function answerQuery(

@@ -4,7 +4,7 @@ import type { Visitor } from "../access/visitor.ts";
 import { RecentMap } from "../protocol/collections/recent-map.ts";
 import { Shares } from "../protocol/server/shares/shares.ts";
 import { TokenBucket } from "../protocol/server/token-bucket.ts";
-import type { GatewayRoute } from "../server/gateway-door.ts";
+import type { GatewayRoute } from "../server/member/gateway-listener.ts";
 import { limits } from "./limits.ts";
 import { overloaded } from "./problem.ts";
 

@@ -1,4 +1,4 @@
-import type { GatewayRoute } from "../server/gateway-door.ts";
+import type { GatewayRoute } from "../server/member/gateway-listener.ts";
 import type { Incoming, Outlet, Sending } from "./exchange.ts";
 import { limits } from "./limits.ts";
 import { callerLeft, overloaded, type Problem } from "./problem.ts";

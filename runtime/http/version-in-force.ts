@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { isRequestError } from "../protocol/shared/errors.ts";
-import type { GatewayRoute } from "../server/gateway-door.ts";
+import type { GatewayRoute } from "../server/member/gateway-listener.ts";
 import type { Caller } from "./callers.ts";
 import type { CatchUp } from "./catch-up.ts";
 import type { ClusterLink } from "./cluster-link.ts";

@@ -1,4 +1,4 @@
-import type { GatewayRoute } from "../server/gateway-door.ts";
+import type { GatewayRoute } from "../server/member/gateway-listener.ts";
 import { itemsOf, reportItemOf } from "./batch-bodies.ts";
 import type { ClusterLink } from "./cluster-link.ts";
 import type { Incoming } from "./exchange.ts";

@@ -94,15 +94,15 @@ export type {
 export type { AdmissionOptions, Authorize } from "./access.ts";
 export { type BackupBytes, type BackupInfo, verifyBackup } from "./backup/backup-file.ts";
 export { type RestoreOptions, restoreBackup } from "./backup/restore.ts";
-export { checkSnapshotView, type SnapshotSource } from "./check-snapshot-view.ts";
-export type { GatewayRoute } from "./gateway-door.ts";
 export type { GivenLimits } from "./limit-option.ts";
-export type { ListeningPlace } from "./listening.ts";
+export type { GatewayRoute } from "./member/gateway-listener.ts";
+export type { ListeningPlace } from "./member/listening.ts";
+export type { Loading, ServedSession, ServerStatus } from "./monitoring/server-status.ts";
+export type { FailedAttempt, ServiceStatus, UnfinishedWork } from "./monitoring/service-status.ts";
 export type { MoveLeadershipOptions, Upgrade, UpgradeOptions } from "./operations.ts";
 export type { ServerOptions } from "./options.ts";
 export { createServer, type Server, startServer } from "./server.ts";
-export type { Loading, ServedSession, ServerStatus } from "./server-status.ts";
-export type { FailedAttempt, ServiceStatus, UnfinishedWork } from "./service-status.ts";
+export { checkSnapshotView, type SnapshotSource } from "./state-machine/check-snapshot-view.ts";
 export {
   type ChunkOf,
   type SnapshotOf,
@@ -114,4 +114,4 @@ export {
   typed,
   typedByVersion,
   type WithSnapshot,
-} from "./typed-state-machine.ts";
+} from "./state-machine/typed-state-machine.ts";

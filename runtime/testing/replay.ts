@@ -7,7 +7,7 @@ import type { AppliedEntry } from "../protocol/replicated/replicated-state.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { type BackupBytes, readBackup } from "../server/backup/backup-file.ts";
-import { restoreSnapshot } from "../server/snapshot.ts";
+import { restoreSnapshot } from "../server/snapshots/snapshot.ts";
 import { checkKeys, text } from "../shell/check-options.ts";
 import { TestLog } from "./test-log.ts";
 import {

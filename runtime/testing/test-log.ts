@@ -13,7 +13,7 @@ import type { RunningAttempt } from "../protocol/replicated/state-effect.ts";
 import type { SessionInfo } from "../protocol/replicated/state-machine.ts";
 import type { Order, OrderDone } from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { viewOf } from "../server/snapshot.ts";
+import { viewOf } from "../server/snapshots/snapshot.ts";
 import { describe } from "../shell/check-options.ts";
 import { ownZones } from "../shell/zone-rules.ts";
 import { withoutChance } from "./chance-traps.ts";

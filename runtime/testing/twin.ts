@@ -4,7 +4,7 @@ import type { AppliedEntry, StateEffect } from "../protocol/replicated/replicate
 import type { SessionInfo, StateMachine } from "../protocol/replicated/state-machine.ts";
 import { OPERATOR_SESSION } from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { viewOf } from "../server/snapshot.ts";
+import { viewOf } from "../server/snapshots/snapshot.ts";
 import { StateMachineFault } from "./fault.ts";
 import { type QueryRun, snapshotOf, TestMember, type TestSnapshot, textOf } from "./test-member.ts";
 

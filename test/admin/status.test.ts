@@ -6,7 +6,7 @@ import { connect } from "hawser/client";
 import { startService } from "hawser/run";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, test } from "vitest";
-import { reportOf, type StatusAnswer } from "../../cli/status/service-report.ts";
+import { reportOf, type StatusAnswer } from "../../cli/cluster/service-report.ts";
 import { ask, cleanup, serve, token } from "../support/admin-stage.ts";
 import { Certificates } from "../support/certificates.ts";
 import { freePort } from "../support/child-server.ts";

@@ -1,8 +1,8 @@
 import { PassThrough } from "node:stream";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { printMessages } from "../../cli/decode-lines.ts";
-import { FamilyCodecs } from "../../cli/family-codecs.ts";
-import { parseTrafficOptions } from "../../cli/traffic-options.ts";
+import { printMessages } from "../../cli/frames/decode-lines.ts";
+import { FamilyCodecs } from "../../cli/frames/family-codecs.ts";
+import { parseTrafficOptions } from "../../cli/frames/traffic-options.ts";
 import { renderDiagnostics } from "../../codegen/schema/diagnostics.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { collected, decoded, numbersOf, piecesOf, publish } from "../support/decoded.ts";

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { costlyFrames, costlyStreams } from "../support/costly-streams.ts";
 import { countWork } from "../support/counted-work.ts";
 
-const { FamilyCodecs } = await import("../../cli/family-codecs.ts");
+const { FamilyCodecs } = await import("../../cli/frames/family-codecs.ts");
 const { messageStream } = await import("../../runtime/wire/index.ts");
 const { dataSchema } = await import("../support/line-schemas.ts");
 const { shippedCodecs } = await import("../support/shipped-codecs.ts");

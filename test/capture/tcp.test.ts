@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { type CaptureLimits, captureLimits } from "../../cli/capture/limits.ts";
-import { FamilyCodecs } from "../../cli/family-codecs.ts";
+import { FamilyCodecs } from "../../cli/frames/family-codecs.ts";
 import { frameOnLine, type Line } from "../../runtime/wire/index.ts";
 import { decoded, numbersOf, piecesOf, publish } from "../support/decoded.ts";
 import { dataSchema, lines } from "../support/line-schemas.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { runCommand } from "../../cli/command.ts";
-import { generateCommand } from "../../cli/generate.ts";
+import { generateCommand } from "../../cli/generate/generate.ts";
 import { processOutput } from "../../cli/process-output.ts";
 import { minimalSchema, type SchemaParts } from "./minimal-schema.ts";
 

@@ -1,7 +1,7 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { generateCommand } from "../../cli/generate.ts";
+import { generateCommand } from "../../cli/generate/generate.ts";
 import { plain } from "../../codegen/paint.ts";
 
 const folder = mkdtempSync(join(import.meta.dirname, "emit/tmp-"));

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { runCommand } from "../../cli/command.ts";
-import { generateCommand } from "../../cli/generate.ts";
+import { generateCommand } from "../../cli/generate/generate.ts";
 import { plain } from "../../codegen/paint.ts";
 import type { ProvenSchema } from "../../codegen/proof/failures.ts";
 import { proveSchema } from "../../codegen/proof/prove-schema.ts";

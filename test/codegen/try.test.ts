@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { runCommand } from "../../cli/command.ts";
-import { tryCommand } from "../../cli/try.ts";
+import { tryCommand } from "../../cli/frames/try.ts";
 import { plain } from "../../codegen/paint.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "hawser-try-"));

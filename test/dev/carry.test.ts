@@ -6,7 +6,7 @@ import { stalledIn } from "../../cli/dev/snapshot-facts.ts";
 import { encodeSnapshotMessage } from "../../generated/log/codec.ts";
 import { readSnapshotChunk } from "../../runtime/engine/log-reading.ts";
 import { backupFrames } from "../../runtime/server/backup/backup-file.ts";
-import { snapshotChunks, viewOf } from "../../runtime/server/snapshot.ts";
+import { snapshotChunks, viewOf } from "../../runtime/server/snapshots/snapshot.ts";
 import { NEVER } from "../../runtime/service/system/failures.ts";
 import { jobTimer } from "../../runtime/service/system/kept-jobs.ts";
 import { beginTest } from "../../runtime/testing/test-machine.ts";

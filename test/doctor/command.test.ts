@@ -7,7 +7,7 @@ import { text } from "node:stream/consumers";
 import { memoryEngine } from "hawser/server/memory";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { type CommandOutput, runCommand } from "../../cli/command.ts";
-import { doctorCommand } from "../../cli/doctor.ts";
+import { doctorCommand } from "../../cli/doctor/command.ts";
 import { colourful, type Paint, plain } from "../../codegen/paint.ts";
 import { writeKeyFiles } from "../../runtime/security/key-file-writing.ts";
 import { generateKeyPair } from "../../runtime/security/key-pair.ts";

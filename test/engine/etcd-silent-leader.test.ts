@@ -1,8 +1,8 @@
 import type { ServerReport } from "hawser/server";
 import { expect, test } from "vitest";
-import { GatewayDoor } from "../../runtime/server/gateway-door.ts";
+import { GatewayDoor } from "../../runtime/server/member/gateway-listener.ts";
+import { type EngineTimes, TimedEngine } from "../../runtime/server/monitoring/timed-engine.ts";
 import type { CheckedServerOptions } from "../../runtime/server/options.ts";
-import { type EngineTimes, TimedEngine } from "../../runtime/server/timed-engine.ts";
 import { createMemoryTransport } from "../../runtime/transport/memory.ts";
 import { Notebook } from "../support/notebook.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";

@@ -31,7 +31,7 @@ import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { runCommand } from "../../cli/command.ts";
-import { logCommand } from "../../cli/log.ts";
+import { logCommand } from "../../cli/store/log.ts";
 import { plain } from "../../codegen/paint.ts";
 import { encodeCommandMessage, encodeSnapshotMessage } from "../../examples/counter/generated/codec.ts";
 import { Certificates, pemOf } from "../support/certificates.ts";

@@ -14,7 +14,7 @@ import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
 import { expect, onTestFinished, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
-import { deliverReports } from "../../runtime/server/report-delivery.ts";
+import { deliverReports } from "../../runtime/server/member/report-delivery.ts";
 import { Journal } from "../support/journal.ts";
 import { until } from "../support/until.ts";
 

@@ -1,8 +1,8 @@
 import type { CommandOutput } from "../../cli/command.ts";
-import { printMessages } from "../../cli/decode-lines.ts";
-import type { FamilyCodecs } from "../../cli/family-codecs.ts";
+import { printMessages } from "../../cli/frames/decode-lines.ts";
+import type { FamilyCodecs } from "../../cli/frames/family-codecs.ts";
+import { parseTrafficOptions } from "../../cli/frames/traffic-options.ts";
 import type { InputFile } from "../../cli/input-file.ts";
-import { parseTrafficOptions } from "../../cli/traffic-options.ts";
 import { plain } from "../../codegen/paint.ts";
 
 /** A line of `hawser decode`. */

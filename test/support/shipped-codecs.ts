@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { FamilyCodecs } from "../../cli/family-codecs.ts";
+import { FamilyCodecs } from "../../cli/frames/family-codecs.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 
 /** The path of a schema in `schema/protocols`. */

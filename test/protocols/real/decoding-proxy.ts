@@ -2,7 +2,7 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { onTestFinished } from "vitest";
-import { type FamilyCodec, typeOf } from "../../../cli/family-codecs.ts";
+import { type FamilyCodec, typeOf } from "../../../cli/frames/family-codecs.ts";
 import { FrameCutter, type FrameEnd } from "../../../runtime/wire/index.ts";
 
 /** How one connection is read. A protocol whose messages decide on the next family keeps its state in here. */

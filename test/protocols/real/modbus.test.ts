@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { runCommand } from "../../../cli/command.ts";
-import { generateCommand } from "../../../cli/generate.ts";
+import { generateCommand } from "../../../cli/generate/generate.ts";
 import { plain } from "../../../codegen/paint.ts";
 import { anySeed } from "../../support/seed.ts";
 import { lacks } from "./programs.ts";

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
-import { typeOf } from "../../../cli/family-codecs.ts";
+import { typeOf } from "../../../cli/frames/family-codecs.ts";
 import type { PostgresOptions } from "../../../examples/postgresql/client.ts";
 import type { BackendMessage } from "../../../examples/postgresql/generated/messages.ts";
 import { findPostgres, startPostgres } from "../../../examples/postgresql/postgres-server.ts";

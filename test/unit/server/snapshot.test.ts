@@ -4,7 +4,7 @@ import type { MemberState } from "../../../runtime/protocol/member/member-events
 import { versionsOf } from "../../../runtime/protocol/replicated/machine-versions.ts";
 import { ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
 import type { StateMachine } from "../../../runtime/protocol/replicated/state-machine.ts";
-import { restoreSnapshot, snapshotChunks, viewOf } from "../../../runtime/server/snapshot.ts";
+import { restoreSnapshot, snapshotChunks, viewOf } from "../../../runtime/server/snapshots/snapshot.ts";
 
 test("no chunk is longer than its bound, whatever sessions can do, but for one record that is", async () => {
   const state = replicatedState([

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { limits } from "../../../runtime/server/limits.ts";
-import { WatchTurns } from "../../../runtime/server/watch-turns.ts";
+import { WatchTurns } from "../../../runtime/server/member/watch-scheduler.ts";
 import { inNextTurn } from "../../../runtime/shell/next-turn.ts";
 
 /** The share of the time that endless work for watches gets. `stepMs` gives the length of each step. */

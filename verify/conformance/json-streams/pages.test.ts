@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { runCommand } from "../../../cli/command.ts";
-import { generateCommand } from "../../../cli/generate.ts";
+import { generateCommand } from "../../../cli/generate/generate.ts";
 import { plain } from "../../../codegen/paint.ts";
 import { sourceFlags } from "../../../test/support/node-flags.ts";
 import { root } from "../codecs/schemas.ts";

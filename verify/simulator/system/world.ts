@@ -4,7 +4,7 @@ import { encodeEntry } from "../../../runtime/protocol/replicated/entry-format.t
 import { limits, type ReplicatedLimits } from "../../../runtime/protocol/replicated/limits.ts";
 import type { LogFormat } from "../../../runtime/protocol/replicated/service-state.ts";
 import type { Order } from "../../../runtime/protocol/replicated/system-port.ts";
-import { viewOf } from "../../../runtime/server/snapshot.ts";
+import { viewOf } from "../../../runtime/server/snapshots/snapshot.ts";
 import { snapshotOf, type TestSnapshot } from "../../../runtime/testing/test-member.ts";
 import { Chance } from "../../shared/chance.ts";
 import type { Observer } from "../releases/world.ts";

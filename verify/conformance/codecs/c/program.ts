@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { packageOptions } from "../../../../cli/package-options.ts";
+import { packageOptions } from "../../../../cli/generate/package-options.ts";
 import { emitC, typesOf } from "../../../../codegen/emit/c/emit-c.ts";
 import { familyNames } from "../../../../codegen/emit/c/emit-entries.ts";
 import { fileName } from "../../../../codegen/emit/c/names.ts";

@@ -1,0 +1,95 @@
+import { createReadStream } from "node:fs";
+import type { BackupInfo } from "../../runtime/server/backup/backup-file.ts";
+import { findLeader, type Leader, operatorOptions, operatorUsage } from "../cluster/admin-client.ts";
+import { type Command, CommandError, type CommandOutput, parseOptions, usageError } from "../command.ts";
+import { discreet } from "../discreet-command.ts";
+import { describeBackup, describeStore, forPeople, Progress } from "../progress.ts";
+import { type BackupPlace, dropsOutput, intoPlace, type Write } from "./destination.ts";
+
+export const backupCommand: Command = discreet({
+  name: "backup",
+  summary: "copy the state of a running service into a file",
+  usage: `Takes a backup from the leader of a running service, with everything that was answered, its sessions and its work.
+Give the admin endpoints of all members. FILE appears, or is replaced, only when the backup is whole, checked and on
+the disk. Only its owner can read it. A backup of another service is not replaced.
+
+Usage:
+  hawser backup URL... --out FILE [--final]
+
+Options:
+  --out FILE          where to write the backup; - is standard output
+  --final             begin a move: the service's store never serves a client again, so the backup lacks nothing. An
+                      ordinary backup is written to the same place first, and if that fails, the service goes on. A pipe
+                      is tried with the first bytes only. You may repeat the command
+${operatorUsage}
+
+Exit codes: 0 the backup is whole; 2 there is none.
+
+Example:
+  hawser backup http://127.0.0.1:7001 --out shop.backup`,
+
+  async run(args, output) {
+    const options = { ...operatorOptions, out: { type: "string" }, final: { type: "boolean" } } as const;
+    const { values, positionals } = parseOptions("backup", args, options);
+    const { out, final: isFinal = false } = values;
+    if (out === undefined || out === "") throw usageError("backup", "backup needs --out FILE");
+    if (out === "-" && process.stdout.isTTY)
+      throw new CommandError("a backup is no text, so it is not written to a terminal");
+    if (out === "-" && isFinal && dropsOutput()) {
+      throw new CommandError("standard output keeps nothing, so the final backup would be lost");
+    }
+    const leader = await findLeader("backup", positionals, values);
+    for (const problem of leader.problems) output.printError(problem);
+    const take = async ({ write, rehearse }: BackupPlace) => {
+      const former = out === "-" ? undefined : await identityInFile(out);
+      const receive = async (into: Write) => {
+        const info = await download(leader, into, output);
+        assertSameService(out, former, info.identity);
+        return info;
+      };
+      if (!isFinal || leader.isRetired) return receive(write);
+      await rehearse(receive);
+      try {
+        await leader.post("api/retire");
+        return await download(leader, write, output);
+      } catch (error) {
+        const problem = error instanceof Error ? error.message : String(error);
+        throw new CommandError(`${problem}. The service may serve no more: repeat this command`, { cause: error });
+      }
+    };
+    const info = await intoPlace(out, take).catch((error: unknown) => {
+      throw forPeople(error);
+    });
+    const print = out === "-" ? output.printError : output.print;
+    print(`${leader.memberId} gave a ${describeBackup(info)}`);
+    if (info.isFinal) print("Its store serves no client any more. Fill the new one with hawser restore --move.");
+    return 0;
+  },
+});
+
+/** Whose backup a file is; `undefined` if it is missing, is no backup, or does not say. Only its beginning is read. */
+async function identityInFile(path: string): Promise<BackupInfo["identity"]> {
+  const { readBackup } = await import("../../runtime/server/backup/backup-file.ts");
+  try {
+    for await (const { info } of readBackup(createReadStream(path))) return info.identity;
+  } catch {}
+  return undefined;
+}
+
+function assertSameService(out: string, former: BackupInfo["identity"], own: BackupInfo["identity"]): void {
+  if (former?.service === undefined || own === undefined || former.service === own.service) return;
+  const problem = `${out} is a backup of another service (${describeStore(former)}) than this one (${describeStore(own)})`;
+  throw new CommandError(`${problem}: name another file, or remove it`);
+}
+
+async function download(leader: Leader, write: Write, output: CommandOutput): Promise<BackupInfo> {
+  const { verifyBackup } = await import("../../runtime/server/backup/backup-file.ts");
+  const progress = new Progress("receiving", output);
+  async function* written(): AsyncGenerator<Uint8Array> {
+    for await (const piece of progress.counting(await leader.read("api/backup"))) {
+      await write(piece);
+      yield piece;
+    }
+  }
+  return verifyBackup(written()).finally(() => progress.end());
+}

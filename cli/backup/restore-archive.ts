@@ -1,0 +1,103 @@
+/** The part of `hawser restore` that reads the archive of a continuous backup. */
+import { Archive } from "../../runtime/server/archive/archive.ts";
+import { ArchiveEndsError } from "../../runtime/server/archive/end-at-time.ts";
+import type { ChainFiles } from "../../runtime/server/archive/names.ts";
+import type { Wanted } from "../../runtime/server/archive/restore-plan.ts";
+import { restoreState } from "../../runtime/server/archive/restore-run.ts";
+import type { RestoreTarget } from "../../runtime/server/backup/fill-store.ts";
+import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
+import { sizeOf, timeOf } from "../progress.ts";
+import { secretOfServer } from "../store/store-options.ts";
+import { verifyArchive } from "./verify-archive.ts";
+
+interface Choices {
+  readonly at?: string | undefined;
+  readonly chain?: string | undefined;
+  readonly list?: boolean | undefined;
+  readonly verify?: boolean | undefined;
+  readonly "if-archived"?: boolean | undefined;
+}
+
+/** Without a target it only checks. */
+export async function restoreArchive(
+  source: string,
+  target: RestoreTarget | undefined,
+  choices: Choices,
+  output: CommandOutput,
+): Promise<ExitCode> {
+  const wanted = { ...wantedAt(choices.at), chain: choices.chain };
+  // The key is read as the server reads it, so that the same variable or file gives the same key.
+  const key = secretOfServer("backupKey");
+  const archive = new Archive(source, key, (problem) => output.printError(`trying again: ${problem}`));
+  const progress = setInterval(() => output.printError(`read ${sizeOf(archive.readBytes)}`), PROGRESS_MS);
+  try {
+    if (choices.list) return await listChains(archive, output);
+    if (choices.verify) {
+      clearInterval(progress);
+      return await verifyArchive(archive, output);
+    }
+    const reached = await restoreState(archive, wanted, target, output.print);
+    if (reached === undefined) {
+      const problem = `${archive.name} has no state of a continuous backup`;
+      if (!choices["if-archived"])
+        throw new CommandError(`${problem}: give the place of BACKUP_TO, or one backup file`);
+      output.print(`${problem}, so nothing is restored.`);
+      return 0;
+    }
+    const state = `the state after entry ${reached.index} of ${timeOf(reached.atUnixMs)}`;
+    if (target === undefined && reached.damagedCount > 0) {
+      output.print(`The archive has damaged files, but others lead to ${state}.`);
+      return 1;
+    }
+    if (target === undefined)
+      output.print(`The archive has ${state}, and its files are whole. --verify reads those of all other states too.`);
+    else
+      output.print(`The store has ${state}. Start the servers now, with the code of that time; all sessions then end.`);
+    return 0;
+  } catch (error) {
+    if (!(error instanceof ArchiveEndsError) || (wanted.atUnixMs ?? 0) <= Date.now()) throw error;
+    throw new CommandError(`--at is ${timeOf(wanted.atUnixMs ?? 0)}, which is in the future; ${error.message}`);
+  } finally {
+    clearInterval(progress);
+    archive.close();
+  }
+}
+
+async function listChains(archive: Archive, output: CommandOutput): Promise<ExitCode> {
+  const chains = await archive.chains();
+  for (const chain of chains.toReversed()) output.print(describeChain(await archive.filesOf(chain)));
+  if (chains.length === 0) output.print(`${archive.name} has no chain.`);
+  return 0;
+}
+
+/** A time must name its zone, because a wrong guess would restore a state that is hours away. */
+function wantedAt(text: string | undefined): Wanted {
+  if (text === undefined) return {};
+  if (/^\d{1,15}$/.test(text)) return { index: Number(text) };
+  const [, date, time, zone = ""] =
+    /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|UTC|[+-]\d\d(?::?\d\d)?)$/i.exec(text) ?? [];
+  const offset = /\d/.test(zone) ? zone.padEnd(5, "0") : "Z";
+  const atUnixMs = Date.parse(`${date}T${time}${offset}`);
+  // `Date.parse` takes the 30th of February for a day in March.
+  if (!Number.isNaN(atUnixMs) && new Date(`${date}`).toJSON().startsWith(`${date}`)) return { atUnixMs };
+  throw new CommandError(
+    `--at is ${JSON.stringify(text)}, it must be an entry, or a time with a zone such as 2026-01-01T12:00:00Z`,
+  );
+}
+
+function describeChain({ chain, snapshot, logs }: ChainFiles): string {
+  const runs: { first: (typeof logs)[number]; last: (typeof logs)[number] }[] = [];
+  for (const log of logs) {
+    const run = runs.at(-1);
+    if (run === undefined || log.firstIndex > run.last.index + 1) runs.push({ first: log, last: log });
+    else run.last = log;
+  }
+  const lines = runs.map(
+    ({ first, last }) =>
+      `entries ${first.firstIndex} to ${last.index}, ${timeOf(first.firstAtUnixMs)} to ${timeOf(last.atUnixMs)}`,
+  );
+  const start = snapshot ? `snapshot of entry ${snapshot.index}, ${timeOf(snapshot.atUnixMs)}` : "no complete snapshot";
+  return [chain.name, start, lines.join("\n  a gap\n  ")].filter((line) => line !== "").join("\n  ");
+}
+
+const PROGRESS_MS = 5_000;

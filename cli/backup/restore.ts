@@ -1,0 +1,221 @@
+import { randomUUID } from "node:crypto";
+import { createReadStream, existsSync } from "node:fs";
+import { stat } from "node:fs/promises";
+import type { ConsensusEngine } from "../../runtime/engine/consensus.ts";
+import { roughDuration } from "../../runtime/protocol/shared/rough-duration.ts";
+import { cleaned } from "../../runtime/run/variables.ts";
+import type { BackupInfo } from "../../runtime/server/backup/backup-file.ts";
+import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions, usageError } from "../command.ts";
+import { describeBackup, forPeople, Progress, sizeOf } from "../progress.ts";
+import { fileOf, type SelectedStore, selectedStore, storeOptions, storeUsage } from "../store/store-options.ts";
+
+export const restoreCommand: Command = {
+  name: "restore",
+  summary: "check a backup, and fill an empty store from it",
+  usage: `Fills an empty store of any engine from a backup, or from the archive of a continuous backup.
+Start the servers afterwards. All sessions then end, because their clients may have seen more than the backup has.
+If a restore fails or is killed, servers refuse the store until you have repeated it.
+
+Usage:
+  hawser restore FILE --check
+  hawser restore FILE --data DIR [--move | --end-sessions]
+  hawser restore FILE --etcd URL,URL [--move | --end-sessions]
+  hawser restore ARCHIVE (--data DIR | --etcd URL,URL | --check) [--at TIME|ENTRY] [--chain NAME]
+  hawser restore ARCHIVE (--list | --verify)
+
+ARCHIVE is the directory or the s3:// address of BACKUP_TO. HAWSER_BACKUP_KEY or HAWSER_BACKUP_KEY_FILE has its key.
+
+Options:
+  --check                 only check the backup, and say what it contains
+  --move                  keep the sessions. It needs a backup from hawser backup --final
+  --end-sessions          restore a final backup like any other. Use it if a store has served since the move
+  --at TIME|ENTRY         an earlier state: 2026-01-01T12:00:00Z, or the number of the last entry to keep
+  --chain NAME            choose a history, if several servers have written to the archive
+  --list                  show the chains of the archive, with the entries and times that each has
+  --verify                read all files of the archive, and show the times that can be restored
+  --if-empty              succeed and change nothing if the store has data, as a start script needs it
+  --if-archived           succeed and change nothing if the archive has no state yet, as at a first deployment
+${storeUsage}
+  --snapshots DIR         keep the snapshot out of etcd, in the empty snapshots.directory of one member
+  --member NAME           the memberId of that member
+  --snapshots-address URL its snapshots.address
+  --snapshots-cert FILE   its certificate for an address with https://. Default: --cert
+  --snapshots-key FILE    the key of that certificate. Default: --key
+
+Exit codes: 0 done; 1 the backup is damaged; 2 the command could not run.
+
+Examples:
+  hawser restore shop.backup --data /var/lib/shop
+  hawser restore s3://backups/shop --data /var/lib/shop --at 2026-01-01T12:00:00Z`,
+
+  async run(args, output) {
+    try {
+      return await restore(args, output);
+    } catch (error) {
+      if (!(error instanceof Error && "code" in error && error.code === "ERR_BACKUP_DAMAGED")) throw forPeople(error);
+      output.printError(`hawser: ${error.message}`);
+      return 1;
+    }
+  },
+};
+
+const options = {
+  ...storeOptions,
+  check: { type: "boolean" },
+  at: { type: "string" },
+  chain: { type: "string" },
+  list: { type: "boolean" },
+  verify: { type: "boolean" },
+  "if-empty": { type: "boolean" },
+  "if-archived": { type: "boolean" },
+  move: { type: "boolean" },
+  "end-sessions": { type: "boolean" },
+  snapshots: { type: "string" },
+  member: { type: "string" },
+  "snapshots-address": { type: "string" },
+  "snapshots-cert": { type: "string" },
+  "snapshots-key": { type: "string" },
+} as const;
+
+type Values = ReturnType<typeof parseOptions<typeof options>>["values"];
+
+async function restore(args: readonly string[], output: CommandOutput): Promise<ExitCode> {
+  // A start script passes the server's variables on. Read in another way, they would name another archive or store.
+  const asSettings = args.map((arg) =>
+    arg.replace(/^(--[\w-]+=|)(.*)$/s, (_, flag, value) => (existsSync(value) ? arg : flag + cleaned(value))),
+  );
+  const { values, positionals } = parseOptions("restore", asSettings, options);
+  const [source, ...more] = positionals;
+  if (!source || more.length > 0) throw usageError("restore", "restore needs the path of one backup");
+  const store = selectedStore(values);
+  const onlyReads = values.check || values.list || values.verify;
+  if (values.verify && (store ?? values.at ?? values.chain) !== undefined)
+    throw usageError("restore", "--verify reads the whole archive, and takes no store, --at or --chain");
+  if (!onlyReads && store === undefined) throw usageError("restore", "restore needs --data, --etcd or --check");
+  if (values.move && values["end-sessions"])
+    throw usageError("restore", "give either --move or --end-sessions, not both");
+  const engine = onlyReads || store === undefined ? undefined : await engineOf(store, values);
+  const target = engine && store && { engine: () => engineOf(store, values), hasData: () => hasData(store) };
+  const skip = (): ExitCode => {
+    output.print("The store has data, so nothing is restored.");
+    return 0;
+  };
+  // The archive is not asked, so that a server can restart while it is away.
+  if (values["if-empty"] && (await target?.hasData())) return skip();
+  try {
+    if (!(await isArchive(source, values))) return await restoreFile(source, engine, values, output);
+    if (values.move) throw usageError("restore", "--move needs a file from hawser backup --final");
+    const { restoreArchive } = await import("./restore-archive.ts");
+    return await restoreArchive(source, target, values, output);
+  } catch (error) {
+    // Another member's start script was faster.
+    if (values["if-empty"] && (error as { code?: unknown }).code === "ERR_STORE_NOT_EMPTY") return skip();
+    throw error;
+  }
+}
+
+async function hasData(store: SelectedStore): Promise<boolean> {
+  const inspection = await import("../../runtime/engine/inspection/index.ts");
+  if (store.kind === "directory") return inspection.hasData(() => inspection.openDirectorySource(store.directory));
+  const { etcdHasData } = await import("../../runtime/engine/inspection/etcd-source.ts");
+  return etcdHasData(store.options);
+}
+
+async function isArchive(source: string, values: Values): Promise<boolean> {
+  if (/^\w{2,}:\//.test(source)) return true;
+  if (values["if-archived"] && !existsSync(source)) return true;
+  if ((await stat(source)).isDirectory()) return true;
+  const stray = (["at", "chain", "list", "verify", "if-archived"] as const).find((name) => values[name] !== undefined);
+  if (stray !== undefined) throw usageError("restore", `--${stray} needs an archive, and ${source} is a file`);
+  return false;
+}
+
+async function restoreFile(
+  path: string,
+  engine: ConsensusEngine | undefined,
+  { move = false, "end-sessions": endsSessions = false }: Values,
+  output: CommandOutput,
+): Promise<ExitCode> {
+  const { verifyBackup } = await import("../../runtime/server/backup/backup-file.ts");
+  const { restoreBackup } = await import("../../runtime/server/backup/restore.ts");
+  const file = await stat(path);
+  // A pipe can be read once only. Its damage is then found during the restore, which stays unfinished.
+  const checksFirst = file.isFile() || engine === undefined;
+  const read = <Info>(step: string, use: (bytes: AsyncIterable<Uint8Array>) => Promise<Info>) => {
+    const progress = new Progress(step, output, file.isFile() ? file.size : undefined);
+    return use(progress.counting(contentOf(path))).finally(() => progress.end());
+  };
+  if (checksFirst) {
+    const info = await read("checking", verifyBackup);
+    output.print(`${path} is a whole ${describeBackup(info)}`);
+    if (engine !== undefined) checkKind(info, move, endsSessions);
+    if (engine !== undefined) checkSize(info, engine);
+  }
+  if (engine === undefined) return 0;
+  const { timeRepair } = await read("restoring", (bytes) => restoreBackup(engine, bytes, { keepSessions: move }));
+  if (timeRepair !== undefined) {
+    const kept = timeRepair.movesDeadlines ? "their remaining time" : "their dates";
+    output.print(
+      `Its time was ${roughDuration(timeRepair.backMs)} ahead of this machine's clock, and is set back. Timers, work and keys keep ${kept}.`,
+    );
+  }
+  output.print(`The store is filled. Start the servers now; ${move ? "the sessions go on" : "all sessions then end"}.`);
+  return 0;
+}
+
+async function* contentOf(path: string): AsyncGenerator<Uint8Array> {
+  yield* createReadStream(path, { highWaterMark: 256 * 1024 });
+}
+
+/** A final backup does not show whether the move is long past, so the operator has to say. */
+function checkKind({ isFinal }: BackupInfo, move: boolean, endsSessions: boolean): void {
+  if (move && !isFinal) throw new CommandError("--move needs a backup from hawser backup --final");
+  if (!isFinal || move || endsSessions) return;
+  throw new CommandError(
+    "this backup is final: give --move, or --end-sessions if a store has served since it was taken",
+  );
+}
+
+/** The engine would refuse the state only after it has marked the store. */
+function checkSize({ byteLength }: BackupInfo, { snapshotBytesMax = Number.POSITIVE_INFINITY }: ConsensusEngine): void {
+  // A backup is longer than its snapshot by the heads of its frames. Near the limit the engine decides.
+  if (byteLength <= 1.01 * snapshotBytesMax) return;
+  const problem = `the backup has ${sizeOf(byteLength)}, and etcd takes a state of up to ${sizeOf(snapshotBytesMax)}`;
+  throw usageError("restore", `${problem}: keep it on a member's disk, with --snapshots`);
+}
+
+async function engineOf(store: SelectedStore, values: Values): Promise<ConsensusEngine> {
+  const { snapshots: directory, member, "snapshots-address": address } = values;
+  const isOnDisk = directory !== undefined && member !== undefined && address !== undefined && store.kind === "etcd";
+  if (!isOnDisk && (directory ?? member ?? address) !== undefined) {
+    throw usageError("restore", "--snapshots, --member and --snapshots-address belong together, and to --etcd");
+  }
+  const [cert, key] = (["snapshots-cert", "snapshots-key"] as const).map((name) => fileOf(name, values[name]));
+  const isEncrypted = address?.startsWith("https:") === true;
+  if ((cert === undefined) !== (key === undefined) || (cert !== undefined && !isEncrypted)) {
+    throw usageError(
+      "restore",
+      "--snapshots-cert and --snapshots-key belong together, and to a --snapshots-address with https://",
+    );
+  }
+  if (isEncrypted && (cert ?? values.cert) === undefined) {
+    throw usageError("restore", "a --snapshots-address with https:// needs --snapshots-cert and --snapshots-key");
+  }
+  if (store.kind === "directory") {
+    const { lmdbEngine } = await import("../../runtime/engine/lmdb/index.ts");
+    return lmdbEngine({ directory: store.directory });
+  }
+  const { etcdEngine } = await import("../../runtime/engine/etcd/index.ts");
+  const tls = cert === undefined ? undefined : { cert, key };
+  const snapshots = isOnDisk ? { directory, address, tls, inEtcd: false } : undefined;
+  return etcdEngine({
+    ...store.options,
+    // Several restores may start at once, and members with one name would displace each other.
+    memberId: member ?? `hawser-restore-${randomUUID().slice(0, 8)}`,
+    snapshots,
+    electionTimeoutMs: ELECTION_TIMEOUT_MS,
+  });
+}
+
+/** No server competes with a restore, so it keeps its claim through a slow moment. It still replaces a killed restore in time. */
+const ELECTION_TIMEOUT_MS = 4_000;

@@ -1,0 +1,89 @@
+/** `hawser restore ARCHIVE --verify` */
+import { ahead } from "../../runtime/server/archive/ahead.ts";
+import type { Archive } from "../../runtime/server/archive/archive.ts";
+import { checkChain, type Damage } from "../../runtime/server/archive/check-chain.ts";
+import { type ChainFiles, logPath, snapshotPath } from "../../runtime/server/archive/names.ts";
+import { listingOf, restorableSpans, type Span } from "../../runtime/server/archive/restorable-spans.ts";
+import { planRestore } from "../../runtime/server/archive/restore-plan.ts";
+import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
+import { sizeOf, timeOf } from "../progress.ts";
+
+/** Reads every file, and prints the times that can be restored. */
+export async function verifyArchive(archive: Archive, output: CommandOutput): Promise<ExitCode> {
+  const { all, damages, unread, fileCount } = await readAll(archive, output);
+  const unusable = new Set([...damages.map(({ path }) => path), ...unread.flatMap(pathsOf)]);
+  const newest = await planRestore(listingOf(all), {}, unusable).catch((error: Error) => error);
+  if (newest === undefined) throw new CommandError(`${archive.name} has no state of a continuous backup`);
+  const spans = await restorableSpans(all, unusable);
+  output.print(`Read ${fileCount} files with ${sizeOf(archive.readBytes)}, in ${all.length - unread.length} chains.`);
+  // What lies in an unread chain is not known to be lost.
+  const isKnown = unread.length === 0;
+  for (const span of spans) if (isKnown || span.refusal === undefined) output.print(describeSpan(span));
+  if (!(newest instanceof Error))
+    output.print(`The newest state is that after entry ${newest.logs.at(-1)?.to ?? newest.snapshot.index}.`);
+  else if (isKnown) output.print(`The newest state cannot be restored: ${newest.message}`);
+  if (damages.length > 0)
+    output.print(
+      "A restore past a damaged snapshot needs code that can apply all entries since an older one. --check names a change of version among them.",
+    );
+  if (damages.length === 0 && !isKnown)
+    throw new CommandError(`${unread.length} chains were not verified: repeat the command with their key`);
+  const lacksEntries = spans.some(
+    ({ refusal }) => refusal && "code" in refusal && refusal.code === "ERR_BACKUP_DAMAGED",
+  );
+  const isWhole = damages.length === 0 && !lacksEntries && !(newest instanceof Error);
+  output.print(isWhole ? "The archive is whole." : "The archive is not whole.");
+  return isWhole ? 0 : 1;
+}
+
+async function readAll(archive: Archive, output: CommandOutput) {
+  const listed: ChainFiles[] = [];
+  for await (const files of ahead(await archive.chains(), LISTINGS_AHEAD, (chain) => archive.filesOf(chain)))
+    listed.push(files);
+  const total = listed.reduce(
+    (sum, { snapshot, logs }) => sum + logs.length + (snapshot ? snapshot.partCount + 1 : 0),
+    0,
+  );
+  const [all, unread, damages]: [ChainFiles[], ChainFiles[], Damage[]] = [[], [], []];
+  let fileCount = 0;
+  const progress = setInterval(
+    () => output.printError(`verifying: ${fileCount} of ${total} files, ${sizeOf(archive.readBytes)}`),
+    PROGRESS_MS,
+  );
+  try {
+    // The oldest chains come first, before the server removes them.
+    for (const files of listed.toReversed()) {
+      const check = await checkChain(archive, files, FILES_AHEAD, () => fileCount++);
+      if (check === undefined) continue;
+      all.unshift(files);
+      for (const damage of check.damages) {
+        damages.push(damage);
+        output.print(`damaged: ${damage.problem}`);
+      }
+      // A kill just before the mark leaves the same files as a lost mark, so this is no proof of damage.
+      if (files.snapshot === undefined)
+        output.print(
+          `no snapshot: ${files.chain.name}. Its leader has not stored it yet, has ended first, or a file is lost`,
+        );
+      if (check.unreadable === undefined) continue;
+      unread.push(files);
+      output.print(`not verified: ${check.unreadable}`);
+    }
+  } finally {
+    clearInterval(progress);
+  }
+  return { all, damages, unread, fileCount };
+}
+
+function pathsOf({ snapshot, logs }: ChainFiles): readonly string[] {
+  return [...(snapshot === undefined ? [] : [snapshotPath(snapshot)]), ...logs.map(logPath)];
+}
+
+function describeSpan({ fromUnixMs, toUnixMs, refusal }: Span): string {
+  const times = `${timeOf(fromUnixMs)} to ${timeOf(toUnixMs)}`;
+  return refusal === undefined ? `${times} can be restored` : `${times} cannot be restored: ${refusal.message}`;
+}
+
+const LISTINGS_AHEAD = 8;
+const FILES_AHEAD = 16;
+const PROGRESS_MS = 2_000;

@@ -1,0 +1,85 @@
+import type { MigrationStep } from "../../runtime/protocol/replicated/system-port.ts";
+import { type Command, CommandError, type CommandOutput, parseOptions } from "../command.ts";
+import { discreet } from "../discreet-command.ts";
+import { countText } from "../schema/schema-file.ts";
+import { findLeader, operatorOptions, operatorUsage } from "./admin-client.ts";
+
+export const upgradeCommand: Command = discreet({
+  name: "upgrade",
+  summary: "put a new version of the state machine in force on all members",
+  usage: `Ends a rolling upgrade. The leader asks all members, and then switches them at one entry to a version of the state
+machine, and to the newest format of the log that all can use. If a member cannot run the version or does not answer,
+nothing changes.
+The change of a service is tried on a copy first, and nothing changes if it fails or would lose data. The command then
+waits until all rows are written anew. Give the admin endpoints of all members.
+
+Usage:
+  hawser upgrade URL... [--to VERSION] [--log-format 2|3] [--accept-loss] [--try]
+
+Options:
+  --to VERSION        the version, which may be a lower one. Default: the one that the code of all members declares.
+                      If a migration has stalled, the version before it calls the migration off
+  --log-format 2|3    the format of the log. With 2, hawser 0.2.0 can use the store again. Without --to the version
+                      stays. Default: 3 if all members can use it, unless --to names a lower version
+  --accept-loss       go on although data is lost that the version has no place for. Try without it first, to see which
+  --try               a dry run on the leader's copy, which prints the rows that each migration step reads and changes
+${operatorUsage}
+
+Exit codes: 0 the change is complete, or its trial has passed; 2 it has failed, or the answer was lost.
+You may repeat the command.
+
+Example:
+  hawser upgrade http://10.0.0.1:7001 http://10.0.0.2:7001 http://10.0.0.3:7001`,
+
+  async run(args, output) {
+    const [text, flag] = [{ type: "string" }, { type: "boolean" }] as const;
+    const own = { to: text, "log-format": text, "accept-loss": flag, try: flag } as const;
+    const { values, positionals } = parseOptions("upgrade", args, { ...operatorOptions, ...own });
+    const { to, "log-format": logFormat } = values;
+    if (logFormat !== undefined && logFormat !== "2" && logFormat !== "3")
+      throw new CommandError(`--log-format is "${logFormat}", it must be 2 or 3`);
+    if (to !== undefined && !/^[1-9]\d{0,9}$/.test(to)) {
+      throw new CommandError(`--to is "${to}", it must be a whole number from 1`);
+    }
+    const leader = await findLeader("upgrade", positionals, values);
+    for (const problem of leader.problems) output.printError(problem);
+    output.printError(
+      `${leader.memberId} leads, and ${values.try ? "tries the change on a copy" : "asks all members"}`,
+    );
+    const parameters = [
+      to && `version=${to}`,
+      logFormat && `log-format=${logFormat}`,
+      values["accept-loss"] && "accept-loss",
+    ].filter(Boolean);
+    const {
+      index,
+      version,
+      steps = [],
+      newLogFormat,
+    } = await leader.post(`api/${values.try ? "try-upgrade" : "upgrade"}?${parameters.join("&")}`);
+    // A leader with an earlier release of hawser does not notice that its own code is the old one.
+    if ((to ?? logFormat) === undefined && leader.newestVersion > Number(version)) {
+      const problem = `a member has version ${leader.newestVersion}, and the leader's code only ${version}, which is in force`;
+      throw new CommandError(`${problem}: run the new release on all members first`);
+    }
+    printSteps(steps as readonly MigrationStep[], output);
+    if (values.try)
+      output.print(`version ${version} has passed its trial with the state of entry ${index}; nothing has changed`);
+    // Each upgrade writes an entry, also one that finds its version in force.
+    else if (leader.version === undefined) output.print(`version ${version} is in force at entry ${index}`);
+    else if (leader.version === version) output.print(`version ${version} is in force already`);
+    else output.print(`version ${version} is in force from entry ${index} on`);
+    if (newLogFormat === 3)
+      output.printError("the log has format 3 now. Before a rollback to hawser 0.2.0, use --log-format 2");
+    else if (logFormat !== undefined) output.printError(`the log has format ${logFormat}`);
+    return 0;
+  },
+});
+
+function printSteps(steps: readonly MigrationStep[], output: CommandOutput): void {
+  for (const { name, rowsRead, rowsChanged } of steps) {
+    output.printError(`${name}: ${countText(rowsRead, "row")} read, ${rowsChanged} changed`);
+    if (rowsRead > 0 && rowsChanged === 0)
+      output.printError(`warning: ${name} has written nothing. It must call put, because its return value is ignored`);
+  }
+}

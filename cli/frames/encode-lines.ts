@@ -1,0 +1,123 @@
+import { frameOnLine, parseJson, WireError } from "../../runtime/wire/index.ts";
+import { jsonSizeMax } from "../../runtime/wire/json/limits.ts";
+import { ByteQueue } from "../../runtime/wire/stream/byte-queue.ts";
+import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
+import type { InputFile } from "../input-file.ts";
+import type { FamilyCodec, FamilyCodecs } from "./family-codecs.ts";
+
+export interface EncodeOptions {
+  readonly family: string | undefined;
+  readonly version: string | undefined;
+  readonly prefixBytes: number | undefined;
+  readonly isHex: boolean;
+}
+
+/** Writes the frames of JSON lines, up to the first line that is no message. */
+export async function writeFrames(
+  file: InputFile,
+  codecs: FamilyCodecs,
+  options: EncodeOptions,
+  output: CommandOutput,
+): Promise<ExitCode> {
+  const family = options.family === undefined ? undefined : codecs.named(options.family);
+  const version = options.version === undefined ? undefined : versionNamed(codecs, options.version);
+  const write = (frames: readonly Uint8Array[]) => {
+    if (frames.length === 0) return;
+    if (options.isHex) output.print(frames.map((frame) => Buffer.from(frame).toString("hex")).join("\n"));
+    else process.stdout.write(Buffer.concat(frames));
+  };
+  let number = 0;
+  for await (const lines of linesOf(file.chunks)) {
+    const frames: Uint8Array[] = [];
+    for (const line of lines) {
+      number++;
+      if (line.every((byte) => byte <= space)) continue;
+      try {
+        frames.push(inStream(frameOf(line, codecs, family, version), codecs, options));
+      } catch (error) {
+        if (!(error instanceof WireError || error instanceof CommandError)) throw error;
+        write(frames);
+        output.printError(`${file.name}, line ${number}: ${causeOf(line) ?? error.message}`);
+        return 1;
+      }
+    }
+    write(frames);
+    if ((await output.drained?.()) === false) break;
+  }
+  return 0;
+}
+
+function frameOf(
+  line: Uint8Array,
+  codecs: FamilyCodecs,
+  given: FamilyCodec | undefined,
+  version: number | undefined,
+): Uint8Array {
+  const json = parseJson(line);
+  const own = isLineOfDecode(json) ? json : { message: json };
+  const named = own.family === undefined ? undefined : codecs.named(String(own.family));
+  if (given !== undefined && named !== undefined && named !== given)
+    throw new CommandError(`the message is of the family ${named.name}, not ${given.name}`);
+  const family = given ?? named ?? (codecs.all.length === 1 ? codecs.all[0] : undefined);
+  if (family === undefined)
+    throw new CommandError(`--family must say which it is: ${codecs.all.map(({ name }) => name).join(", ")}`);
+  const ownVersion = own.version === undefined ? undefined : versionNamed(codecs, String(own.version));
+  const bytesAsText = own.text === true;
+  return family.encode(family.json.fromJsonValue(own.message, { bytesAsText }), version ?? ownVersion);
+}
+
+/** A message can have a field `message` too, but it always has a `type`. */
+function isLineOfDecode(
+  json: unknown,
+): json is { message: unknown; family?: unknown; version?: unknown; text?: unknown } {
+  return typeof json === "object" && json !== null && Object.hasOwn(json, "message") && !Object.hasOwn(json, "type");
+}
+
+function versionNamed({ model }: FamilyCodecs, text: string): number {
+  const numbers = model.versions.map(({ number }) => number);
+  if (numbers.map(String).includes(text)) return Number(text);
+  throw new CommandError(`${model.protocol} has no version ${JSON.stringify(text)}, it has ${numbers.join(", ")}`);
+}
+
+/** A length before the frame takes the place of the schema's line. */
+function inStream(frame: Uint8Array, { model: { line } }: FamilyCodecs, { prefixBytes }: EncodeOptions): Uint8Array {
+  if (prefixBytes === undefined) return line === undefined ? frame : frameOnLine(line, frame);
+  if (frame.length >= 256 ** prefixBytes)
+    throw new CommandError(`the frame has ${frame.length} bytes, which --length-prefix ${prefixBytes} cannot say`);
+  const prefix = Buffer.alloc(prefixBytes);
+  prefix.writeUIntBE(frame.length, 0, prefixBytes);
+  return Buffer.concat([prefix, frame]);
+}
+
+/** Recognizes files that are JSON, but not JSON lines in UTF-8. */
+function causeOf(line: Uint8Array): string | undefined {
+  const start = Buffer.from(line.subarray(0, 8)).toString("latin1");
+  if (/^(\xff\xfe|\xfe\xff)/.test(start)) return "the text is UTF-16; save it as UTF-8";
+  if (/^(\xef\xbb\xbf)?(\{\s*$|\[)/.test(start)) return "each line must be one whole object; jq -c writes such lines";
+  return undefined;
+}
+
+/** The lines that each chunk completes. A line above the limit of JSON is given unfinished, so that it is refused. */
+async function* linesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<readonly Uint8Array[]> {
+  const queue = new ByteQueue();
+  for await (const chunk of chunks) {
+    const lines: Uint8Array[] = [];
+    let searched = queue.length;
+    queue.append(chunk);
+    for (
+      let end = queue.view().indexOf(lineFeed, searched);
+      end !== -1;
+      end = queue.view().indexOf(lineFeed, searched)
+    ) {
+      lines.push(queue.view(0, end));
+      queue.drop(end + 1);
+      searched = 0;
+    }
+    yield lines;
+    if (queue.length > jsonSizeMax) break;
+  }
+  yield [queue.view()];
+}
+
+const lineFeed = 0x0a;
+const space = 0x20;

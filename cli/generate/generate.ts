@@ -1,0 +1,245 @@
+import { basename, dirname, join, relative, resolve, sep } from "node:path";
+import type { GeneratedFile, GenerateOptions } from "../../codegen/emit/generated-file.ts";
+import { namedOnly, type OutputName, outputNames, outputSummaries } from "../../codegen/emit/output-names.ts";
+import type { PackageLanguageName } from "../../codegen/emit/package-languages.ts";
+import { Unsupported } from "../../codegen/emit/unsupported.ts";
+import { compareOutput, isHandWritten, type OutputChange, writeOutput } from "../../codegen/output.ts";
+import type { ProvenSchema } from "../../codegen/proof/failures.ts";
+import type { SchemaDocument } from "../../codegen/schema/document.ts";
+import {
+  type Command,
+  CommandError,
+  type CommandOutput,
+  type ExitCode,
+  onlySchema,
+  parseOptions,
+  usageError,
+} from "../command.ts";
+import { ownFunctions } from "../schema/own-functions.ts";
+import { loadSchemaFile, printDiagnostics, readTextFile } from "../schema/schema-file.ts";
+import { loadSchemaText } from "../schema/schema-state.ts";
+import { BuildInputs } from "./build-inputs.ts";
+
+const outputList = outputNames.map((name) => `  ${name.padEnd(30)}${outputSummaries[name]}`).join("\n");
+
+export const generateCommand: Command = {
+  name: "generate",
+  summary: "generate TypeScript and other files from a schema",
+  usage: `Generates files from a schema.
+
+Usage:
+  hawser generate SCHEMA --out DIR [--emit NAME,…] [--check] [--wire-import MODULE] [--import-extension .js|.ts]
+                  [--depfile FILE] [--cargo]
+
+Options:
+  --out DIR                     directory for the generated files; created if it does not exist
+  --emit NAME,…                 outputs from the list below (default: typescript); all stands for every
+                                output except ${namedOnly.join(", ")}
+  --check                       write nothing; list files that are not up to date and exit with 1
+  --wire-import MODULE          the module with the wire runtime for the codec (default: hawser/wire)
+  --import-extension .js|.ts    how generated files import each other (default: .js; .ts needs
+                                allowImportingTsExtensions or rewriteRelativeImportExtensions)
+  --depfile FILE                list the schema, its imports and its own functions in FILE, for Make, Ninja
+                                and CMake. Each successful run writes FILE, so make it the target of your rule
+  --cargo                       for build.rs: write Rust as a module for include!, and print
+                                cargo:rerun-if-changed for each input
+
+Outputs:
+${outputList}
+
+The command only writes files that differ, each atomically. In DIR it only replaces files that hawser has generated, and
+only removes files that hawser has generated from a schema of this name.
+
+Example:
+  hawser generate schema/orders.yaml --out src/generated
+
+  import { decodeClientMessage } from "./generated/codec.js";
+
+Editors check and complete a schema that begins with
+  # yaml-language-server: $schema=../node_modules/hawser/schema/meta-schema.json`,
+
+  async run(args, output) {
+    const options = {
+      ...targetOptions,
+      check: { type: "boolean" },
+      depfile: { type: "string" },
+      cargo: { type: "boolean" },
+    } as const;
+    const { values, positionals } = parseOptions("generate", args, options);
+    const schema = onlySchema("generate", positionals);
+    const target = parseTarget("generate", values);
+    const { check = false, depfile, cargo: isForCargo } = values;
+    if (depfile === "") throw usageError("generate", "--depfile needs the name of a file");
+    if (check && depfile !== undefined)
+      throw usageError("generate", "--check writes nothing, so it takes no --depfile");
+    return generateFiles({ schema, ...target, check, depfile, isForCargo }, output);
+  },
+};
+
+/** One schema to generate files from, and where they go. */
+export interface GenerateTask extends Omit<GenerateOptions, "sourceName" | "functions" | PackageLanguageName | "c"> {
+  /** Path of the schema. */
+  readonly schema: string;
+  /** Path of the output directory. */
+  readonly out: string;
+  /** Compares the files instead of writing them. */
+  readonly check: boolean;
+  /** Path of a file that lists the inputs for Make. */
+  readonly depfile?: string | undefined;
+  /** A build script runs the command. It includes the module for Rust, and Cargo reads the inputs from standard output. */
+  readonly isForCargo?: boolean | undefined;
+  /** The lints are known already, so they are not printed. */
+  readonly isChecked?: boolean | undefined;
+  /** Versions for which nothing is generated, as if the schema had retired them. */
+  readonly withoutVersions?: readonly number[] | undefined;
+  /** Replaces the schema's byte order, for a format that exists in both orders. */
+  readonly byteOrder?: "big" | "little" | undefined;
+  /** Files that nobody reads there. */
+  readonly leaveOut?: string | readonly string[] | undefined;
+}
+
+/** Generates the files of a schema, or compares them with the existing files and prints the differences. */
+export async function generateFiles(task: GenerateTask, output: CommandOutput): Promise<ExitCode> {
+  const inputs = new BuildInputs(task.schema);
+  const loaded = await loadSchemaFile(task.schema, output, (path) => inputs.add(path));
+  if (loaded === undefined) return 1;
+  const document = retired(inByteOrder(loaded, task.byteOrder), task.withoutVersions ?? []);
+  const { generate } = await import("../../codegen/generate.ts");
+  const { emit, wireImport, importExtension, typesFrom } = task;
+  const hasExamples = emit.includes("vectors") || emit.includes("manual");
+  const functions = await ownFunctions(task.schema, hasExamples ? document.functions : undefined);
+  const { graveLints } = await import("../../codegen/schema-warnings.ts");
+  const { exampleWarnings } = await import("../../codegen/example-warnings.ts");
+  const schema = { document, text: await readTextFile(task.schema), file: task.schema };
+  const warnings = await orDiagnostics(schema, output, (one) => [
+    ...(task.isChecked ? [] : graveLints(schema)),
+    ...(emit.includes("vectors") ? exampleWarnings({ ...schema, document: one }, functions) : []),
+  ]);
+  if (warnings === undefined) return 1;
+  if (warnings.length > 0) await printDiagnostics(warnings, output);
+  const { copyOfInstalledFunctions } = await import("./installed-functions.ts");
+  const hasTypeScript = emit.includes("typescript") || emit.includes("arbitraries");
+  const copy = hasTypeScript ? await copyOfInstalledFunctions(task.schema, document.functions, task.out) : undefined;
+  if (document.functions !== undefined && (hasExamples || copy))
+    inputs.add(resolve(task.schema, "..", document.functions));
+  const schemaFolder = copy ? "." : relative(task.out, dirname(task.schema)).replaceAll(sep, "/");
+  const sourceName = basename(task.schema);
+  const { packageOptions } = await import("./package-options.ts");
+  const packages = packageOptions(document, task, output.printError, (path) => inputs.add(path));
+  const isCatalogTaken = await isHandWritten(join(task.out, "catalog.ts"));
+  const imports = { wireImport, importExtension, typesFrom, schemaFolder };
+  const options = { emit, ...imports, sourceName, functions, isCatalogTaken, ...packages };
+  const generated = await orDiagnostics(schema, output, (one) =>
+    copy ? [...generate({ ...one, functions: `./${copy.name}` }, options), copy] : generate(one, options),
+  );
+  if (generated === undefined) return 1;
+  const wanted = generated.filter(({ name }) => ![task.leaveOut].flat().includes(name));
+  const files = await withoutTaken(wanted, task.out, output);
+  if (task.isForCargo) for (const line of inputs.cargoLines()) output.print(line);
+  if (!task.check) {
+    for (const change of await writeOutput(task.out, files, document.protocol)) {
+      const { kind } = change;
+      output.print(
+        `${kind === "leftover" ? "removed" : kind === "missing" ? "created" : "updated"} ${fileText(change)}`,
+      );
+    }
+    // The depfile comes last, so the rule of a build runs again after any failure.
+    const outputs = files.map(({ name }) => join(task.out, name));
+    if (task.depfile !== undefined) await inputs.writeDepfile(task.depfile, outputs);
+    return 0;
+  }
+  const changes = await compareOutput(task.out, files, document.protocol);
+  for (const change of changes) output.printError(`${change.kind} ${fileText(change)}`);
+  if (changes.length > 0)
+    output.printError(`${task.out} is not what ${task.schema} gives; generate it again without --check`);
+  return changes.length === 0 ? 0 : 1;
+}
+
+/** What a language cannot do is a fault of the command's input. Any other error is printed at the messages that cause it. */
+async function orDiagnostics<Result>(
+  { document, text, file }: Omit<ProvenSchema, "source">,
+  output: CommandOutput,
+  generate: (document: SchemaDocument) => Result,
+): Promise<Result | undefined> {
+  try {
+    return generate(document);
+  } catch (error) {
+    if (error instanceof Unsupported) throw new CommandError(`${file}: ${error.message}`, { cause: error });
+    const loaded = await loadSchemaText(text, file, output);
+    const { diagnosticsOf, failuresOf } = await import("../../codegen/proof/failures.ts");
+    const failures = failuresOf(document, error, generate, "no code can be generated");
+    if (loaded !== undefined) await printDiagnostics(diagnosticsOf(loaded, failures), output);
+    return undefined;
+  }
+}
+
+/** Codecs work without JSON and streams. So a program that has files of its own with these names keeps them. */
+async function withoutTaken(
+  files: readonly GeneratedFile[],
+  out: string,
+  output: CommandOutput,
+): Promise<readonly GeneratedFile[]> {
+  const taken: string[] = [];
+  for (const { name } of files) {
+    const isNeeded = name === "json.ts" ? files.some((file) => file.name === "http.ts") : name !== "stream.ts";
+    if (isNeeded || !(await isHandWritten(join(out, name)))) continue;
+    output.printError(
+      `warning: ${join(out, name)} was not generated, and stays as it is; move it away to get the generated one`,
+    );
+    taken.push(name);
+  }
+  return files.filter(({ name }) => !taken.includes(name));
+}
+
+function inByteOrder(document: SchemaDocument, byteOrder: GenerateTask["byteOrder"]): SchemaDocument {
+  return byteOrder === undefined ? document : { ...document, frame: { ...document.frame, byteOrder } };
+}
+
+/** The schema as it would be if it had retired these versions. */
+function retired(document: SchemaDocument, numbers: readonly number[]): SchemaDocument {
+  const versions = Object.entries(document.versions).map(([number, version]) =>
+    numbers.includes(Number(number)) ? [number, { ...version, status: "retired" }] : [number, version],
+  );
+  return { ...document, versions: Object.fromEntries(versions) };
+}
+
+/** Two schemas with one output directory replace each other's files, which should not go unnoticed. */
+function fileText({ path, otherSchema }: OutputChange): string {
+  return otherSchema === undefined ? path : `${path}, which was generated from ${otherSchema}`;
+}
+
+/** The options that say where generated files go and what they import. */
+export const targetOptions = {
+  out: { type: "string" },
+  emit: { type: "string" },
+  "wire-import": { type: "string" },
+  "import-extension": { type: "string" },
+} as const;
+
+/** Reads the options of `targetOptions`. `command` is named in errors. */
+export function parseTarget(
+  command: string,
+  values: { readonly [Name in keyof typeof targetOptions]?: string | undefined },
+): Omit<GenerateTask, "schema" | "check"> {
+  const { out } = values;
+  if (!out) throw usageError(command, `${command} needs --out DIR`);
+  const importExtension = values["import-extension"] ?? ".js";
+  if (importExtension !== ".js" && importExtension !== ".ts") {
+    throw new CommandError(`--import-extension is .js or .ts, not "${importExtension}"`);
+  }
+  const wireImport = values["wire-import"] ?? "hawser/wire";
+  if (!/^[^\s"'`\\]+$/.test(wireImport))
+    throw new CommandError(`--wire-import is a module, such as hawser/wire, not "${wireImport}"`);
+  return { out, emit: parseEmit(values.emit ?? "typescript"), wireImport, importExtension };
+}
+
+function parseEmit(text: string): readonly OutputName[] {
+  const names = text.split(",").flatMap((word) => {
+    if (word.trim() === "all") return outputNames.filter((name) => !namedOnly.includes(name));
+    const name = outputNames.find((candidate) => candidate === word.trim());
+    if (name === undefined)
+      throw new CommandError(`--emit takes ${outputNames.join(", ")} or all, not "${word.trim()}"`);
+    return name;
+  });
+  return [...new Set(names)];
+}

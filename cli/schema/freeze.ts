@@ -1,0 +1,125 @@
+import type { Finding } from "../../codegen/evolution/findings.ts";
+import type { Lock } from "../../codegen/evolution/lock.ts";
+import { isLibrary } from "../../codegen/schema/document.ts";
+import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions, usageError } from "../command.ts";
+import { printFindings, prove } from "./check.ts";
+import { readTextFile } from "./schema-file.ts";
+import { type LoadedSchema, loadSchemaText, readLockOf, writeTextFile } from "./schema-state.ts";
+
+export const freezeCommand: Command = {
+  name: "freeze",
+  summary: "lock a version, so that check refuses changes that break it",
+  usage: `Locks a frozen version of a schema: writes its definition into the lock beside the schema (orders.lock.json for
+orders.yaml), which belongs under version control. After that, hawser check refuses changes that would break it.
+
+Usage:
+  hawser freeze VERSION SCHEMA [--write]
+
+Options:
+  --write    if the version is a draft, first change its status to frozen in the schema, and nothing else
+
+It also records the harmless changes of other locked versions, of which check prints notes until then.
+A locked version is never overwritten if check refuses or warns of a change. To allow a change, use:
+hawser check SCHEMA --allow RULE --because TEXT
+
+Exit codes: 0 locked; 1 the schema has errors, the version is a draft, or it differs from the lock; 2 the version could
+not be locked.
+
+Example:
+  hawser freeze 2 schema/orders.yaml --write`,
+
+  async run(args, output) {
+    const { values, positionals } = parseOptions("freeze", args, { write: { type: "boolean" } });
+    const [number, schema, ...more] = positionals;
+    if (number === undefined || schema === undefined || more.length > 0) {
+      throw usageError("freeze", "freeze needs a version and the path of a schema");
+    }
+    if (!/^[1-9][0-9]*$/.test(number)) {
+      throw new CommandError(`freeze needs the number of a version first, such as 1, not "${number}"`);
+    }
+    return freezeVersion(Number(number), schema, values.write ?? false, output);
+  },
+};
+
+async function freezeVersion(number: number, schema: string, write: boolean, output: CommandOutput): Promise<ExitCode> {
+  const text = await readTextFile(schema);
+  const loaded = await loadSchemaText(text, schema, output);
+  if (loaded === undefined) return 1;
+  if (loaded.short !== undefined) throw new CommandError(`${schema} is in the short form: use hawser release`);
+  if (isLibrary(loaded.document))
+    throw new CommandError(`${schema} has only types; freeze the schemas that import them`);
+  const status = loaded.document.versions[String(number)]?.status;
+  if (status === undefined) {
+    const known = Object.keys(loaded.document.versions).join(", ");
+    throw new CommandError(`${schema} has no version ${number}; it has ${known}`);
+  }
+  if (status === "retired") throw new CommandError(`version ${number} is retired: no peer uses it any more`);
+  if (status === "frozen") return lockVersion(number, loaded, output);
+  if (!write) {
+    output.printError(
+      `version ${number} is a draft; write status: frozen in ${schema}, or let hawser freeze ${number} ${schema} --write do it`,
+    );
+    return 1;
+  }
+  const frozen = await loadSchemaText(withFrozenVersion(text, number, loaded), schema, output);
+  if (frozen === undefined) return 1;
+  const exitCode = await lockVersion(number, frozen, output);
+  if (exitCode !== 0) return exitCode;
+  await writeTextFile(schema, frozen.text);
+  output.print(`version ${number} is frozen in ${schema}`);
+  return 0;
+}
+
+/** The text with a frozen version. A schema that leaves its versions out gets the one that it has. */
+function withFrozenVersion(text: string, number: number, { source }: LoadedSchema): string {
+  const pointer = `/versions/${number}/status`;
+  if (source.has(pointer)) {
+    const { start, end } = source.value(pointer);
+    return `${text.slice(0, start)}frozen${text.slice(end)}`;
+  }
+  const { start } = source.key("/frame");
+  const versions = `versions: { ${number}: { status: frozen, packing: byte, doc: "As it is spoken." } }\n\n`;
+  return `${text.slice(0, start)}${versions}${text.slice(start)}`;
+}
+
+async function lockVersion(number: number, schema: LoadedSchema, output: CommandOutput): Promise<ExitCode> {
+  const { lockText, withVersion } = await import("../../codegen/evolution/lock.ts");
+  const state = await readLockOf(schema, output);
+  if (state.kind === "unusable") return 1;
+  const { path, lock } = state;
+  const findings = lock === undefined ? [] : await findingsAgainst(lock, schema);
+  // In the version whose entry is about to be overwritten, warnings count too. So does another unit in any version, because the
+  // lock would then have two units for one definition.
+  const grave = findings.filter(
+    ({ verdict, version, rule }) =>
+      verdict === "refused" || (verdict === "warning" && (version === number || rule === "C045")),
+  );
+  if ((await printFindings(grave, schema, output, await prove(schema))) !== 0 || grave.length > 0) {
+    output.printError(`${path} stays as it is`);
+    return 1;
+  }
+  const current = onlyNoted(findings).reduce((all, version) => withVersion(all, schema.document, version, []), lock);
+  const next = lockText(withVersion(current, schema.document, number, []));
+  if (lock !== undefined && next === lockText(lock)) {
+    output.print(`version ${number} is locked in ${path} already`);
+    return 0;
+  }
+  const { releaseReport } = await import("../../codegen/evolution/release-report.ts");
+  const report = lock?.versions[number] === undefined ? releaseReport(schema.document, number) : undefined;
+  if (report !== undefined) output.print(report);
+  await writeTextFile(path, next);
+  output.print(`version ${number} is locked in ${path}`);
+  return 0;
+}
+
+async function findingsAgainst(lock: Lock, schema: LoadedSchema): Promise<readonly Finding[]> {
+  const { compareSchemas } = await import("../../codegen/evolution/compare-schemas.ts");
+  const { lockBaseline } = await import("../../codegen/evolution/lock.ts");
+  return compareSchemas(lockBaseline(lock), schema);
+}
+
+/** The versions that have changed, and only in harmless ways. */
+function onlyNoted(findings: readonly Finding[]): readonly number[] {
+  const versions = new Set(findings.flatMap(({ version }) => version ?? []));
+  return [...versions].filter((one) => findings.every(({ version, verdict }) => version !== one || verdict === "note"));
+}

@@ -1,0 +1,138 @@
+import type { Finding } from "../../runtime/engine/compaction/index.ts";
+import { type Command, parseOptions, usageError } from "../command.ts";
+import { forPeople } from "../progress.ts";
+import { countText } from "../schema/schema-file.ts";
+import { escaped } from "./log-lines.ts";
+import { selectedStore, storeOptions, storeUsage } from "./store-options.ts";
+
+export const compactCommand: Command = {
+  name: "compact",
+  summary: "remove the bytes of deleted rows from a stopped server's directory",
+  usage: `Writes the store of a stopped server anew, with only its snapshot and the log after it. This removes free pages,
+write-ahead files and the remains of older snapshots, which all can have deleted rows, and returns their space. The disk
+needs room for a second copy. After a kill or a failure the store is whole, and you can repeat the command.
+
+Stop the server cleanly first, because that replaces the log by a snapshot. Kept answers, idempotency keys, jobs and
+timers belong to the state, and stay. docs/operating/erasing.md names every place that can have a deleted row.
+
+In the snapshot directory of a cluster's member it deletes incomplete snapshots. With --etcd and --member it also
+deletes those before the one that the member has promised to the others. It changes nothing in etcd.
+
+Usage:
+  hawser compact DIR [--find TEXT]...
+  hawser compact DIR --etcd URL,URL --member NAME [--find TEXT]...
+
+Options:
+  --find TEXT             afterwards searches all files for these bytes in UTF-8, and says where they still are
+  --member NAME           the memberId of the member whose snapshots are in DIR
+${storeUsage}
+
+Exit codes: 0 done; 1 done, but a text was found, or deleted rows may remain; 2 the command could not run.
+
+Example:
+  hawser compact /var/lib/shop --find ada@example.com`,
+
+  async run(args, output) {
+    const own = { find: { type: "string", multiple: true }, member: { type: "string" } } as const;
+    const { values, positionals } = parseOptions("compact", args, { ...storeOptions, ...own });
+    const { data, find: texts = [], member: memberId } = values;
+    const [directory, ...more] = data === undefined ? positionals : [data, ...positionals];
+    if (!directory || more.length > 0) throw usageError("compact", "compact needs one directory");
+    if (texts.includes("")) throw usageError("compact", "--find is empty");
+    const store = selectedStore({ ...values, data: undefined });
+    if ((store === undefined) !== (memberId === undefined))
+      throw usageError("compact", "--etcd and --member belong together");
+    const member = store?.kind === "etcd" && memberId !== undefined ? { ...store.options, memberId } : undefined;
+    const { compactDirectory } = await import("../../runtime/engine/compaction/index.ts");
+    const findings: Finding[] = [];
+    try {
+      for await (const finding of compactDirectory(directory, { texts, member })) findings.push(finding);
+    } catch (error) {
+      throw forPeople(error);
+    }
+    output.print(`${directory} is compacted.`);
+    for (const finding of findings) output.print(lineOf(finding, member !== undefined));
+    const has = (types: readonly Finding["type"][]) => findings.some(({ type }) => types.includes(type));
+    const isMissed = !has(["inFile", "inEntries", "inSnapshot", "notSearched"]);
+    if (texts.length > 0 && isMissed)
+      output.print(`No file has ${texts.length > 1 ? "any of the texts" : "the text"}.`);
+    return isMissed && !has(["laterEntries", "severalSnapshots", "hardLinks"]) ? 0 : 1;
+  },
+};
+
+/** No line repeats a text, because the output may go into a log. */
+function lineOf(finding: Finding, isMemberNamed: boolean): string {
+  switch (finding.type) {
+    case "snapshot":
+      return `It keeps the snapshot of entry ${finding.index}, with every row that existed then.`;
+    case "laterEntries":
+      return `Deleted rows may remain, because no snapshot contains ${countText(finding.count, "entry", "entries")} of the log. Start the server, stop it cleanly, which takes a snapshot, and compact again.`;
+    case "severalSnapshots":
+      return `Deleted rows may remain, because ${finding.count} snapshots stay. ${
+        isMemberNamed
+          ? "Those beside the promised one are newer, or belong to another store. Start and stop the member, and compact again. If they stay, delete their files when no store needs them."
+          : "Only etcd knows which of them the cluster needs: give --etcd and --member."
+      }`;
+    case "hardLinks":
+      return `Deleted rows may remain, because the former data.mdb has ${countText(finding.count, "hard link")} elsewhere. Delete every such copy.`;
+    case "foreignFile":
+      return `${quoted(finding.path)} does not belong to hawser, and stays as it is.`;
+    case "notSearched":
+      return `${quoted(finding.path)} was not searched: ${finding.reason}.`;
+    case "inFile":
+      return `Found in the file ${quoted(finding.path)}.`;
+    case "inEntries":
+      return `Found in ${countText(finding.count, "entry", "entries")} of the log, from entry ${finding.firstIndex} on.`;
+    case "inSnapshot":
+      return `Found in the snapshot of entry ${finding.index}, in ${placeOf(finding)}.`;
+  }
+}
+
+function placeOf({ record, count, expiresAt }: Finding & { readonly type: "inSnapshot" }): string {
+  switch (record) {
+    case "State":
+      return "the state: a row still has it";
+    case "Response":
+      return `${countText(count, "kept answer")}: the client's next command or the end of its session removes an answer`;
+    case "Key":
+      return `${countText(count, "idempotency key")}, kept until ${new Date(expiresAt).toJSON()}`;
+    case "Work":
+      return countText(count, "job");
+    case "Queued":
+      return `${countText(count, "queued job")}: let the line go on, or end a job with hawser jobs --cancel`;
+    case "Head":
+      return `the name of ${countText(count, "line")} of jobs: it ends with its last job`;
+    case "FailedJob":
+      return `${countText(count, "failed job")}: find them with hawser jobs --failed, and use --retry or --drop`;
+    case "HandledJob":
+      return `${countText(count, "handled job")}, listed for a week: find them with hawser jobs --failed, and use --drop`;
+    case "FailedTimer":
+      return `${countText(count, "failed timer")}: find them with hawser timers --failed, and use --retry or --cancel`;
+    case "Schedule":
+      return `the key of ${countText(count, "repeating timer")}: hawser timers --cancel ends one`;
+    case "Problem":
+      return `${countText(count, "error")} of handlers: each ends with its failure, which hawser timers --failed or hawser jobs --failed lists`;
+    case "Migration":
+      return "the row that a migration has last looked at: let the migration end";
+    case "Waiting":
+      return `${countText(count, "timer or job")} waiting for a migration: let the migration end`;
+    case "UndoPart":
+    case "UndoTimer":
+      return "the undo log of a migration: let the migration end";
+    case "Catalog":
+      return "the stored schema";
+    case "Timer":
+      return `the key of ${countText(count, "timer")}`;
+    case "ServerRequest":
+      return `${countText(count, "server request")} that no client has acknowledged`;
+    case "Session":
+      return countText(count, "session");
+    default:
+      return `${countText(count, "record")} of the type ${record}`;
+  }
+}
+
+/** The name of a file can have control characters. */
+function quoted(path: string): string {
+  return escaped(JSON.stringify(path));
+}

@@ -1,0 +1,91 @@
+import { readFileSync } from "node:fs";
+import type { EtcdEngineOptions } from "../../runtime/engine/etcd/options.ts";
+import { secretOf } from "../../runtime/run/settings.ts";
+import { CommandError } from "../command.ts";
+import { forPeople } from "../progress.ts";
+
+/** The options of the command line that select a store, for `parseOptions`. */
+export const storeOptions = {
+  data: { type: "string" },
+  etcd: { type: "string", multiple: true },
+  prefix: { type: "string" },
+  cacert: { type: "string" },
+  cert: { type: "string" },
+  key: { type: "string" },
+  user: { type: "string" },
+  "password-file": { type: "string" },
+} as const;
+
+/** The lines of a command's help for `storeOptions`. */
+export const storeUsage = `  --data DIR              a data directory of one machine
+  --etcd URL,URL          the endpoints of etcd, such as https://10.0.0.1:2379
+  --prefix PREFIX         the prefix of the service's keys in etcd. Default: hawser/
+  --cacert FILE           the authority that has signed etcd's certificates
+  --cert FILE --key FILE  the certificate to show to etcd, and its key
+  --user NAME             a user of etcd. Its password is in ETCD_PASSWORD, or in --password-file FILE`;
+
+type StoreValues = { readonly etcd?: readonly string[] | undefined } & {
+  readonly [Name in Exclude<keyof typeof storeOptions, "etcd">]?: string | undefined;
+};
+
+export type SelectedStore =
+  | { readonly kind: "directory"; readonly directory: string }
+  | {
+      readonly kind: "etcd";
+      readonly options: Pick<EtcdEngineOptions, "endpoints" | "prefix" | "tls" | "username" | "password">;
+    };
+
+/** The store that the options select, if any. Throws a CommandError if they contradict each other. */
+export function selectedStore(values: StoreValues): SelectedStore | undefined {
+  const { data, etcd, prefix, user: username } = values;
+  if (etcd === undefined) {
+    const stray = ETCD_ONLY.find((name) => values[name] !== undefined);
+    if (stray !== undefined) throw new CommandError(`--${stray} belongs to --etcd, which is missing`);
+    if (data === "") throw new CommandError("--data is empty, it must be the path of a directory");
+    return data === undefined ? undefined : { kind: "directory", directory: data };
+  }
+  if (data !== undefined) throw new CommandError("give either --data or --etcd, not both");
+  const endpoints = etcd.flatMap((list) => list.split(",")).map((endpoint) => endpoint.trim());
+  const [ca, cert, key] = (["cacert", "cert", "key"] as const).map((name) => fileOf(name, values[name]));
+  const hasTls = ca !== undefined || cert !== undefined || key !== undefined;
+  const tls = hasTls ? { ca, cert, key } : undefined;
+  return { kind: "etcd", options: { endpoints, prefix, tls, username, password: passwordOf(values) } };
+}
+
+function passwordOf({ user, "password-file": path }: StoreValues): string | undefined {
+  if (user === undefined) {
+    if (path !== undefined) throw new CommandError("--password-file belongs to --user, which is missing");
+    return undefined;
+  }
+  const password = secretIn("password-file", path) ?? process.env["ETCD_PASSWORD"];
+  if (password === undefined)
+    throw new CommandError("--user needs a password: set ETCD_PASSWORD, or give --password-file");
+  return password;
+}
+
+/** The text of a file with one secret, without the byte order mark and the line break that editors add. */
+export function secretIn(option: string, path: string | undefined): string | undefined {
+  return fileOf(option, path)?.replace(/^\uFEFF|\r?\n$/g, "");
+}
+
+/** The text of the file that an option names. Throws a CommandError. */
+export function fileOf(option: string, path: string | undefined): string | undefined {
+  try {
+    return path === undefined ? undefined : readFileSync(path, "utf8");
+  } catch (error) {
+    // The path is not repeated, because it may be the secret itself.
+    const code = error instanceof Error && "code" in error ? String(error.code) : "unknown error";
+    throw new CommandError(`the file of --${option} cannot be read (${code})`, { cause: error });
+  }
+}
+
+const ETCD_ONLY = ["prefix", "cacert", "cert", "key", "user", "password-file"] as const;
+
+/** A secret from the same variables as a server takes it from, so that one file of settings serves both. */
+export function secretOfServer(name: Parameters<typeof secretOf>[0]): string | undefined {
+  try {
+    return secretOf(name, process.env);
+  } catch (error) {
+    throw forPeople(error);
+  }
+}

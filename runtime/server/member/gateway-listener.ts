@@ -1,0 +1,266 @@
+import type { Capabilities } from "../../../generated/protocol/messages.ts";
+import type { Entrant, Gate } from "../../access/gate.ts";
+import type { Stays } from "../../access/stays.ts";
+import type { IsAttemptOver } from "../../protocol/client/gateway-work.ts";
+import type { Member, ServerReport, StateMachine } from "../../protocol/index.ts";
+import type { Answers } from "../../protocol/member/member-events.ts";
+import { guardOf } from "../../protocol/replicated/migrator.ts";
+import type { Charge } from "../../protocol/server/client-accounts.ts";
+import type { Rates } from "../../protocol/server/rates.ts";
+import type { Sharing } from "../../protocol/server/shares/shares.ts";
+import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import { gatewayClient } from "../../protocol/shared/negotiation.ts";
+import type { Shortage } from "../../protocol/shared/shortage.ts";
+import { createMemoryTransport } from "../../transport/memory.ts";
+import type {
+  ClientIdentity,
+  Listener,
+  ListenerHandlers,
+  ListenerLoad,
+  MemberLink,
+  RoutingId,
+  SendQueue,
+  Transport,
+} from "../../transport/transport.ts";
+import type { Authorize } from "../access.ts";
+import type { CheckedServerOptions } from "../options.ts";
+import { placeOf } from "./listening.ts";
+
+/** What a gateway needs from the member in whose process it runs. */
+export interface GatewayRoute {
+  /** Reaches this member within the process, and the others as their own gateways do. */
+  readonly transport: Transport;
+  members(): Readonly<Record<string, string>>;
+  readonly stateMachine: StateMachine;
+  readonly authorize: Authorize | undefined;
+  /** @internal */
+  readonly telemetry: CheckedServerOptions["telemetry"];
+  /** @internal */
+  readonly gate: Gate;
+  /** @internal */
+  readonly stays: Stays;
+  /** @internal Whether the accounts of callers have quotas. */
+  readonly holders: Sharing;
+  /** @internal Counts a request against its caller's rates, or says why it must be refused, unless it `overdraws` them. */
+  charge(entrant: Entrant, rates: Rates | undefined, amounts: Charge, overdraws?: boolean): Shortage | undefined;
+  /** @internal The state machine's version as far as this member has applied the log; `undefined` while it starts, or has no entry. */
+  activeVersion(): number | undefined;
+  /** @internal The type of a job that waits or runs, as far as this member has applied the log. */
+  kindOf(workId: number): string | undefined;
+  /** @internal As far as this member has applied the log. */
+  readonly isAttemptOver: IsAttemptOver;
+  /** @internal Resolves when this member has applied all that was answered before. `undefined` if its engine cannot tell. */
+  barrier(): Promise<unknown> | undefined;
+  /** @internal Answers a query if this member follows and can. Gives `undefined` if the leader must. */
+  queryAsFollower(query: Uint8Array, sessionId: string, caller: string): Promise<Answers["query"]> | undefined;
+  report(report: ServerReport): void;
+  /** @internal Called regularly while the gateway has no connection, with the reason, and without one when it has a connection. */
+  noteLink?(problem: string | undefined): void;
+}
+
+/**
+ * Admits gateways: clients inside the members of a service that act for callers, as the HTTP API does. A gateway can
+ * claim to be any user, so none is admitted until this member opens a gateway of its own. Then it admits that one, and
+ * those of the other members, which prove the server's own key. A cluster without keys trusts every client that has no
+ * identity.
+ */
+export class GatewayDoor {
+  readonly #options: CheckedServerOptions;
+  readonly #members: () => readonly Member[];
+  readonly #isRetired: () => boolean;
+  readonly #inProcess = createMemoryTransport();
+  #isOpen = false;
+  #hasWarned = false;
+  #link: MemberLink | undefined;
+  /** The leader that the gateway has failed to reach, since when, and whether that was reported. */
+  #missed: { readonly leader: string; readonly since: number; isReported: boolean } | undefined;
+
+  constructor(options: CheckedServerOptions, members: () => readonly Member[], isRetired: () => boolean) {
+    this.#options = options;
+    this.#members = members;
+    this.#isRetired = isRetired;
+  }
+
+  /**
+   * Whether this member's gateway cannot reach the leader. One failure is not enough, because the leader may be new.
+   */
+  get isCutOff(): boolean {
+    return this.#missed?.isReported === true && this.#missed.leader === this.#otherLeader;
+  }
+
+  /** Throws `InvalidArgumentError` if members cannot connect to each other. */
+  open(): Omit<
+    GatewayRoute,
+    | "gate"
+    | "stays"
+    | "holders"
+    | "charge"
+    | "activeVersion"
+    | "kindOf"
+    | "isAttemptOver"
+    | "barrier"
+    | "queryAsFollower"
+  > {
+    const { transport, memberId, stateMachine, authorize, onReport } = this.#options;
+    const link = transport.linkMembers?.();
+    if (link === undefined && this.#members().length > 1) {
+      const problem = `the members of a cluster pass HTTP calls on to their leader, which the transport ${transport.name} cannot do`;
+      throw new InvalidArgumentError(`${problem}: use "zmtp" at the server's address`);
+    }
+    this.#link = link;
+    this.#isOpen = true;
+    this.warnOfTrust();
+    const ownAddress = () => this.#members().find((member) => member.memberId === memberId)?.address ?? OWN_ADDRESS;
+    return {
+      transport: {
+        ...this.#inProcess,
+        checkAddress: () => {},
+        // The gateway still knows the address that this member had before `setMembers`.
+        connect: (address, handlers) =>
+          link === undefined || address === ownAddress() || address === OWN_ADDRESS
+            ? this.#inProcess.connect(OWN_ADDRESS, handlers)
+            : link.connect(address, handlers),
+      },
+      members: () => ({
+        [memberId]: ownAddress(),
+        ...Object.fromEntries(this.#members().map((member) => [member.memberId, member.address])),
+      }),
+      stateMachine,
+      authorize,
+      telemetry: this.#options.telemetry,
+      report: onReport,
+      noteLink: (problem) => this.#noteLink(problem),
+    };
+  }
+
+  #noteLink(problem: string | undefined): void {
+    const leader = this.#otherLeader;
+    if (problem === undefined || leader === undefined) {
+      this.#missed = undefined;
+      return;
+    }
+    if (leader !== this.#missed?.leader) {
+      this.#missed = { leader, since: performance.now(), isReported: false };
+      return;
+    }
+    // A leader that the engine has not heard either may have died, and then an election follows.
+    const { leaderHeardAt = Number.POSITIVE_INFINITY } = this.#options.engine;
+    if (this.#missed.isReported || leaderHeardAt <= this.#missed.since) return;
+    this.#missed.isReported = true;
+    this.#options.onReport({ type: "leaderUnreachable", leader, problem });
+  }
+
+  /** The leader of a retired store serves nobody. */
+  get #otherLeader(): string | undefined {
+    const { leadership } = this.#options.engine;
+    return leadership.role === "follower" && !this.#isRetired() ? leadership.leader : undefined;
+  }
+
+  /** Whether a client may act for callers. */
+  admits(client: ClientIdentity, capabilities: Capabilities): boolean {
+    if (this.#isMember(client)) return true;
+    // Otherwise the rules would not apply to the handshakes of ordinary clients.
+    if (this.#hasRules && capabilities["client"] !== gatewayClient) return false;
+    return (
+      this.#trustsAll && client.publicKey === undefined && client.user === undefined && client.origin === undefined
+    );
+  }
+
+  /** Whether a new connection may be that of a member's gateway. Without keys, nothing tells it from others. */
+  mayBeMember(routingId: RoutingId, client: ClientIdentity): boolean {
+    return this.isWayOfMembers(routingId) && this.admits(client, { client: gatewayClient });
+  }
+
+  /** Warns once if the service has rules, and any client can state any claims. Call this when the members may have changed. */
+  warnOfTrust(): void {
+    if (this.#hasWarned || !this.#hasRules || !this.#trustsAll) return;
+    this.#hasWarned = true;
+    this.#options.onReport({ type: "insecure", address: this.#options.address, trustsClaims: true });
+  }
+
+  get #hasRules(): boolean {
+    return guardOf(this.#options.stateMachine) !== undefined;
+  }
+
+  get #trustsAll(): boolean {
+    return this.#link !== undefined && this.#link.publicKey === undefined && this.#members().length > 1;
+  }
+
+  /** Whether a connection comes from this process, or arrived at the server's own address. Members use no other. */
+  isWayOfMembers(routingId: RoutingId): boolean {
+    return routingId < 0 || placeOf(routingId, 1 + this.#options.alsoAt.length) === 0;
+  }
+
+  /** Asks the application about every client but the gateways of members. It is asked about their callers instead. */
+  readonly authorize: Authorize = (request) => {
+    const { authorize } = this.#options;
+    return this.#isMember(request) || authorize === undefined ? true : authorize(request);
+  };
+
+  #isMember({ address, publicKey }: ClientIdentity): boolean {
+    const keys = [this.#link?.publicKey, this.#link?.otherPublicKey];
+    return this.#isOpen && (address === IN_PROCESS || (publicKey !== undefined && keys.includes(publicKey)));
+  }
+
+  /** Adds the connections of this process's gateway to those of `outer`. */
+  async beside(outer: Listener, handlers: ListenerHandlers): Promise<Listener> {
+    const inner = await this.#inProcess.listen(OWN_ADDRESS, {
+      // With the server's key the session has the same owner here as at the other members, so it outlives a leader.
+      connected: (id) => handlers.connected(-id, { address: IN_PROCESS, publicKey: this.#link?.publicKey }),
+      received: (id, frame) => handlers.received(-id, frame),
+      lost: (id) => handlers.lost(-id),
+      failed: (error) => handlers.failed(error),
+    });
+    return new ListenerWithDoor(outer, inner);
+  }
+}
+
+/** Connections within the process have negative routing ids. */
+class ListenerWithDoor implements Listener {
+  readonly address: string;
+  readonly load?: () => ListenerLoad;
+  readonly #outer: Listener;
+  readonly #inner: Listener;
+
+  constructor(outer: Listener, inner: Listener) {
+    this.address = outer.address;
+    if (outer.load !== undefined) this.load = outer.load.bind(outer);
+    this.#outer = outer;
+    this.#inner = inner;
+  }
+
+  get arrivals(): number {
+    return this.#outer.arrivals ?? 0;
+  }
+
+  send(routingId: RoutingId, frame: Uint8Array): void {
+    if (routingId < 0) this.#inner.send(-routingId, frame);
+    else this.#outer.send(routingId, frame);
+  }
+
+  drop(routingId: RoutingId): void {
+    if (routingId < 0) this.#inner.drop(-routingId);
+    else this.#outer.drop(routingId);
+  }
+
+  isSending(routingId: RoutingId): boolean {
+    return routingId >= 0 && this.#outer.isSending?.(routingId) === true;
+  }
+
+  queueOf(routingId: RoutingId): SendQueue | undefined {
+    return routingId < 0 ? undefined : this.#outer.queueOf?.(routingId);
+  }
+
+  widenQueue(routingId: RoutingId, bytesMax: number): void {
+    if (routingId < 0) this.#inner.widenQueue?.(-routingId, bytesMax);
+    else this.#outer.widenQueue?.(routingId, bytesMax);
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.#outer.close(), this.#inner.close()]);
+  }
+}
+
+const OWN_ADDRESS = "memory://this-member";
+/** No socket has such an address. */
+const IN_PROCESS = "this process";

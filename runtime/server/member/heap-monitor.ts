@@ -1,0 +1,94 @@
+import { EngineError, type SnapshotRef } from "../../engine/consensus.ts";
+import { tooLargeFor } from "../../protocol/replicated/limits.ts";
+import type { ReplicatedState } from "../../protocol/replicated/replicated-state.ts";
+import type { StateMachine } from "../../protocol/replicated/state-machine.ts";
+import { HeapBudget, type TableSizes } from "../../protocol/server/heap-budget.ts";
+import type { ServerEndpointLimits } from "../../protocol/server/limits.ts";
+import { LoadGuard } from "../../protocol/server/load-guard.ts";
+import type { ServerReport } from "../../protocol/server/server-events.ts";
+import { type Collection, heapLimitBytes, heapUsedBytes, lastCollection } from "../../shell/heap-gauge.ts";
+
+/**
+ * Tells `HeapBudget` what the state takes, and warns when the heap fills up. Every member warns, because only the leader's
+ * heap decides the limits.
+ */
+export class HeapWatch {
+  readonly budget: HeapBudget;
+  /** The server's limits, with lower limits for watches and sessions if the heap is small. */
+  readonly endpointLimits: ServerEndpointLimits;
+  readonly #limitBytes = heapLimitBytes();
+  readonly #replicated: ReplicatedState;
+  readonly #machine: StateMachine & { tableSizes?(): TableSizes | undefined };
+  readonly #onReport: (report: ServerReport) => void;
+  #collection: Collection | undefined = lastCollection();
+  /** The fraction of the usable heap at which the next report is due. */
+  #reportAt = FIRST_REPORT_AT;
+
+  constructor(
+    replicated: ReplicatedState,
+    machine: StateMachine,
+    limits: ServerEndpointLimits,
+    onReport: (report: ServerReport) => void,
+  ) {
+    this.#replicated = replicated;
+    this.#machine = machine;
+    this.#onReport = onReport;
+    this.budget = new HeapBudget(this.#limitBytes);
+    const lowered = (name: "watchBytesMax" | "sessionsMax") => ({
+      get: () => Math.min(limits[name], this.budget[name]),
+    });
+    this.endpointLimits = Object.create(limits, {
+      watchBytesMax: lowered("watchBytesMax"),
+      sessionsMax: lowered("sessionsMax"),
+    });
+    this.#update();
+  }
+
+  /**
+   * Notes that the state has changed. The limits change only here, so the dry run of an entry has the same limits as
+   * the entry.
+   */
+  changed(): void {
+    const { revision } = this.budget;
+    this.#update();
+    if (this.budget.revision === revision) return;
+    const { bytes, bytesMax } = this.budget.load;
+    const share = bytes / bytesMax;
+    if (share < FIRST_REPORT_AT - REPORT_STEP) this.#reportAt = FIRST_REPORT_AT;
+    if (share < this.#reportAt) return;
+    this.#reportAt = share + REPORT_STEP;
+    this.#onReport({ type: "heapFillsUp", bytes, bytesMax, heapBytes: this.#limitBytes });
+  }
+
+  /** The same snapshot, whose reading ends with an error if the heap is nearly full, and the rest would not fit into it. */
+  guarding({ index, chunks }: SnapshotRef): SnapshotRef {
+    return { index, chunks: this.#guarded(chunks) };
+  }
+
+  async *#guarded(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    const guard = new LoadGuard(this.#limitBytes, Math.min(heapUsedBytes(), lastCollection()?.liveBytes ?? Infinity));
+    let seen = lastCollection();
+    const waiting: Uint8Array[] = [];
+    for await (const chunk of chunks) {
+      const collection = lastCollection();
+      const verdict = guard.next(chunk.length, collection === seen ? undefined : collection?.liveBytes);
+      seen = collection;
+      if (verdict === "refuse") throw new EngineError("ERR_HEAP_TOO_SMALL", tooLargeFor(this.#limitBytes));
+      if (verdict === "wait") waiting.push(new Uint8Array(chunk));
+      else yield chunk;
+    }
+    yield* waiting;
+  }
+
+  #update(): void {
+    const collection = lastCollection();
+    const liveBytes = collection === this.#collection ? undefined : collection?.liveBytes;
+    this.#collection = collection;
+    const tables = typeof this.#machine.tableSizes === "function" ? this.#machine.tableSizes() : undefined;
+    const { timerBytes, timerHeapBytes, workCount: jobs, keys } = this.#replicated.usage;
+    this.budget.update({ tables, timerBytes, timerHeapBytes, jobs, keys }, liveBytes);
+  }
+}
+
+const FIRST_REPORT_AT = 0.8;
+const REPORT_STEP = 0.15;

@@ -1,0 +1,617 @@
+import { randomUUID } from "node:crypto";
+import { decodeClientMessage } from "../../../generated/protocol/codec.ts";
+import type { ClientMessage, Member } from "../../../generated/protocol/messages.ts";
+import { GatedConnections } from "../../access/connections.ts";
+import { Gate } from "../../access/gate.ts";
+import { Stays } from "../../access/stays.ts";
+import {
+  type Application,
+  type Entry,
+  NotLeaderError,
+  type SnapshotRef,
+  UnavailableError,
+} from "../../engine/consensus.ts";
+import { lent } from "../../engine/lent-memory.ts";
+import { readLogEntry } from "../../engine/log-reading.ts";
+import { MemberCore } from "../../protocol/member/member-core.ts";
+import type {
+  Answers,
+  MemberCall,
+  MemberEffect,
+  MemberEvent,
+  MemberRequest,
+  MemberState,
+} from "../../protocol/member/member-events.ts";
+import { readNotes, wantedIndex } from "../../protocol/member/note-board.ts";
+import type { Outcome } from "../../protocol/member/procedures.ts";
+import { encodeEntry } from "../../protocol/replicated/entry-format.ts";
+import { migratorOf } from "../../protocol/replicated/migrator.ts";
+import { accountKey } from "../../protocol/server/client-accounts.ts";
+import type { ServerEndpoint } from "../../protocol/server/server-endpoint.ts";
+import { requestHeadOf } from "../../protocol/shared/message-head.ts";
+import { keysLimit } from "../../protocol/shared/shortage.ts";
+import { Alarm } from "../../shell/alarm.ts";
+import { Backlog } from "../../shell/backlog.ts";
+import { type Deferred, deferred } from "../../shell/deferred.ts";
+import { inMicrotask, inNextTurn } from "../../shell/next-turn.ts";
+import { Traffic } from "../../shell/traffic.ts";
+import { ownZones } from "../../shell/zone-rules.ts";
+import { limits as transportLimits } from "../../transport/limits.ts";
+import type { ClientIdentity, Listener, ListenerHandlers, LongFrame, RoutingId } from "../../transport/transport.ts";
+import { WireError } from "../../wire/index.ts";
+import { type Authorize, askHook, kindsOfWork } from "../access.ts";
+import { newEpoch } from "../archive/names.ts";
+import { Shipper } from "../archive/shipper.ts";
+import { backupFrames } from "../backup/backup-file.ts";
+import { spooled } from "../backup/spool.ts";
+import { limits } from "../limits.ts";
+import { CommitProblems } from "../monitoring/commit-problems.ts";
+import { LoadWatch } from "../monitoring/load-progress.ts";
+import { isLedByStranger } from "../monitoring/server-status.ts";
+import type { ServerTelemetry } from "../monitoring/server-telemetry.ts";
+import { ServiceMonitor } from "../monitoring/service-status.ts";
+import type { CheckedServerOptions } from "../options.ts";
+import { restoreSnapshot } from "../snapshots/snapshot.ts";
+import { SnapshotReader, type Store } from "../snapshots/snapshot-reader.ts";
+import { FrameEncoder } from "./frame-encoder.ts";
+import { GatewayDoor } from "./gateway-listener.ts";
+import { HeapWatch } from "./heap-monitor.ts";
+import { listenAt } from "./listening.ts";
+import { MachineClocks } from "./machine-clocks.ts";
+import { SendBacklogs } from "./send-backlogs.ts";
+import { WatchTurns } from "./watch-scheduler.ts";
+
+/** Connects `MemberCore` with listeners, an engine and a timer: it turns what happens into events, and performs effects. */
+export class MemberShell {
+  readonly core: MemberCore;
+  readonly endpoint: ServerEndpoint;
+  readonly door: GatewayDoor;
+  readonly gate: Gate;
+  readonly stays: Stays;
+  readonly monitor: ServiceMonitor;
+  readonly loading: LoadWatch;
+  readonly shipper: Shipper | undefined;
+  readonly commitProblems: CommitProblems = new CommitProblems();
+  keyRefusedAtUnixMs: number | undefined;
+  readonly traffic: Traffic = new Traffic();
+  /** Rejects with the error that stops the member. */
+  readonly ended: Deferred = deferred();
+  /** Resolves when the member has stopped and every resource is released. */
+  readonly released: Deferred = deferred();
+  members: readonly Member[];
+  listener: Listener | undefined;
+  isNameTaken = false;
+  readonly #options: CheckedServerOptions;
+  readonly #state: MemberState;
+  readonly #telemetry: ServerTelemetry | undefined;
+  readonly #heap: HeapWatch;
+  readonly #reader: SnapshotReader;
+  readonly #watchTurns: WatchTurns;
+  readonly #alarm: Alarm;
+  /** Whether clients wait to be admitted, and have done so at every moment since the last deadline. */
+  readonly #backlog = new Backlog(() => this.listener?.arrivals ?? 0);
+  readonly #encoder = new FrameEncoder();
+  readonly #refused: Deferred = deferred();
+  readonly #calls = new Map<number, (outcome: Outcome) => void>();
+  readonly #copies = new Map<number, Store>();
+  readonly #gated: GatedConnections;
+  readonly #sendBacklogs: SendBacklogs;
+  #lastId = 0;
+  #isStepping = false;
+  #performing: MemberEffect[] | undefined;
+  /** An engine whose start has failed needs no stop, and may belong to another server. */
+  #stopsEngine = true;
+  #looking: NodeJS.Timeout | undefined;
+  /** Resolves when the start no longer waits for its listeners. */
+  #listening: Promise<unknown> | undefined;
+  #listenerClosed: Promise<void> | undefined;
+
+  constructor(options: CheckedServerOptions, state: MemberState, telemetry: ServerTelemetry | undefined) {
+    const { replicated, stateMachine } = state;
+    this.#options = options;
+    this.#state = state;
+    this.#telemetry = telemetry;
+    this.members = options.members;
+    this.door = new GatewayDoor(
+      options,
+      () => this.members,
+      () => replicated.service.isRetired,
+    );
+    this.gate = new Gate({
+      guard: replicated.guard,
+      kindsOfWork: kindsOfWork(stateMachine),
+      claims: options.claims,
+      workers: options.workers,
+      hasAuthorize: options.authorize !== undefined,
+      version: () =>
+        replicated.appliedIndex > 0
+          ? Math.max(replicated.service.version, state.versions.oldestVersion)
+          : state.versions.version,
+      lacksState: () => this.core.lacksState,
+    });
+    this.stays = new Stays(this.gate, limits);
+    this.#gated = new GatedConnections(this.gate, this.stays, {
+      drop: (connectionId) => this.#drop(connectionId),
+      step: (event) => this.step(event),
+    });
+    this.#sendBacklogs = new SendBacklogs((connectionId) => this.listener?.queueOf?.(connectionId), options.onReport);
+    this.#heap = new HeapWatch(replicated, stateMachine, options.limits.endpoint, options.onReport);
+    this.monitor = new ServiceMonitor(replicated, stateMachine, this.#heap.budget, telemetry !== undefined);
+    this.loading = new LoadWatch(options.onReport);
+    this.#reader = new SnapshotReader(state, (byteLength) => this.step({ type: "stateRead", byteLength }));
+    this.core = this.#newCore();
+    this.endpoint = this.core.endpoint as ServerEndpoint;
+    this.#watchTurns = new WatchTurns({
+      isDue: () => this.endpoint.hasWatchesToServe,
+      serve: () => this.step({ type: "watchTurn" }),
+      sentFrames: () => this.traffic.sentFrames,
+    });
+    this.shipper =
+      options.continuousBackup &&
+      new Shipper(options.continuousBackup, {
+        replicated,
+        confirm: () => this.call({ type: "confirm" }),
+        backup: (see) => this.backup(see),
+        report: options.onReport,
+        dataDirectory: options.engine.home?.directory,
+        time: () => ({ unixMs: this.core.serviceUnixMs, differs: this.core.timeAheadMs !== undefined }),
+      });
+    const received = () => this.traffic.receivedFrames;
+    this.#alarm = new Alarm((asOf) => this.step({ type: "deadline", isBehind: this.#backlog.take() }, asOf), received);
+  }
+
+  #newCore(): MemberCore {
+    const options = this.#options;
+    const { engine } = options;
+    return new MemberCore({
+      ...options,
+      ...this.#state,
+      limits: options.limits.member,
+      memberIds: () => this.members.map(({ memberId }) => memberId),
+      heap: this.#heap,
+      clocks: new MachineClocks().read,
+      zones: ownZones,
+      newEpoch,
+      engine: {
+        hasNotes: engine.notes !== undefined,
+        hasFollowerBarrier: engine.followerBarrier !== undefined,
+        handsOver: engine.handOver !== undefined,
+        invites: engine.invite !== undefined,
+        expectsPauses: engine.expectPause !== undefined,
+        savesOnEveryMember: engine.savesOnEveryMember === true,
+        wasCopy: () => engine.home?.wasCopy === true,
+      },
+      endpoint: {
+        ...options,
+        limits: this.#heap.endpointLimits,
+        authorizes: options.authorize !== undefined,
+        isGated: () => this.gate.decides,
+        isGateway: (client, capabilities) => this.door.admits(client, capabilities),
+        mayBeGateway: (connectionId) => this.door.isWayOfMembers(connectionId),
+        connectionsMax: transportLimits.connectionsMax,
+        unixMs: Date.now,
+        newSessionId: randomUUID,
+        isSending: (connectionId) => this.listener?.isSending?.(connectionId) ?? false,
+        isStorageFull: () => engine.figures?.().isStorageFull === true,
+      },
+    });
+  }
+
+  /** Listens, loads the store, and resolves when the member serves. `listened` may refuse the addresses by throwing. */
+  async start(listened: (addresses: readonly string[]) => void): Promise<void> {
+    try {
+      this.loading.advanced({ step: "opening" });
+      const listening = this.#listen();
+      this.#listening = listening.catch(() => {});
+      const addresses = await listening;
+      if (this.core.phase === "starting") {
+        listened(addresses);
+        await this.#options.engine.start(this.#application());
+      }
+      await this.call({ type: "start" });
+      if (this.core.phase === "serving") this.#started();
+    } catch (error) {
+      if (this.core.phase === "starting") {
+        this.ended.reject(error);
+        this.#stopsEngine = false;
+        this.step({ type: "stop" });
+      }
+      await this.released.promise;
+      throw error;
+    }
+  }
+
+  call<Call extends MemberCall>(call: Call): Promise<Answers[Call["type"]]> {
+    return new Promise((resolve, reject) => {
+      this.#lastId += 1;
+      this.#calls.set(this.#lastId, (outcome) =>
+        "error" in outcome ? reject(outcome.error) : resolve(outcome.value as Answers[Call["type"]]),
+      );
+      this.step({ type: "call", callId: this.#lastId, call });
+    });
+  }
+
+  /** Yields the bytes of a backup, and returns its last entry. `see` gets each chunk of its snapshot. */
+  async *backup(see?: (chunk: Uint8Array) => void): AsyncGenerator<Uint8Array, number, undefined> {
+    const term = this.#termAsLeader();
+    let index = 0;
+    yield* spooled(async (write) => {
+      ({ index } = await this.#copy(async (chunks) => {
+        for await (const frame of backupFrames(chunks, Date.now(), see)) {
+          // A follower's state can be replaced by a snapshot while it is read.
+          if (this.#termAsLeader() !== term) throw new NotLeaderError();
+          await write(frame);
+        }
+      }));
+    });
+    return index;
+  }
+
+  #termAsLeader(): number {
+    const { phase } = this.core;
+    const { leadership } = this.#options.engine;
+    if (phase !== "serving") throw new UnavailableError(`the server is ${phase}`);
+    if (leadership.role !== "leader") throw new NotLeaderError(leadership.leader);
+    return leadership.term;
+  }
+
+  /** A stopping leader keeps uploading its backup, even after the handover. */
+  #updateShipper(): void {
+    if (this.core.phase === "serving") this.shipper?.setLeading(this.#options.engine.leadership.role === "leader");
+  }
+
+  /** Passes to `store` the chunks of a state that includes every answered command. */
+  #copy(store: Store): Promise<Answers["backup"]> {
+    this.#lastId += 1;
+    const copyId = this.#lastId;
+    this.#copies.set(copyId, store);
+    return this.call({ type: "backup", copyId }).finally(() => this.#copies.delete(copyId));
+  }
+
+  step(event: MemberEvent, now: number = performance.now()): void {
+    // A state machine may call its server in the middle of a step.
+    if (this.#isStepping) {
+      inMicrotask(() => this.step(event));
+      return;
+    }
+    let effects: MemberEffect[];
+    this.#isStepping = true;
+    try {
+      effects = this.core.step(event, now);
+    } finally {
+      this.#isStepping = false;
+    }
+    // An effect such as a report may cause another step, whose effects must come after the present ones.
+    if (this.#performing !== undefined) {
+      for (const effect of effects) this.#performing.push(effect);
+      return;
+    }
+    this.#performing = effects;
+    try {
+      for (const effect of effects) this.#perform(effect, now);
+    } finally {
+      this.#performing = undefined;
+    }
+    if (this.endpoint.hasWatchesToServe) this.#watchTurns.schedule(now);
+    this.#alarm.set(this.core.nextDeadline);
+  }
+
+  // ---------------------------------------------------------------- events in
+
+  async #listen(): Promise<readonly string[]> {
+    const { transport, address, alsoAt, onReport } = this.#options;
+    const handlers: ListenerHandlers = {
+      connected: (connectionId, client) => this.#connected(connectionId, client),
+      received: (connectionId, frame) => this.#received(connectionId, frame),
+      progressed: (connectionId) => this.step({ type: "progressed", connectionId }),
+      tooLong: (connectionId, frame) => this.#tooLong(connectionId, frame),
+      lost: (connectionId) => this.#lost(connectionId),
+      overflowed: (connectionId) => this.#sendBacklogs.overflowed(connectionId),
+      dismissed: (connectionId) => this.#gated.dismiss(connectionId, false),
+      refused: (client, reason) => onReport({ type: "connectionRefused", client, reason }),
+      failed: (error) => this.step({ type: "failed", error }),
+    };
+    const { listener, addresses } = await listenAt([{ address, transport }, ...alsoAt], handlers);
+    this.listener = await this.door.beside(listener, handlers);
+    return addresses;
+  }
+
+  #started(): void {
+    const service = migratorOf(this.#state.stateMachine);
+    if (service !== undefined && service.system === undefined) this.#options.logLackOfSystemTables?.();
+    this.loading.ended();
+    this.stays.applied(undefined);
+    this.#updateShipper();
+    // This timer does not keep the process alive.
+    this.#looking = setInterval(
+      () => this.step({ type: "look" }),
+      this.#options.limits.endpoint.deadlineLookMs,
+    ).unref();
+  }
+
+  #connected(connectionId: RoutingId, client: ClientIdentity): void {
+    const pass = this.#gated.connected(connectionId, client);
+    if (this.door.mayBeMember(connectionId, client))
+      this.listener?.widenQueue?.(connectionId, limits.gatewayQueueBytesMax);
+    else this.#sendBacklogs.add(connectionId, pass?.account ?? accountKey(client));
+    this.step({ type: "connected", connectionId, client, pass });
+  }
+
+  #drop(connectionId: RoutingId): void {
+    this.#sendBacklogs.delete(connectionId);
+    this.listener?.drop(connectionId);
+  }
+
+  #lost(connectionId: RoutingId): void {
+    this.#sendBacklogs.delete(connectionId);
+    this.#gated.forget(connectionId);
+    this.step({ type: "connectionLost", connectionId });
+  }
+
+  /**
+   * Checks access: first the `Gate`, then the application's `authorize`. The gate checks a gateway's callers instead of
+   * the gateway.
+   */
+  #authorizing(connectionId: RoutingId): Authorize {
+    return (request) => {
+      const { door } = this;
+      const isGateway = door.admits(request, request.capabilities) && door.isWayOfMembers(connectionId);
+      if (isGateway) this.#gated.forget(connectionId);
+      const refusal = isGateway ? undefined : this.#gated.refusal(connectionId, request);
+      if (refusal === undefined) return door.authorize(request);
+      // Confirms the leadership first, because a refusal ends the client, and a former leader that does not know it yet
+      // has outdated rows.
+      return this.gate.hasRules ? this.#options.engine.readBarrier().then(() => refusal) : refusal;
+    };
+  }
+
+  #received(connectionId: RoutingId, frame: Uint8Array): void {
+    this.traffic.received(frame);
+    let event: MemberEvent;
+    try {
+      const { version, message } = decodeClientMessage(frame);
+      // The state machine receives queries as parts of their frames. Commands reach it as parts of log entries.
+      if (holdsQuery(message)) lent(frame);
+      event = { type: "received", connectionId, version, message, byteLength: frame.length };
+    } catch (error) {
+      if (!(error instanceof WireError)) throw error;
+      event = { type: "malformed", connectionId, error };
+    }
+    this.step(event);
+  }
+
+  /** Returns false if the frame is not a request that clients of version 1 send; the transport then closes the connection. */
+  #tooLong(connectionId: RoutingId, frame: LongFrame): boolean {
+    this.traffic.received({ length: frame.byteLength });
+    const request = requestHeadOf(frame.head);
+    if (request !== undefined) this.step({ type: "tooLong", connectionId, request, frame });
+    return request !== undefined;
+  }
+
+  #application(): Application {
+    const { engine, memberId, onReport } = this.#options;
+    return {
+      onEntry: (entry) => this.#apply(entry),
+      onSnapshot: (snapshot) => this.#restore(snapshot),
+      onLeadership: (role) => {
+        this.commitProblems.clear();
+        this.step({ type: "role", role });
+        this.#updateShipper();
+        if (isLedByStranger(role, this.members)) onReport({ type: "ledByStranger", leader: role.leader });
+      },
+      onFatal: (error) => this.step({ type: "failed", error }),
+      onNameTaken: (isTaken) => {
+        this.isNameTaken = isTaken;
+        if (isTaken) onReport({ type: "nameTaken" });
+      },
+      onReport,
+      onProgress: (progress) => {
+        const { phase } = this.core;
+        // A member that serves loads only if it has fallen so far behind that it needs a snapshot.
+        if (phase === "starting" || (phase === "serving" && progress.step === "fetching"))
+          this.loading.advanced(progress);
+      },
+      members: () => this.members,
+      watchesHome: true,
+      snapshotNeedsEntry: () => this.#state.replicated.service.format === 1,
+      refusedIndex: async () => wantedIndex(readNotes((await engine.notes?.read()) ?? new Map()).get(memberId)),
+      requestSnapshot: () => void inNextTurn(() => this.step({ type: "snapshotWanted" })),
+    };
+  }
+
+  /** If this returns a promise, the next entry waits for it. */
+  #apply(stored: Entry): void | Promise<void> {
+    if (this.#reader.reading !== undefined) return this.#reader.reading.then(() => this.#apply(stored));
+    const ship = this.shipper?.applying(stored.payload);
+    const entry = readLogEntry(stored, this.core.indexBase);
+    const tracing = this.#telemetry?.tracing;
+    tracing?.applying(entry.index, entry.records);
+    if (this.core.phase === "starting") this.loading.advanced({ step: "replaying" });
+    else this.loading.ended();
+    this.commitProblems.clear();
+    const { replicated } = this.#state;
+    const { version } = replicated.service;
+    this.step({ type: "entry", entry, byteLength: stored.payload.length });
+    if (replicated.appliedIndex < entry.index) return this.#refused.promise;
+    this.#updateShipper();
+    ship?.();
+    this.stays.applied(replicated.service.version === version ? replicated.changes : undefined);
+    tracing?.applied(entry.records);
+    return this.#reader.reading;
+  }
+
+  async #restore(snapshot: SnapshotRef): Promise<void> {
+    this.step({ type: "restoring" });
+    await this.#reader.reading;
+    const watched = this.core.phase === "stopped" ? snapshot : this.loading.watching(this.#heap.guarding(snapshot));
+    await restoreSnapshot(this.#state, watched);
+    this.step({ type: "restored", engineIndex: snapshot.index });
+    this.shipper?.restored();
+    this.stays.applied(undefined);
+    if (this.core.phase !== "starting") this.loading.ended();
+  }
+
+  // ---------------------------------------------------------------- effects out
+
+  /** Performs the effects of the endpoint, and passes the others on. */
+  #perform(effect: MemberEffect, now: number): void {
+    const { engine } = this.#options;
+    const tracing = this.#telemetry?.tracing;
+    switch (effect.type) {
+      case "send": {
+        tracing?.performed(effect);
+        const frame = this.#encoder.encode(effect.message, effect.version);
+        this.traffic.sent(frame);
+        this.listener?.send(effect.connectionId, frame);
+        this.#sendBacklogs.sent(frame.length);
+        return;
+      }
+      case "propose":
+        tracing?.performed(effect);
+        return;
+      case "read":
+        engine.readBarrier().then(
+          () => this.step({ type: "readReady", readId: effect.readId }),
+          () => this.step({ type: "readFailed", readId: effect.readId }),
+        );
+        return;
+      case "trace":
+        tracing?.begin(effect);
+        return;
+      case "drop":
+        this.#gated.forget(effect.connectionId);
+        this.#drop(effect.connectionId);
+        return;
+      case "authorize":
+        askHook(this.#authorizing(effect.connectionId), effect.authorizationId, effect.request, (event) =>
+          this.step(event),
+        );
+        return;
+      case "report":
+        this.#report(effect, now);
+        return;
+      default:
+        this.#performOwn(effect, now);
+    }
+  }
+
+  #performOwn(effect: MemberEffect, now: number): void {
+    switch (effect.type) {
+      case "request":
+        this.#settle(effect.requestId, effect.request);
+        return;
+      case "told":
+        if (effect.event.type === "applied" && this.#state.replicated.changes.hasCalls) this.#watchTurns.applied(now);
+        this.#telemetry?.tracing?.happened(effect.event);
+        return;
+      case "committed":
+        this.#telemetry?.committed(effect.waitedMs / 1e3);
+        return;
+      case "awaitTurn":
+        inNextTurn(this.#turned);
+        return;
+      case "answer":
+        this.#calls.get(effect.callId)?.(effect.outcome);
+        this.#calls.delete(effect.callId);
+        return;
+      case "refuse":
+        this.#refused.reject(effect.error);
+        return;
+      case "expectPause":
+        this.#options.engine.expectPause?.(effect.forMs);
+        return;
+      case "abandonSnapshot":
+        this.#reader.abandon();
+        return;
+      case "stopped":
+        void this.#release().then(this.released.resolve, this.released.reject);
+        return;
+    }
+  }
+
+  readonly #turned = (): void => this.step({ type: "turn" });
+
+  #report({ report }: MemberEffect & { readonly type: "report" }, now: number): void {
+    if (report.type === "commitFailed" && !this.commitProblems.failed(report.error, now)) return;
+    if (report.type === "overloaded" && report.limit === keysLimit) this.keyRefusedAtUnixMs = Date.now();
+    if (report.type === "attemptFailed") this.monitor.attemptFailed(report, Date.now());
+    this.#options.onReport(report);
+    if (report.type === "failed") this.ended.reject(report.error);
+  }
+
+  #settle(requestId: number, request: MemberRequest): void {
+    const failed = (error: unknown) => this.step({ type: "settled", requestId, outcome: { error } });
+    try {
+      const done = (value: unknown) => this.step({ type: "settled", requestId, outcome: { value } });
+      Promise.resolve(this.#request(request)).then(done, failed);
+    } catch (error) {
+      inMicrotask(() => failed(error));
+    }
+  }
+
+  #request(request: MemberRequest): Promise<unknown> | undefined {
+    const { engine, distrustsEmptyState = false } = this.#options;
+    switch (request.type) {
+      case "append":
+        return engine.propose(encodeEntry(request.entry, request.format));
+      case "readBarrier":
+        return engine.readBarrier();
+      case "followerBarrier":
+        return engine.followerBarrier?.();
+      case "saveSnapshot":
+        return this.#reader.read(
+          (chunks) => engine.saveSnapshot(request.index, chunks),
+          request.isLast && distrustsEmptyState,
+        );
+      case "copyState":
+        return this.#reader.read(this.#copies.get(request.copyId) as Store, false);
+      case "postNote":
+        return engine.notes?.post(request.note);
+      case "readNotes":
+        return engine.notes?.read();
+      case "standAside":
+        return engine.standAside?.(request.index);
+      case "handOver":
+        return engine.handOver?.(request.timeoutMs);
+      case "invite":
+        return engine.invite?.(request.memberId, request.timeoutMs);
+      case "isCopy":
+        return engine.home?.isCopy();
+      case "settleIn":
+        return engine.home?.settleIn();
+      case "closeListener":
+        return this.#closeListener();
+      case "beginTrial":
+        return migratorOf(this.#state.stateMachine)?.beginTrial(request.change);
+      case "leftBehind":
+        return migratorOf(this.#state.stateMachine)?.leftBehind(request.version);
+    }
+  }
+
+  async #closeListener(): Promise<void> {
+    if (this.listener === undefined) await this.#listening;
+    this.#listenerClosed ??= this.listener?.close();
+    await this.#listenerClosed;
+  }
+
+  async #release(): Promise<void> {
+    clearInterval(this.#looking);
+    this.#alarm.clear();
+    this.stays.stop();
+    this.#watchTurns.stop();
+    this.#backlog.stop();
+    this.#reader.stop();
+    this.loading.ended();
+    const shipped = this.shipper?.stop();
+    await this.#closeListener();
+    if (this.#stopsEngine) await this.#options.engine.stop();
+    await shipped;
+    this.#telemetry?.detach();
+    this.#options.flushLog?.();
+    this.ended.resolve();
+  }
+}
+
+function holdsQuery(message: ClientMessage): boolean {
+  return message.type === "Batch" ? message.items.some(({ type }) => type === "Query") : message.type === "Query";
+}

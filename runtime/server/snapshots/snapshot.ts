@@ -1,0 +1,277 @@
+import type { SnapshotRecord } from "../../../generated/log/messages.ts";
+import { EngineError, type SnapshotRef } from "../../engine/consensus.ts";
+import { readSnapshotChunk } from "../../engine/log-reading.ts";
+import type { MemberState } from "../../protocol/member/member-events.ts";
+import { assertOwnService } from "../../protocol/member/own-service.ts";
+import { refusePromise } from "../../protocol/replicated/application-bytes.ts";
+import { encodeChunk } from "../../protocol/replicated/entry-format.ts";
+import { migratorOf } from "../../protocol/replicated/migrator.ts";
+import type { LogFormat } from "../../protocol/replicated/service-state.ts";
+import type { StateView } from "../../protocol/replicated/state-view.ts";
+import { identityIn } from "../../protocol/replicated/store-identity.ts";
+import { limits as sharedLimits } from "../../protocol/shared/limits.ts";
+import { isBytes, keptBytes } from "../../protocol/shared/own-bytes.ts";
+import { limits } from "../limits.ts";
+
+/** The replicated state at one moment. */
+export interface SnapshotView {
+  readonly appliedIndex: number;
+  readonly format: LogFormat;
+  readonly sessions: StateView;
+  /** The chunks of the application's state. */
+  readonly application: Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
+  /** Whether entries may be applied while the view is read. */
+  readonly isStable: boolean;
+}
+
+/** Takes a view of the present state. It is stable if the state machine has the method `snapshotView`. */
+export function viewOf({ replicated, stateMachine, versions }: MemberState): SnapshotView {
+  const isStable = stateMachine.snapshotView !== undefined;
+  const { version, format } = replicated.service;
+  if (version < versions.oldestVersion) {
+    throw new Error(`version ${version} is still in force, and this state machine can no longer write its snapshots`);
+  }
+  const application = stateMachine.snapshotView?.({ version }) ?? stateMachine.snapshot({ version });
+  refusePromise(application, isStable ? "snapshotView" : "snapshot");
+  return { appliedIndex: replicated.appliedIndex, format, sessions: replicated.snapshot(), application, isStable };
+}
+
+/**
+ * Yields the whole state as the chunks of a snapshot. Each chunk has at most about `limits.snapshotChunkBytesMax`
+ * bytes; a longer record gets its own chunk.
+ */
+export async function* snapshotChunks(view: SnapshotView): AsyncGenerator<Uint8Array> {
+  for await (const step of snapshotSteps(view)) if (step !== undefined) yield step;
+}
+
+/** Like `snapshotChunks`, but yields `undefined` after every few records, so that its reader can let other work go first. */
+export async function* snapshotSteps({
+  appliedIndex,
+  format,
+  sessions,
+  application,
+}: SnapshotView): AsyncGenerator<Uint8Array | undefined> {
+  const packer = new RecordPacker({ type: "Start", appliedIndex }, format);
+  for (const record of sessions) {
+    const full = packer.add(record);
+    if (full !== undefined || packer.isAtStep) yield full;
+  }
+  if (Symbol.iterator in application) {
+    // A state can have millions of chunks, and `for await` would cost more than everything else about a short one.
+    for (const chunk of application) {
+      const full = packer.add(stateRecord(chunk));
+      if (full !== undefined || packer.isAtStep) yield full;
+    }
+  } else {
+    for await (const chunk of application) {
+      const full = packer.add(stateRecord(chunk));
+      if (full !== undefined || packer.isAtStep) yield full;
+    }
+  }
+  const full = packer.add({ type: "End", recordCount: packer.recordCount });
+  if (full !== undefined) yield full;
+  yield packer.take();
+}
+
+/** Collects records until they fill a chunk of a snapshot. */
+class RecordPacker {
+  readonly #format: LogFormat;
+  #records: SnapshotRecord[];
+  #byteLength = RECORD_BYTES;
+  /** Number of records that were added to the first one. */
+  recordCount = 0;
+  /** Whether the last record has completed another `STEP_BYTES`. */
+  isAtStep = false;
+  #stepBytes = 0;
+
+  constructor(first: SnapshotRecord, format: LogFormat) {
+    this.#format = format;
+    this.#records = [first];
+  }
+
+  /** Adds a record. If it does not fit into the chunk, returns that chunk and begins the next one. */
+  add(record: SnapshotRecord): Uint8Array | undefined {
+    const recordBytes = weight(record);
+    const full = this.#byteLength + recordBytes > limits.snapshotChunkBytesMax ? this.take() : undefined;
+    this.#records.push(record);
+    this.#byteLength += recordBytes;
+    this.recordCount += 1;
+    this.#stepBytes = (this.isAtStep ? 0 : this.#stepBytes) + recordBytes;
+    this.isAtStep = this.#stepBytes >= STEP_BYTES;
+    return full;
+  }
+
+  /** Returns the chunk with the records that were added last. */
+  take(): Uint8Array {
+    const chunk = encodeChunk(this.#records, this.#format);
+    this.#records = [];
+    this.#byteLength = 0;
+    return chunk;
+  }
+}
+
+function stateRecord(chunk: Uint8Array): SnapshotRecord {
+  if (!isBytes(chunk) || chunk.length > sharedLimits.payloadBytesMax) {
+    const what = isBytes(chunk) ? `${chunk.length} bytes` : typeof chunk;
+    throw new TypeError(`a chunk of the state is ${what}, it must be at most ${sharedLimits.payloadBytesMax} bytes`);
+  }
+  // The chunk is copied, because the state machine may reuse its buffer for the next one before both are encoded.
+  return { type: "State", chunk: keptBytes(chunk) };
+}
+
+/** Replaces the whole state by that of a snapshot. Rejects with `ERR_STORE_CORRUPT` if records are missing. */
+export async function restoreSnapshot(state: MemberState, snapshot: SnapshotRef): Promise<void> {
+  const records = new StoredRecords(snapshot);
+  try {
+    await restoreRecords(state, snapshot, records);
+  } finally {
+    await records.close();
+  }
+}
+
+async function restoreRecords(state: MemberState, snapshot: SnapshotRef, records: StoredRecords): Promise<void> {
+  const start = await records.next();
+  if (start?.type !== "Start") throw corrupt(snapshot, "it has no start");
+  let record = await records.next();
+  if (record?.type === "Service") assertOwnService(identityIn(record.limits), state.serviceNames ?? []);
+  const version = record?.type === "Service" ? record.version : 1;
+  if (version > state.versions.version) {
+    const problem = `the snapshot of entry ${start.appliedIndex} needs version ${version} of the state machine`;
+    const advice = "start the newer code; to go back, let it put the older version in force first";
+    throw new EngineError(
+      "ERR_STATE_MACHINE_VERSION",
+      `${problem}, and this code has ${state.versions.version}: ${advice}`,
+    );
+  }
+  migratorOf(state.stateMachine)?.forgetRows();
+  const restoring = state.replicated.restoring(start.appliedIndex);
+  let recordCount = 0;
+  while (record !== undefined && record.type !== "State" && record.type !== "End") {
+    recordCount += 1;
+    restoring.add(record);
+    record = records.present() ?? (await records.next());
+  }
+  restoring.end();
+
+  async function* stateChunks(): AsyncGenerator<Uint8Array> {
+    while (record?.type === "State") {
+      recordCount += 1;
+      yield record.chunk;
+      // A state can have millions of records, and each promise would cost as much as the reading of a short one.
+      record = records.present() ?? (await records.next());
+    }
+  }
+  const chunks = stateChunks();
+  try {
+    await state.stateMachine.restore(chunks, { version });
+  } catch (error) {
+    if (error instanceof Error && "code" in error && error.code === "ERR_HEAP_TOO_SMALL") {
+      throw new EngineError(error.code, error.message);
+    }
+    throw isUnreadable(error) ? unreadable(start.appliedIndex, error) : error;
+  }
+  // The state machine need not read to the end, but only the end shows whether the snapshot is complete.
+  for await (const _ of chunks);
+  if (record?.type !== "End") throw corrupt(snapshot, "it has no end");
+  if (record.recordCount !== recordCount) {
+    throw corrupt(snapshot, `it has ${recordCount} records where ${record.recordCount} were written`);
+  }
+}
+
+/** Reads the records of a stored snapshot, one after the other. */
+class StoredRecords {
+  readonly #index: number;
+  readonly #chunks: AsyncIterator<Uint8Array>;
+  #records: readonly SnapshotRecord[] = [];
+  #position = 0;
+
+  constructor({ index, chunks }: SnapshotRef) {
+    this.#index = index;
+    this.#chunks = chunks[Symbol.asyncIterator]();
+  }
+
+  /** The next record if it is in the chunk that was read last. */
+  present(): SnapshotRecord | undefined {
+    return this.#records[this.#position++];
+  }
+
+  /** The next record; `undefined` at the end. */
+  async next(): Promise<SnapshotRecord | undefined> {
+    for (;;) {
+      const record = this.present();
+      if (record !== undefined) return record;
+      const next = await this.#chunks.next();
+      if (next.done === true) return undefined;
+      this.#records = readSnapshotChunk(next.value, this.#index).records;
+      this.#position = 0;
+    }
+  }
+
+  /** Releases what the engine reads from, if the end was not reached. */
+  async close(): Promise<void> {
+    await this.#chunks.return?.();
+  }
+}
+
+/**
+ * Whether a codec, or `service()`, cannot read a chunk. They may come from another copy of hawser, so this checks the
+ * error's code and not its class.
+ */
+function isUnreadable(error: unknown): error is Error & { readonly code: unknown } {
+  return error instanceof Error && "code" in error && /^ERR_(WIRE_|STATE_MACHINE_VERSION)/.test(String(error.code));
+}
+
+function unreadable(index: number, cause: Error & { readonly code: unknown }): EngineError {
+  const problem = `the state machine cannot read the snapshot of entry ${index}: ${cause.message}`;
+  const advice = "; put the stored messages back as they were, and make changes in a new version of the schema";
+  const hasAdvice = cause.code === "ERR_STATE_MACHINE_VERSION";
+  return new EngineError("ERR_STATE_MACHINE_VERSION", hasAdvice ? problem : problem + advice, { cause });
+}
+
+function corrupt(snapshot: SnapshotRef, problem: string): EngineError {
+  return new EngineError("ERR_STORE_CORRUPT", `the snapshot of entry ${snapshot.index} is damaged: ${problem}`);
+}
+
+/** The approximate length of a record in bytes. */
+function weight(record: SnapshotRecord): number {
+  switch (record.type) {
+    case "Session":
+      return RECORD_BYTES + capabilityBytes(record.capabilities) + 3 * (record.tenant?.length ?? 0);
+    case "Response":
+      return RECORD_BYTES + (record.result?.length ?? 0) + (record.refusal?.length ?? 0);
+    case "ServerRequest":
+      return RECORD_BYTES + record.payload.length;
+    case "Work":
+      return RECORD_BYTES + record.payload.length + record.capability.length;
+    case "Timer":
+      return RECORD_BYTES + 3 * record.name.length;
+    case "Key": {
+      const { owner, name, tenant = "", result } = record;
+      return RECORD_BYTES + 3 * (owner.length + name.length + tenant.length) + (result?.length ?? 0);
+    }
+    case "Worker":
+    case "Route":
+    case "JobRate":
+      return RECORD_BYTES + record.capability.length;
+    case "State":
+      return RECORD_BYTES + record.chunk.length;
+    case "Service":
+      return RECORD_BYTES + 12 * record.unchecked.length;
+    case "Start":
+    case "End":
+    case "WorkEnd":
+    case "SilentWorker":
+      return RECORD_BYTES;
+  }
+}
+
+function capabilityBytes(capabilities: Readonly<Record<string, string>>): number {
+  let byteLength = 0;
+  for (const [name, value] of Object.entries(capabilities)) byteLength += 4 + name.length + value.length;
+  return byteLength;
+}
+
+/** Records of this length take some hundredths of a millisecond. */
+const STEP_BYTES = 16 * 1024;
+/** Enough for a tag, a session's id and its numbers. */
+const RECORD_BYTES = 128;
