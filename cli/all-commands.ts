@@ -24,8 +24,8 @@ import { adoptCommand } from "./short-form/adopt.ts";
 import { expandCommand } from "./short-form/expand.ts";
 import { recoverCommand } from "./short-form/recover.ts";
 import { releaseCommand } from "./short-form/release.ts";
+import { jobsCommand, timersCommand } from "./state/jobs-and-timers.ts";
 import { rowsCommand } from "./state/rows.ts";
-import { jobsCommand, timersCommand } from "./state/work-and-timers.ts";
 import { compactCommand } from "./store/compact.ts";
 import { logCommand } from "./store/log.ts";
 

@@ -1,6 +1,6 @@
 import type { SnapshotRecord } from "../../runtime/engine/inspection/index.ts";
 import { NEVER } from "../../runtime/service/system/failures.ts";
-import { jobTimer } from "../../runtime/service/system/kept-jobs.ts";
+import { jobTimer } from "../../runtime/service/system/system-jobs.ts";
 
 /** The version of the service that is in force. */
 export function versionIn(records: readonly SnapshotRecord[]): number {

@@ -8,7 +8,7 @@ import { clockOutcome } from "./clock.ts";
 import { type Finding, type Outcome, problem, warning } from "./finding.ts";
 import { type ServerLink, shakeHands } from "./handshake.ts";
 import { openSocket, resolveName } from "./network.ts";
-import { lookAgain } from "./second-look.ts";
+import { lookAgain } from "./recheck.ts";
 import { type CreatedSession, type Redirection, sessionOutcome } from "./session-problem.ts";
 import { SessionVisit } from "./session-visit.ts";
 import { StepTime } from "./step-time.ts";

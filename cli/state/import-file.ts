@@ -3,9 +3,9 @@ import { buffer } from "node:stream/consumers";
 import { limits } from "../../runtime/admin/limits.ts";
 import { CommandError } from "../command.ts";
 import type { InputFile } from "../input-file.ts";
+import { BATCH_LINES } from "./admin-commands.ts";
 import type { CsvOptions } from "./csv/read-csv.ts";
 import type { RowLine } from "./import-plan.ts";
-import { BATCH_LINES } from "./orders.ts";
 import { inUtf8, LineError, LineSplitter, type TextLine, wholeText } from "./text-lines.ts";
 
 export interface FileOptions {

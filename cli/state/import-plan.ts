@@ -1,5 +1,5 @@
 import type { RowFacts } from "../../runtime/protocol/replicated/system-port.ts";
-import { type OrderLine, RefusedLine } from "./orders.ts";
+import { type OrderLine, RefusedLine } from "./admin-commands.ts";
 
 /** A row of a file, as JSON. */
 export interface RowLine extends OrderLine {

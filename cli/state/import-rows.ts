@@ -8,10 +8,10 @@ import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
 import { inputFile } from "../input-file.ts";
 import { countText } from "../schema/schema-file.ts";
 import { escaped } from "../store/log-lines.ts";
+import { inBatches, type OrderLine, type Orders, RefusedLine } from "./admin-commands.ts";
 import { type FileOptions, type Section, sectionsOf } from "./import-file.ts";
 import { ImportPlan, type RowLine } from "./import-plan.ts";
 import { served } from "./lists.ts";
-import { inBatches, type OrderLine, type Orders, RefusedLine } from "./orders.ts";
 import { parametersOf } from "./source.ts";
 import { LineError } from "./text-lines.ts";
 

@@ -1,11 +1,11 @@
 import { IMPORTED_ID_MAX } from "../../runtime/protocol/shared/imported-ids.ts";
 import { type Command, type CommandOutput, parseOptions, usageError } from "../command.ts";
 import { discreet } from "../discreet-command.ts";
+import { Orders, RefusedLine } from "./admin-commands.ts";
 import type { CsvOptions } from "./csv/read-csv.ts";
 import { exportRows } from "./export-rows.ts";
 import { type ImportOptions, importRows } from "./import-rows.ts";
 import { printList } from "./lists.ts";
-import { Orders, RefusedLine } from "./orders.ts";
 import { parametersOf, refuseOptions, sourceIn, stateOptions, stateUsage } from "./source.ts";
 
 export const rowsCommand: Command = discreet({

@@ -3,7 +3,7 @@ import { hexOf, isList, isRecord, jsonOfValue, type Value, type ValueRecord } fr
 import type * as inspection from "../../runtime/engine/inspection/index.ts";
 import type { LogItem, LogRecord, SnapshotRecord } from "../../runtime/engine/inspection/index.ts";
 import { identityIn, identityValues } from "../../runtime/protocol/replicated/store-identity.ts";
-import { callerParts } from "../../runtime/protocol/shared/caller-text.ts";
+import { callerParts } from "../../runtime/protocol/shared/caller-context.ts";
 
 /** One line of `hawser log`: where a record stands, and what it says. */
 export interface LogLine {

@@ -2,8 +2,8 @@ import { inspect, types } from "node:util";
 import type { ClientIdentity } from "../protocol/server/client-identity.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { Alarm } from "../shell/alarm.ts";
+import { warn } from "../shell/call-safely.ts";
 import { describe } from "../shell/check-options.ts";
-import { warn } from "../shell/harmless.ts";
 import type { Finding } from "./gate.ts";
 import { type FindUser, isOriginAdmitted, userNameBytesMax, type Visitor, type WebSocketUser } from "./visitor.ts";
 

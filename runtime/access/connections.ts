@@ -1,9 +1,9 @@
 import type { AuthorizationRequest, Decision } from "../protocol/server/authorization.ts";
 import type { ClientIdentity, Pass } from "../protocol/server/client-identity.ts";
 import type { ConnectionId, ServerEvent } from "../protocol/server/server-events.ts";
+import type { Stay, Stays } from "./access-reviews.ts";
 import { proofs } from "./admission.ts";
 import type { Ending, Gate } from "./gate.ts";
-import type { Stay, Stays } from "./stays.ts";
 
 /** The member whose connections these are. */
 export interface ConnectionHolder {

@@ -2,9 +2,9 @@ import { askingOf } from "../protocol/replicated/session.ts";
 import type { Guard, RuleReader } from "../protocol/replicated/state-machine.ts";
 import { accountKey } from "../protocol/server/client-accounts.ts";
 import { type ClientIdentity, ownerOf, type Pass } from "../protocol/server/client-identity.ts";
-import { callerBytesMax, callerText } from "../protocol/shared/caller-text.ts";
-import { isClosedTable } from "../protocol/shared/closed-tables.ts";
+import { callerBytesMax, callerText } from "../protocol/shared/caller-context.ts";
 import { isOtherTenant } from "../protocol/shared/identity.ts";
+import { isClosedTable } from "../protocol/shared/locked-tables.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 
 /** What a gate needs from its server. */

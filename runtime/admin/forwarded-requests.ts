@@ -1,6 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import { exposureProblem } from "../access/exposure.ts";
-import { warn } from "../shell/harmless.ts";
+import { warn } from "../shell/call-safely.ts";
 import { harmlessLogger, type Logger } from "../telemetry/logging.ts";
 import { type Answer, refusal } from "./http-answer.ts";
 

@@ -5,11 +5,11 @@ import type { Inspection } from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import type { Server } from "../server/server.ts";
 import { nextTurn } from "../shell/next-turn.ts";
+import { type OrderReader, operatorOf, orderReaders, rowsToPut } from "./admin-commands.ts";
 import { type Answer, HEADERS, json, refusal } from "./http-answer.ts";
 import { limits } from "./limits.ts";
 import { type OperatorRoute, route, sent } from "./operations.ts";
 import { checkParameters, type ListName, linesOf, pageOf, stateList } from "./state-lists.ts";
-import { type OrderReader, operatorOf, orderReaders, rowsToPut } from "./state-orders.ts";
 
 /** The routes that show and change the rows, jobs and timers of a service, by path. */
 export function stateRoutes(server: Server): Readonly<Record<string, OperatorRoute>> {

@@ -1,13 +1,13 @@
 import type { WorkOutcome, WorkRequest } from "../../generated/protocol/messages.ts";
 import { decodeExtensionMessage } from "../../generated/web-work-extension/codec.ts";
 import { extensionOf } from "../protocol/client/extension-calls.ts";
-import { GatewayWork, type IsAttemptOver } from "../protocol/client/gateway-work.ts";
+import { GatewayWork, type IsAttemptOver } from "../protocol/client/gateway-jobs.ts";
+import { mistakeDetail } from "../protocol/shared/bug-detail.ts";
 import { isRequestError, RequestError } from "../protocol/shared/errors.ts";
-import { mistakeDetail } from "../protocol/shared/mistake-detail.ts";
+import { keysOf, recallNotice } from "../protocol/shared/job-notices.ts";
+import { refusalsCapability } from "../protocol/shared/overload.ts";
 import { givenBytes } from "../protocol/shared/own-bytes.ts";
-import { refusalsCapability } from "../protocol/shared/shortage.ts";
 import type { TraceContext } from "../protocol/shared/trace-context.ts";
-import { keysOf, recallNotice } from "../protocol/shared/work-notices.ts";
 import { inMicrotask } from "../shell/next-turn.ts";
 import { Client } from "./client.ts";
 import type { BytesCodec } from "./codec.ts";

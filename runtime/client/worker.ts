@@ -2,10 +2,10 @@ import type { WorkOutcome, WorkRequest } from "../../generated/protocol/messages
 import type { ClientEvent } from "../protocol/client/client-events.ts";
 import { checkedExtensionMs, EXTEND, type Extensible, extensionOf } from "../protocol/client/extension-calls.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { keysOf } from "../protocol/shared/job-notices.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { givenBytes } from "../protocol/shared/own-bytes.ts";
-import { keysOf } from "../protocol/shared/work-notices.ts";
 import { count, describe } from "../shell/check-options.ts";
 import { inMicrotask } from "../shell/next-turn.ts";
 import {

@@ -4,7 +4,7 @@ import { logFormatOf } from "../protocol/replicated/entry-format.ts";
 import type { AppliedEntry } from "../protocol/replicated/replicated-state.ts";
 import { WireError } from "../wire/index.ts";
 import { EngineError, type Entry } from "./consensus.ts";
-import { lent } from "./lent-memory.ts";
+import { lent } from "./untransferable.ts";
 
 /**
  * Decodes a log entry. `indexBase` is added to the engine's index. Throws an `EngineError` with `ERR_STORE_VERSION` if a

@@ -18,7 +18,7 @@ import { checkSnapshot, payloadProblem } from "./engine-arguments.ts";
 import { EntryDelivery } from "./entry-delivery.ts";
 import { limits } from "./limits.ts";
 import { type LogStore, type StoreListener, StoreWriteError } from "./log-store.ts";
-import { RoomForSnapshot } from "./room-for-snapshot.ts";
+import { RoomForSnapshot } from "./snapshot-reserve.ts";
 
 /** The `StoreHome` of a store that only one process uses. `look` is called once, when the store is claimed. */
 export interface OwnHome extends StoreHome {

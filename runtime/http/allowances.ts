@@ -1,7 +1,7 @@
 import { limits as sessionLimits } from "../protocol/client/limits.ts";
 import type { Charge } from "../protocol/server/client-accounts.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
-import { shortageText } from "../protocol/shared/shortage.ts";
+import { shortageText } from "../protocol/shared/overload.ts";
 import type { GatewayRoute } from "../server/member/gateway-listener.ts";
 import type { Caller } from "./callers.ts";
 import { limits } from "./limits.ts";

@@ -1,6 +1,7 @@
 import { RecentMap } from "../protocol/collections/recent-map.ts";
 import { type FlowDefinition, namesOf } from "../service/definition.ts";
 import { shortened } from "../wire/json/parse-json.ts";
+import type { VersionInForce } from "./active-version.ts";
 import type { Allowances } from "./allowances.ts";
 import { beginningOf, commandItemOf, itemsOf, reportItemOf, workIdOf } from "./batch-bodies.ts";
 import { outcomeOf, replyWithOutcomes } from "./batch-replies.ts";
@@ -11,8 +12,7 @@ import { limits } from "./limits.ts";
 import type { Body, Messages } from "./messages.ts";
 import { Problem, problemOf, versionChanged } from "./problem.ts";
 import type { ObservedRequest, RequestObserver } from "./request-observer.ts";
-import type { VersionInForce } from "./version-in-force.ts";
-import type { WorkRoutes } from "./work-routes.ts";
+import type { WorkRoutes } from "./worker-routes.ts";
 
 /** The parts that answer single requests. */
 export interface BatchParts {

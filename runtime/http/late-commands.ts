@@ -1,4 +1,4 @@
-import { askedSecondsOf } from "../protocol/replicated/key-time.ts";
+import { askedSecondsOf } from "../protocol/replicated/keys/key-time.ts";
 import { noLeader } from "./problem.ts";
 
 /**

@@ -13,7 +13,7 @@ import { requestPath } from "../network/request-path.ts";
 import { parseTcpAddress, type TcpAddress } from "../network/tcp-address.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { checkKeyFits } from "../security/tls-pair.ts";
-import { warn } from "../shell/harmless.ts";
+import { warn } from "../shell/call-safely.ts";
 import { withTimeout } from "../shell/with-timeout.ts";
 import { limits as transportLimits } from "../transport/limits.ts";
 import { askForBody, awaitsContinue } from "./continuation.ts";

@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Visitor } from "../access/visitor.ts";
 import { RecentMap } from "../protocol/collections/recent-map.ts";
-import { Shares } from "../protocol/server/shares/shares.ts";
+import { Shares } from "../protocol/server/quotas/quotas.ts";
 import { TokenBucket } from "../protocol/server/token-bucket.ts";
 import type { GatewayRoute } from "../server/member/gateway-listener.ts";
 import { limits } from "./limits.ts";

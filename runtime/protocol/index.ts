@@ -31,7 +31,7 @@ export type { ClientFigures, ClientTally } from "./client/client-tally.ts";
 export type { ClientSessionLimits } from "./client/limits.ts";
 export type { SavedSession } from "./client/request-id-reserve.ts";
 export type { EntryChanges } from "./replicated/entry-changes.ts";
-export type { CachedResponse, KeptResponses } from "./replicated/kept-responses.ts";
+export type { WorkCounts } from "./replicated/jobs/job-queue.ts";
 export type { ReplicatedLimits as SessionTableLimits } from "./replicated/limits.ts";
 export type { OutcomeChecks } from "./replicated/outcome-checks.ts";
 export type { Crc32 } from "./replicated/outcome-digest.ts";
@@ -41,6 +41,7 @@ export {
   type StateEffect as TableEffect,
   type StateFigures as TableFigures,
 } from "./replicated/replicated-state.ts";
+export type { CachedResponse, KeptResponses } from "./replicated/response-cache.ts";
 export type { LogFormat, ServiceState } from "./replicated/service-state.ts";
 export type { CommandState, PendingServerRequest, Session, SessionOrigin } from "./replicated/session.ts";
 export type { AttemptEnded, RunningAttempt } from "./replicated/state-effect.ts";
@@ -62,7 +63,6 @@ export type {
 } from "./replicated/state-machine.ts";
 export type { StateMachineReport } from "./replicated/state-machine-report.ts";
 export type { StateView as TableView } from "./replicated/state-view.ts";
-export type { WorkCounts } from "./replicated/work-queue.ts";
 export type * from "./server/authorization.ts";
 export type { ClientIdentity } from "./server/client-identity.ts";
 export type { ServerEndpointLimits } from "./server/limits.ts";

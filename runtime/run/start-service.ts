@@ -17,7 +17,7 @@ import { Credentials } from "./credentials.ts";
 import { withDevClaims } from "./dev-claims.ts";
 import { lineLogger } from "./line-logger.ts";
 import { membershipOf } from "./membership.ts";
-import { logDoors } from "./open-doors.ts";
+import { logDoors } from "./open-listeners.ts";
 import { checkOptions, DEFAULTS, type ProgramOptions, type StartServiceOptions } from "./options.ts";
 import { Settings } from "./settings.ts";
 import { WebFront } from "./web-front.ts";

@@ -3,8 +3,8 @@ import { guardOf } from "../protocol/replicated/migrator.ts";
 import type { AuthorizationRequest, Decision } from "../protocol/server/authorization.ts";
 import { type Admission, allowancesOf, defaultAllowances, type Rates, ratesProblem } from "../protocol/server/rates.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
+import { warn } from "../shell/call-safely.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
-import { warn } from "../shell/harmless.ts";
 
 /**
  * Decides whether a client gets the session that it asks for. The server calls this function for every handshake,

@@ -21,7 +21,8 @@ export {
   UnavailableError,
 } from "../engine/consensus.ts";
 export { type Limits, limits } from "../limits.ts";
-export { type Jobs, jobsOf } from "../protocol/replicated/jobs-of.ts";
+export type { WorkCounts } from "../protocol/replicated/jobs/job-queue.ts";
+export { type Jobs, jobsOf } from "../protocol/replicated/jobs/jobs-of.ts";
 export type {
   ApplyContext,
   CommandContext,
@@ -40,7 +41,6 @@ export type {
 } from "../protocol/replicated/state-machine.ts";
 export type { StateMachineReport } from "../protocol/replicated/state-machine-report.ts";
 export type { MigrationStep } from "../protocol/replicated/system-port.ts";
-export type { WorkCounts } from "../protocol/replicated/work-queue.ts";
 export type { AuthorizationRequest, Decision } from "../protocol/server/authorization.ts";
 export type { EngineReport } from "../protocol/server/engine-report.ts";
 export type { ClockCause, ClockReport } from "../protocol/server/entry-clock.ts";

@@ -1,4 +1,4 @@
-import { jobsOf } from "../protocol/replicated/jobs-of.ts";
+import { jobsOf } from "../protocol/replicated/jobs/jobs-of.ts";
 import type { WorkId, WorkOptions } from "../protocol/replicated/state-machine.ts";
 import { type SystemCalls, systemCallsOf } from "../protocol/replicated/system-calls.ts";
 import { ownError } from "../protocol/shared/own-errors.ts";
@@ -6,7 +6,7 @@ import { checkKeys, flag } from "../shell/check-options.ts";
 import { existsIn, type Message, type TimerDefinition } from "./definition.ts";
 import { JOB_STATE, JOB_STATES, type JobState } from "./job-state.ts";
 import type { Context } from "./service-code.ts";
-import { jobTimer, tooMuchWork } from "./system/kept-jobs.ts";
+import { jobTimer, tooMuchWork } from "./system/system-jobs.ts";
 import type { SystemRules } from "./system/system-rules.ts";
 import type { JobKeyOption } from "./system-types.ts";
 import { timerName } from "./timer-names.ts";

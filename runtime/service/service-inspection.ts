@@ -10,7 +10,7 @@ import type {
   TableSummary,
   TimerSummary,
 } from "../protocol/replicated/system-port.ts";
-import { saysClosedTable } from "../protocol/shared/closed-tables.ts";
+import { saysClosedTable } from "../protocol/shared/locked-tables.ts";
 import type { Database } from "./database.ts";
 import { unknownName } from "./findings.ts";
 import { JOB_STATES } from "./job-state.ts";
@@ -19,9 +19,9 @@ import type { ServiceMessages } from "./service-messages.ts";
 import { stateJsonOf } from "./state-json.ts";
 import type { Row, StoredTable } from "./stored-table.ts";
 import { NEVER } from "./system/failures.ts";
-import { jobTimer } from "./system/kept-jobs.ts";
-import { timerStateOf } from "./system/kept-timers.ts";
+import { jobTimer } from "./system/system-jobs.ts";
 import type { SystemTables } from "./system/system-tables.ts";
+import { timerStateOf } from "./system/system-timers.ts";
 import { timerNamed } from "./timer-names.ts";
 
 /** Shows an operator the rows, jobs and timers of a service. It needs no handler. */

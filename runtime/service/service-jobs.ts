@@ -1,4 +1,4 @@
-import type { JobKeys, JobPort, JobScheduling } from "../protocol/replicated/job-port.ts";
+import type { JobKeys, JobPort, JobScheduling } from "../protocol/replicated/jobs/job-port.ts";
 import type { ApplyContext, WorkId } from "../protocol/replicated/state-machine.ts";
 import { type AnyJobHandler, OPTIONS_OF_FORMAT_3, ownOption } from "./service-code.ts";
 import type { Transactions } from "./transactions.ts";

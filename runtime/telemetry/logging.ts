@@ -2,11 +2,11 @@ import type { ClientStatus } from "../protocol/client/client-events.ts";
 import { retryReasons } from "../protocol/client/client-state.ts";
 import type { ServerReport } from "../protocol/server/server-events.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { keysLimit } from "../protocol/shared/overload.ts";
 import { loggableMessageOf } from "../protocol/shared/own-errors.ts";
-import { keysLimit } from "../protocol/shared/shortage.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
-import { harmlessly, warnOnceOf } from "../shell/harmless.ts";
-import { placeOf } from "./error-place.ts";
+import { harmlessly, warnOnceOf } from "../shell/call-safely.ts";
+import { placeOf } from "./error-location.ts";
 import { limits } from "./limits.ts";
 import { keptAdvice, loggedText, loggedTimer } from "./logged-text.ts";
 

@@ -1,8 +1,8 @@
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { describe, flag, withMethods } from "../shell/check-options.ts";
 import { combined } from "./combined.ts";
-import { harmlessTelemetry } from "./harmless-telemetry.ts";
 import type { Logger, LoggingOptions } from "./logging.ts";
+import { harmlessTelemetry } from "./safe-telemetry.ts";
 import type { Telemetry } from "./telemetry.ts";
 
 /** Options for observing a server or a client. */

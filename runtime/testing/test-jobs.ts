@@ -1,6 +1,6 @@
 import type { EndAttempt, JobDecisions, LogRecord } from "../../generated/log/messages.ts";
 import type { SessionId, WorkId } from "../../generated/protocol/messages.ts";
-import { isRunning, type Job } from "../protocol/replicated/job.ts";
+import { isRunning, type Job } from "../protocol/replicated/jobs/job.ts";
 import type { ReplicatedState, StateEffect } from "../protocol/replicated/replicated-state.ts";
 import { Schedule } from "../protocol/replicated/schedule.ts";
 import { type Choice, Scheduler, type Taker } from "../protocol/server/jobs/scheduler.ts";

@@ -6,9 +6,9 @@ import { type AppliedEntry, ReplicatedState, type StateEffect } from "../protoco
 import type { KeyRange, SessionInfo, StateMachine } from "../protocol/replicated/state-machine.ts";
 import { restoreSnapshot, type SnapshotView, snapshotChunks } from "../server/snapshots/snapshot.ts";
 import { checkStateMachine } from "../server/state-machine/check-state-machine.ts";
-import { abroad } from "./abroad.ts";
-import { withoutChance } from "./chance-traps.ts";
 import { StateMachineFault } from "./fault.ts";
+import { abroad } from "./other-locale.ts";
+import { withoutChance } from "./randomness-traps.ts";
 
 /** One run of a query: its answer or the error that refused it, and what it has named in `dependOn`. */
 export interface QueryRun {

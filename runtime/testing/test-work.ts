@@ -2,7 +2,7 @@ import type { WorkOutcome } from "../../generated/log/messages.ts";
 import { type ClientCodec, type Decoded, encodedResult, nameOf } from "../client/codec.ts";
 import { EXTEND, type Extensible } from "../protocol/client/extension-calls.ts";
 import type { RunningAttempt } from "../protocol/replicated/state-effect.ts";
-import type { keysOf } from "../protocol/shared/work-notices.ts";
+import type { keysOf } from "../protocol/shared/job-notices.ts";
 
 /**
  * The job messages of one job type. If the codec's part `work` decodes messages, the job types are their message types.

@@ -15,7 +15,7 @@ import { claimsBytesMax } from "../../codegen/schema/lint/claim-lints.ts";
 import { lintSchema } from "../../codegen/schema/lint/lint-schema.ts";
 import { type LoadResult, loadSchema } from "../../codegen/schema/load.ts";
 import { loadStoredSchema, storedSchemaText } from "../../codegen/schema/stored-schema.ts";
-import { callerBytesMax, callerText } from "../../runtime/protocol/shared/caller-text.ts";
+import { callerBytesMax, callerText } from "../../runtime/protocol/shared/caller-context.ts";
 import { buildService } from "../support/build-service.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { root } from "../support/run-program.ts";

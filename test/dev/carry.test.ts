@@ -8,7 +8,7 @@ import { readSnapshotChunk } from "../../runtime/engine/log-reading.ts";
 import { backupFrames } from "../../runtime/server/backup/backup-file.ts";
 import { snapshotChunks, viewOf } from "../../runtime/server/snapshots/snapshot.ts";
 import { NEVER } from "../../runtime/service/system/failures.ts";
-import { jobTimer } from "../../runtime/service/system/kept-jobs.ts";
+import { jobTimer } from "../../runtime/service/system/system-jobs.ts";
 import { beginTest } from "../../runtime/testing/test-machine.ts";
 import { build, clubOf, count, mail, type Own, runner, START, schemaOf } from "../support/club.ts";
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { refusedError } from "../../runtime/protocol/client/call-errors.ts";
 import { askingOf } from "../../runtime/protocol/replicated/session.ts";
-import { callerText } from "../../runtime/protocol/shared/caller-text.ts";
+import { callerText } from "../../runtime/protocol/shared/caller-context.ts";
 import { textOfClaims } from "../../runtime/service/service-guard.ts";
 
 /** Logs and clients keep these texts, so they never change. */

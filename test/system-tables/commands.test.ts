@@ -8,7 +8,7 @@ import { connect } from "hawser/client";
 import { startServer } from "hawser/server";
 import type { Passes, ServiceCatalog } from "hawser/service";
 import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import { jobsCommand } from "../../cli/state/work-and-timers.ts";
+import { jobsCommand } from "../../cli/state/jobs-and-timers.ts";
 import { type AnyMessage, writeService } from "../support/build-service.ts";
 import { Child } from "../support/child-process.ts";
 import { build, clubOf, count, mail, type Own, schemaOf, type Types } from "../support/club.ts";

@@ -2,7 +2,7 @@ import type { JobDecisions, LogRecord, ServiceRecord } from "../../generated/log
 import { encodeClientMessage, type ProtocolVersion } from "../../generated/protocol/codec.ts";
 import type { Member } from "../../generated/protocol/messages.ts";
 import { limits } from "../../runtime/limits.ts";
-import { JOB_PORT } from "../../runtime/protocol/replicated/job-port.ts";
+import { JOB_PORT } from "../../runtime/protocol/replicated/jobs/job-port.ts";
 import { MIGRATOR, migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
 import { ReplicatedState } from "../../runtime/protocol/replicated/replicated-state.ts";
 import type { Guard } from "../../runtime/protocol/replicated/state-machine.ts";
@@ -19,7 +19,7 @@ import type {
   ServerReport,
 } from "../../runtime/protocol/server/server-events.ts";
 import type { SessionStatus } from "../../runtime/protocol/server/session-status.ts";
-import { callerText } from "../../runtime/protocol/shared/caller-text.ts";
+import { callerText } from "../../runtime/protocol/shared/caller-context.ts";
 import { requestHeadOf } from "../../runtime/protocol/shared/message-head.ts";
 import { club } from "../support/migrating-club.ts";
 import { Notebook } from "../support/notebook.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { closedTableError, isClosedTable } from "../../runtime/protocol/shared/closed-tables.ts";
+import { closedTableError, isClosedTable } from "../../runtime/protocol/shared/locked-tables.ts";
 
 const closed = closedTableError("users");
 

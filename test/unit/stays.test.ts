@@ -1,9 +1,9 @@
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { Stays } from "../../runtime/access/access-reviews.ts";
 import type { Proof } from "../../runtime/access/admission.ts";
 import { type Ending, type Finding, Gate, type GateParts } from "../../runtime/access/gate.ts";
-import { Stays } from "../../runtime/access/stays.ts";
 import type { Guard } from "../../runtime/protocol/replicated/state-machine.ts";
-import { closedTableError } from "../../runtime/protocol/shared/closed-tables.ts";
+import { closedTableError } from "../../runtime/protocol/shared/locked-tables.ts";
 import { limits } from "../../runtime/server/limits.ts";
 
 beforeEach(() => {

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { askedSecondsOf } from "../../runtime/protocol/replicated/key-time.ts";
+import { askedSecondsOf } from "../../runtime/protocol/replicated/keys/key-time.ts";
 import { Certificates, pemOf } from "../../test/support/certificates.ts";
 import { root } from "../../test/support/run-program.ts";
 import { run, runStep } from "./run-command.ts";

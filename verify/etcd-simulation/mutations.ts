@@ -245,7 +245,7 @@ export const mutations: readonly Mutation[] = [
     name: "start-without-end",
     seed: 622,
     doc: "a start waits for an etcd that is gone as long as it takes",
-    edits: [{ file: "core/start-patience.ts", original: "this.#unmet.size === 0", mutated: "this.#unmet.size >= 0" }],
+    edits: [{ file: "core/start-timeouts.ts", original: "this.#unmet.size === 0", mutated: "this.#unmet.size >= 0" }],
   },
   {
     name: "truncated-means-refused",
@@ -330,18 +330,18 @@ export const mutations: readonly Mutation[] = [
   {
     name: "one-copy-is-enough",
     doc: "entries are deleted that only one member has in a snapshot",
-    edits: [{ file: "core/log-cutter.ts", original: "const COPIES = 2;", mutated: "const COPIES = 1;" }],
+    edits: [{ file: "core/log-truncator.ts", original: "const COPIES = 2;", mutated: "const COPIES = 1;" }],
   },
   {
     name: "cut-to-the-newest",
     doc: "entries are deleted up to the newest snapshot, not the second newest",
     edits: [
       {
-        file: "core/log-cutter.ts",
+        file: "core/log-truncator.ts",
         original: "Math.min(last.record.index, formerIndex,",
         mutated: "Math.min(relied[0]?.record.index ?? 0, Number.POSITIVE_INFINITY,",
       },
-      { file: "core/log-cutter.ts", original: "usableCopies(copies, index)", mutated: "usableCopies(copies, 0)" },
+      { file: "core/log-truncator.ts", original: "usableCopies(copies, index)", mutated: "usableCopies(copies, 0)" },
     ],
   },
   {
@@ -349,7 +349,7 @@ export const mutations: readonly Mutation[] = [
     doc: "the snapshot in etcd is given up before members have one",
     edits: [
       {
-        file: "core/log-cutter.ts",
+        file: "core/log-truncator.ts",
         original: "else if (goneIndex === 0) this.#cut(leading, view, [], 0);",
         mutated: "else this.#cut(leading, view, [], goneIndex);",
       },
@@ -416,7 +416,7 @@ export const mutations: readonly Mutation[] = [
     doc: "the log is cut on a record alone, whether its member answers or not",
     edits: [
       {
-        file: "core/log-cutter.ts",
+        file: "core/log-truncator.ts",
         original: "if (failure !== undefined) round.failures.set(memberId, failure);",
         mutated: "",
       },
@@ -427,7 +427,7 @@ export const mutations: readonly Mutation[] = [
     doc: "the log is cut although no holder has read its file",
     edits: [
       {
-        file: "core/log-cutter.ts",
+        file: "core/log-truncator.ts",
         original: "this.#probe(round, relied, true,",
         mutated: "this.#probe(round, relied, false,",
       },
@@ -466,7 +466,7 @@ export const mutations: readonly Mutation[] = [
     doc: "each attempt to fetch a snapshot gives the start its whole time again",
     edits: [
       {
-        file: "core/start-patience.ts",
+        file: "core/start-timeouts.ts",
         original: "this.#advancedAtMs ??= nowMs;",
         mutated: "this.#advancedAtMs = nowMs;",
       },

@@ -1,8 +1,8 @@
 import type { ServiceAnswer, TableRow } from "../answers.ts";
 import { Connection, TokenNeeded } from "./connection.ts";
 import { element, setText } from "./element.ts";
-import { KeptFailures } from "./kept-failures.ts";
 import { RowBrowser } from "./row-browser.ts";
+import { KeptFailures } from "./stored-failures.ts";
 
 /**
  * Asks for the operator's token, and then shows the parts that contain users' data: the rows, and the failures with

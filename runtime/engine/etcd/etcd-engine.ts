@@ -32,10 +32,10 @@ import type { CheckedEtcdEngineOptions, CheckedSnapshotOptions } from "./options
 import { PendingAnswers } from "./pending-answers.ts";
 import { HistoryCompaction } from "./snapshots/history-compaction.ts";
 import { OwnSnapshots } from "./snapshots/own-snapshots.ts";
-import { PatientRequests } from "./snapshots/patient-requests.ts";
+import { PatientRequests } from "./snapshots/retrying-requests.ts";
 import { readSnapshot } from "./snapshots/snapshot-reader.ts";
 import { collectChunks, SnapshotWriter } from "./snapshots/snapshot-writer.ts";
-import { StorageUpkeep } from "./storage-upkeep.ts";
+import { StorageUpkeep } from "./storage-monitor.ts";
 import type { SnapshotFile } from "./store/copy-records.ts";
 import { StoreKeys } from "./store/store-keys.ts";
 import { goneIndexOf, StoreTransactions, viewOf } from "./store/store-transactions.ts";

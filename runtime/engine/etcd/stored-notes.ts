@@ -1,7 +1,7 @@
 import type { MemberId } from "../../protocol/index.ts";
 import { type MemberNotes, UnavailableError } from "../consensus.ts";
 import { EtcdRequestError } from "./client/etcd-failure.ts";
-import type { PatientRequests } from "./snapshots/patient-requests.ts";
+import type { PatientRequests } from "./snapshots/retrying-requests.ts";
 import { pageOf, type StoreTransactions } from "./store/store-transactions.ts";
 import { unavailable } from "./store/unavailable.ts";
 

@@ -1,6 +1,6 @@
 /** Reads stores for `hawser log` and `hawser rows`, without changing them. */
 
-export { extensionIn, extensionMessageIn } from "../../protocol/replicated/work-extensions.ts";
+export { extensionIn, extensionMessageIn } from "../../protocol/replicated/jobs/job-extensions.ts";
 export { EngineError } from "../consensus.ts";
 export { openDirectorySource } from "./directory-source.ts";
 export {

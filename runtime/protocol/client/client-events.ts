@@ -18,7 +18,7 @@ import type { AnswerHead, FrameLengths } from "../shared/message-head.ts";
 import type { Call } from "./call.ts";
 import type { CircuitState } from "./circuit-breaker.ts";
 import type { Extension } from "./extension-calls.ts";
-import type { Arrival, GatewayWork } from "./gateway-work.ts";
+import type { Arrival, GatewayWork } from "./gateway-jobs.ts";
 import type { ClientSessionLimits } from "./limits.ts";
 import type { SavedSession } from "./request-id-reserve.ts";
 import type { VersionedParts } from "./schema-fit.ts";

@@ -18,14 +18,15 @@ import type {
 import { RequestError, SessionError } from "../shared/errors.ts";
 import { hasReached, positionOf } from "../shared/history.ts";
 import { isOtherCaller } from "../shared/identity.ts";
+import { storeIn } from "../shared/job-notices.ts";
 import { hasHistory, hasServices } from "../shared/versions.ts";
 import { visibleText } from "../shared/visible-text.ts";
-import { storeIn } from "../shared/work-notices.ts";
 import type { Call } from "./call.ts";
 import { tooOldText } from "./call-errors.ts";
 import { ClientCalls } from "./client-calls.ts";
 import type { ClientEffect, ClientEvent, ClientSessionOptions, ClientStatus } from "./client-events.ts";
 import { ClientHandshakes } from "./client-handshakes.ts";
+import { ClientWork } from "./client-jobs.ts";
 import { ClientOutput } from "./client-output.ts";
 import { ClientRoute } from "./client-route.ts";
 import {
@@ -42,8 +43,7 @@ import {
 } from "./client-state.ts";
 import type { ClientFigures } from "./client-tally.ts";
 import { ClientWatches } from "./client-watches.ts";
-import { ClientWork } from "./client-work.ts";
-import type { Arrival, GatewayWork } from "./gateway-work.ts";
+import type { Arrival, GatewayWork } from "./gateway-jobs.ts";
 import { LeaderSearch } from "./leader-search.ts";
 import { type ClientSessionLimits, limits } from "./limits.ts";
 import type { SavedSession } from "./request-id-reserve.ts";

@@ -1,8 +1,8 @@
 import type { WorkOutcome, WorkRequest } from "../../../generated/protocol/messages.ts";
 import { decodeExtensionMessage, encodeExtensionMessage } from "../../../generated/web-work-extension/codec.ts";
 import { InvalidArgumentError, RequestError } from "../shared/errors.ts";
+import { extensionWorkId } from "../shared/job-notices.ts";
 import { limits } from "../shared/limits.ts";
-import { extensionWorkId } from "../shared/work-notices.ts";
 
 /**
  * A request to extend an attempt's timeout. It carries its own encoding, so that browser bundles that never extend

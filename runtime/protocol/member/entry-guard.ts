@@ -5,7 +5,7 @@ import { identityIn } from "../replicated/store-identity.ts";
 import { OPERATOR_SESSION } from "../replicated/system-port.ts";
 import { EngineError } from "./engine-errors.ts";
 import type { MemberContext } from "./member-context.ts";
-import type { NoteBoard } from "./note-board.ts";
+import type { NoteBoard } from "./member-notes.ts";
 import { assertOwnService } from "./own-service.ts";
 import { outcomeOf, type Pending, type Procedure } from "./procedures.ts";
 import { divergence, inability } from "./release-rules.ts";

@@ -1,5 +1,5 @@
 import type { JobDecisions, LogRecord, ServiceRecord } from "../../../generated/log/messages.ts";
-import type { LoggedValues } from "../replicated/limits-in-force.ts";
+import type { LoggedValues } from "../replicated/logged-limits.ts";
 import { needsFormat2 } from "../replicated/machine-versions.ts";
 import { migratorOf } from "../replicated/migrator.ts";
 import type { LogFormat } from "../replicated/service-state.ts";
@@ -9,8 +9,8 @@ import type { ServerEndpoint } from "../server/server-endpoint.ts";
 import type { MemberContext } from "./member-context.ts";
 import type { MemberRequest } from "./member-events.ts";
 import { entryHead } from "./release-rules.ts";
-import { isCommands, ReportRoom, reportsApart } from "./report-room.ts";
-import { roomForMigration } from "./version-trial.ts";
+import { isCommands, ReportRoom, reportsApart } from "./report-reserve.ts";
+import { roomForMigration } from "./version-dry-run.ts";
 
 /** Decides what a leader's entry holds besides the records of sessions: its time, format, check, limits, epoch and decisions about jobs. */
 export class EntryMaker {

@@ -1,14 +1,14 @@
 import type { MemberNote, ServiceRecord } from "../../../generated/log/messages.ts";
 import type { MemberId } from "../../../generated/protocol/messages.ts";
 import { needsFormat2 } from "../replicated/machine-versions.ts";
+import type { Orders } from "./admin-commands.ts";
 import { type CopyParts, settleCopy } from "./copied-store.ts";
 import { EngineError } from "./engine-errors.ts";
 import type { EntryGuard } from "./entry-guard.ts";
 import { beginsFormat3, FORMAT_3, rollBackFormat } from "./format-changes.ts";
 import type { LayoutSnapshots } from "./layout-snapshots.ts";
 import type { MemberContext } from "./member-context.ts";
-import type { Notes } from "./note-board.ts";
-import type { Orders } from "./orders.ts";
+import type { Notes } from "./member-notes.ts";
 import { outcomeOf, type Procedure, until } from "./procedures.ts";
 import { withoutFormat3 } from "./roll-call.ts";
 import type { ChangingParts, VersionChanges } from "./version-changes.ts";

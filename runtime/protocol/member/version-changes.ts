@@ -16,7 +16,7 @@ import { FORMAT_3, formatRefusal, rollBackFormat, rollbackRefusal, upgradesForma
 import type { GroupCommit } from "./group-commit.ts";
 import type { MemberContext } from "./member-context.ts";
 import type { Answers, MemberCall, Upgraded } from "./member-events.ts";
-import type { NoteBoard } from "./note-board.ts";
+import type { NoteBoard } from "./member-notes.ts";
 import { outcomeOf, type Pending, type Procedure, until } from "./procedures.ts";
 import { ABSENT_AFTER_MS, callRoll, canRun, type Roll, refuseNewer, refuseUnless } from "./roll-call.ts";
 import type { ServiceTime } from "./service-time.ts";
@@ -28,7 +28,7 @@ import {
   refusalOfVersion,
   TRIAL_BEGINS,
   trialContext,
-} from "./version-trial.ts";
+} from "./version-dry-run.ts";
 
 /** The parts of a member that a change of version needs. */
 export interface ChangingParts {

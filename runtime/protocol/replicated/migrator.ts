@@ -1,6 +1,6 @@
 import type { MigrationMode } from "../../../generated/log/messages.ts";
 import type { ServiceSchema } from "../../../generated/protocol/messages.ts";
-import type { KeyRecord } from "./key-records.ts";
+import type { KeyRecord } from "./keys/key-records.ts";
 import type { ApplyContext, Guard, StateMachine, WorkId } from "./state-machine.ts";
 import type { Inspection, MigrationStep, ScheduledState, SystemPort } from "./system-port.ts";
 

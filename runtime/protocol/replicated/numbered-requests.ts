@@ -1,25 +1,25 @@
 import type { CommandKey, Failure, LogRecord } from "../../../generated/log/messages.ts";
 import type { RequestId } from "../../../generated/protocol/messages.ts";
 import { encodeExtensionMessage } from "../../../generated/work-extension/codec.ts";
-import { isClosedTable } from "../shared/closed-tables.ts";
 import { limits as sharedLimits } from "../shared/limits.ts";
+import { isClosedTable } from "../shared/locked-tables.ts";
 import { legible, UnusableResult } from "../shared/refusal.ts";
 import { checkedResult } from "./application-bytes.ts";
-import type { KeptKeys } from "./kept-keys.ts";
-import type { KeyRecord } from "./key-records.ts";
+import type { PresentEntry } from "./current-entry.ts";
+import type { WorkAttempts } from "./jobs/job-attempts.ts";
+import { extensionIn } from "./jobs/job-extensions.ts";
+import type { WorkQueue } from "./jobs/job-queue.ts";
+import type { KeptKeys } from "./keys/idempotency-keys.ts";
+import type { KeyRecord } from "./keys/key-records.ts";
 import type { MachineCalls } from "./machine-calls.ts";
 import { guardOf, hasSystemTables, migratorOf } from "./migrator.ts";
 import type { OutcomeDigest } from "./outcome-digest.ts";
-import type { PresentEntry } from "./present-entry.ts";
 import { RunAnswers } from "./run-answers.ts";
 import type { ServiceState } from "./service-state.ts";
 import type { Session } from "./session.ts";
 import type { StateEffect } from "./state-effect.ts";
 import type { SessionInfo, StateMachine } from "./state-machine.ts";
 import { isBug } from "./state-machine-report.ts";
-import type { WorkAttempts } from "./work-attempts.ts";
-import { extensionIn } from "./work-extensions.ts";
-import type { WorkQueue } from "./work-queue.ts";
 
 /** A record whose requests have ids in the session's sequence of commands. */
 type NumberedRecord = LogRecord & { readonly type: "Commands" | "FinishWork" | "TakeWork" };

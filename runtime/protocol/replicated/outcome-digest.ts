@@ -1,7 +1,7 @@
 import type { Failure } from "../../../generated/log/messages.ts";
 import type { SessionId } from "../../../generated/protocol/messages.ts";
 import { continuedCrc32 } from "../../wire/index.ts";
-import type { WorkPlan } from "./job.ts";
+import type { WorkPlan } from "./jobs/job.ts";
 import type { AttemptEnded } from "./state-effect.ts";
 import type { WorkId } from "./state-machine.ts";
 

@@ -10,14 +10,16 @@ import type { History, SessionId } from "../../../generated/protocol/messages.ts
 import { keptBytes } from "../shared/own-bytes.ts";
 import { legible } from "../shared/refusal.ts";
 import { checkedResult } from "./application-bytes.ts";
+import { PresentEntry } from "./current-entry.ts";
 import { EndedSessions } from "./ended-sessions.ts";
 import { ChangeCollector, type EntryChanges } from "./entry-changes.ts";
-import { beginAttempts } from "./job-decisions.ts";
-import { type JobPort, jobPortOf } from "./job-port.ts";
-import { KeptKeys } from "./kept-keys.ts";
-import { type KeepingParts, keptMessages, reword } from "./kept-messages.ts";
+import { WorkAttempts } from "./jobs/job-attempts.ts";
+import { beginAttempts } from "./jobs/job-decisions.ts";
+import { type JobPort, jobPortOf } from "./jobs/job-port.ts";
+import { type Restoring, type SendWork, type WorkCounts, WorkQueue } from "./jobs/job-queue.ts";
+import { KeptKeys } from "./keys/idempotency-keys.ts";
 import { limits, type ReplicatedLimits, withDefaults } from "./limits.ts";
-import { LoggedLimits, type LoggedValues } from "./limits-in-force.ts";
+import { LoggedLimits, type LoggedValues } from "./logged-limits.ts";
 import { MachineCalls } from "./machine-calls.ts";
 import { MachineEvents } from "./machine-events.ts";
 import {
@@ -30,17 +32,15 @@ import {
 } from "./migrator.ts";
 import { NumberedRequests } from "./numbered-requests.ts";
 import { type Crc32, OutcomeDigest } from "./outcome-digest.ts";
-import { PresentEntry } from "./present-entry.ts";
 import { type LogFormat, ServiceState } from "./service-state.ts";
 import { Session } from "./session.ts";
 import type { RunningAttempt, StateEffect } from "./state-effect.ts";
 import type { ApplyContext, Guard, QueryContext, SessionInfo, StateMachine, WorkId } from "./state-machine.ts";
 import { StateView } from "./state-view.ts";
 import { identityRoute, storeIdIn } from "./store-identity.ts";
+import { type KeepingParts, keptMessages, reword } from "./stored-messages.ts";
 import { OPERATOR_SESSION, type OrderDone, type ScheduledState } from "./system-port.ts";
 import { TimerTable } from "./timer-table.ts";
-import { WorkAttempts } from "./work-attempts.ts";
-import { type Restoring, type SendWork, type WorkCounts, WorkQueue } from "./work-queue.ts";
 
 export type { StateEffect };
 

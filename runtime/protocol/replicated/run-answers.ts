@@ -1,6 +1,6 @@
 import type { Failure } from "../../../generated/log/messages.ts";
 import type { RequestId } from "../../../generated/protocol/messages.ts";
-import type { CachedResponse } from "./kept-responses.ts";
+import type { CachedResponse } from "./response-cache.ts";
 import { ResultMemory } from "./result-memory.ts";
 import type { CommandState, Session } from "./session.ts";
 import type { StateEffect } from "./state-effect.ts";

@@ -1,15 +1,15 @@
 import type { SessionId } from "../../../generated/protocol/messages.ts";
 import { ownError } from "../shared/own-errors.ts";
 import { copyOfPayload } from "./application-bytes.ts";
-import { checkStorableCapability, type Job, type WorkPlan } from "./job.ts";
+import type { PresentEntry } from "./current-entry.ts";
+import { checkStorableCapability, type Job, type WorkPlan } from "./jobs/job.ts";
+import type { SendWork, WorkQueue } from "./jobs/job-queue.ts";
 import { limitError, moreRoom, type ReplicatedLimits } from "./limits.ts";
 import type { OutcomeDigest } from "./outcome-digest.ts";
-import type { PresentEntry } from "./present-entry.ts";
 import type { Session } from "./session.ts";
 import type { WorkId } from "./state-machine.ts";
 import type { ResumedJob } from "./system-calls.ts";
 import { checkTimerName, firingTime, type TimerTable, timerBytes } from "./timer-table.ts";
-import type { SendWork, WorkQueue } from "./work-queue.ts";
 
 /** The parts of the replicated state that a call of the state machine changes. */
 export interface ChangedParts {

@@ -1,5 +1,5 @@
 import type { SessionId } from "../../../generated/protocol/messages.ts";
-import { mistakeDetail } from "../shared/mistake-detail.ts";
+import { mistakeDetail } from "../shared/bug-detail.ts";
 import { refusalOf } from "../shared/refusal.ts";
 import { limitReachedBy } from "./limits.ts";
 

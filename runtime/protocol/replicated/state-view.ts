@@ -1,5 +1,5 @@
 import type { SnapshotRecord } from "../../../generated/log/messages.ts";
-import type { CachedResponse } from "./kept-responses.ts";
+import type { CachedResponse } from "./response-cache.ts";
 import type { PendingServerRequest, Session } from "./session.ts";
 
 /**

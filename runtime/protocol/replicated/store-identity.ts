@@ -1,5 +1,5 @@
 import type { SnapshotRecord } from "../../../generated/log/messages.ts";
-import { storeIn, storeNotice } from "../shared/work-notices.ts";
+import { storeIn, storeNotice } from "../shared/job-notices.ts";
 import type { StateMachine } from "./state-machine.ts";
 
 /** Identifies a store's data. Snapshots and backups carry it, so a restored or moved store has the same identity. */

@@ -1,6 +1,6 @@
 import type { MigrationMode, WorkPolicy } from "../../../generated/log/messages.ts";
 import { ownError } from "../shared/own-errors.ts";
-import type { Job } from "./job.ts";
+import type { Job } from "./jobs/job.ts";
 import type { ApplyContext, WorkId } from "./state-machine.ts";
 import type { StateMachineReport } from "./state-machine-report.ts";
 

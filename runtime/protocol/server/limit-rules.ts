@@ -1,5 +1,5 @@
 import type { LogRecord, ServiceRecord } from "../../../generated/log/messages.ts";
-import { areSame, type LoggedValues, storableValues } from "../replicated/limits-in-force.ts";
+import { areSame, type LoggedValues, storableValues } from "../replicated/logged-limits.ts";
 import type { ReplicatedState } from "../replicated/replicated-state.ts";
 import { identityValues, storeIdOf } from "../replicated/store-identity.ts";
 import type { EntryClock } from "./entry-clock.ts";

@@ -5,12 +5,12 @@ import { Connections } from "./connections.ts";
 import type { JobLeaders } from "./jobs/job-leaders.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 import { LiveSession } from "./live-session.ts";
+import type { ShareHolders } from "./quotas/quota-accounts.ts";
+import { Shares } from "./quotas/quotas.ts";
 import type { ConnectionId, Recipient } from "./server-events.ts";
 import type { ServerOutput } from "./server-output.ts";
 import type { ServerRequestDelivery } from "./server-request-delivery.ts";
-import type { ShareHolders } from "./shares/share-holders.ts";
-import { Shares } from "./shares/shares.ts";
-import { isHarmful, StandstillWatch } from "./standstill-watch.ts";
+import { isHarmful, StandstillWatch } from "./stall-detector.ts";
 import type { Watches } from "./watches/watches.ts";
 
 /** The parts of the endpoint that follow sessions and their connections. */

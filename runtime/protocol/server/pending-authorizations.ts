@@ -1,8 +1,8 @@
 import type { ContinueSession, CreateSession } from "../../../generated/protocol/messages.ts";
 import type { ClientIdentity } from "./client-identity.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
+import { Shares, type Sharing } from "./quotas/quotas.ts";
 import type { ConnectionId, Recipient } from "./server-events.ts";
-import { Shares, type Sharing } from "./shares/shares.ts";
 
 /** A handshake that waits for a decision of `authorize`. */
 export interface PendingAuthorization {

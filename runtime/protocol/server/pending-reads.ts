@@ -1,7 +1,7 @@
 import type { CorrelationId, Nonce, Position, SessionId } from "../../../generated/protocol/messages.ts";
+import { Shares, type Sharing } from "./quotas/quotas.ts";
 import type { Recipient } from "./server-events.ts";
 import type { ServerOutput } from "./server-output.ts";
-import { Shares, type Sharing } from "./shares/shares.ts";
 import type { Watch } from "./watches/watch.ts";
 
 /** A read that waits for a read barrier: a query, a new watch, or the check that a session or an entry does not exist. */

@@ -1,6 +1,6 @@
 /**
  * What older versions of the protocol cannot express. The cores ask these functions and never compare numbers of
- * versions themselves. `server/version-1.ts` has the messages that its clients get instead.
+ * versions themselves. `server/old-protocols/version-1.ts` has the messages that its clients get instead.
  */
 
 /** Whether several messages can share a frame, and a command can have its trace before it. */

@@ -1,16 +1,16 @@
 import type { Capabilities } from "../../../generated/protocol/messages.ts";
+import type { Stays } from "../../access/access-reviews.ts";
 import type { Entrant, Gate } from "../../access/gate.ts";
-import type { Stays } from "../../access/stays.ts";
-import type { IsAttemptOver } from "../../protocol/client/gateway-work.ts";
+import type { IsAttemptOver } from "../../protocol/client/gateway-jobs.ts";
 import type { Member, ServerReport, StateMachine } from "../../protocol/index.ts";
 import type { Answers } from "../../protocol/member/member-events.ts";
 import { guardOf } from "../../protocol/replicated/migrator.ts";
 import type { Charge } from "../../protocol/server/client-accounts.ts";
+import type { Sharing } from "../../protocol/server/quotas/quotas.ts";
 import type { Rates } from "../../protocol/server/rates.ts";
-import type { Sharing } from "../../protocol/server/shares/shares.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { gatewayClient } from "../../protocol/shared/negotiation.ts";
-import type { Shortage } from "../../protocol/shared/shortage.ts";
+import type { Shortage } from "../../protocol/shared/overload.ts";
 import { createMemoryTransport } from "../../transport/memory.ts";
 import type {
   ClientIdentity,

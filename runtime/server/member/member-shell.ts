@@ -1,9 +1,9 @@
 import { randomUUID } from "node:crypto";
 import { decodeClientMessage } from "../../../generated/protocol/codec.ts";
 import type { ClientMessage, Member } from "../../../generated/protocol/messages.ts";
+import { Stays } from "../../access/access-reviews.ts";
 import { GatedConnections } from "../../access/connections.ts";
 import { Gate } from "../../access/gate.ts";
-import { Stays } from "../../access/stays.ts";
 import {
   type Application,
   type Entry,
@@ -11,8 +11,8 @@ import {
   type SnapshotRef,
   UnavailableError,
 } from "../../engine/consensus.ts";
-import { lent } from "../../engine/lent-memory.ts";
 import { readLogEntry } from "../../engine/log-reading.ts";
+import { lent } from "../../engine/untransferable.ts";
 import { MemberCore } from "../../protocol/member/member-core.ts";
 import type {
   Answers,
@@ -22,14 +22,14 @@ import type {
   MemberRequest,
   MemberState,
 } from "../../protocol/member/member-events.ts";
-import { readNotes, wantedIndex } from "../../protocol/member/note-board.ts";
+import { readNotes, wantedIndex } from "../../protocol/member/member-notes.ts";
 import type { Outcome } from "../../protocol/member/procedures.ts";
 import { encodeEntry } from "../../protocol/replicated/entry-format.ts";
 import { migratorOf } from "../../protocol/replicated/migrator.ts";
 import { accountKey } from "../../protocol/server/client-accounts.ts";
 import type { ServerEndpoint } from "../../protocol/server/server-endpoint.ts";
 import { requestHeadOf } from "../../protocol/shared/message-head.ts";
-import { keysLimit } from "../../protocol/shared/shortage.ts";
+import { keysLimit } from "../../protocol/shared/overload.ts";
 import { Alarm } from "../../shell/alarm.ts";
 import { Backlog } from "../../shell/backlog.ts";
 import { type Deferred, deferred } from "../../shell/deferred.ts";

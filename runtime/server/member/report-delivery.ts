@@ -2,7 +2,7 @@ import { RAISE_HEAP } from "../../protocol/replicated/limits.ts";
 import type { ServerReport } from "../../protocol/server/server-events.ts";
 import { roughDuration } from "../../protocol/shared/rough-duration.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
-import { harmlessly, warn as warnOnStandardError } from "../../shell/harmless.ts";
+import { harmlessly, warn as warnOnStandardError } from "../../shell/call-safely.ts";
 import { keptAdvice, loggedText } from "../../telemetry/logged-text.ts";
 
 type Taker = (report: ServerReport) => void;

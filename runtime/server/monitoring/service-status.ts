@@ -1,8 +1,8 @@
+import type { WorkCounts } from "../../protocol/replicated/jobs/job-queue.ts";
 import { migratorOf } from "../../protocol/replicated/migrator.ts";
 import type { ReplicatedState } from "../../protocol/replicated/replicated-state.ts";
 import type { StateMachine } from "../../protocol/replicated/state-machine.ts";
 import type { SystemFigures } from "../../protocol/replicated/system-port.ts";
-import type { WorkCounts } from "../../protocol/replicated/work-queue.ts";
 import type { HeapBudget } from "../../protocol/server/heap-budget.ts";
 import type { ServerReport } from "../../protocol/server/server-events.ts";
 import type { WatchLoad } from "../../protocol/server/server-load.ts";

@@ -1,6 +1,6 @@
 import { existsIn } from "../definition.ts";
 import type { Transactions } from "../transactions.ts";
-import { passesOf, versionsBetween } from "./passes.ts";
+import { passesOf, versionsBetween } from "./migration-steps.ts";
 import type { SystemRules } from "./system-rules.ts";
 
 /** The problems that block a version change, whatever the rows contain. */

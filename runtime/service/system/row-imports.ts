@@ -1,14 +1,14 @@
 import { isDeepStrictEqual } from "node:util";
 import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
 import { MIXED_VERSION, type RowFacts, type RowPut, type StateJson } from "../../protocol/replicated/system-port.ts";
-import { closedTableError } from "../../protocol/shared/closed-tables.ts";
 import { IMPORTED_ID_MAX } from "../../protocol/shared/imported-ids.ts";
+import { closedTableError } from "../../protocol/shared/locked-tables.ts";
 import { existsIn } from "../definition.ts";
 import { rowName } from "../row-fit.ts";
 import type { Row, StoredTable } from "../stored-table.ts";
 import type { Transactions } from "../transactions.ts";
 import type { UniqueIndex } from "../unique-index.ts";
-import { passesOf } from "./passes.ts";
+import { passesOf } from "./migration-steps.ts";
 import type { SystemRules } from "./system-rules.ts";
 
 /**

@@ -11,8 +11,8 @@ import type {
   SystemPort,
 } from "../../protocol/replicated/system-port.ts";
 import type { Transactions } from "../transactions.ts";
-import { checkRows, encodeOrder, obey } from "./orders.ts";
-import { passesOf } from "./passes.ts";
+import { checkRows, encodeOrder, obey } from "./admin-commands.ts";
+import { passesOf } from "./migration-steps.ts";
 import type { SystemRules } from "./system-rules.ts";
 
 /** Gives a member access to a service's system tables, also after a snapshot has replaced the database. */

@@ -2,10 +2,10 @@ import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
 import type { ApplyContext, SessionEndReason } from "../../protocol/replicated/state-machine.ts";
 import type { Transactor } from "../transactor.ts";
 import { Failures, sessionInfoOf } from "./failures.ts";
-import { KeptJobs } from "./kept-jobs.ts";
-import { KeptTimers } from "./kept-timers.ts";
 import { Migrations } from "./migrations.ts";
+import { KeptJobs } from "./system-jobs.ts";
 import type { SystemTables } from "./system-tables.ts";
+import { KeptTimers } from "./system-timers.ts";
 import { type Waiting, WaitingEvents } from "./waiting-events.ts";
 
 /**

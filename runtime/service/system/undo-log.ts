@@ -1,5 +1,5 @@
 import type { RowChange } from "../../../generated/tables/messages.ts";
-import { limitsOf } from "../../protocol/replicated/limits-in-force.ts";
+import { limitsOf } from "../../protocol/replicated/logged-limits.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
 import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
 import type { FamilyCodec } from "../definition.ts";

@@ -2,8 +2,8 @@ import type { Socket } from "node:net";
 import type { WebSocket } from "ws";
 import { atEndOfTurn, inMicrotask, inNextTurn } from "../../shell/next-turn.ts";
 import { limits } from "../limits.ts";
+import { FrameProgress, Heartbeat, Receipts } from "../liveness.ts";
 import { ReadingTurns } from "../reading-turns.ts";
-import { FrameProgress, Heartbeat, Receipts } from "../signs-of-life.ts";
 import { takenBytes } from "../taken-bytes.ts";
 import { closeCodes, pieceBytes, piecesProtocol } from "./subprotocol.ts";
 

@@ -1,7 +1,7 @@
 import { encodeCommandMessage } from "../../../generated/zmtp-command/codec.ts";
 import type { CommandMessage } from "../../../generated/zmtp-command/messages.ts";
 import { limits } from "../limits.ts";
-import { FrameProgress, Heartbeat, heartbeatStepMs, Receipts } from "../signs-of-life.ts";
+import { FrameProgress, Heartbeat, heartbeatStepMs, Receipts } from "../liveness.ts";
 import type { LongFrame } from "../transport.ts";
 import { decodeCommand, isFailure } from "./command.ts";
 import { FrameReader, flag, frameOf, sealedFrameOf, tooLong } from "./framing.ts";

@@ -16,7 +16,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { decodeSnapshotMessage } from "../../../generated/log/codec.ts";
 import { encodeChunk } from "../../../runtime/protocol/replicated/entry-format.ts";
 import { ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
-import { callerText } from "../../../runtime/protocol/shared/caller-text.ts";
+import { callerText } from "../../../runtime/protocol/shared/caller-context.ts";
 import { buildService } from "../../support/build-service.ts";
 import { SharedLog } from "../../support/shared-log.ts";
 import { until } from "../../support/until.ts";

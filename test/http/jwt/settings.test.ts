@@ -7,7 +7,7 @@ import { describe, expect, test } from "vitest";
 import { httpAddressOf } from "../../../runtime/run/http-settings.ts";
 import { jwtRulesOf } from "../../../runtime/run/jwt/jwt-settings.ts";
 import { ProviderKeys } from "../../../runtime/run/jwt/key-sources.ts";
-import { logDoors } from "../../../runtime/run/open-doors.ts";
+import { logDoors } from "../../../runtime/run/open-listeners.ts";
 import { DEFAULTS } from "../../../runtime/run/options.ts";
 import { Settings } from "../../../runtime/run/settings.ts";
 import { writeKeyFiles } from "../../../runtime/security/key-file-writing.ts";

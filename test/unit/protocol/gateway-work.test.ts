@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { GatewayWork } from "../../../runtime/protocol/client/gateway-work.ts";
+import { GatewayWork } from "../../../runtime/protocol/client/gateway-jobs.ts";
 
 const ATTEMPT = { workId: 1, attempt: 1 };
 

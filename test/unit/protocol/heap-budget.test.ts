@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { LogRecord } from "../../../generated/log/messages.ts";
 import { limits } from "../../../runtime/protocol/replicated/limits.ts";
-import type { LoggedValues } from "../../../runtime/protocol/replicated/limits-in-force.ts";
+import type { LoggedValues } from "../../../runtime/protocol/replicated/logged-limits.ts";
 import { HeapBudget } from "../../../runtime/protocol/server/heap-budget.ts";
 import type { NextEntry } from "../../../runtime/protocol/server/limit-rules.ts";
 import { limits as endpointLimits } from "../../../runtime/protocol/server/limits.ts";

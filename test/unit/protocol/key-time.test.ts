@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { KeptKeys } from "../../../runtime/protocol/replicated/kept-keys.ts";
-import { keptMsOf } from "../../../runtime/protocol/replicated/key-time.ts";
+import { KeptKeys } from "../../../runtime/protocol/replicated/keys/idempotency-keys.ts";
+import { keptMsOf } from "../../../runtime/protocol/replicated/keys/key-time.ts";
 import { limits } from "../../../runtime/protocol/replicated/limits.ts";
 
 const DAY_MS = 86_400_000;

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { limits } from "../../../runtime/limits.ts";
-import { PresentEntry } from "../../../runtime/protocol/replicated/present-entry.ts";
+import { PresentEntry } from "../../../runtime/protocol/replicated/current-entry.ts";
 import type { SessionInfo } from "../../../runtime/protocol/replicated/state-machine.ts";
 import { countWork } from "../../support/counted-work.ts";
 
-const { WorkQueue } = await import("../../../runtime/protocol/replicated/work-queue.ts");
+const { WorkQueue } = await import("../../../runtime/protocol/replicated/jobs/job-queue.ts");
 
 /** A queue with its sessions, and a record of all sent work as `SESSION WORK`. */
 class Site {

@@ -7,7 +7,7 @@ import { drawServiceProfile } from "../service/profile.ts";
 import { type MemberChecks, type SimulatedApplication, World } from "../world.ts";
 import { CallerClient } from "./client.ts";
 import { Directory, USERS } from "./directory.ts";
-import { Door, gateOf } from "./door.ts";
+import { Door, gateOf } from "./endpoint.ts";
 import type { Act } from "./generated/messages.ts";
 import { CallerTruth } from "./truth.ts";
 import { type Caller, vault } from "./vault.ts";

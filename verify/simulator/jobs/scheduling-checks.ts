@@ -1,5 +1,5 @@
 import type { LogEntry } from "../../../generated/log/messages.ts";
-import type { Job } from "../../../runtime/protocol/replicated/job.ts";
+import type { Job } from "../../../runtime/protocol/replicated/jobs/job.ts";
 import type {
   AppliedEntry,
   ReplicatedState,

@@ -119,7 +119,7 @@ const bugs: readonly Mutation[] = [
   {
     name: "snapshot-without-tenants",
     doc: "a snapshot loses the tenants of keys",
-    file: "replicated/kept-keys.ts",
+    file: "replicated/keys/idempotency-keys.ts",
     original: "expiresAt, tenant };",
     mutated: "expiresAt };",
   },

@@ -1,6 +1,6 @@
 import type { Mutation } from "../mutations.ts";
 
-const move = { world: "cluster", file: "member/leadership-move.ts" } as const;
+const move = { world: "cluster", file: "member/leadership-transfer.ts" } as const;
 const query = { world: "cluster", file: "member/follower-queries.ts" } as const;
 
 /** Planted bugs in moves of the leadership, and in the queries of followers. */

@@ -3,8 +3,8 @@ import type { Mutation } from "../mutations.ts";
 const dispatcher = "server/jobs/dispatcher.ts";
 const scheduler = "server/jobs/scheduler.ts";
 const slots = "server/jobs/worker-slots.ts";
-const queue = "replicated/work-queue.ts";
-const rates = "replicated/job-rates.ts";
+const queue = "replicated/jobs/job-queue.ts";
+const rates = "replicated/jobs/job-rates.ts";
 
 const bugs: readonly Mutation[] = [
   {
@@ -73,7 +73,7 @@ const bugs: readonly Mutation[] = [
   {
     name: "concurrency-for-each-entry",
     doc: "an offer begins jobs beyond the concurrency",
-    file: "replicated/job-decisions.ts",
+    file: "replicated/jobs/job-decisions.ts",
     original: "concurrency - (work.counts.get(capability)?.running ?? 0);",
     mutated: "concurrency;",
   },

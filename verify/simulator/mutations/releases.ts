@@ -153,7 +153,7 @@ export const releaseMutations: readonly Mutation[] = [
   {
     name: "work-ids-repeat",
     doc: "a restored store gives out the ids of lost work again",
-    file: "replicated/work-queue.ts",
+    file: "replicated/jobs/job-queue.ts",
     original: "this.#lastWorkId += count;",
     mutated: "",
   },

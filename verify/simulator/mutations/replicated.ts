@@ -13,7 +13,7 @@ export const replicatedMutations: readonly Mutation[] = [
   {
     name: "eviction-off-by-one",
     doc: "the answer to the oldest pending command is forgotten together with older ones",
-    file: "replicated/kept-responses.ts",
+    file: "replicated/response-cache.ts",
     original: "response.requestId >= requestId) break;",
     mutated: "response.requestId > requestId) break;",
   },

@@ -177,7 +177,7 @@ export const serverMutations: readonly Mutation[] = [
     name: "standstill-unnoticed",
     seed: 62,
     doc: "after a pause, a leader counts the time of the pause against leases",
-    file: "server/standstill-watch.ts",
+    file: "server/stall-detector.ts",
     original: "return isHarmful(unheardMs, this.#leaseMs) ? unheardMs : 0;",
     mutated: "return 0;",
   },

@@ -1,13 +1,13 @@
 import type { Mutation } from "../mutations.ts";
 
 const replicated = "replicated/replicated-state.ts";
-const attempts = "replicated/work-attempts.ts";
-const keys = "replicated/kept-keys.ts";
+const attempts = "replicated/jobs/job-attempts.ts";
+const keys = "replicated/keys/idempotency-keys.ts";
 const alarm = "server/deadline-alarm.ts";
 const watches = "server/watches/watches.ts";
 const clientWatches = "client/client-watches.ts";
-const clientWork = "client/client-work.ts";
-const leaderWork = "server/old-formats/leader-work.ts";
+const clientWork = "client/client-jobs.ts";
+const leaderWork = "server/old-formats/old-dispatcher.ts";
 const storedTable = "../service/stored-table.ts";
 
 const ofTables: readonly Mutation[] = [
@@ -139,14 +139,14 @@ const ofWork: readonly Mutation[] = [
   {
     name: "work-deadline-not-restored",
     doc: "a member that restarts has forgotten the delays and time limits of work",
-    file: "replicated/work-queue.ts",
+    file: "replicated/jobs/job-queue.ts",
     original: "this.#settle(job, until);",
     mutated: "job.until = until;",
   },
   {
     name: "worker-limit-ignored",
     doc: "a worker gets one job more than it takes",
-    file: "replicated/work-routes.ts",
+    file: "replicated/jobs/job-routes.ts",
     original: "load.held.size < heldMax",
     mutated: "load.held.size <= heldMax",
   },

@@ -123,7 +123,7 @@ const bugs: readonly Mutation[] = [
     name: "zone-never-written",
     seed: 2,
     doc: "no leader writes the rules of a zone into the log",
-    file: "member/orders.ts",
+    file: "member/admin-commands.ts",
     original: "this.#system?.wantedZone ?? this.#outdated.at(-1)",
     mutated: "this.#outdated.at(-1)",
   },

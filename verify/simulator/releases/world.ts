@@ -1,6 +1,6 @@
 import { decodeSnapshotMessage } from "../../../generated/log/codec.ts";
 import type { LogRecord } from "../../../generated/log/messages.ts";
-import { readNotes, wantedIndex } from "../../../runtime/protocol/member/note-board.ts";
+import { readNotes, wantedIndex } from "../../../runtime/protocol/member/member-notes.ts";
 import { encodeChunk } from "../../../runtime/protocol/replicated/entry-format.ts";
 import { limits, type ReplicatedLimits } from "../../../runtime/protocol/replicated/limits.ts";
 import { restoredHead } from "../../../runtime/server/backup/restored-head.ts";

@@ -7,8 +7,8 @@ import type {
   ClientSessionOptions,
 } from "../../../runtime/protocol/client/client-events.ts";
 import { ClientSession } from "../../../runtime/protocol/client/client-session.ts";
-import { GatewayWork } from "../../../runtime/protocol/client/gateway-work.ts";
-import { recallNotice } from "../../../runtime/protocol/shared/work-notices.ts";
+import { GatewayWork } from "../../../runtime/protocol/client/gateway-jobs.ts";
+import { recallNotice } from "../../../runtime/protocol/shared/job-notices.ts";
 import type { SkewedClock } from "../clock.ts";
 import { SessionProcess } from "../session-process.ts";
 import { check } from "../violation.ts";

@@ -1,5 +1,5 @@
 import type { Action } from "../../../generated/tables/messages.ts";
-import type { JobPort } from "../../../runtime/protocol/replicated/job-port.ts";
+import type { JobPort } from "../../../runtime/protocol/replicated/jobs/job-port.ts";
 import type { JobSummary } from "../../../runtime/protocol/replicated/system-port.ts";
 import { check } from "../violation.ts";
 import type { Mail } from "./generated/messages.ts";

@@ -1,4 +1,4 @@
-import { isClosedTable } from "../../../runtime/protocol/shared/closed-tables.ts";
+import { isClosedTable } from "../../../runtime/protocol/shared/locked-tables.ts";
 import {
   DuplicateError,
   type Handlers,

@@ -11,11 +11,11 @@ import {
 import { TestMember } from "../../../runtime/testing/test-member.ts";
 import type { Observer } from "../releases/world.ts";
 import { check } from "../violation.ts";
+import { OrderChecks } from "./admin-checks.ts";
 import type { Receipt } from "./generated/messages.ts";
 import { JobChecks } from "./job-checks.ts";
 import type { Noted } from "./notes.ts";
 import { Office, type Plan } from "./office.ts";
-import { OrderChecks } from "./order-checks.ts";
 import { RowChecks } from "./row-checks.ts";
 import { TimerChecks } from "./timer-checks.ts";
 

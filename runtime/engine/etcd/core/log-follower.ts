@@ -17,7 +17,7 @@ import type { KnowledgeMark, KnownStore } from "./known-store.ts";
 import { LogWatch } from "./log-watch.ts";
 import type { ServiceHosts } from "./service-hosts.ts";
 import { type FoundWay, SnapshotFinder } from "./snapshot-finder.ts";
-import { type Need, StartPatience } from "./start-patience.ts";
+import { type Need, StartPatience } from "./start-timeouts.ts";
 
 /** Options of `LogFollower`. */
 export interface LogFollowerOptions {

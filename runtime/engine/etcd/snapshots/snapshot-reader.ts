@@ -3,7 +3,7 @@ import { type ClusterSnapshot, DamagedRecordError, decodeChunk } from "../../sto
 import type { RequestFailure } from "../client/etcd-api.ts";
 import { EtcdRequestError } from "../client/etcd-failure.ts";
 import { type StoreTransactions, viewOf } from "../store/store-transactions.ts";
-import type { PatientRequests } from "./patient-requests.ts";
+import type { PatientRequests } from "./retrying-requests.ts";
 
 /** The outcome of an attempt to read a snapshot. */
 export type ReadSnapshot =

@@ -8,7 +8,7 @@ import { EtcdRequestError } from "../client/etcd-failure.ts";
 import { limits } from "../limits.ts";
 import { goneIndexOf, pageOf, type StoreTransactions, snapshotOf, viewOf } from "../store/store-transactions.ts";
 import type { HistoryCompaction } from "./history-compaction.ts";
-import type { PatientRequests } from "./patient-requests.ts";
+import type { PatientRequests } from "./retrying-requests.ts";
 
 /** The leader's term in which a snapshot is written. Once it has ended, nothing more is written. */
 export interface SnapshotAuthority {

@@ -1,20 +1,20 @@
 import type { EndAttempt, JobDecisions, LogRecord } from "../../../../generated/log/messages.ts";
 import type { FinishWork, SessionId, TakeWork, WorkId } from "../../../../generated/protocol/messages.ts";
-import { isRunning, type Job } from "../../replicated/job.ts";
+import { isRunning, type Job } from "../../replicated/jobs/job.ts";
+import { extensionIn } from "../../replicated/jobs/job-extensions.ts";
 import type { RunningAttempt, StateEffect } from "../../replicated/state-effect.ts";
-import { extensionIn } from "../../replicated/work-extensions.ts";
+import { cancelNotice, readsIn, recallNotice } from "../../shared/job-notices.ts";
 import { answerVersion, newestVersion } from "../../shared/negotiation.ts";
 import { legible } from "../../shared/refusal.ts";
 import { hasJobKeys } from "../../shared/versions.ts";
-import { cancelNotice, readsIn, recallNotice } from "../../shared/work-notices.ts";
 import type { LoggedCommand } from "../commands.ts";
 import type { LiveSession } from "../live-session.ts";
+import { isDismissed, overNotice, type WorkContent, WorkDelivery } from "./job-delivery.ts";
 import type { JobLeader, JobParts } from "./job-leader.ts";
 import { JobReaders } from "./job-readers.ts";
+import type { Wording } from "./job-transcoding.ts";
 import { Lease, Leases } from "./leases.ts";
 import { type Choice, Scheduler } from "./scheduler.ts";
-import { isDismissed, overNotice, type WorkContent, WorkDelivery } from "./work-delivery.ts";
-import type { Wording } from "./work-wording.ts";
 import { WorkerPool } from "./worker-pool.ts";
 import type { WorkerSlots } from "./worker-slots.ts";
 

@@ -4,7 +4,7 @@ import type { StateEffect } from "../../replicated/state-effect.ts";
 import type { LoggedCommand } from "../commands.ts";
 import type { LiveSession } from "../live-session.ts";
 import type { ServerEndpointOptions } from "../server-events.ts";
-import type { DeliveryParts } from "./work-delivery.ts";
+import type { DeliveryParts } from "./job-delivery.ts";
 
 /** The parts of the endpoint that a job dispatcher uses. */
 export interface JobParts extends DeliveryParts {

@@ -1,6 +1,6 @@
 import type { LogRecord } from "../../../../generated/log/messages.ts";
 import type { StateEffect } from "../../replicated/state-effect.ts";
-import { LeaderWork } from "../old-formats/leader-work.ts";
+import { LeaderWork } from "../old-formats/old-dispatcher.ts";
 import { Dispatcher } from "./dispatcher.ts";
 import type { JobLeader, JobParts } from "./job-leader.ts";
 

@@ -1,14 +1,14 @@
 import type { WorkOutcome as LoggedOutcome } from "../../../../generated/log/messages.ts";
 import type { SessionId, WorkId, WorkOutcome } from "../../../../generated/protocol/messages.ts";
 import { Deadlines } from "../../collections/deadlines.ts";
-import type { Job } from "../../replicated/job.ts";
-import { lineOf } from "../../replicated/work-lines.ts";
+import type { Job } from "../../replicated/jobs/job.ts";
+import { lineOf } from "../../replicated/jobs/job-isolation.ts";
+import { recallNotice } from "../../shared/job-notices.ts";
 import { hasJobKeys } from "../../shared/versions.ts";
-import { recallNotice } from "../../shared/work-notices.ts";
 import type { LiveSession } from "../live-session.ts";
 import type { JobParts } from "./job-leader.ts";
+import { refusedJobsMin, type Wording, WorkWording } from "./job-transcoding.ts";
 import type { Lease } from "./leases.ts";
-import { refusedJobsMin, type Wording, WorkWording } from "./work-wording.ts";
 import type { Reading, WorkerSlots } from "./worker-slots.ts";
 
 /**

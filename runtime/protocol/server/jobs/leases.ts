@@ -1,9 +1,9 @@
 import type { RequestId, WorkId } from "../../../../generated/protocol/messages.ts";
 import { Deadlines } from "../../collections/deadlines.ts";
-import type { Job } from "../../replicated/job.ts";
+import type { Job } from "../../replicated/jobs/job.ts";
 import type { ServerEndpointLimits } from "../limits.ts";
 import type { LiveSession } from "../live-session.ts";
-import type { Wording } from "./work-wording.ts";
+import type { Wording } from "./job-transcoding.ts";
 import type { WorkerSlots } from "./worker-slots.ts";
 
 /** What the leader knows about a running attempt. Instants are monotonic milliseconds. */

@@ -2,8 +2,8 @@ import type { BeginAttempts, JobDecisions, JobLimits } from "../../../../generat
 import type { SessionId, WorkId } from "../../../../generated/protocol/messages.ts";
 import { Deadlines } from "../../collections/deadlines.ts";
 import { Fifo } from "../../collections/fifo.ts";
-import type { Job } from "../../replicated/job.ts";
-import type { JobScheduling } from "../../replicated/job-port.ts";
+import type { Job } from "../../replicated/jobs/job.ts";
+import type { JobScheduling } from "../../replicated/jobs/job-port.ts";
 import type { ReplicatedState } from "../../replicated/replicated-state.ts";
 import { type WaitingJob, WaitingJobs } from "./waiting-jobs.ts";
 

@@ -1,4 +1,4 @@
-import type { Job } from "../../replicated/job.ts";
+import type { Job } from "../../replicated/jobs/job.ts";
 import { Schedule, type Scheduled } from "../../replicated/schedule.ts";
 import type { WorkId } from "../../replicated/state-machine.ts";
 

@@ -1,5 +1,5 @@
 import type { SessionId } from "../../../../generated/protocol/messages.ts";
-import type { Worker } from "../../replicated/workers.ts";
+import type { Worker } from "../../replicated/jobs/workers.ts";
 import { askedWorkMax, reservedPrefix } from "../../shared/negotiation.ts";
 import type { LiveSession } from "../live-session.ts";
 import type { JobParts } from "./job-leader.ts";

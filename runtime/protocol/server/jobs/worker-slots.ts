@@ -1,8 +1,8 @@
 import type { SessionId } from "../../../../generated/protocol/messages.ts";
-import type { Job } from "../../replicated/job.ts";
+import type { Job } from "../../replicated/jobs/job.ts";
+import { lineOf } from "../../replicated/jobs/job-isolation.ts";
+import type { Worker } from "../../replicated/jobs/workers.ts";
 import type { ReplicatedState } from "../../replicated/replicated-state.ts";
-import { lineOf } from "../../replicated/work-lines.ts";
-import type { Worker } from "../../replicated/workers.ts";
 import { hasServices } from "../../shared/versions.ts";
 import type { LiveSession } from "../live-session.ts";
 import type { Taker } from "./scheduler.ts";

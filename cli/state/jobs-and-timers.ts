@@ -1,0 +1,171 @@
+import type { JobSummary, TimerSummary } from "../../runtime/protocol/replicated/system-port.ts";
+import { type Command, type CommandOutput, type ExitCode, parseOptions, usageError } from "../command.ts";
+import { discreet } from "../discreet-command.ts";
+import { countText } from "../schema/schema-file.ts";
+import { escaped } from "../store/log-lines.ts";
+import { type OrderLine, Orders, RefusedLine } from "./admin-commands.ts";
+import { printList, served } from "./lists.ts";
+import { parametersOf, refuseOptions, sourceIn, stateOptions, stateUsage } from "./source.ts";
+
+const EXIT_CODES =
+  "Exit codes: 0 done; 1 the change was refused, or does not apply to all that you named; 2 the command could not run.";
+
+export const jobsCommand: Command = discreet({
+  name: "jobs",
+  summary: "print, retry, cancel, drop or split the jobs of a service",
+  usage: `Prints the jobs of a service as JSON lines, with their state and their last error. Failed jobs come first.
+The former name of this command, hawser work, works too.
+
+Usage:
+  hawser jobs SOURCE [--failed] [--limit COUNT]
+  hawser jobs URL... --retry|--cancel|--split|--drop ID...
+  hawser jobs URL... --retry|--cancel|--split|--drop --failed
+
+Options:
+  --failed            only the jobs that have failed, or all of these for a change
+  --retry             gives a failed job one more attempt, calls its throwing handler now, or ends the pause of a
+                      delayed job
+  --cancel            ends a job in any state. No handler is called
+  --drop              gives up a failed job, or forgets a handled one, and leaves all others alone
+  --split             replaces a combined job that has failed by its parts, which then run one by one
+${stateUsage}
+
+${EXIT_CODES}
+
+Example:
+  hawser jobs http://127.0.0.1:7001 --retry 17 18`,
+  run: (args, output) => run(JOBS, args, output),
+});
+
+export const timersCommand: Command = discreet({
+  name: "timers",
+  summary: "print, retry, cancel or drop the timers of a service",
+  usage: `Prints the timers of a service as JSON lines, with their time and their last error. Failed timers come first.
+
+Usage:
+  hawser timers SOURCE [--failed] [--limit COUNT]
+  hawser timers URL... --retry|--cancel|--drop NAME...
+  hawser timers URL... --retry|--cancel|--drop --failed
+
+Options:
+  --failed            only the timers whose handlers have thrown, or all of these for a change
+  --retry             calls the handler of a failed timer now
+  --cancel            ends a timer in any state, also one that repeats
+  --drop              gives up the call that has failed. A timer that repeats goes on
+${stateUsage}
+
+${EXIT_CODES}
+
+Example:
+  hawser timers http://127.0.0.1:7001 --retry '["holdEnds",17]'`,
+  run: (args, output) => run(TIMERS, args, output),
+});
+
+type Action = keyof typeof DONE;
+
+/** What differs between jobs and timers. */
+interface Subject {
+  readonly command: string;
+  readonly list: "jobs" | "timers";
+  readonly noun: string;
+  /** The line of an order for an operand. */
+  named(operand: string): string;
+  /** The same for a line of the list of failures; `undefined` if the action does not apply. */
+  listed(line: string, action: Action): string | undefined;
+  /** What the command says about the failures that the action does not apply to, and how it then ends. */
+  readonly skipped: { readonly why: string; readonly exitCode: ExitCode };
+}
+
+async function run(subject: Subject, args: readonly string[], output: CommandOutput): Promise<ExitCode> {
+  const { command, list, noun } = subject;
+  const { values, positionals } = parseOptions(command, args, { ...stateOptions, ...OPTIONS });
+  if (subject !== JOBS) refuseOptions(command, values, ["split"], "for timers");
+  const [source, operands] = sourceIn(command, positionals);
+  const [action, ...others] = (["retry", "cancel", "drop", "split"] as const).filter((name) => values[name]);
+  const parameters = parametersOf({ failed: values.failed });
+  if (action === undefined) {
+    if (operands.length > 0) throw usageError(command, `a ${noun} is named only for --retry, --cancel or --drop`);
+    await printList({ command, source, values, name: list, parameters }, output);
+    return 0;
+  }
+  refuseOptions(command, values, [...others, "limit"], `with --${action}`);
+  if (operands.length > 0 === (values.failed === true))
+    throw usageError(command, `--${action} needs either some ${list}, or --failed`);
+  const texts = new Set(operands.map(subject.named));
+  const orders = await Orders.open(command, source, values);
+  let skippedCount = 0;
+  for await (const lines of values.failed ? await served(orders.leader).lines(list, parameters) : [])
+    for (const line of lines) {
+      const text = subject.listed(line, action);
+      if (text === undefined) skippedCount += 1;
+      else texts.add(text);
+    }
+  const lines = Array.from(texts, (text): OrderLine => ({ name: `the ${noun} ${JSON.parse(text)}`, text }));
+  try {
+    await orders.sendAll(`api/${list}/${action}?`, lines, output);
+  } catch (error) {
+    if (!(error instanceof RefusedLine)) throw error;
+    output.printError(escaped(error.message));
+    return 1;
+  } finally {
+    output.print(`${countText(orders.changedCount, noun)} ${DONE[action]}`);
+  }
+  if (skippedCount > 0) {
+    output.printError(`${countText(skippedCount, noun)} not ${DONE[action]}: ${subject.skipped.why}`);
+    return subject.skipped.exitCode;
+  }
+  const missed = values.failed ? 0 : texts.size - orders.changedCount;
+  if (missed === 0) return 0;
+  const problem = `${countText(missed, noun)} not found, or in a state that --${action} does not apply to`;
+  output.printError(`${problem}: hawser ${command} URL, without --${action}, shows the ${list} and their states`);
+  return 1;
+}
+
+const JOBS: Subject = {
+  command: "jobs",
+  list: "jobs",
+  noun: "job",
+  named(operand) {
+    if (/^\d{1,15}$/.test(operand)) return String(Number(operand));
+    throw usageError("work", `"${operand}" is no workId, which is a whole number`);
+  },
+  listed(line, action) {
+    const { workId, state }: JobSummary = JSON.parse(line);
+    return state === "handled" && action !== "drop" ? undefined : String(workId);
+  },
+  // These jobs need nothing more, so the command has done all that was asked.
+  skipped: { why: "a job in the state handled is over, and only --drop applies to it", exitCode: 0 },
+};
+
+const TIMERS: Subject = {
+  command: "timers",
+  list: "timers",
+  noun: "timer",
+  /** A name may be copied from a list with its quotes, or be typed with spaces. */
+  named(operand) {
+    try {
+      const value: unknown = JSON.parse(operand);
+      return JSON.stringify(typeof value === "string" ? value : JSON.stringify(value));
+    } catch {
+      return JSON.stringify(operand);
+    }
+  },
+  listed(line, action) {
+    const { name, kind }: TimerSummary = JSON.parse(line);
+    return kind === "migration" && !name.startsWith("[") && action !== "retry" ? undefined : JSON.stringify(name);
+  },
+  skipped: {
+    why: "a stalled migration cannot be given up. Fix its cause and use --retry, or call it off with hawser upgrade --to",
+    exitCode: 1,
+  },
+};
+
+const DONE = { retry: "retried", cancel: "cancelled", drop: "dropped", split: "split" } as const;
+
+const OPTIONS = {
+  failed: { type: "boolean" },
+  retry: { type: "boolean" },
+  cancel: { type: "boolean" },
+  drop: { type: "boolean" },
+  split: { type: "boolean" },
+} as const;

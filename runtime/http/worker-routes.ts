@@ -1,0 +1,298 @@
+import { randomUUID } from "node:crypto";
+import type { WorkOutcome } from "../../generated/protocol/messages.ts";
+import { hasEnded } from "../access/admission.ts";
+import type { TakenJob } from "../client/gateway.ts";
+import { attemptOver } from "../protocol/client/extension-calls.ts";
+import { RecentMap } from "../protocol/collections/recent-map.ts";
+import { isRequestError } from "../protocol/shared/errors.ts";
+import type { FlowDefinition, ServiceDefinition } from "../service/definition.ts";
+import { ServiceMessages } from "../service/service-messages.ts";
+import { withTimeout } from "../shell/with-timeout.ts";
+import type { VersionInForce } from "./active-version.ts";
+import type { Allowances } from "./allowances.ts";
+import type { Report } from "./batch-bodies.ts";
+import { replyWithReservation, reservedJobOf } from "./batch-replies.ts";
+import type { Caller } from "./callers.ts";
+import type { ClusterLink } from "./cluster-link.ts";
+import type { Incoming, Reply } from "./exchange.ts";
+import { type Format, workVersionsOf } from "./headers.ts";
+import {
+  parametersOfReservation,
+  type ReservationParameters,
+  timeoutOfExtension,
+  waitOfPoll,
+} from "./job-parameters.ts";
+import { type Reword, WorkPolls } from "./job-polls.ts";
+import type { JobKinds } from "./job-types.ts";
+import type { Lasting } from "./lasting.ts";
+import { limits } from "./limits.ts";
+import type { Messages } from "./messages.ts";
+import { invalidToken, noLeader, Problem } from "./problem.ts";
+import { Reservations } from "./reservations.ts";
+import type { Attempt } from "./routes.ts";
+
+/** What the routes of workers need from the rest of the API. */
+export interface WorkParts {
+  readonly definition: ServiceDefinition;
+  readonly link: ClusterLink;
+  readonly version: VersionInForce;
+  readonly kinds: JobKinds;
+  readonly allowances: Allowances;
+}
+
+/** A worker's request for jobs. */
+export interface Polling {
+  readonly incoming: Incoming;
+  readonly caller: Caller;
+  readonly messages: Messages;
+}
+
+/** The polls and reservations of one kind of work. */
+interface Desk {
+  readonly polls: WorkPolls;
+  readonly reservations: Reservations;
+}
+
+/** Gives jobs to workers that poll, and takes their reports. */
+export class WorkRoutes {
+  readonly #parts: WorkParts;
+  readonly #desks = new Map<string, Desk>();
+  readonly #reword: Reword;
+  /** The attempts that went to workers which have named their versions, and so can read them. The leader knows only that some polls have. */
+  readonly #named = new RecentMap<number, number>(limits.httpBegunJobsMax);
+  /** The names of this API's reservations begin with this text, and no others do. */
+  readonly #prefix = `${randomUUID()}.`;
+
+  constructor(parts: WorkParts) {
+    const frames = new ServiceMessages(parts.definition);
+    // A worker answers in the version of its job, so the best one is the newest that is in force.
+    this.#reword = (frame, versions) => {
+      const inForce = parts.version.known ?? Number.POSITIVE_INFINITY;
+      const older = versions.filter((version) => version <= inForce).reverse();
+      for (const version of [...older, ...versions.filter((version) => version > inForce)]) {
+        const reworded = frames.reworded("work", frame, version);
+        if (reworded !== undefined) return reworded;
+      }
+      return undefined;
+    };
+    this.#parts = parts;
+  }
+
+  async take(kind: string, polling: Polling, format: Format, lasting: Lasting): Promise<Reply> {
+    const [job] = await this.#poll(
+      kind,
+      polling,
+      { count: 1, waitMs: waitOfPoll(polling.incoming.target), format },
+      lasting,
+    );
+    if (job === undefined) return NO_CONTENT;
+    const { workId, workKey, attempt, timeout } = job;
+    const limit = timeout === undefined ? {} : { "work-timeout-ms": `${timeout}` };
+    return polling.messages.job(job.payload, format, {
+      "work-id": `${workId}`,
+      ...(workKey !== undefined && { "work-key": workKey }),
+      ...(job.hasOwnPartKeys && { "work-part-keys": partKeysHeader(job) }),
+      "work-attempt": `${attempt}`,
+      ...limit,
+    });
+  }
+
+  /** Each job that is asked for counts as a request that waits, and so does each that is reserved. */
+  async reserve(kind: string, polling: Polling, lasting: Lasting): Promise<Reply> {
+    const { account } = polling.caller;
+    const { allowances } = this.#parts;
+    const { count, waitMs, format } = parametersOfReservation(polling.incoming.target);
+    const { polls, reservations } = this.#deskOf(kind);
+    let reservedCount = 0;
+    allowances.requests.take(account, count);
+    try {
+      const polled = await this.#poll(kind, polling, { count, waitMs, format }, lasting);
+      // The cluster may have taken a job back and sent it again while the poll was filled.
+      const jobs = [...new Map(polled.map((job) => [job.workId, job])).values()];
+      if (jobs.length === 0) return NO_CONTENT;
+      if (lasting.isOver) {
+        void polls.handBack(jobs);
+        return NO_CONTENT;
+      }
+      // Only the worker that gets the name can begin the jobs.
+      const name = this.#prefix + randomUUID();
+      const readable = this.#readable(jobs, format, polling.messages);
+      reservations.add(name, account, [...readable.keys()]);
+      reservedCount = readable.size;
+      return replyWithReservation(
+        name,
+        Array.from(readable, ([job, reply]) => reservedJobOf(job, reply)),
+      );
+    } finally {
+      allowances.requests.giveBack(account, count - reservedCount);
+    }
+  }
+
+  /** A job that this member cannot decode is left out, so it costs its attempt and holds up no other. Throws if none is left. */
+  #readable(jobs: readonly TakenJob[], format: Format, messages: Messages): ReadonlyMap<TakenJob, Reply> {
+    const readable = new Map<TakenJob, Reply>();
+    let failure: unknown;
+    for (const job of jobs) {
+      try {
+        readable.set(job, messages.job(job.payload, format));
+      } catch (error) {
+        failure = error;
+      }
+    }
+    if (readable.size === 0) throw failure;
+    return readable;
+  }
+
+  /** Returns the function that begins a job of this reservation. Throws a `Problem` if only another member can. */
+  beginningIn(kind: string, reservation: string): (workId: number) => Reply {
+    if (!reservation.startsWith(this.#prefix)) {
+      const detail = "another member has made the reservation, or this one before it has restarted";
+      // A load balancer may choose a member only once for each connection.
+      throw new Problem(421, "ERR_OTHER_MEMBER", detail, { headers: { connection: "close" } });
+    }
+    const { reservations } = this.#deskOf(kind);
+    return (workId) => {
+      const leftMs = reservations.begin(reservation, workId);
+      if (leftMs !== undefined) return { status: 200, headers: { "work-timeout-ms": `${leftMs}` } };
+      const detail = `job ${workId} was not begun in time, its attempt is over, or it is not in this reservation; do not begin it`;
+      throw new Problem(409, "ERR_ATTEMPT_OVER", detail);
+    };
+  }
+
+  async report(
+    flow: FlowDefinition,
+    attempt: Attempt,
+    report: Report,
+    caller: Caller,
+    messages: Messages,
+  ): Promise<Reply> {
+    const { kinds, version, allowances } = this.#parts;
+    await kinds.check(attempt.workId, flow.ask);
+    if ("problem" in report) {
+      const cause = this.#named.get(attempt.workId) === attempt.attempt ? "Handler" : undefined;
+      return this.#finish(flow, attempt, { type: "Failed", problem: report.problem, cause }, caller);
+    }
+    try {
+      return await version.run(
+        caller,
+        (current, inForce) => {
+          const result = messages.read(report.result, "workResult", [...flow.answers, ...flow.refusals], inForce).frame;
+          return allowances.counted(result, current, () =>
+            this.#finish(flow, attempt, { type: "Done", result }, current),
+          );
+        },
+        true,
+      );
+    } catch (error) {
+      // The leader has refused the result. Workers take 409 for the end of their attempt.
+      if (isRequestError(error) && error.code === "ERR_INVALID_REQUEST")
+        throw new Problem(400, "ERR_BAD_REQUEST", error.message);
+      throw error;
+    }
+  }
+
+  async extend(
+    { ask }: FlowDefinition,
+    attempt: Attempt,
+    { target }: Incoming,
+    { caller, signal }: Caller,
+  ): Promise<Reply> {
+    const { kinds, link } = this.#parts;
+    await kinds.check(attempt.workId, ask);
+    const timeoutMs = timeoutOfExtension(target);
+    const gateway = await link.gateway();
+    const leftMs = await gateway.extendWork(attempt, timeoutMs, { caller, timeoutMs: link.timeoutMs, signal });
+    return { status: 204, headers: { "work-timeout-ms": `${leftMs}` } };
+  }
+
+  arrived(job: TakenJob): void {
+    this.#desks.get(job.capability)?.polls.arrived(job);
+  }
+
+  /** Hands back the jobs that no worker has begun. After the end of the session, a leader that stops too could not. */
+  async stop(): Promise<void> {
+    const gateway = this.#parts.link.connected;
+    if (gateway === undefined) return;
+    const stopping = [...this.#desks.values()].map(({ polls, reservations }) => {
+      reservations.stop();
+      return polls.stop(gateway);
+    });
+    await withTimeout(Promise.allSettled(stopping), limits.httpStopTimeoutMs);
+  }
+
+  reconnected(): void {
+    for (const { polls } of this.#desks.values()) polls.reconnected();
+  }
+
+  async #poll(
+    kind: string,
+    { incoming: { headers }, caller: { user }, messages }: Polling,
+    { count, waitMs, format }: ReservationParameters,
+    lasting: Lasting,
+  ): Promise<readonly TakenJob[]> {
+    const named = workVersionsOf(headers);
+    const versions = this.#versionsOf(format === "json" && messages.version !== undefined ? [messages.version] : named);
+    try {
+      const { polls } = this.#deskOf(kind);
+      const jobs = await polls.take({ versions, count, waitMs }, lasting);
+      for (const { workId, attempt } of jobs) {
+        if (versions === undefined) this.#named.delete(workId);
+        else this.#named.set(workId, attempt);
+      }
+      // In a busy process a job can arrive before the timer of the token's end has run.
+      if (jobs.length === 0 || !hasEnded(user)) return jobs;
+      void polls.handBack(jobs);
+      throw invalidToken();
+    } catch (error) {
+      // A poll that has got no job has had no effect, whatever has become of the request for work.
+      throw (error as { readonly outcome?: unknown }).outcome === "unknown" ? noLeader() : error;
+    }
+  }
+
+  async #finish(
+    { ask }: FlowDefinition,
+    attempt: Attempt,
+    outcome: WorkOutcome,
+    { caller, signal }: Caller,
+  ): Promise<Reply> {
+    const { link } = this.#parts;
+    const gateway = link.connected ?? (await link.gateway());
+    if (!(await gateway.finishWork(attempt, outcome, { caller, timeoutMs: link.timeoutMs, signal })))
+      throw attemptOver();
+    this.#desks.get(ask)?.reservations.reported(attempt);
+    return NO_CONTENT;
+  }
+
+  #deskOf(kind: string): Desk {
+    const known = this.#desks.get(kind);
+    if (known !== undefined) return known;
+    const { link, allowances } = this.#parts;
+    const polls = new WorkPolls(kind, link, this.#reword);
+    const reservations = new Reservations({
+      handBack: (jobs) => void polls.handBack(jobs),
+      released: (account, count) => allowances.requests.giveBack(account, count),
+    });
+    this.#desks.set(kind, { polls, reservations });
+    return { polls, reservations };
+  }
+
+  /** The versions of this member's schema that a worker has named, oldest first. With version 1 alone there is no choice. */
+  #versionsOf(named: readonly number[] | undefined): readonly number[] | undefined {
+    const { versions } = this.#parts.definition;
+    if (named === undefined || versions.at(-1) === 1) return undefined;
+    return versions.filter((version) => named.includes(version));
+  }
+}
+
+const NO_CONTENT: Reply = { status: 204, headers: {} };
+
+/** Other combined jobs get no such header, because a proxy in front of a released worker may refuse its length. */
+function partKeysHeader({ workId, partKeys }: TakenJob): string {
+  const text = JSON.stringify(partKeys);
+  if (text.length <= PART_KEYS_LENGTH_MAX) return text;
+  const detail = `the keys of the parts of job ${workId} do not fit into a header: take such jobs by reserve, or lower combineMax`;
+  throw new Problem(400, "ERR_BAD_REQUEST", detail);
+}
+
+/** Node's client accepts 16 KiB for all headers. */
+const PART_KEYS_LENGTH_MAX = 12_000;

@@ -1,0 +1,150 @@
+import type { EndAttempt, EndReason, LogRecord, WorkPolicy } from "../../../../generated/log/messages.ts";
+import type { Extend, ExtensionMessage } from "../../../../generated/work-extension/messages.ts";
+import { askedWorkMax } from "../../shared/negotiation.ts";
+import type { PresentEntry } from "../current-entry.ts";
+import type { MachineEvents } from "../machine-events.ts";
+import type { OutcomeDigest } from "../outcome-digest.ts";
+import type { AttemptEnded } from "../state-effect.ts";
+import type { SessionInfo } from "../state-machine.ts";
+import { isRunning, type Job, pauseAfter } from "./job.ts";
+import type { WorkQueue } from "./job-queue.ts";
+
+type Report = LogRecord & { readonly type: "FinishWork" };
+
+/** What `WorkAttempts` needs from the replicated state. */
+export interface AttemptParts {
+  readonly entry: PresentEntry;
+  readonly work: WorkQueue;
+  readonly events: MachineEvents;
+  readonly digest: OutcomeDigest;
+}
+
+/**
+ * Ends job attempts: by the worker's report, by the time limit, or with the worker's session. A job that is not
+ * cancelled ends in one call of `workDone` that returns, or in one call of `workFailed`.
+ */
+export class WorkAttempts {
+  readonly #parts: AttemptParts;
+
+  constructor(parts: AttemptParts) {
+    this.#parts = parts;
+  }
+
+  /** Whether a report is about the running attempt, and comes from a session that may end it. */
+  counts({ sessionId, workId, attempt, isGateway }: Report): boolean {
+    const job = this.#parts.work.get(workId);
+    if (job?.policy === undefined || job.begun !== attempt) return false;
+    return job.stage === "Taken" ? isGateway : job.stage === "Held" && job.holder === sessionId;
+  }
+
+  /** Applies a report that counts. */
+  finish({ workId, outcome }: Report, worker: SessionInfo): void {
+    const { work, events } = this.#parts;
+    const job = work.get(workId) as Job;
+    if (outcome.type === "Returned") {
+      // Otherwise the job would come straight back to the worker that does not want it.
+      if (job.stage === "Held" && !work.isLed(job)) work.routes.silence(worker.sessionId);
+      work.handBack(job, outcome.mayHaveRun);
+      return;
+    }
+    job.lost = 0;
+    work.routes.clearOfSuspicion(job);
+    const problem = outcome.type === "Failed" ? outcome.problem : events.workDone(job, outcome.result, worker);
+    if (problem !== undefined) {
+      this.#fail(job, problem);
+      return;
+    }
+    this.#ended(job, "done", undefined);
+    work.cancel(workId);
+  }
+
+  /** Gives an attempt more time if the sender of `report` may end it. Returns the answer. */
+  extend(report: Report, { workId, attempt, timeout }: Extend): ExtensionMessage {
+    if (!this.counts({ ...report, workId, attempt })) return { type: "Over" };
+    const { work, entry } = this.#parts;
+    const extended = work.extend(work.get(workId) as Job, timeout);
+    entry.effects.push({ type: "extended", sessionId: report.sessionId, attempt: extended });
+    // The cap matters only if an operator has set the time back.
+    return { type: "Extended", timeout: Math.min(extended.endsAtUnixMs - entry.atUnixMs, 2 ** 32 - 1) };
+  }
+
+  /** Notes a report that came too late. It decides nothing, but it shows that the job has not crashed its worker. */
+  lateReport({ workId, attempt }: Report): void {
+    const { work } = this.#parts;
+    const job = work.get(workId);
+    if (job === undefined || job.lost === 0) return;
+    if (attempt !== job.begun - (isRunning(job) ? 1 : 0)) return;
+    job.lost = 0;
+    if (job.stage === "Waiting") work.requeue(job, 0);
+    else work.routes.clearOfSuspicion(job);
+  }
+
+  /** Applies the leader's decision to end an attempt. */
+  end({ workId, attempt, until, counts }: EndAttempt): void {
+    const { work } = this.#parts;
+    const job = work.get(workId);
+    if (job === undefined || !isRunning(job) || job.begun !== attempt || job.until !== until) return;
+    if (counts) this.#timedOut(job);
+    else work.handBack(job);
+  }
+
+  /** Ends the delays that have expired, and before format 3 also the attempts that have timed out. */
+  passDeadlines(countMax: number): void {
+    const { work } = this.#parts;
+    for (let count = 0; count < countMax; count++) {
+      const job = work.takeDue();
+      if (job === undefined) return;
+      if (job.stage === "Delayed") {
+        work.requeue(job, 0);
+        continue;
+      }
+      if (job.stage === "Held" && job.holder !== undefined) work.routes.silence(job.holder);
+      this.#timedOut(job);
+    }
+  }
+
+  /**
+   * Ends the attempts of a session that has ended. A worker that can report, and closes cleanly, has reported every job
+   * that it started.
+   */
+  sessionEnded(session: SessionInfo, reason: EndReason): void {
+    const { work } = this.#parts;
+    const hasReported = reason === "ClientShutdown" && askedWorkMax(session.capabilities) !== undefined;
+    for (const job of work.sessionEnded(session)) {
+      // `workFailed` of an earlier job may have cancelled this one.
+      if (work.get(job.workId) === undefined) continue;
+      // The worker may have continued the session of a process that died at this job.
+      if (hasReported) work.handBack(job, true);
+      else this.#lose(job, `the worker's session has ended (${reason})`);
+    }
+  }
+
+  #timedOut(job: Job): void {
+    this.#lose(job, `the worker has not reported within ${job.policy?.timeoutMs} ms`);
+  }
+
+  #lose(job: Job, problem: string): void {
+    job.lost += 1;
+    this.#fail(job, problem);
+  }
+
+  #fail(job: Job, problem: string): void {
+    const { work, events } = this.#parts;
+    const policy = job.policy as WorkPolicy;
+    if (job.begun < policy.attemptsMax) {
+      this.#ended(job, "retried", problem);
+      work.requeue(job, pauseAfter(job.begun, policy));
+      return;
+    }
+    this.#ended(job, "failed", problem);
+    work.failedCount += 1;
+    work.cancel(job.workId);
+    events.workFailed(job, problem);
+  }
+
+  #ended({ workId, begun, capability }: Job, outcome: AttemptEnded["outcome"], problem: string | undefined): void {
+    const { digest, entry } = this.#parts;
+    digest.attemptEnded(workId, begun, outcome);
+    entry.effects.push({ type: "attemptEnded", workId, attempt: begun, capability, outcome, problem });
+  }
+}

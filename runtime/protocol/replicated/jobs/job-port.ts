@@ -1,0 +1,43 @@
+import type { JobPart } from "../../../../generated/protocol/messages.ts";
+import type { ApplyContext, StateMachine, WorkId } from "../state-machine.ts";
+
+/** How the leader schedules the jobs of one type. No outcome depends on these options, so any release may change them. */
+export interface JobScheduling<Job = Uint8Array> {
+  /** Jobs with a higher number start first. A function gives each job its own priority. Default: 0. */
+  readonly priority?: number | ((job: Job) => number) | undefined;
+  /** The greatest number of attempts that run at once, over all workers. Default: no limit. */
+  readonly concurrency?: number | undefined;
+  /**
+   * The greatest number of attempts that start in a second, over all workers. It may be a fraction. Default: no limit.
+   */
+  readonly attemptsPerSecond?: number | undefined;
+}
+
+/** What a worker needs for the idempotency keys of a job, beyond the job's id. */
+export interface JobKeys {
+  readonly key: string | undefined;
+  readonly parts: readonly JobPart[] | undefined;
+}
+
+/** The information about a service's jobs that format 3 of the log needs. */
+export interface JobPort {
+  /** The path of an option that needs format 3, such as `work.Charge.priority`, if the code has one. */
+  readonly optionOfFormat3: string | undefined;
+  /** Whether an unfinished job has a custom idempotency key. This scans every job that has one, or was split. */
+  readonly hasOwnKeys: boolean;
+  schedulingOf(capability: string): JobScheduling;
+  /** Returns `undefined` for a job without a custom key and without parts. */
+  keysOf(workId: WorkId): JobKeys | undefined;
+  /** Deletes what format 2 cannot store. */
+  leaveFormat3(context: ApplyContext): void;
+}
+
+/**
+ * A symbol, so that no property of a released state machine is mistaken for it. A service may come from another copy of
+ * hawser.
+ */
+export const JOB_PORT: unique symbol = Symbol.for("hawser.jobs");
+
+export function jobPortOf(machine: StateMachine): JobPort | undefined {
+  return (machine as { readonly [JOB_PORT]?: JobPort })[JOB_PORT];
+}

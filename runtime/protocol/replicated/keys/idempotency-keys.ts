@@ -1,0 +1,255 @@
+import type { SnapshotRecord } from "../../../../generated/log/messages.ts";
+import { continuedCrc32 } from "../../../wire/index.ts";
+import type { ReplicatedLimits } from "../limits.ts";
+import type { Crc32 } from "../outcome-digest.ts";
+import { userOf } from "../session.ts";
+import { KeyIndex } from "./key-index.ts";
+import { KeyOrder } from "./key-order.ts";
+import { type KeyAddress, type KeyRecord, KeyRecords, ScopedName } from "./key-records.ts";
+import { addBytes, KeyTenants } from "./key-tenants.ts";
+
+/** Idempotency keys that share one quota. */
+export interface KeyGroup {
+  readonly bytes: number;
+  /** The group's quota, as a multiple of the free capacity. */
+  readonly factor: number;
+  has(key: KeyRecord): boolean;
+}
+
+/**
+ * The idempotency keys of all owners, each with the result of its first command. A key is never dropped before it
+ * expires, because its command could then be applied twice. At the limit, new keys are refused instead.
+ *
+ * An owner's quota is a multiple of the free capacity, so no owner can exhaust it for the others, however many there
+ * are. A user's keys may take as much as is still free, which is at most half of the limit. Other owners may take 15
+ * times what is free, because a service without users often has only one. The keys of a tenant count only for the
+ * tenant, which has the quota of one user. Otherwise a user could use up in one tenant what it needs in another.
+ *
+ * Source: Choudhury and Hahne 1998, dynamic queue length thresholds.
+ */
+export class KeptKeys {
+  /** Called with each change of an owner's bytes. It has no effect on any outcome. */
+  onCount: ((owner: string, change: number) => void) | undefined;
+  #records = new KeyRecords();
+  #order = new KeyOrder(this.#records);
+  #index: KeyIndex;
+  readonly #hashSeed: number;
+  readonly #limits: ReplicatedLimits;
+  readonly #crc32: Crc32;
+  #bytes = 0;
+  readonly #bytesByOwner = new Map<string, number>();
+  #tenants = new KeyTenants();
+  /** The key that was looked up last. A command looks for its key and then adds it, and converts it only once. */
+  readonly #sought = {
+    owner: "",
+    name: undefined as string | undefined,
+    tenant: undefined as string | undefined,
+    scoped: new ScopedName(),
+    hash: 0,
+  };
+
+  constructor(limits: ReplicatedLimits, crc32: Crc32 = continuedCrc32, hashSeed = 0) {
+    this.#index = new KeyIndex(this.#records, hashSeed);
+    this.#hashSeed = hashSeed;
+    this.#limits = limits;
+    this.#crc32 = crc32;
+  }
+
+  get size(): number {
+    return this.#order.size;
+  }
+
+  /** The memory of the keys, as `limits.idempotencyKeysBytesMax` counts it. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /**
+   * Hashes a command, to tell the commands of one key apart without storing their bytes. The CRC finds every small
+   * difference, and the second hash makes other accidents as rare as one in 2^53. An owner who crafts a collision can
+   * only deceive itself.
+   */
+  fingerprintOf(command: Uint8Array): number {
+    let hash = FNV_START;
+    for (let offset = 0; offset < command.length; offset++)
+      hash = Math.imul(hash ^ (command[offset] as number), FNV_PRIME);
+    const crc32 = command.length > 48 ? this.#crc32 : continuedCrc32;
+    return (crc32(command, 0) >>> 0) * 2 ** 21 + (hash >>> 11);
+  }
+
+  get hasTenants(): boolean {
+    return !this.#tenants.isEmpty;
+  }
+
+  /**
+   * The stored answer for a command with this key. A service can add or remove tenants while a command is retried, and
+   * must not apply it twice. So a key without a tenant answers in all tenants, and a command without a tenant finds the
+   * keys of all its owner's tenants. `"ambiguous"`: there are several.
+   */
+  firstAnswer(
+    owner: string,
+    name: string,
+    tenant: string | undefined,
+    nowUnixMs: number,
+  ): KeyRecord | "ambiguous" | undefined {
+    const own = this.get(owner, name, nowUnixMs, tenant);
+    if (own !== undefined) return own;
+    if (tenant !== undefined) return this.get(owner, name, nowUnixMs);
+    if (this.#tenants.isEmpty) return undefined;
+    const found = [...this.#tenants.tenantsOf(owner)].flatMap((one) => this.get(owner, name, nowUnixMs, one) ?? []);
+    return found.length > 1 ? "ambiguous" : found[0];
+  }
+
+  /** The answer under a key that has not expired. */
+  get(owner: string, name: string, nowUnixMs: number, tenant?: string): KeyRecord | undefined {
+    const { scoped, hash } = this.#seek(owner, name, tenant);
+    const address = this.#index.find(scoped, hash);
+    const isKept = address !== undefined && this.#records.expiresAt(address) > nowUnixMs;
+    return isKept ? this.#records.read(address) : undefined;
+  }
+
+  /** Whether an owner may add a key. Its result is not known yet, so the last key can exceed the limit by that much. */
+  makeRoom(owner: string, nowUnixMs: number, tenant?: string): boolean {
+    // Each new key removes two old ones, so that expired keys do not pile up however large the entries are.
+    this.expire(nowUnixMs, 2);
+    while (!this.#hasRoom(owner, tenant)) if (!this.#dropExpired(nowUnixMs)) return false;
+    return true;
+  }
+
+  bytesOf(owner: string): number {
+    return this.#bytesByOwner.get(owner) ?? 0;
+  }
+
+  /** The keys of one owner, with the quota that `makeRoom` gives it. */
+  groupOf(owner: string): KeyGroup {
+    return { bytes: this.bytesOf(owner), factor: factorOf(owner), has: (key) => key.owner === owner && !key.tenant };
+  }
+
+  /** The keys of one tenant, with the quota that `makeRoom` gives it. */
+  groupOfTenant(tenant: string): KeyGroup {
+    return { bytes: this.#tenants.bytesOf(tenant), factor: 1, has: (key) => key.tenant === tenant };
+  }
+
+  hasRoom({ bytes, factor }: Pick<KeyGroup, "bytes" | "factor">): boolean {
+    return bytes < this.#freeBytes() * factor;
+  }
+
+  /**
+   * When enough keys will have expired for a group to add another, unless others use the capacity first. If more than
+   * `countMax` keys must expire, it is the expiry of the last of those.
+   */
+  roomAt({ bytes, factor, has }: KeyGroup, countMax: number): number {
+    let excess = bytes - this.#freeBytes() * factor;
+    let atUnixMs = 0;
+    let count = 0;
+    for (const address of this.#order.ascending()) {
+      if (excess < 0 || count++ === countMax) break;
+      const record = this.#records.read(address);
+      excess -= weight(record) * (has(record) ? factor + 1 : factor);
+      atUnixMs = record.expiresAt;
+    }
+    return atUnixMs;
+  }
+
+  add(record: KeyRecord): void {
+    const { scoped, hash } = this.#seek(record.owner, record.name, record.tenant);
+    const replaced = this.#index.find(scoped, hash);
+    const address = this.#records.add(scoped, record);
+    this.#order.add(address, replaced);
+    if (replaced !== undefined) this.#forget(replaced);
+    this.#index.add(address, hash);
+    this.#count(record, weight(record));
+  }
+
+  /** Frees the memory of some expired keys. */
+  expire(nowUnixMs: number, countMax: number): void {
+    for (let count = 0; count < countMax && this.#dropExpired(nowUnixMs); count++);
+  }
+
+  /** The snapshot records of the current keys. Later changes do not affect them. */
+  view(): Iterable<SnapshotRecord> {
+    return recordsOf(this.#records.frozen(), this.#order.addresses());
+  }
+
+  clear(): void {
+    this.#records = new KeyRecords();
+    this.#order = new KeyOrder(this.#records);
+    this.#index = new KeyIndex(this.#records, this.#hashSeed);
+    this.#bytes = 0;
+    this.#bytesByOwner.clear();
+    this.#tenants = new KeyTenants();
+  }
+
+  #seek(
+    owner: string,
+    name: string,
+    tenant: string | undefined,
+  ): { readonly scoped: ScopedName; readonly hash: number } {
+    const sought = this.#sought;
+    if (sought.name === name && sought.owner === owner && sought.tenant === tenant) return sought;
+    sought.owner = owner;
+    sought.name = name;
+    sought.tenant = tenant;
+    sought.scoped.set(owner, name, tenant);
+    sought.hash = this.#index.hashOf(sought.scoped);
+    return sought;
+  }
+
+  /** Callers who belong to no tenant have nothing in common, so they share no quota. */
+  #hasRoom(owner: string, tenant: string | undefined): boolean {
+    if (tenant) return this.#tenants.bytesOf(tenant) < this.#freeBytes();
+    return this.bytesOf(owner) < this.#freeBytes() * factorOf(owner);
+  }
+
+  #freeBytes(): number {
+    return this.#limits.idempotencyKeysBytesMax - this.#bytes;
+  }
+
+  #count({ owner, tenant }: KeyRecord, change: number): void {
+    this.#bytes += change;
+    if (tenant !== undefined) this.#tenants.count(owner, tenant, change);
+    if (tenant) return;
+    addBytes(this.#bytesByOwner, owner, change);
+    this.onCount?.(owner, change);
+  }
+
+  #dropExpired(nowUnixMs: number): boolean {
+    const { first } = this.#order;
+    if (first === undefined || this.#records.expiresAt(first) > nowUnixMs) return false;
+    this.#order.dropFirst();
+    this.#forget(first);
+    return true;
+  }
+
+  /** Removes a record that `KeyOrder` no longer has. */
+  #forget(address: KeyAddress): void {
+    const record = this.#records.read(address);
+    this.#index.delete(address, this.#seek(record.owner, record.name, record.tenant).hash);
+    this.#records.delete(address);
+    this.#count(record, -weight(record));
+  }
+}
+
+function* recordsOf(records: Pick<KeyRecords, "read">, addresses: readonly KeyAddress[]): Generator<SnapshotRecord> {
+  for (const address of addresses) {
+    const { owner, name, tenant, fingerprint, index, result, expiresAt } = records.read(address);
+    yield { type: "Key", owner, name, fingerprint, index, result, expiresAt, tenant };
+  }
+}
+
+function factorOf(owner: string): number {
+  return userOf(owner) === undefined ? 15 : 1;
+}
+
+/** The one byte is that of the owner's length. */
+function weight({ owner, name, tenant = "", result }: KeyRecord): number {
+  return KEY_BYTES + 1 + owner.length + name.length + tenant.length + (result?.length ?? 0);
+}
+
+/**
+ * The fixed size that each key counts for, besides its owner, name and result. Members must agree on when the limit is
+ * reached, so it never changes.
+ */
+const KEY_BYTES = 192;
+const FNV_START = 0x811c9dc5;
+const FNV_PRIME = 0x01000193;

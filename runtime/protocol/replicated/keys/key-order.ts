@@ -1,0 +1,58 @@
+import { sift } from "../../collections/sift.ts";
+import type { KeyAddress, KeyRecords } from "./key-records.ts";
+
+/**
+ * The records of keys in the order in which they expire.
+ *
+ * Shape: the heap of a `Schedule`, with addresses in place of objects. Snapshots have the keys in the order of this heap.
+ */
+export class KeyOrder {
+  readonly #records: KeyRecords;
+  readonly #heap: KeyAddress[] = [];
+
+  constructor(records: KeyRecords) {
+    this.#records = records;
+  }
+
+  get size(): number {
+    return this.#heap.length;
+  }
+
+  get first(): KeyAddress | undefined {
+    return this.#heap[0];
+  }
+
+  /** A copy of the current addresses. */
+  addresses(): readonly KeyAddress[] {
+    return this.#heap.slice();
+  }
+
+  /** Yields the addresses in the order of expiry, in a time that depends only on how many are taken. Change nothing meanwhile. */
+  *ascending(): Generator<KeyAddress> {
+    const heap = this.#heap;
+    const rules = {
+      isBefore: (one: number, other: number) =>
+        this.#records.isBefore(heap[one] as KeyAddress, heap[other] as KeyAddress),
+      setPosition() {},
+    };
+    // The positions whose parents were yielded, as a heap of their own.
+    const next = heap.length > 0 ? [0] : [];
+    for (let position = next[0]; position !== undefined; position = next[0]) {
+      yield heap[position] as KeyAddress;
+      const last = next.pop() as number;
+      if (next.length > 0) sift(next, last, 0, rules);
+      for (const child of [2 * position + 1, 2 * position + 2])
+        if (child < heap.length) sift(next, child, next.length, rules);
+    }
+  }
+
+  add(address: KeyAddress, replaced: KeyAddress | undefined): void {
+    const from = replaced === undefined ? this.#heap.length : this.#records.positionOf(replaced);
+    sift(this.#heap, address, from, this.#records);
+  }
+
+  dropFirst(): void {
+    const last = this.#heap.pop() as KeyAddress;
+    if (this.#heap.length > 0) sift(this.#heap, last, 0, this.#records);
+  }
+}

@@ -1,0 +1,48 @@
+import type { WorkQueue } from "./jobs/job-queue.ts";
+import type { KeptKeys } from "./keys/idempotency-keys.ts";
+import type { KeyRecord } from "./keys/key-records.ts";
+import type { KeptMessages, Rewording } from "./migrator.ts";
+import type { KeyMarks, ServiceState } from "./service-state.ts";
+import type { TimerTable } from "./timer-table.ts";
+
+/** The parts of the replicated state that store messages of the service's schema. */
+export interface KeepingParts {
+  readonly work: WorkQueue;
+  readonly timers: TimerTable;
+  readonly keys: KeptKeys;
+  readonly service: ServiceState;
+}
+
+export function keptMessages({ work, timers, keys }: KeepingParts, nowUnixMs: number): KeptMessages {
+  return {
+    work: () => work.jobs(),
+    *timerNames() {
+      for (const record of timers.view()) if (record.type === "Timer") yield record.name;
+    },
+    keys: () => liveKeys(keys, nowUnixMs),
+  };
+}
+
+/**
+ * Transcodes unfinished jobs and stored results to the version that was just activated, so that code without the other
+ * version can read them. No digest covers these bytes, so a member of an earlier release, which leaves them unchanged,
+ * still agrees.
+ */
+export function reword({ work, keys, service }: KeepingParts, { job, result }: Rewording, nowUnixMs: number): void {
+  work.reword(job);
+  if (result === undefined) return;
+  let marks: KeyMarks | undefined;
+  for (const key of liveKeys(keys, nowUnixMs)) {
+    const reworded = key.result && result(key.result);
+    if (reworded !== undefined) keys.add({ ...key, result: reworded.result });
+    const needed = Math.max(reworded?.neededVersion ?? 0, service.versionForKey(key.index));
+    if (needed === 0) continue;
+    const [from, to, version] = marks ?? [key.index, key.index, needed];
+    marks = [Math.min(from, key.index), Math.max(to, key.index), Math.max(version, needed)];
+  }
+  service.keyMarks = marks;
+}
+
+function* liveKeys(keys: KeptKeys, nowUnixMs: number): Generator<KeyRecord> {
+  for (const record of keys.view()) if (record.type === "Key" && record.expiresAt > nowUnixMs) yield record;
+}

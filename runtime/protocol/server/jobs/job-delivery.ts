@@ -1,0 +1,150 @@
+import type { SessionId, WorkRequest } from "../../../../generated/protocol/messages.ts";
+import { Deadlines } from "../../collections/deadlines.ts";
+import { Fifo } from "../../collections/fifo.ts";
+import type { ReplicatedState } from "../../replicated/replicated-state.ts";
+import { askingOf } from "../../replicated/session.ts";
+import { keyBytes } from "../../shared/frame-draft.ts";
+import { storeNotice } from "../../shared/job-notices.ts";
+import { hasServices } from "../../shared/versions.ts";
+import type { ServerEndpointLimits } from "../limits.ts";
+import { nextPauseMs } from "../link-pause.ts";
+import type { LiveSession } from "../live-session.ts";
+import type { ConnectionId } from "../server-events.ts";
+import type { ServerOutput } from "../server-output.ts";
+
+/** The parts of the endpoint that the delivery of jobs uses. */
+export interface DeliveryParts {
+  readonly limits: ServerEndpointLimits;
+  readonly replicated: ReplicatedState;
+  readonly output: ServerOutput;
+  readonly isSending: (connectionId: ConnectionId) => boolean;
+}
+
+/** A `WorkRequest` without what the delivery adds. */
+export type WorkContent = Omit<WorkRequest, "type" | "logIndex">;
+
+/** Builds a request at the moment of sending; `undefined` if there is nothing to send any more. */
+export type WorkToSend = (now: number) => WorkContent | undefined;
+
+/**
+ * Sends jobs to the connections of workers, in order. An attempt needs no acknowledgement: a connection delivers it or
+ * ends.
+ *
+ * A worker may hold more bytes than can wait on a connection. So long jobs wait here until the frames before them
+ * have left.
+ */
+export class WorkDelivery {
+  readonly #parts: DeliveryParts;
+  readonly #lines = new Map<SessionId, Line>();
+  readonly #paused = new Deadlines<SessionId>();
+  /** The queues that have sent in the present step. */
+  readonly #used = new Set<Line>();
+
+  constructor(parts: DeliveryParts) {
+    this.#parts = parts;
+  }
+
+  get nextDeadline(): number | undefined {
+    return this.#paused.next;
+  }
+
+  /** Returns false if the session has no connection that takes jobs. */
+  add(session: LiveSession, work: WorkToSend, now: number): boolean {
+    const { sessionId, connection } = session;
+    if (connection === undefined || !hasServices(connection.version)) return false;
+    const line = this.#lines.get(sessionId) ?? { session, waiting: new Fifo(), pauseMs: 0, stepBytes: 0 };
+    this.#lines.set(sessionId, line);
+    line.waiting.push({ work, logIndex: this.#parts.replicated.appliedIndex });
+    if (line.waiting.size === 1) this.#send(line, now);
+    return true;
+  }
+
+  /** Sends a notice ahead of the jobs that wait, if the session has a connection. */
+  addAtOnce({ connection }: LiveSession, notice: WorkContent): void {
+    const { output, replicated } = this.#parts;
+    if (connection !== undefined)
+      output.send(connection, { type: "WorkRequest", ...notice, logIndex: replicated.appliedIndex });
+  }
+
+  /** Stops sending to a session whose connection has ended. */
+  end(sessionId: SessionId): void {
+    if (this.#lines.delete(sessionId)) this.#paused.delete(sessionId);
+  }
+
+  deadline(now: number): void {
+    for (let id = this.#paused.takeDue(now); id !== undefined; id = this.#paused.takeDue(now)) {
+      const line = this.#lines.get(id);
+      if (line !== undefined) this.#send(line, now);
+    }
+  }
+
+  /** Notes that the effects of a step go to the transport. */
+  stepEnded(): void {
+    if (this.#used.size === 0) return;
+    for (const line of this.#used) line.stepBytes = 0;
+    this.#used.clear();
+  }
+
+  #send(line: Line, now: number): void {
+    const { replicated, output, limits, isSending } = this.#parts;
+    const { session, waiting } = line;
+    const { connection } = session;
+    if (connection === undefined) return;
+    for (let first = waiting.first; first !== undefined; waiting.shift(), first = waiting.first) {
+      if (line.stepBytes >= limits.serverRequestBytesInFlightMax || isSending(connection.connectionId)) {
+        line.pauseMs = nextPauseMs(line.pauseMs, limits);
+        this.#paused.set(session.sessionId, now + line.pauseMs);
+        return;
+      }
+      line.pauseMs = 0;
+      const content = first.work(now);
+      if (content === undefined) continue;
+      const { logIndex } = first;
+      const storeId = replicated.service.identity?.storeId;
+      if (storeId !== undefined && storeId !== line.storeId) {
+        line.storeId = storeId;
+        output.send(connection, { ...STORE_NOTICE, capability: storeNotice(storeId), logIndex });
+      }
+      const { workId, attempt, capability, payload, timeout, key, parts } = content;
+      line.stepBytes += payload.length + keyBytes(content);
+      this.#used.add(line);
+      const request = { type: "WorkRequest", workId, attempt, capability, logIndex, payload, timeout } as const;
+      output.send(connection, (key ?? parts) === undefined ? request : { ...request, key, parts });
+    }
+  }
+}
+
+/** Tells a gateway that an attempt is over. It counts the jobs that it has asked for, and would wait for this one for ever. */
+export function overNotice({ workId, attempt, capability }: Omit<WorkContent, "payload">): WorkContent {
+  return { workId, attempt, capability, payload: STORE_NOTICE.payload, timeout: 0 };
+}
+
+/**
+ * Whether a changed row has just revoked the worker's access to this job type. The server ends its session after the
+ * current entry.
+ */
+export function isDismissed(replicated: ReplicatedState, { caller }: LiveSession, capability: string): boolean {
+  try {
+    return caller !== undefined && replicated.guard?.refusal(askingOf(caller), [capability]) !== undefined;
+  } catch {
+    // The rule runs again for the worker's report, and the error is reported then.
+    return false;
+  }
+}
+
+const STORE_NOTICE = { type: "WorkRequest", workId: 0, attempt: 1, payload: new Uint8Array(0), timeout: 0 } as const;
+
+/** The send queue of one connection. */
+interface Line {
+  readonly session: LiveSession;
+  /**
+   * Each request carries the index of the entry after which it was queued, so a client can tell a duplicate from a new
+   * attempt.
+   */
+  readonly waiting: Fifo<{ readonly work: WorkToSend; readonly logIndex: number }>;
+  pauseMs: number;
+  /** Bytes of the jobs of the present step. The transport does not know of them yet. */
+  stepBytes: number;
+  /** The store that the connection was told of. */
+  storeId?: string;
+}

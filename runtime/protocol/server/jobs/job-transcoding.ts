@@ -1,0 +1,260 @@
+import type { FinishWork, SessionId, WorkId } from "../../../../generated/protocol/messages.ts";
+import type { Job } from "../../replicated/jobs/job.ts";
+import type { ReplicatedState } from "../../replicated/replicated-state.ts";
+import type { StateMachine } from "../../replicated/state-machine.ts";
+import type { PollVersions } from "../../shared/job-notices.ts";
+import { askedWorkVersions } from "../../shared/negotiation.ts";
+import type { LiveSession } from "../live-session.ts";
+
+/** A job, transcoded for a worker. `version`: that of the schema; `undefined` if the state machine has none. */
+export interface Wording {
+  readonly payload: Uint8Array;
+  readonly version: number | undefined;
+}
+
+type Worded = Pick<Job, "workId" | "capability" | "payload">;
+
+/** What the leader needs of a state machine that `service()` has made. */
+interface Schema {
+  readonly definition: {
+    readonly versions: readonly number[];
+    readonly flows: readonly { readonly ask: string; readonly answersSince?: number }[];
+    readonly codecs: {
+      readonly workResult?: {
+        decode(frame: Uint8Array): { readonly version: number; readonly message: unknown };
+        encode(message: unknown, version: number): Uint8Array;
+      };
+    };
+  };
+  schemaVersionOf(version: number): number;
+  isVersionedField(capability: string, field: string): boolean;
+  reworded(family: "work" | "workResult", frame: Uint8Array, version: number): Uint8Array | undefined;
+}
+
+/**
+ * Transcodes jobs and results: chooses the version of the schema in which a worker gets a job, and converts its result
+ * to a version no newer than the active one.
+ *
+ * A worker that names its versions gets the newest of them that represents the job without loss. One that names none
+ * gets the oldest, and the leader learns from its report if it could not decode that. The text of a report may also
+ * come from a caller or another service, so it counts for its own job only, until several jobs have failed in the same
+ * way.
+ */
+export class WorkWording {
+  readonly #replicated: ReplicatedState;
+  readonly #service: Schema | undefined;
+  /** The service, if it has a choice of versions. */
+  readonly #schema: Schema | undefined;
+  /**
+   * What reports have shown about each version, for workers that name no versions: that they read it, or which jobs
+   * they refused.
+   */
+  readonly #learned = new Map<SessionId, Map<number, "reads" | Set<WorkId>>>();
+  /**
+   * Caches whether each version can represent a returned job, because a parked job is checked before each of its
+   * timeouts.
+   */
+  readonly #tried = new WeakMap<Uint8Array, boolean[]>();
+  /** What each gateway has said about its polls, by job type. */
+  readonly #polls = new Map<SessionId, Map<string, PollVersions>>();
+
+  constructor(replicated: ReplicatedState, machine: (StateMachine & Partial<Schema>) | undefined) {
+    this.#replicated = replicated;
+    this.#service = typeof machine?.reworded === "function" ? (machine as Schema) : undefined;
+    // With version 1 alone there is no choice, and no worker can be older.
+    this.#schema = this.#service?.definition.versions.at(-1) === 1 ? undefined : this.#service;
+  }
+
+  /**
+   * The job for this session; `undefined` if it reads no version that can represent the job. `unnamedRead`: the
+   * versions that are known to be read by the workers that got this job from a gateway and named no versions.
+   */
+  for(session: LiveSession, attempt: Worded, unnamedRead: readonly number[] | undefined): Wording | undefined {
+    if (this.#schema === undefined) return { payload: attempt.payload, version: undefined };
+    const inForce = this.#inForce;
+    const known = this.knownVersions(session, attempt);
+    const named = inForce.filter((version) => known?.includes(version)).reverse();
+    if (!session.isGateway) return this.#first(attempt, known === undefined ? inForce : named);
+    // JSON has one version, so a worker that is ahead reads no other. Its result is transcoded back.
+    named.push(
+      ...this.#schema.definition.versions.filter((version) => !inForce.includes(version) && known?.includes(version)),
+    );
+    if (this.#polls.get(session.sessionId)?.get(attempt.capability)?.hasUnnamed === false) {
+      return this.#first(attempt, named);
+    }
+    // Workers over HTTP answer in the version of their job. A new one must not get a version that lacks a part of its answer.
+    const flow = this.#schema.definition.flows.find(({ ask }) => ask === attempt.capability);
+    const since = Math.min(flow?.answersSince ?? Number.POSITIVE_INFINITY, inForce.at(-1) ?? 1);
+    const read = inForce.filter((version) => unnamedRead?.includes(version) ?? true);
+    const older = read.filter((version) => version < since).reverse();
+    return this.#first(attempt, [...read.filter((version) => version >= since), ...older, ...named]);
+  }
+
+  /** The versions in which a worker reads a job, or that the polls of a gateway have named; `undefined` if nothing is known. */
+  knownVersions(
+    { sessionId, isGateway }: LiveSession,
+    { workId, capability }: Pick<Job, "workId" | "capability">,
+  ): readonly number[] | undefined {
+    if (isGateway) return this.#polls.get(sessionId)?.get(capability)?.named;
+    const learned = this.#learned.get(sessionId);
+    if (learned === undefined) return this.#namedBy(sessionId);
+    return this.#schema?.definition.versions.filter((version) => {
+      const refused = learned.get(version);
+      return !(refused instanceof Set) || (!refused.has(workId) && refused.size < refusedJobsMin);
+    });
+  }
+
+  /** Whether a worker, or each poll of a gateway, has named its versions. It then gets no job that it cannot decode. */
+  hasNamed({ sessionId, isGateway }: LiveSession, capability: string): boolean {
+    if (isGateway) return this.#polls.get(sessionId)?.get(capability)?.hasUnnamed === false;
+    return this.#namedBy(sessionId) !== undefined;
+  }
+
+  /** The versions up to the active one that can represent a job without loss. */
+  versionsOf({ payload }: Worded): readonly number[] {
+    return this.#inForce.filter((version) => this.#says(payload, version));
+  }
+
+  /**
+   * If a failure means that the worker could not decode its job, the versions that it may still read; `undefined` for
+   * other failures. Workers of earlier releases can say so only through the error texts of their generated decoders.
+   */
+  readAfter(problem: string, { payload, version }: Wording, before?: readonly number[]): readonly number[] | undefined {
+    if (this.#schema === undefined || version === undefined) return undefined;
+    const { versions } = this.#schema.definition;
+    const [, found, list = ""] = WRONG_VERSION.exec(problem) ?? [];
+    const expected = Number(found) === version ? list.split(", ").map(Number) : undefined;
+    // A schema may give a version another number on the wire. Otherwise the handler has failed to decode something else.
+    const isAboutJob =
+      found === undefined
+        ? problem.includes("ERR_WIRE_UNSUPPORTED_VERSION")
+        : expected !== undefined || payload.subarray(0, FRAME_HEAD_BYTES).includes(Number(found) % 256);
+    const read = (before ?? versions).filter((other) => other !== version && (expected?.includes(other) ?? true));
+    // A worker reads some version. If it has refused all of this schema, it must have named another.
+    const isPossible = read.length > 0 || expected?.every((other) => !versions.includes(other)) === true;
+    return isAboutJob && isPossible ? read : undefined;
+  }
+
+  /** Whether a worker over HTTP has refused a field of this job's JSON that its release may lack. */
+  refusesJson(problem: string, capability: string): boolean {
+    const [, type, field = ""] = UNKNOWN_FIELD.exec(problem) ?? [];
+    return type === capability && this.#schema?.isVersionedField(capability, field) === true;
+  }
+
+  /**
+   * A worker's result, transcoded down to the active version if necessary; `undefined` if that is impossible. Bytes
+   * that are invalid in another way stay as they are, and fail their attempt.
+   */
+  result(bytes: Uint8Array): Uint8Array | undefined {
+    const codec = this.#service?.definition.codecs.workResult;
+    if (this.#service === undefined || codec === undefined) return bytes;
+    const inForce = this.#service.schemaVersionOf(this.#replicated.service.version);
+    let isNewer = false;
+    try {
+      const { version, message } = codec.decode(bytes);
+      isNewer = version > inForce;
+      return isNewer ? codec.encode(message, inForce) : bytes;
+    } catch (error) {
+      const [, found, expected = ""] = WRONG_VERSION.exec(String(error)) ?? [];
+      const ahead = Number(found) - Math.max(...expected.split(", ").map(Number));
+      return isNewer || (ahead > 0 && ahead <= VERSIONS_AHEAD_MAX) ? undefined : bytes;
+    }
+  }
+
+  /** Whether a report on a running attempt has a result that only a version after the active one can hold. */
+  hasNewerResult({ workId, attempt, outcome }: FinishWork): boolean {
+    if (outcome.type !== "Done" || this.#replicated.attempt(workId)?.attempt !== attempt) return false;
+    return this.result(outcome.result) === undefined;
+  }
+
+  /** The versions that are left for a worker which has said that it lacks this one; `undefined` if there is no choice. */
+  readWithout({ version }: Wording, before: readonly number[] | undefined): readonly number[] | undefined {
+    if (this.#schema === undefined || version === undefined) return undefined;
+    return (before ?? this.#schema.definition.versions).filter((other) => other !== version);
+  }
+
+  /** Whether nothing suggests that a session lacks the active version, in which handlers add jobs. */
+  readsNewJobs(session: LiveSession, capability: string): boolean {
+    if (this.#schema === undefined) return true;
+    if (session.isGateway && !this.hasNamed(session, capability)) return true;
+    const known = this.knownVersions(session, { workId: 0, capability });
+    return known?.includes(this.#inForce.at(-1) ?? 1) ?? true;
+  }
+
+  /** Notes that a worker reads at most these versions of a job. Returns false if its results have shown that it reads `sent`. */
+  refused(sessionId: SessionId, workId: WorkId, sent: number | undefined, read: readonly number[]): boolean {
+    const learned = this.#learnedOf(sessionId);
+    if (sent === undefined || learned.get(sent) === "reads") return false;
+    for (const version of this.#schema?.definition.versions ?? []) {
+      const refused = learned.get(version) ?? new Set();
+      if (refused !== "reads" && !read.includes(version) && refused.size < refusedJobsMin)
+        learned.set(version, refused.add(workId));
+    }
+    return true;
+  }
+
+  /** Notes that a worker that names no versions has completed a job in this version. */
+  did(sessionId: SessionId, version: number): void {
+    this.#learnedOf(sessionId).set(version, "reads");
+  }
+
+  declare(sessionId: SessionId, capability: string, versions: PollVersions): void {
+    if (this.#schema?.definition.flows.some(({ ask }) => ask === capability) !== true) return;
+    this.#polls.set(sessionId, (this.#polls.get(sessionId) ?? new Map()).set(capability, versions));
+  }
+
+  /** Forgets a session's connection. The next one may belong to a newer program. */
+  forget(sessionId: SessionId): void {
+    this.#learned.delete(sessionId);
+    this.#polls.delete(sessionId);
+  }
+
+  /** The versions up to the active one, oldest first. */
+  get #inForce(): readonly number[] {
+    const newest = this.#schema?.schemaVersionOf(this.#replicated.service.version) ?? 0;
+    return this.#schema?.definition.versions.filter((version) => version <= newest) ?? [];
+  }
+
+  #namedBy(sessionId: SessionId): readonly number[] | undefined {
+    return askedWorkVersions(this.#replicated.sessions.get(sessionId)?.capabilities ?? {});
+  }
+
+  #learnedOf(sessionId: SessionId): Map<number, "reads" | Set<WorkId>> {
+    const learned = this.#learned.get(sessionId) ?? new Map();
+    this.#learned.set(sessionId, learned);
+    return learned;
+  }
+
+  #says(payload: Uint8Array, version: number): boolean {
+    const tried = this.#tried.get(payload) ?? [];
+    this.#tried.set(payload, tried);
+    tried[version] ??= this.#schema?.reworded("work", payload, version) !== undefined;
+    return tried[version];
+  }
+
+  #first(attempt: Worded, versions: readonly number[]): Wording | undefined {
+    for (const version of versions) {
+      if (this.#tried.get(attempt.payload)?.[version] === false) continue;
+      const payload = this.#schema?.reworded("work", attempt.payload, version);
+      if (payload !== undefined) return { payload, version };
+    }
+    // No worker would ever get a job that the service itself cannot read, so its attempts must count.
+    return this.versionsOf(attempt).length === 0 ? { payload: attempt.payload, version: undefined } : undefined;
+  }
+}
+
+/**
+ * Workers that name no versions must refuse this many different jobs before the leader concludes anything about other
+ * jobs.
+ */
+export const refusedJobsMin = 3;
+
+/** `frame.version is 2, expected 1`, also as Python's `repr` shows it. */
+const WRONG_VERSION = /frame\.version(?: |', \d+, ')is (\d+), expected (\d+(?:, \d+)*)/;
+/** What the generated readers of JSON say about a field of a later version. The path begins with the message's name. */
+const UNKNOWN_FIELD =
+  /(?<![\w.])(\w{1,256})\.(\w{1,256})(?:[.[][\w.[\]]{1,256})?(?: |', \d+, ')is no field, (?:expected|there are none)/;
+/** A greater number in the place of the version counts as invalid bytes, and not as a later release. */
+const VERSIONS_AHEAD_MAX = 8;
+/** The magic and the version of a frame are within these bytes. */
+const FRAME_HEAD_BYTES = 16;

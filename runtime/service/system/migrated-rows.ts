@@ -1,0 +1,121 @@
+import type { WireError } from "../../wire/wire-error.ts";
+import type { RowVersions } from "../database.ts";
+import { existsIn, type ServiceDefinition, type TableDefinition } from "../definition.ts";
+import type { TreeKey } from "../keys.ts";
+import { fieldsLost, firstLost, versionsFrom } from "../lost-fields.ts";
+import { rowName } from "../row-fit.ts";
+import type { Row, StoredTable } from "../stored-table.ts";
+import type { Pass } from "./migration-steps.ts";
+
+/** Where the passes of a change stand. */
+export interface PassPlace {
+  readonly pass: Pass;
+  /** The last key that this pass has got. */
+  readonly after: TreeKey | undefined;
+  /** Whether the pass itself writes, and not `versionChanged`, `changed` or an operator. */
+  readonly isWriter: boolean;
+}
+
+/** The next pass that will get the row with this key. */
+export function passAhead({ pass, after }: PassPlace, table: TableDefinition, key: TreeKey): Pass | undefined {
+  return pass.table === table && (after === undefined || key > after) ? pass : laterPass(pass, table);
+}
+
+export function laterPass({ later }: Pass, table: TableDefinition): Pass | undefined {
+  return later.find((one) => one.table === table);
+}
+
+/** Whether a change between these versions of the schema drops something from the rows of a table. */
+export function losesFields(definition: ServiceDefinition, table: TableDefinition, from: number, to: number): boolean {
+  return fieldsLost(definition, table, to, versionsFrom(definition, from, to)).length > 0;
+}
+
+/**
+ * The version in force may lack a field or a table that a pass has yet to convert. So until the passes have ended, a row is
+ * stored in the nearest version that holds what they need. The rows are all written anew afterwards.
+ */
+export function rowVersionsAt(definition: ServiceDefinition, place: PassPlace): RowVersions {
+  const { pass, isWriter } = place;
+  return {
+    stored: (table, given) =>
+      isStoredAsUsual(definition, pass, table.definition) ? undefined : storedVersion(definition, place, table, given),
+    // The later pass mends the rows that are alike.
+    unique: (table) => (isWriter && laterPass(pass, table.definition) ? pass.to : undefined),
+  };
+}
+
+/** A migration step asks this for each of its rows, so the answers are kept. */
+function isStoredAsUsual(definition: ServiceDefinition, pass: Pass, table: TableDefinition): boolean {
+  let answers = storedAsUsual.get(pass);
+  if (answers === undefined) {
+    const isUsual = (one: TableDefinition) =>
+      existsIn(pass.target, one) && !losesFields(definition, one, pass.from, pass.target);
+    answers = new Set(definition.tables.filter(isUsual));
+    storedAsUsual.set(pass, answers);
+  }
+  return answers.has(table);
+}
+
+const storedAsUsual = new WeakMap<Pass, ReadonlySet<TableDefinition>>();
+
+/** Returns `undefined` if the row is to be written as usual, and throws if a pass would miss a value of it. */
+function storedVersion(
+  definition: ServiceDefinition,
+  place: PassPlace,
+  table: StoredTable,
+  given: Row,
+): number | undefined {
+  const { pass, isWriter } = place;
+  const { target } = pass;
+  const { name } = table.definition;
+  const back = (last: number) => versionsFrom(definition, target, last);
+  const inTarget = storedIn(table, given, target);
+  const row =
+    inTarget ?? back(pass.from).reduce<Row | undefined>((one, at) => one ?? storedIn(table, given, at), undefined);
+  // The encoder says what is wrong with the row, in a version that has its table.
+  if (row === undefined) return back(pass.from).find((version) => existsIn(version, table.definition));
+  const ahead = passAhead(place, table.definition, table.keyOf(row));
+  if (ahead === undefined && inTarget === undefined) {
+    if (!isWriter || existsIn(target, table.definition)) return undefined;
+    throw new Error(
+      `version ${target} of the schema lacks ${name}, and no later pass gets its rows: add one, or ${STEP_BY_STEP}`,
+    );
+  }
+  const lostIn = (version: number, versions: readonly number[]) => {
+    const stored = version === target ? inTarget : storedIn(table, given, version);
+    return stored ? firstLost(fieldsLost(definition, table.definition, version, versions), given, stored) : "values";
+  };
+  const holding = (versions: readonly number[]) => versions.find((version) => !lostIn(version, versions));
+  // A pass may drop what its own version removes, unless another pass of that version has yet to get the row.
+  const needed = back(isWriter && ahead?.version !== pass.version ? pass.to : (ahead?.from ?? target));
+  // Passes also read rows that they do not get.
+  const version = (isWriter ? undefined : holding(back(pass.from))) ?? holding(needed);
+  if (version !== undefined) return version;
+  // An invalid value also keeps a version from holding the row, and the encoder names it.
+  const refusing = needed.find((one) => existsIn(one, table.definition) && isInvalidIn(table, given, one));
+  if (refusing !== undefined) return refusing;
+  const before = ahead ? ` before ${ahead.name} gets it` : "";
+  const advice = ahead?.version === pass.version ? "set its new fields in that pass, or after it" : STEP_BY_STEP;
+  throw new Error(
+    `${rowName(table, row)} would lose its ${lostIn(target, needed)}${before}, because no version holds all its fields: ${advice}`,
+  );
+}
+
+function storedIn(table: StoredTable, row: Row, version: number): Row | undefined {
+  try {
+    return table.decodeBytes(table.encode(row, version));
+  } catch {
+    return undefined;
+  }
+}
+
+function isInvalidIn(table: StoredTable, row: Row, version: number): boolean {
+  try {
+    table.encode(row, version);
+    return false;
+  } catch (error) {
+    return (error as WireError).code !== "ERR_WIRE_NOT_IN_VERSION";
+  }
+}
+
+const STEP_BY_STEP = "take the versions one by one";

@@ -1,0 +1,87 @@
+import { refusePromise } from "../../protocol/replicated/application-bytes.ts";
+import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
+import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
+import type { RowGuard } from "../database.ts";
+import { existsIn } from "../definition.ts";
+import type { TreeKey } from "../keys.ts";
+import { rowName } from "../row-fit.ts";
+import type { RowText } from "../row-text.ts";
+import type { Context } from "../service-code.ts";
+import type { Row, StoredTable } from "../stored-table.ts";
+import type { Transactor } from "../transactor.ts";
+import { laterPass, rowVersionsAt } from "./migrated-rows.ts";
+import type { Pass } from "./migration-steps.ts";
+
+/** Hears of each row that a pass is about to write. */
+export type PutListener = (table: StoredTable, key: TreeKey, text: RowText, given: Row) => void;
+
+/** Gives one row to a pass. Throws if the pass does, or if it would lose a row. */
+export function runPass(calls: Transactor, pass: Pass, key: TreeKey, own: Context, onPut: PutListener): void {
+  const { database, schemaVersion, context } = calls;
+  const { definition } = database;
+  const table = database.tableTagged(pass.table.tag) as StoredTable;
+  const text = table.rows.get(key);
+  if (text === undefined) return;
+  const guard = new PassGuard(table, key, text, onPut);
+  database.guard = guard;
+  database.rowVersions = rowVersionsAt(definition, { pass, after: key, isWriter: true });
+  // Jobs and timers of an older version can wait. After a way back, older code must be able to read them.
+  if (pass.to < schemaVersion && definition.versions.includes(pass.to)) calls.schemaVersion = pass.to;
+  try {
+    const id = systemCallsOf(context).nextId();
+    refusePromise(pass.run(table.decode(text), { ...own, id, version: pass.inForce }), "a migration");
+    const isLastChance = !existsIn(schemaVersion, pass.table) && laterPass(pass, pass.table) === undefined;
+    if (!guard.hasPut && isLastChance && table.rows.get(key) !== undefined)
+      throw new Error("the row would be lost with its table: put a copy into another table, or delete it");
+  } catch (cause) {
+    throw new Error(`${pass.name} fails at ${rowName(table, table.decode(text))}: ${textOfThrown(cause)}`, { cause });
+  } finally {
+    database.guard = undefined;
+    database.rowVersions = rowVersionsAt(definition, { pass, after: key, isWriter: false });
+    calls.schemaVersion = schemaVersion;
+  }
+}
+
+/** Follows the call of a pass for one row. */
+class PassGuard implements RowGuard {
+  hasPut = false;
+  readonly #table: StoredTable;
+  readonly #key: TreeKey;
+  /** The rows that the step has read or written. Most steps replace no row, so the set is made only when one does. */
+  readonly #listed: RowText[];
+  #seen: Set<RowText> | undefined;
+  readonly #onPut: PutListener;
+
+  constructor(table: StoredTable, key: TreeKey, text: RowText, onPut: PutListener) {
+    this.#table = table;
+    this.#key = key;
+    this.#listed = [text];
+    this.#onPut = onPut;
+  }
+
+  read(text: RowText): void {
+    if (this.#seen !== undefined) this.#seen.add(text);
+    // A step that reads the same rows again and again must not fill the heap.
+    else if (this.#listed.push(text) > LISTED_MAX) this.#seen = new Set(this.#listed);
+  }
+
+  put(table: StoredTable, key: TreeKey, old: RowText | undefined, text: RowText, given: Row): void {
+    // The pass would meet a row with a later key again.
+    if (table === this.#table && key !== this.#key)
+      throw new Error("it puts a row with another key into the same table: a new key needs a new table");
+    if (old !== undefined && !this.#hasSeen(old)) {
+      const advice = "give the rows different keys, or call has() or get() before a put that is meant to replace a row";
+      throw new Error(`it replaces ${rowName(table, table.decode(old))}, which would be lost: ${advice}`);
+    }
+    this.#onPut(table, key, text, given);
+    this.read(text);
+    this.hasPut = true;
+  }
+
+  #hasSeen(text: RowText): boolean {
+    this.#seen ??= new Set(this.#listed);
+    return this.#seen.has(text);
+  }
+}
+
+const LISTED_MAX = 16;

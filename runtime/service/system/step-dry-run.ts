@@ -1,0 +1,272 @@
+import type { TriedChange } from "../../protocol/replicated/migrator.ts";
+import type { MigrationStep } from "../../protocol/replicated/system-port.ts";
+import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
+import { nextTurn } from "../../shell/next-turn.ts";
+import type { Database } from "../database.ts";
+import { existsIn } from "../definition.ts";
+import { Findings } from "../findings.ts";
+import type { TreeKey } from "../keys.ts";
+import { ACCEPT_LOSS, fitOf, lostInPut, misfitOf, type RowTarget, rowName } from "../row-fit.ts";
+import type { RowText } from "../row-text.ts";
+import type { Context, ServiceCode } from "../service-code.ts";
+import type { StoredTable } from "../stored-table.ts";
+import { Transactions } from "../transactions.ts";
+import { rowVersionsAt } from "./migrated-rows.ts";
+import type { Pass } from "./migration-steps.ts";
+import { type PutListener, runPass } from "./run-step.ts";
+
+/** Does some rows at each step. */
+type Work = Generator<undefined, void, undefined>;
+
+/**
+ * The dry run of the passes of a change. It runs them on a copy of the tables while commands go on, and then catches up with the rows
+ * that these have changed, so that little is left for `finish`, during which commands wait.
+ *
+ * Catching up repeats the passes for single rows. That is exact only if each row is converted by itself, and not if passes read
+ * tables or `changed` keeps a sum. So a problem counts only when a whole run on one state has found it. For the same reason `finish`
+ * repeats the whole run if the rows depend on each other, and are few enough for commands to wait.
+ */
+export class PassTrial {
+  /** The result of the last whole run. */
+  steps: readonly MigrationStep[] = [];
+  readonly #code: ServiceCode;
+  readonly #passes: readonly Pass[];
+  readonly #change: TriedChange;
+  readonly #target: RowTarget;
+  #findings = new Findings();
+  /** Whether a whole run has found a problem. */
+  #isRefused = false;
+  /** The names of the tables that `versionChanged` has used. */
+  readonly #usedByHandler = new Set<string>();
+  /** The tables as the dry run has last read them. */
+  #seen: Database;
+  /** The same after the passes. */
+  #tried: Transactions;
+  /** By how many bytes the rows of the passed tables grow when they are written anew. */
+  #growth = 0;
+
+  constructor(code: ServiceCode, database: Database, passes: readonly Pass[], change: TriedChange, target: RowTarget) {
+    this.#code = code;
+    this.#passes = passes;
+    this.#change = change;
+    this.#target = target;
+    this.#seen = database.copy();
+    this.#tried = new Transactions(code, database.copy());
+  }
+
+  async lookAhead(present: () => Database): Promise<void> {
+    for (const _ of this.#wholeRun(present())) await nextTurn();
+    for (let round = 0; round < ROUNDS_MAX && !this.#isRefused && !this.#repeatsWholeRun; round++) {
+      let turns = 0;
+      for (const _ of this.#untilThrown(this.#catchUp(present()))) {
+        turns += 1;
+        await nextTurn();
+      }
+      if (!this.#findings.isEmpty) for (const _ of this.#wholeRun(present())) await nextTurn();
+      else if (turns <= 1) return;
+    }
+  }
+
+  /** What speaks against the passes, and by how many bytes they let the tables of the new version grow. */
+  finish(database: Database): { readonly problems: readonly string[]; readonly growth: number } {
+    if (!this.#isRefused && !isSame(database, this.#seen)) {
+      const isWhole = this.#repeatsWholeRun;
+      if (!isWhole) Array.from(this.#untilThrown(this.#catchUp(database)));
+      if (isWhole || !this.#findings.isEmpty) Array.from(this.#wholeRun(database));
+    }
+    const bytesOf = ({ stored }: Database) =>
+      stored.reduce((sum, { bytes, definition }) => sum + (existsIn(this.#target.version, definition) ? bytes : 0), 0);
+    const growth = bytesOf(this.#tried.database) - bytesOf(database) + this.#growth;
+    // The change itself needs the heap that the copies take.
+    this.#seen = database;
+    this.#tried = new Transactions(this.#code, database.copy());
+    return { problems: this.#findings.texts, growth };
+  }
+
+  get #repeatsWholeRun(): boolean {
+    const { readCount, stored } = this.#tried.database;
+    const hasRun = this.steps.some(({ rowsRead }) => rowsRead > 0);
+    const mayDepend = !hasRun || readCount > 0 || stored.some((table) => table.isFollowed || table.uniques.length > 0);
+    return mayDepend && this.steps.reduce((sum, { rowsRead }) => sum + rowsRead, 0) <= REPEATED_ROWS_MAX;
+  }
+
+  *#wholeRun(database: Database): Work {
+    this.#seen = database.copy();
+    this.#tried = new Transactions(this.#code, database.copy());
+    this.#findings = new Findings();
+    this.#growth = 0;
+    // The jobs and timers of an earlier run would count against the limits.
+    this.#change.context.discard();
+    yield* this.#untilThrown(this.#passAll());
+    this.#isRefused = !this.#findings.isEmpty;
+  }
+
+  *#passAll(): Work {
+    const { database } = this.#tried;
+    const steps = this.#passes.map((pass) => ({ pass, counts: { name: pass.name, rowsRead: 0, rowsChanged: 0 } }));
+    this.steps = steps.map(({ counts }) => counts);
+    this.#callVersionChanged();
+    for (const { pass, counts } of steps) {
+      this.#checkOrder(pass, pass.table.name);
+      yield* this.#inBatches(keysOf(tableOf(database, pass).rows.tree), (key, own) => {
+        const { changeCount } = database;
+        this.#pass(pass, key, own);
+        counts.rowsRead += 1;
+        counts.rowsChanged += database.changeCount - changeCount;
+      });
+    }
+    if (!this.#findings.isEmpty) return;
+    for (const table of new Set(this.#passes.map((pass) => tableOf(database, pass))))
+      yield* this.#inBatches(keysOf(table.rows.tree), (key) => this.#checkFit(table, key));
+  }
+
+  #callVersionChanged(): void {
+    const { handlers, definition } = this.#code;
+    const { database } = this.#tried;
+    const place = { pass: this.#passes[0] as Pass, after: undefined, isWriter: false };
+    try {
+      this.#tried.run(this.#change.context, (own) => {
+        database.rowVersions = rowVersionsAt(definition, place);
+        return handlers.versionChanged?.(
+          this.#change.from,
+          watched(own, (name) => this.#usedByHandler.add(name)),
+        );
+      });
+    } catch (cause) {
+      throw new Error(`versionChanged throws: ${textOfThrown(cause)}`, { cause });
+    }
+  }
+
+  /** `versionChanged` runs once, before all passes. So it must keep apart from the passes of the skipped versions. */
+  #checkOrder(pass: Pass, name: string): void {
+    // A new store has only the rows of that handler.
+    if (pass.inForce === this.#change.to || !this.#usedByHandler.has(name) || this.#seen.sums.bytes === 0) return;
+    const advice = `go to version ${pass.inForce} first, with oldestVersion and hawser upgrade --to ${pass.inForce}`;
+    this.#findings.add("order", () => `versionChanged uses ${name}, and would run before ${pass.name}: ${advice}`);
+  }
+
+  /** Takes back what the passes have made of the old form of each changed row, and gives them the new one. */
+  *#catchUp(present: Database): Work {
+    const earlier = new Transactions(this.#code, this.#seen);
+    const [now, tried] = [present.copy(), this.#tried.database];
+    this.#seen = now;
+    // What `changed` has written for the old form of a row cannot be taken back, so it would count twice.
+    for (const table of tried.stored) table.isFollowed = false;
+    const reset = (tag: number, key: TreeKey) => {
+      const table = tried.tableTagged(tag) as StoredTable;
+      table.replace(key, table.rows.tree.get(key), now.tableTagged(tag)?.rows.tree.get(key));
+    };
+    const changed = new Map<number, TreeKey[]>();
+    for (const [position, { rows, definition }] of now.stored.entries()) {
+      const keys: TreeKey[] = [];
+      rows.differences((earlier.database.stored[position] as StoredTable).rows, (key) => keys.push(key));
+      changed.set(definition.tag, keys);
+    }
+    for (const [tag, keys] of changed) {
+      const passes = this.#passes.filter(({ table }) => table.tag === tag);
+      yield* this.#inBatches(keys, (key) => {
+        reset(tag, key);
+        for (const pass of passes)
+          this.#probe(earlier, pass, key, (table, written) => reset(table.definition.tag, written));
+      });
+    }
+    for (const pass of this.#passes)
+      yield* this.#inBatches(changed.get(pass.table.tag) ?? [], (key, own) => this.#pass(pass, key, own));
+    for (const table of new Set(this.#passes.map((pass) => tableOf(tried, pass))))
+      yield* this.#inBatches(changed.get(table.definition.tag) ?? [], (key) => this.#checkFit(table, key));
+  }
+
+  /** Finds the rows that a pass writes for a row, and changes nothing. */
+  #probe(calls: Transactions, pass: Pass, key: TreeKey, onPut: PutListener): void {
+    try {
+      calls.run(this.#change.context, (own) => {
+        runPass(calls, pass, key, own, onPut);
+        throw UNDO;
+      });
+    } catch {
+      // A pass that needs the rows of an earlier one may throw here. Its rows stay as they are then.
+    }
+  }
+
+  #pass(pass: Pass, key: TreeKey, own: Context): void {
+    const { from, version: to, acceptsLoss } = this.#target;
+    const check: PutListener = (table, _, text, given) => {
+      if (to >= from || acceptsLoss) return;
+      // The row may be stored in a version in between. Those of tables with a pass are checked at the end.
+      const isChecked = this.#passes.some((one) => one.table === table.definition);
+      const fit = isChecked ? 0 : fitOf(table, text, this.#target);
+      if (typeof fit === "string") throw new Error(`it writes ${rowName(table, given)}, and ${fit}`);
+      const field = lostInPut(this.#code.definition, table, given, text, { from, to });
+      if (field) throw new Error(`it writes ${rowName(table, given)}, whose ${field} would be lost; ${ACCEPT_LOSS}`);
+    };
+    try {
+      const context = this.#usedByHandler.size === 0 ? own : watched(own, (name) => this.#checkOrder(pass, name));
+      runPass(this.#tried, pass, key, context, check);
+    } catch (error) {
+      this.#findings.add(pass.name, () => (error as Error).message);
+    }
+  }
+
+  #checkFit(table: StoredTable, key: TreeKey): void {
+    const text = table.rows.tree.get(key);
+    if (text === undefined || !existsIn(this.#target.version, table.definition)) return;
+    const fit = fitOf(table, text, this.#target);
+    const problem = misfitOf(table, text, fit, this.#target);
+    if (problem !== undefined) this.#findings.add(`misfit ${table.definition.name}`, problem);
+    else this.#growth += fit as number;
+  }
+
+  *#inBatches(keys: Iterable<TreeKey>, visit: (key: TreeKey, own: Context) => void): Work {
+    const left = keys[Symbol.iterator]();
+    let next = left.next();
+    const batch = (own: Context): void => {
+      for (let count = 0; count < ROWS_PER_TURN && next.done !== true; count++, next = left.next())
+        visit(next.value, own);
+    };
+    for (let count = 0; next.done !== true; count++) {
+      if (count > 0) yield;
+      this.#tried.run(this.#change.context, batch);
+    }
+  }
+
+  *#untilThrown(work: Work): Work {
+    try {
+      yield* work;
+    } catch (error) {
+      this.#findings.add("thrown", () => (error instanceof Error ? error.message : textOfThrown(error)));
+    }
+  }
+}
+
+function isSame(database: Database, earlier: Database): boolean {
+  return Buffer.compare(database.sums.digest(), earlier.sums.digest()) === 0;
+}
+
+/** A context that tells which tables a handler takes from it. */
+function watched(own: Context, onUse: (table: string) => void): Context {
+  const tables = new Proxy(own.tables, {
+    get(all, name) {
+      onUse(String(name));
+      return Reflect.get(all, name);
+    },
+  });
+  return { ...own, tables };
+}
+
+function tableOf(database: Database, { table }: Pass): StoredTable {
+  return database.tableTagged(table.tag) as StoredTable;
+}
+
+/** The tree may change meanwhile. */
+function* keysOf(tree: {
+  nextHigherPair(key: TreeKey | undefined): [TreeKey, RowText] | undefined;
+}): Generator<TreeKey> {
+  for (let pair = tree.nextHigherPair(undefined); pair !== undefined; pair = tree.nextHigherPair(pair[0]))
+    yield pair[0];
+}
+
+const UNDO = new Error("the transaction is undone");
+const ROWS_PER_TURN = 500;
+const ROUNDS_MAX = 8;
+/** So many rows keep commands waiting for about half a second. */
+const REPEATED_ROWS_MAX = 50_000;

@@ -1,0 +1,54 @@
+import { harmlessly, warnOnceOf } from "../shell/call-safely.ts";
+import type { Recorder, Span, Telemetry, Tracer } from "./telemetry.ts";
+
+/**
+ * Wraps a telemetry object so that its errors affect neither server nor client. The first error is written to standard
+ * error, and processing continues without the metric.
+ */
+export function harmlessTelemetry(telemetry: Telemetry): Telemetry {
+  const failed = (error: unknown): void =>
+    warnOnceOf(telemetry, "a telemetry threw, and figures or traces are missing", error);
+  /** Returns the result of `make`, or `instead` if it throws. */
+  const attempt = <Made>(make: () => Made, instead: Made): Made => {
+    try {
+      return make();
+    } catch (error) {
+      failed(error);
+      return instead;
+    }
+  };
+  return {
+    attach(source) {
+      const recorder = attempt(() => telemetry.attach(source), NO_RECORDER);
+      const tracer = attempt(() => recorder.tracer, undefined);
+      return {
+        tracer: tracer && harmlessTracer(tracer, attempt, failed),
+        histogram(name, attributes) {
+          const take = attempt(() => recorder.histogram(name, attributes), ignore);
+          return (seconds) => harmlessly(take, seconds, failed);
+        },
+        detach: () => harmlessly(() => recorder.detach(), undefined, failed),
+      };
+    },
+  };
+}
+
+function harmlessTracer(
+  tracer: Tracer,
+  attempt: <Made>(make: () => Made, instead: Made) => Made,
+  failed: (error: unknown) => void,
+): Tracer {
+  return {
+    startSpan(name, options) {
+      const span = attempt(() => tracer.startSpan(name, options), NO_SPAN);
+      return {
+        context: attempt(() => span.context, undefined),
+        end: (...outcome) => harmlessly(() => span.end(...outcome), undefined, failed),
+      };
+    },
+  };
+}
+
+const ignore = (): void => {};
+const NO_SPAN: Span = { context: undefined, end: ignore };
+const NO_RECORDER: Recorder = { tracer: undefined, histogram: () => ignore, detach: ignore };

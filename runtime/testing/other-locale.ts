@@ -1,0 +1,155 @@
+import { replace } from "./randomness-traps.ts";
+
+/**
+ * Runs a function as on a machine with another time zone and locale. `process.env.TZ` would not do: it has no effect in a worker
+ * thread, and a change reaches all threads of the process. So `Date` and `Intl` are replaced for the time of the call.
+ *
+ * Only dates that are made in such a call are in the other zone. A constant like `new Date(2030, 0, 1)` was made in the zone of the
+ * process, and its `getFullYear()` gives the same on every machine.
+ */
+export function abroad<Result>(run: () => Result): Result {
+  const { Date: HomeDate } = globalThis;
+  place ??= otherPlace();
+  replacements ??= replacementsFor(place);
+  const undo = [
+    ...[...replacements, ...formatsIn(place)].map(([owner, name, value]) => replace(owner, name, value)),
+    replace(HomeDate, "parse", parserOf(place, HomeDate.parse)),
+    replace(globalThis, "Date", dateClassOf(place, HomeDate)),
+  ];
+  try {
+    return run();
+  } finally {
+    for (const restore of undo) restore();
+  }
+}
+
+interface Place {
+  /** A zone without summer time. */
+  readonly timeZone: string;
+  readonly offsetMs: number;
+  readonly offsetText: string;
+  readonly locale: string;
+}
+
+type Method = (this: unknown, ...parts: unknown[]) => unknown;
+type Replacement = readonly [owner: object, name: string, value: unknown];
+
+/**
+ * Chooses a zone on the other side of Greenwich, so that the first moment of a test's clock has another year, day, hour
+ * and minute.
+ */
+function otherPlace(): Place {
+  const locale = new Intl.NumberFormat().resolvedOptions().locale.startsWith("en") ? "de-DE" : "en-US";
+  return new Date(Date.UTC(2030, 0)).getTimezoneOffset() > 0
+    ? { timeZone: "Australia/Darwin", offsetMs: 9.5 * 3_600_000, offsetText: "GMT+0930", locale }
+    : { timeZone: "Pacific/Marquesas", offsetMs: -9.5 * 3_600_000, offsetText: "GMT-0930", locale };
+}
+
+function replacementsFor(place: Place): readonly Replacement[] {
+  const numbers = [Number.prototype, BigInt.prototype].map((owner): Replacement => {
+    const home = owner.toLocaleString as Method;
+    const method: Method = function (locales, options) {
+      return home.call(this, locales ?? place.locale, options);
+    };
+    return [owner, "toLocaleString", method];
+  });
+  const dates = Object.entries(dateMethodsOf(place)).map(([name, there]): Replacement => {
+    const home = methodOf(name);
+    const method: Method = function (...parts) {
+      return datesAbroad.has(this as Date) ? there(this as Date, ...parts) : home.apply(this, parts);
+    };
+    return [DATE_PROTOTYPE, name, method];
+  });
+  return [...numbers, ...dates];
+}
+
+/** Fake timers replace `Intl`, so each call takes the present one. */
+function formatsIn(place: Place): readonly Replacement[] {
+  return FORMATS.map((name): Replacement => {
+    const partsOf = ([locales, options]: unknown[]) => [
+      locales ?? place.locale,
+      name === "DateTimeFormat" ? inZone(place, options) : options,
+    ];
+    const format = new Proxy(Intl[name], {
+      construct: (target, parts, derived) => Reflect.construct(target, partsOf(parts), derived),
+      apply: (target, self, parts) => Reflect.apply(target, self, partsOf(parts)),
+    });
+    return [Intl, name, format];
+  });
+}
+
+function dateMethodsOf(place: Place): Record<string, (date: Date, ...parts: unknown[]) => unknown> {
+  const { offsetMs, offsetText, locale } = place;
+  /** Its fields in UTC are those on the clock of the zone. */
+  const onClock = (date: Date) => new NativeDate(date.getTime() + offsetMs);
+  const textOf = (date: Date, template: string) =>
+    onClock(date)
+      .toUTCString()
+      .replace(/^(\w+), (\d+) (\w+) (\S+) (\S+) GMT$/, template);
+  const methods: ReturnType<typeof dateMethodsOf> = {
+    getTimezoneOffset: (date) => (date.getTime() - onClock(date).getTime()) / 60_000,
+    toDateString: (date) => textOf(date, "$1 $3 $2 $4"),
+    toTimeString: (date) => textOf(date, `$5 ${offsetText}`),
+    toString: (date: Date) => textOf(date, `$1 $3 $2 $4 $5 ${offsetText}`),
+    getDay: (date) => onClock(date).getUTCDay(),
+  };
+  for (const field of ["FullYear", "Month", "Date", "Hours", "Minutes", "Seconds", "Milliseconds"]) {
+    const [get, set] = [methodOf(`getUTC${field}`), methodOf(`setUTC${field}`)];
+    methods[`get${field}`] = (date) => get.call(onClock(date));
+    methods[`set${field}`] = (date, ...parts) => date.setTime(Number(set.apply(onClock(date), parts)) - offsetMs);
+  }
+  for (const name of ["toLocaleString", "toLocaleDateString", "toLocaleTimeString"]) {
+    const home = methodOf(name);
+    methods[name] = (date, locales, options) => home.call(date, locales ?? locale, inZone(place, options));
+  }
+  return methods;
+}
+
+function dateClassOf({ offsetMs }: Place, HomeDate: DateConstructor): DateConstructor {
+  const timeOf = (parts: unknown[]): unknown[] => {
+    if (parts.length > 1) return [Reflect.apply(NativeDate.UTC, undefined, parts) - offsetMs];
+    return typeof parts[0] === "string" ? [HomeDate.parse(parts[0])] : parts;
+  };
+  return new Proxy(HomeDate, {
+    construct(target, parts, derived) {
+      const date: Date = Reflect.construct(target, timeOf(parts), derived);
+      const isCopyFromHome = parts[0] instanceof NativeDate && !datesAbroad.has(parts[0]);
+      if (!isCopyFromHome) datesAbroad.add(date);
+      return date;
+    },
+  });
+}
+
+function parserOf({ offsetMs }: Place, parse: DateConstructor["parse"]): DateConstructor["parse"] {
+  return (given) => {
+    const text = String(given);
+    const atHome = parse(text);
+    if (Number.isNaN(atHome) || NAMES_ITS_ZONE.test(text)) return atHome;
+    const onClock = parse(/\dT\d/i.test(text) ? `${text}Z` : `${text} UTC`);
+    return Number.isNaN(onClock) ? atHome : onClock - offsetMs;
+  };
+}
+
+function inZone({ timeZone }: Place, options: unknown): unknown {
+  const given = Object(options);
+  return given.timeZone === undefined ? Object.create(given, { timeZone: { value: timeZone } }) : options;
+}
+
+function methodOf(name: string): Method {
+  return Reflect.get(DATE_PROTOTYPE, name);
+}
+
+/** Fake timers put a subclass in the place of `Date`. */
+function nativePrototype(prototype: Date): Date {
+  return Object.hasOwn(prototype, "getHours") ? prototype : nativePrototype(Object.getPrototypeOf(prototype));
+}
+
+let place: Place | undefined;
+let replacements: readonly Replacement[] | undefined;
+const datesAbroad = new WeakSet<Date>();
+const DATE_PROTOTYPE = nativePrototype(Date.prototype);
+const NativeDate = DATE_PROTOTYPE.constructor as DateConstructor;
+const FORMATS = ["DateTimeFormat", "NumberFormat", "ListFormat", "RelativeTimeFormat"] as const;
+/** A day of ISO 8601 without a time, which is in UTC; the name of a zone; or an offset after a time. */
+const NAMES_ITS_ZONE =
+  /^(\d{4}|[+-]\d{6})(-\d\d){0,2}$|(?<![a-z])(Z|UTC?|GMT|[ECMP][SD]T)(?![a-z])|:\d\d(\.\d+)?\s*([AP]M\s*)?[+-]\d/i;

@@ -1,0 +1,124 @@
+import type { ClientMessage } from "../../../generated/protocol/messages.ts";
+import { Stays } from "../../../runtime/access/access-reviews.ts";
+import { proofs } from "../../../runtime/access/admission.ts";
+import { GatedConnections } from "../../../runtime/access/connections.ts";
+import { type Finding, Gate } from "../../../runtime/access/gate.ts";
+import { limits } from "../../../runtime/limits.ts";
+import type { EntryChanges } from "../../../runtime/protocol/replicated/entry-changes.ts";
+import type { Guard } from "../../../runtime/protocol/replicated/state-machine.ts";
+import type { AuthorizationRequest, Decision } from "../../../runtime/protocol/server/authorization.ts";
+import type { MemberDoor, MemberProcess } from "../member-process.ts";
+import type { Link } from "../network.ts";
+import { check } from "../violation.ts";
+import { KINDS } from "./vault.ts";
+import type { CallerWorld } from "./world.ts";
+
+/** The real gate of the vault. */
+export function gateOf(guard: Guard | undefined): Gate {
+  const options = { claims: undefined, workers: undefined, hasAuthorize: false };
+  return new Gate({ guard, kindsOfWork: KINDS, ...options, version: () => 1 });
+}
+
+/** A member's transport for users, before the real gate and its reviews. It checks that access which is taken away ends. */
+export class Door implements MemberDoor {
+  readonly #world: CallerWorld;
+  readonly #member: MemberProcess;
+  readonly #stays: Stays;
+  readonly #gated: GatedConnections;
+  readonly #admitted = new WeakSet<Link>();
+  /** For how many seconds a connection has had outdated claims, while its user has not changed again. */
+  readonly #outdated = new WeakMap<Link, { readonly seconds: number; readonly edition: number }>();
+
+  constructor(world: CallerWorld, member: MemberProcess) {
+    const gate = gateOf(member.replicated.guard);
+    this.#world = world;
+    this.#member = member;
+    this.#stays = new Stays(gate, limits, {
+      now: () => member.nowMs,
+      after(delayMs, run) {
+        member.after(delayMs, run);
+        // A simulated member never stops its stays, because its timers end with it.
+        return () => {};
+      },
+    });
+    this.#gated = new GatedConnections(gate, this.#stays, {
+      drop: (connectionId) => member.shutOut(connectionId),
+      step: (event) => member.step(event),
+    });
+    this.#countSeconds();
+  }
+
+  connected(link: Link): ReturnType<MemberDoor["connected"]> {
+    const { directory, truth } = this.#world;
+    // Each connection has its own identity, under which its proof is kept.
+    const client = { ...link.client.identity };
+    const { user } = client;
+    if (user === undefined) {
+      truth.connected(link, undefined);
+      return { client };
+    }
+    const claims = directory.claimsOf(user);
+    if (claims === undefined || directory.isAway) return undefined;
+    truth.connected(link, { user, claims });
+    proofs.set(client, { claims, source: undefined, again: () => this.#lookUp(user) });
+    return { client, pass: this.#gated.connected(link.id, client) };
+  }
+
+  heard(link: Link, message: ClientMessage): void {
+    this.#world.truth.heard(link, message);
+  }
+
+  decide(link: Link, request: AuthorizationRequest): Decision {
+    const refusal = "gateway" in request.capabilities ? undefined : this.#gated.refusal(link.id, request);
+    if (refusal === undefined) this.#admitted.add(link);
+    return refusal ?? true;
+  }
+
+  lost(connectionId: number): void {
+    this.#gated.forget(connectionId);
+  }
+
+  applied(changes: EntryChanges | undefined): void {
+    const { links, memberId, replicated } = this.#member;
+    const { truth } = this.#world;
+    this.#stays.applied(changes);
+    for (const link of links.values()) {
+      const user = this.#admitted.has(link) ? truth.callerOf(link)?.user : undefined;
+      const isSuspended = user !== undefined && truth.states[replicated.appliedIndex]?.suspensions.has(user);
+      check(isSuspended !== true, "access ends", () => `${user} is suspended, and stays connected to ${memberId}`);
+    }
+  }
+
+  #lookUp(user: string): Promise<Finding> {
+    const world = this.#world;
+    return new Promise((resolve) => {
+      this.#member.after(world.chance.between(0, LOOK_UP_MAX_MS), () => {
+        const claims = world.directory.claimsOf(user);
+        if (world.directory.isAway) resolve({ cause: "undecided" });
+        else resolve(claims === undefined ? { cause: "refused" } : { name: user, claims });
+        // The verdict follows the promise, and must come before the next event.
+        world.afterPromise(Promise.resolve(), () => {});
+      });
+    });
+  }
+
+  /** The member's own timer counts, so the time in which it stands still does not. */
+  #countSeconds(): void {
+    const { directory, truth } = this.#world;
+    for (const link of this.#member.links.values()) {
+      const caller = truth.callerOf(link);
+      if (caller === undefined || directory.isAway || directory.isPresent(caller)) continue;
+      const edition = directory.editions.get(caller.user) ?? 0;
+      const before = this.#outdated.get(link);
+      const seconds = before?.edition === edition ? before.seconds + 1 : 0;
+      this.#outdated.set(link, { seconds, edition });
+      check(seconds < SECONDS_MAX, "access ends", () => {
+        return `${JSON.stringify(caller)} stays connected to ${this.#member.memberId} with outdated claims`;
+      });
+    }
+    this.#member.after(1_000, () => this.#countSeconds());
+  }
+}
+
+const SECONDS_MAX = 5;
+const LOOK_UP_MAX_MS = 500;
