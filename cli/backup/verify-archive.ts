@@ -31,9 +31,9 @@ export async function verifyArchive(archive: Archive, output: CommandOutput): Pr
   const lacksEntries = spans.some(
     ({ refusal }) => refusal && "code" in refusal && refusal.code === "ERR_BACKUP_DAMAGED",
   );
-  const isWhole = damages.length === 0 && !lacksEntries && !(newest instanceof Error);
-  output.print(isWhole ? "The archive is whole." : "The archive is not whole.");
-  return isWhole ? 0 : 1;
+  const isComplete = damages.length === 0 && !lacksEntries && !(newest instanceof Error);
+  output.print(isComplete ? "The archive is whole." : "The archive is not whole.");
+  return isComplete ? 0 : 1;
 }
 
 async function readAll(archive: Archive, output: CommandOutput) {

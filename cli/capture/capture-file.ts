@@ -3,12 +3,12 @@ import * as little from "../../generated/capture-file-little/codec.ts";
 import type { BlockMessage, Interface, PcapHeader } from "../../generated/capture-file-little/messages.ts";
 import { WireError } from "../../runtime/wire/index.ts";
 import { ByteQueue } from "../../runtime/wire/stream/byte-queue.ts";
-import { CaptureError, type Stamp } from "./findings.ts";
+import { CaptureError, type PacketRef } from "./findings.ts";
 import type { CaptureLimits } from "./limits.ts";
 
 /** A packet as a file has it. */
 export interface CapturedPacket {
-  readonly stamp: Stamp;
+  readonly stamp: PacketRef;
   /** Says with which header the data begins. */
   readonly linkType: number;
   readonly data: Uint8Array;

@@ -97,11 +97,11 @@ export class CaptureReader {
     }
   }
 
-  #open({ segment, isClient, isWhole }: StreamStart): StreamReceiver {
+  #open({ segment, isClient, isComplete }: StreamStart): StreamReceiver {
     const side = isClient === undefined ? this.#sideOf(segment) : isClient ? "client" : "server";
     const formats = this.#selection.streamFormats(side);
     if (formats.length > 0)
-      return splitterFor({ formats, route: segment.route, isWhole }, this.#findings, this.#limits);
+      return splitterFor({ formats, route: segment.route, isComplete }, this.#findings, this.#limits);
     return { heldBytes: 0, data: () => this.#findings.ignored(withoutFamily), gap: () => {}, end: () => {} };
   }
 

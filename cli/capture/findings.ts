@@ -1,7 +1,7 @@
 import { type FrameFormat, isListed, type Reading, readAs } from "../../runtime/wire/stream/frame-format.ts";
 
 /** Which packet of a capture something is in. */
-export interface Stamp {
+export interface PacketRef {
   /** Counts from 1, as Wireshark does. */
   readonly packet: number;
   /** Nanoseconds since the Unix epoch. Some packets of pcapng have no time. */
@@ -18,7 +18,7 @@ export interface Route {
 
 /** Where in the input something is. A raw stream has only offsets, and a datagram has none. */
 export interface Place {
-  readonly stamp?: Stamp | undefined;
+  readonly stamp?: PacketRef | undefined;
   readonly route?: Route | undefined;
   /** In bytes from the start of the stream, or from its first captured byte. */
   readonly offset?: number | undefined;

@@ -1,6 +1,14 @@
 import type { Reading } from "../../runtime/wire/stream/frame-format.ts";
 import { type End, FrameWalk, type WalkHost } from "../../runtime/wire/stream/frame-walk.ts";
-import { bytesText, type Findings, missingText, noteRival, type Place, type Route, type Stamp } from "./findings.ts";
+import {
+  bytesText,
+  type Findings,
+  missingText,
+  noteRival,
+  type PacketRef,
+  type Place,
+  type Route,
+} from "./findings.ts";
 import type { CaptureLimits } from "./limits.ts";
 import { Openings } from "./openings.ts";
 import { hasBothSides, ofSide, type SidedFormat, surveySides } from "./side-choice.ts";
@@ -12,7 +20,7 @@ export interface SplitterOptions {
   /** Set for a direction of a connection, whose pieces are its segments. */
   readonly route?: Route;
   /** Whether the first byte is known to begin a frame. */
-  readonly isWhole: boolean;
+  readonly isComplete: boolean;
 }
 
 /** Cuts a stream into frames. It adds to the walk of the readers what only captures have: segments, gaps, sides and TLS. */
@@ -23,25 +31,25 @@ export class FrameSplitter implements StreamReceiver {
   readonly #walk: FrameWalk;
   #formats: readonly SidedFormat[];
   /** The segments of the walk's bytes. */
-  #segments: { readonly start: number; readonly stamp: Stamp }[] = [];
+  #segments: { readonly start: number; readonly stamp: PacketRef }[] = [];
   /** The packet in which the bytes begin that the walk is searching through. */
-  #lossStamp: Stamp | undefined;
+  #lossStamp: PacketRef | undefined;
   /** Set until the usual frames begin. */
   #openings: Openings | undefined;
   /** Whether the walk's first byte is known to begin a frame. */
-  #isWhole: boolean;
+  #isComplete: boolean;
   /** The frames before this offset do not show which side has sent them. */
   #surveyedUpTo = 0;
   /** The number of bytes that the splitter must still skip, because they belong to a frame that has lost a segment. */
   #unwanted = 0;
   #isEncrypted = false;
 
-  constructor({ formats, route, isWhole }: SplitterOptions, findings: Findings, limits: CaptureLimits) {
+  constructor({ formats, route, isComplete }: SplitterOptions, findings: Findings, limits: CaptureLimits) {
     this.#formats = formats;
     this.#route = route;
     this.#findings = findings;
     this.#limits = limits;
-    this.#isWhole = isWhole;
+    this.#isComplete = isComplete;
     this.#walk = new FrameWalk(formats, this.#host(), limits);
     this.#openings = new Openings(formats, limits.aheadBytes);
   }
@@ -50,7 +58,7 @@ export class FrameSplitter implements StreamReceiver {
     return this.#walk.length;
   }
 
-  data(bytes: Uint8Array, stamp?: Stamp): void {
+  data(bytes: Uint8Array, stamp?: PacketRef): void {
     if (this.#isEncrypted) return;
     const walk = this.#walk;
     const start = walk.offset + walk.length;
@@ -58,13 +66,13 @@ export class FrameSplitter implements StreamReceiver {
     if (stamp !== undefined)
       this.#segments[Math.min(this.#segments.length, this.#limits.boundariesMax)] = { start, stamp };
     if (walk.isLost) this.#lossStamp ??= stamp;
-    const isAdrift = (walk.isLost || !this.#isWhole) && !walk.hasFrames;
+    const isAdrift = (walk.isLost || !this.#isComplete) && !walk.hasFrames;
     if (isAdrift && (beginsWithHello(bytes) || beginsWithEncryptedRecord(bytes))) {
       this.end();
       this.#skipTls(start, stamp);
       return;
     }
-    if (!this.#isWhole) this.#beginAnywhere(bytes, stamp);
+    if (!this.#isComplete) this.#beginAnywhere(bytes, stamp);
     walk.append(bytes, stamp !== undefined);
     const unwanted = Math.min(this.#unwanted, bytes.length);
     this.#unwanted -= unwanted;
@@ -78,7 +86,7 @@ export class FrameSplitter implements StreamReceiver {
     this.#split(isSilent ? "pause" : "tick");
   }
 
-  gap(count: number, stamp: Stamp, cause: string): void {
+  gap(count: number, stamp: PacketRef, cause: string): void {
     if (this.#isEncrypted) return;
     const walk = this.#walk;
     const held = walk.length;
@@ -95,7 +103,7 @@ export class FrameSplitter implements StreamReceiver {
     this.end();
     this.#findings.skipped(place, missing);
     walk.drop(count);
-    this.#isWhole = true;
+    this.#isComplete = true;
     walk.lose(false, "they follow missing bytes");
   }
 
@@ -131,8 +139,8 @@ export class FrameSplitter implements StreamReceiver {
   }
 
   /** A capture can miss the handshake of TCP and still have the first bytes, which an opening shows. */
-  #beginAnywhere(bytes: Uint8Array, stamp: Stamp | undefined): void {
-    this.#isWhole = true;
+  #beginAnywhere(bytes: Uint8Array, stamp: PacketRef | undefined): void {
+    this.#isComplete = true;
     if (typeof this.#openings?.find(bytes, this.#formats, "stream") === "object") return;
     this.#openings = undefined;
     this.#walk.lose(false, "the capture begins after the connection did");
@@ -184,7 +192,7 @@ export class FrameSplitter implements StreamReceiver {
     this.#findings.frame(place, reading);
   }
 
-  #skipTls(offset: number, stamp: Stamp | undefined): void {
+  #skipTls(offset: number, stamp: PacketRef | undefined): void {
     this.#findings.skipped(this.#place(offset, stamp), tlsText);
     this.#isEncrypted = true;
     this.#walk.drop(this.#walk.length);
@@ -195,11 +203,11 @@ export class FrameSplitter implements StreamReceiver {
     while ((this.#segments[1]?.start ?? Number.POSITIVE_INFINITY) <= this.#walk.offset) this.#segments.shift();
   }
 
-  #place(offset: number, stamp: Stamp | undefined): Place {
+  #place(offset: number, stamp: PacketRef | undefined): Place {
     return { stamp, route: this.#route, offset };
   }
 
-  #stampOf(offset: number): Stamp | undefined {
+  #stampOf(offset: number): PacketRef | undefined {
     const next = this.#segments.findIndex(({ start }) => start > offset);
     return this.#segments.at(next === -1 ? -1 : next - 1)?.stamp;
   }

@@ -1,11 +1,11 @@
-import type { Stamp } from "./findings.ts";
+import type { PacketRef } from "./findings.ts";
 import type { CaptureLimits } from "./limits.ts";
 
 /** A piece of the payload of an IP packet. */
 export interface IpFragment {
   /** The same for all fragments of one packet. */
   readonly key: string;
-  readonly stamp: Stamp;
+  readonly stamp: PacketRef;
   readonly offset: number;
   readonly bytes: Uint8Array;
   readonly isLast: boolean;
@@ -75,7 +75,7 @@ interface Unfinished {
   size: number | undefined;
 }
 
-function unfinished({ timeNs = 0n }: Stamp, onLoss: IpFragment["onLoss"]): Unfinished {
+function unfinished({ timeNs = 0n }: PacketRef, onLoss: IpFragment["onLoss"]): Unfinished {
   return {
     timeNs,
     onLoss,

@@ -4,7 +4,15 @@ import { sureBits } from "../../runtime/wire/stream/frame-search.ts";
 import type { Line } from "../../runtime/wire/stream/line.ts";
 import { LineCutter, type LinePiece } from "../../runtime/wire/stream/line-cutter.ts";
 import { likeliestReading } from "./datagram.ts";
-import { bytesText, type Findings, missingText, noteRival, type Place, type Route, type Stamp } from "./findings.ts";
+import {
+  bytesText,
+  type Findings,
+  missingText,
+  noteRival,
+  type PacketRef,
+  type Place,
+  type Route,
+} from "./findings.ts";
 import { FrameSplitter, type SplitterOptions } from "./frame-splitter.ts";
 import type { CaptureLimits } from "./limits.ts";
 import type { SidedFormat } from "./side-choice.ts";
@@ -13,7 +21,7 @@ import { beginsWithHello, tlsText } from "./tls.ts";
 
 /** Cuts a stream into frames. A raw stream has no stamps, and says when its bytes have waited long enough. */
 export interface Splitter extends StreamReceiver {
-  data(bytes: Uint8Array, stamp?: Stamp): void;
+  data(bytes: Uint8Array, stamp?: PacketRef): void;
   tick?(isSilent: boolean): void;
 }
 
@@ -34,25 +42,25 @@ class LineSplitter implements Splitter {
   /** The bytes that the cutter has got, and those that the capture lacks. */
   #count = 0;
   #missing = 0;
-  #stamp: Stamp | undefined;
+  #stamp: PacketRef | undefined;
   /** A piece at this offset of the cutter may have lost its beginning. */
   #doubt: { readonly offset: number; readonly cause: string } | undefined;
   #isEncrypted = false;
 
-  constructor(line: Line, { formats, route, isWhole }: SplitterOptions, findings: Findings) {
+  constructor(line: Line, { formats, route, isComplete }: SplitterOptions, findings: Findings) {
     this.#formats = formats;
     this.#route = route;
     this.#findings = findings;
     this.#cutter = new LineCutter(line, Math.max(...formats.map(({ framing }) => framing.maxSize)));
     this.#openings = formats.map(({ openings = [] }) => openings);
-    if (!isWhole) this.#doubt = { offset: 0, cause: "the capture begins after the connection did" };
+    if (!isComplete) this.#doubt = { offset: 0, cause: "the capture begins after the connection did" };
   }
 
   get heldBytes(): number {
     return this.#cutter.heldBytes;
   }
 
-  data(bytes: Uint8Array, stamp?: Stamp): void {
+  data(bytes: Uint8Array, stamp?: PacketRef): void {
     if (this.#isEncrypted) return;
     this.#stamp = stamp;
     this.#isEncrypted = this.#count === 0 && beginsWithHello(bytes);
@@ -65,7 +73,7 @@ class LineSplitter implements Splitter {
     for (let piece = this.#cutter.next(); piece !== undefined; piece = this.#cutter.next()) this.#read(piece);
   }
 
-  gap(count: number, stamp: Stamp, cause: string): void {
+  gap(count: number, stamp: PacketRef, cause: string): void {
     if (this.#isEncrypted) return;
     this.end();
     this.#stamp = stamp;

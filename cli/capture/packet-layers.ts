@@ -2,13 +2,13 @@ import * as headers from "../../generated/packet-headers/codec.ts";
 import type { Tcp } from "../../generated/packet-headers/messages.ts";
 import { WireError } from "../../runtime/wire/index.ts";
 import type { CapturedPacket } from "./capture-file.ts";
-import type { Omissions, Route, Stamp } from "./findings.ts";
+import type { Omissions, PacketRef, Route } from "./findings.ts";
 import { IpFragments, unitBytes } from "./ip-fragments.ts";
 import type { CaptureLimits } from "./limits.ts";
 
 /** A datagram of UDP, or a segment of TCP. */
 export interface Segment {
-  readonly stamp: Stamp;
+  readonly stamp: PacketRef;
   readonly route: Route;
   readonly fromPort: number;
   readonly toPort: number;
@@ -159,7 +159,7 @@ interface Layer {
 
 /** What the headers so far have said. In a tunnel the innermost addresses count. */
 interface Opened {
-  readonly stamp: Stamp;
+  readonly stamp: PacketRef;
   source: string;
   destination: string;
   missing: number;

@@ -18,7 +18,7 @@ export class RawReader {
     this.#findings = findings;
     this.#limits = limits;
     const framed = formats.filter(hasFraming);
-    if (framed.length > 0) this.#splitter = splitterFor({ formats: framed, isWhole: true }, findings, limits);
+    if (framed.length > 0) this.#splitter = splitterFor({ formats: framed, isComplete: true }, findings, limits);
   }
 
   push(chunk: Uint8Array): void {

@@ -10,7 +10,7 @@ export interface StreamStart {
   /** Whether the sender has opened the connection; `undefined` if the capture has no SYN. */
   readonly isClient: boolean | undefined;
   /** Whether the capture has the start of the stream. */
-  readonly isWhole: boolean;
+  readonly isComplete: boolean;
 }
 
 /** Sorts segments into connections, and decides when a connection begins, ends, or has lost bytes for good. */
@@ -69,7 +69,7 @@ export class TcpConnections {
       const isClient = connection.client === undefined ? undefined : connection.client === route.from;
       stream = new TcpStream(
         dataSequence(first),
-        this.#open({ segment, isClient, isWhole: first.isSyn }),
+        this.#open({ segment, isClient, isComplete: first.isSyn }),
         this.#limits,
       );
       connection.streams.set(route.from, stream);

@@ -1,4 +1,4 @@
-import type { Stamp } from "./findings.ts";
+import type { PacketRef } from "./findings.ts";
 import type { CaptureLimits } from "./limits.ts";
 
 /** Receives the bytes of one direction of a connection, in their order. */
@@ -6,15 +6,15 @@ export interface StreamReceiver {
   /** The bytes that it keeps. */
   readonly heldBytes: number;
   /** `stamp` is the packet with which these bytes and all before them are there. */
-  data(bytes: Uint8Array, stamp: Stamp): void;
+  data(bytes: Uint8Array, stamp: PacketRef): void;
   /** The next bytes are not in the capture. `cause` completes the sentence "5 bytes are missing, because …". */
-  gap(count: number, stamp: Stamp, cause: string): void;
+  gap(count: number, stamp: PacketRef, cause: string): void;
   end(): void;
 }
 
 /** What a segment adds to its stream. */
 export interface Piece {
-  readonly stamp: Stamp;
+  readonly stamp: PacketRef;
   /** From the first byte of the stream. */
   readonly offset: number;
   readonly bytes: Uint8Array;
@@ -34,10 +34,10 @@ export class TcpStream {
   /** Pieces behind a hole, by their offsets. */
   readonly #waiting: Piece[] = [];
   #waitingBytes = 0;
-  #newest: Stamp | undefined;
+  #newest: PacketRef | undefined;
   #isOver = false;
   /** The furthest that the receiver has acknowledged, and in which packet. */
-  #acknowledged: { readonly offset: number; readonly stamp: Stamp } | undefined;
+  #acknowledged: { readonly offset: number; readonly stamp: PacketRef } | undefined;
 
   constructor(firstSequence: number, receiver: StreamReceiver, limits: CaptureLimits) {
     this.firstSequence = firstSequence;
@@ -91,7 +91,7 @@ export class TcpStream {
     this.#deliverWaiting();
   }
 
-  acknowledge(offset: number, stamp: Stamp): void {
+  acknowledge(offset: number, stamp: PacketRef): void {
     if (offset > (this.#acknowledged?.offset ?? 0)) this.#acknowledged = { offset, stamp };
   }
 

@@ -2,11 +2,11 @@
 import { once } from "node:events";
 import { register } from "node:module";
 import { resolve } from "node:path";
-import { besideThis, loaderOf } from "./load-program.ts";
+import { loaderOf, siblingModule } from "./load-program.ts";
 import { SILENCE_MAX_MS } from "./loop-core.ts";
 import type { Program } from "./program.ts";
 
-register(besideThis("orphan-watch"), { data: { parent: process.ppid, graceMs: SILENCE_MAX_MS } });
+register(siblingModule("orphan-watch"), { data: { parent: process.ppid, graceMs: SILENCE_MAX_MS } });
 const [program] = (await once(process, "message")) as [Program];
 // Windows has no signal for a clean stop, so this calls the handlers itself.
 process.once("disconnect", () => process.emit("SIGTERM", "SIGTERM") || process.exit(0));

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { CommandOutput } from "../command.ts";
 import { compile, possibleImports } from "./compile.ts";
 import { FileWatch } from "./file-watch.ts";
-import { besideThis } from "./load-program.ts";
+import { siblingModule } from "./load-program.ts";
 import type { Program } from "./program.ts";
 import type { Serving } from "./server-messages.ts";
 import { checkTypes } from "./type-check.ts";
@@ -74,7 +74,7 @@ export class Companion {
     if (this.#isStopped) return;
     const execArgv = [...process.execArgv, "--disable-warning=DEP0205"];
     // Only the loop reads the terminal.
-    const child = fork(fileURLToPath(besideThis("companion-process")), {
+    const child = fork(fileURLToPath(siblingModule("companion-process")), {
       execArgv,
       env: { ...process.env, ...addresses },
       stdio: ["ignore", "inherit", "inherit", "ipc"],

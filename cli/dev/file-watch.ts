@@ -6,7 +6,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
  */
 export class FileWatch {
   readonly #onSave: () => void;
-  #stamps = new Map<string, string>();
+  #fingerprints = new Map<string, string>();
   #required: readonly string[] = [];
   #isUnsettled = false;
   #timer: NodeJS.Timeout | undefined;
@@ -23,9 +23,9 @@ export class FileWatch {
   watch(paths: Iterable<string>, readAtUnixMs: number): void {
     const stampBefore = (path: string) => {
       const changedAt = statOf(path)?.ctimeMs ?? 0;
-      return changedAt > readAtUnixMs && changedAt <= Date.now() ? "" : stampOf(path);
+      return changedAt > readAtUnixMs && changedAt <= Date.now() ? "" : fingerprintOf(path);
     };
-    this.#stamps = new Map([...paths].map((path) => [path, this.#stamps.get(path) ?? stampBefore(path)]));
+    this.#fingerprints = new Map([...paths].map((path) => [path, this.#fingerprints.get(path) ?? stampBefore(path)]));
   }
 
   /** Replaces the list of the files that a build writes. Only their removal counts as a save. */
@@ -43,10 +43,10 @@ export class FileWatch {
     const { length } = this.#required;
     this.require(this.#required);
     let hasChanged = this.#required.length < length;
-    for (const [path, before] of this.#stamps) {
-      const stamp = stampOf(path);
-      if (stamp !== before) this.#stamps.set(path, stamp);
-      hasChanged ||= stamp !== before;
+    for (const [path, before] of this.#fingerprints) {
+      const fingerprint = fingerprintOf(path);
+      if (fingerprint !== before) this.#fingerprints.set(path, fingerprint);
+      hasChanged ||= fingerprint !== before;
     }
     const isSaved = this.#isUnsettled && !hasChanged;
     this.#isUnsettled = hasChanged;
@@ -57,7 +57,7 @@ export class FileWatch {
 }
 
 /** A text that differs after each change of a file. */
-export function stampOf(path: string): string {
+export function fingerprintOf(path: string): string {
   const stats = statOf(path);
   return stats === undefined ? "missing" : `${stats.ino} ${stats.size} ${stats.mtimeMs} ${stats.ctimeMs}`;
 }

@@ -7,7 +7,7 @@ import { CommandError, type CommandOutput, onlySchema, parseOptions } from "../c
 import { type GenerateTask, generateFiles, parseTarget, targetOptions } from "../generate/generate.ts";
 import { checkSchema } from "../schema/check.ts";
 import { readTextFile } from "../schema/schema-file.ts";
-import { stampOf } from "./file-watch.ts";
+import { fingerprintOf } from "./file-watch.ts";
 import { generateArguments, generatingScripts } from "./script-commands.ts";
 
 /** Checks the schemas of a project and generates their outputs, unless nothing has changed since the last time. */
@@ -27,12 +27,12 @@ export class Generator {
   /** Returns false after it has printed the errors of a schema. Throws a CommandError or an OutputError. */
   async run(scripts: Readonly<Record<string, unknown>>): Promise<boolean> {
     this.tasks = tasksOf(scripts);
-    if (this.#state(this.inputs.map(stampOf)) === this.#done) return true;
+    if (this.#state(this.inputs.map(fingerprintOf)) === this.#done) return true;
     this.#done = undefined;
     const schemas = [...new Set(this.tasks.map(({ schema }) => schema))];
     const stamps = new Map<string, string>();
     try {
-      for (const schema of schemas) await findInputs(schema, (path) => stamps.set(resolve(path), stampOf(path)));
+      for (const schema of schemas) await findInputs(schema, (path) => stamps.set(resolve(path), fingerprintOf(path)));
     } finally {
       this.inputs = [...stamps.keys()];
     }
@@ -48,7 +48,7 @@ export class Generator {
   #state(inputStamps: readonly string[]): string {
     const filesIn = (folder: string) =>
       existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : [];
-    return JSON.stringify([this.tasks, inputStamps, this.tasks.flatMap(({ out }) => filesIn(out).map(stampOf))]);
+    return JSON.stringify([this.tasks, inputStamps, this.tasks.flatMap(({ out }) => filesIn(out).map(fingerprintOf))]);
   }
 }
 

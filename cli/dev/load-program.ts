@@ -16,11 +16,11 @@ export function loaderOf(
     new Map(Object.entries(paths).map(([specifier, path]) => [specifier, urlOf(path)]));
   const modules = new Map(Object.entries(program.modules).map(([path, code]) => [urlOf(path), code]));
   const imports = new Map(Object.entries(program.imports).map(([path, own]) => [urlOf(path), targets(own)]));
-  register<HookData>(besideThis("module-hooks") + search, { data: { modules, imports } });
+  register<HookData>(siblingModule("module-hooks") + search, { data: { modules, imports } });
   return (path) => import(urlOf(path));
 }
 
 /** The URL of a module in this folder, whether hawser runs from its sources or is compiled. */
-export function besideThis(name: string): string {
+export function siblingModule(name: string): string {
   return new URL(`./${name}${extname(import.meta.url)}`, import.meta.url).href;
 }

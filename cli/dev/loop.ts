@@ -10,12 +10,12 @@ import { Builder } from "./builder.ts";
 import { Companion } from "./companion.ts";
 import { claimDevFolder, devFolder, untilStoreIsFree } from "./dev-folder.ts";
 import { FileWatch } from "./file-watch.ts";
-import { besideThis } from "./load-program.ts";
+import { siblingModule } from "./load-program.ts";
 import { LoopCore, type LoopEffect, type LoopEvent, type ProgramId } from "./loop-core.ts";
 import { type Program, storedProgram } from "./program.ts";
 import { Reporter } from "./reporter.ts";
 import { seedFiles, seedStore } from "./seed.ts";
-import type { ServerNews, ServerOrder, Serving } from "./server-messages.ts";
+import type { ServerNews, ServerRequest, Serving } from "./server-messages.ts";
 
 export interface LoopOptions {
   /** The module that calls `runService`, and its flags. */
@@ -222,14 +222,14 @@ class Loop {
   #fork(): ChildProcess {
     // Node 26 warns of `module.register`, and Node 20 lacks its successor.
     const execArgv = [...process.execArgv, "--disable-warning=DEP0205"];
-    const child = fork(fileURLToPath(besideThis("server-process")), { execArgv });
+    const child = fork(fileURLToPath(siblingModule("server-process")), { execArgv });
     return child.on("error", this.#fail).once("exit", () => {
       if (this.#spare === child) this.#spare = undefined;
     });
   }
 
   /** A process that has just ended cannot be told anything, and its end is an event of its own. */
-  #tell(process: number, order: ServerOrder): void {
+  #tell(process: number, order: ServerRequest): void {
     this.#processes.get(process)?.send(order, () => {});
   }
 

@@ -4,12 +4,12 @@ import type { Previous } from "./previous-stores.ts";
 import type { Program } from "./program.ts";
 
 /** What `hawser dev` tells a process of its own. */
-export type ServerOrder =
-  | LoadOrder
+export type ServerRequest =
+  | LoadRequest
   | { readonly type: "start"; readonly purpose: Purpose; readonly acceptsLoss: boolean }
   | { readonly type: "stop" };
 
-export interface LoadOrder {
+export interface LoadRequest {
   readonly type: "load";
   readonly program: Program;
   readonly args: readonly string[];

@@ -19,24 +19,24 @@ import "../../runtime/index.ts";
 import type { CarryTarget } from "./carry-snapshot.ts";
 import { devFolder } from "./dev-folder.ts";
 import { keepStore, lastChangeInStore, prepareStore, undoCarry } from "./dev-store.ts";
-import { besideThis, loaderOf } from "./load-program.ts";
+import { loaderOf, siblingModule } from "./load-program.ts";
 import { SILENCE_MAX_MS } from "./loop-core.ts";
-import type { LoadOrder, ServerNews, ServerOrder } from "./server-messages.ts";
+import type { LoadRequest, ServerNews, ServerRequest } from "./server-messages.ts";
 
 const orders = on(process, "message");
 const tell = (news: ServerNews): unknown => process.connected && process.send?.(news, undefined, {}, () => {});
 let stage: "waiting" | "serving" | "stopping" = "waiting";
 let changes: readonly string[] = [];
 
-register(besideThis("orphan-watch"), { data: { parent: process.ppid, graceMs: SILENCE_MAX_MS } });
-process.on("disconnect", stop).on("message", (order: ServerOrder) => order.type === "stop" && stop());
+register(siblingModule("orphan-watch"), { data: { parent: process.ppid, graceMs: SILENCE_MAX_MS } });
+process.on("disconnect", stop).on("message", (order: ServerRequest) => order.type === "stop" && stop());
 setInterval(() => tell({ type: "alive" }), 1_000).unref();
 endChildrenAtExit();
 // A missing package is reported by the start of the server.
 await loadLmdb(devFolder.data).catch(() => {});
-await run(await nextOrder("load"));
+await run(await nextRequest("load"));
 
-async function run(order: LoadOrder): Promise<void> {
+async function run(order: LoadRequest): Promise<void> {
   const { program, args } = order;
   development.current = {
     prepare: (options, settings) => prepare(order, options, settings),
@@ -57,13 +57,13 @@ async function run(order: LoadOrder): Promise<void> {
   });
 }
 
-async function prepare(order: LoadOrder, options: ProgramOptions, settings: Settings): Promise<ProgramOptions> {
+async function prepare(order: LoadRequest, options: ProgramOptions, settings: Settings): Promise<ProgramOptions> {
   process.channel?.ref();
   tell({ type: "loaded", ignored: useDevStore(settings, order.token) });
   const { stateMachine, onReport } = options;
   const service = "definition" in stateMachine ? (stateMachine as unknown as CarryTarget) : undefined;
   for (;;) {
-    const start = await nextOrder("start");
+    const start = await nextRequest("start");
     if (start.purpose !== "serve") {
       await useNoAddress(settings, start.purpose === "replayButLast");
       return options;
@@ -117,10 +117,12 @@ async function useNoAddress(settings: Settings, refusesLast: boolean): Promise<v
   });
 }
 
-async function nextOrder<Type extends ServerOrder["type"]>(type: Type): Promise<ServerOrder & { readonly type: Type }> {
+async function nextRequest<Type extends ServerRequest["type"]>(
+  type: Type,
+): Promise<ServerRequest & { readonly type: Type }> {
   for (;;) {
-    const [order] = (await orders.next()).value as [ServerOrder];
-    if (order.type === type) return order as ServerOrder & { readonly type: Type };
+    const [order] = (await orders.next()).value as [ServerRequest];
+    if (order.type === type) return order as ServerRequest & { readonly type: Type };
   }
 }
 

@@ -8,7 +8,7 @@ import { clockOutcome } from "./clock.ts";
 import { type Finding, type Outcome, problem, warning } from "./finding.ts";
 import { type ServerLink, shakeHands } from "./handshake.ts";
 import { openSocket, resolveName } from "./network.ts";
-import { lookAgain } from "./recheck.ts";
+import { recheck } from "./recheck.ts";
 import { type CreatedSession, type Redirection, sessionOutcome } from "./session-problem.ts";
 import { SessionVisit } from "./session-visit.ts";
 import { StepTime } from "./step-time.ts";
@@ -104,7 +104,7 @@ class MemberVisit {
     if (open === undefined) return undefined;
     const link = await this.#take("handshake", async (time) => {
       const outcome = await shakeHands(open.socket, mechanism, time);
-      return "problem" in outcome ? await this.#lookAgain(outcome.problem, open.host, port) : outcome;
+      return "problem" in outcome ? await this.#recheck(outcome.problem, open.host, port) : outcome;
     });
     if (link === undefined) return undefined;
     try {
@@ -115,10 +115,10 @@ class MemberVisit {
   }
 
   /** Returns the problem, or a more precise one if a second connection shows it. */
-  async #lookAgain(found: Finding, host: string, port: number): Promise<Outcome<never>> {
+  async #recheck(found: Finding, host: string, port: number): Promise<Outcome<never>> {
     const { curve, signal: interruption } = this.#options;
     const mechanism = curve === undefined ? "NULL" : "CURVE";
-    return (await lookAgain(found.code, { host, port, mechanism, interruption })) ?? { problem: found };
+    return (await recheck(found.code, { host, port, mechanism, interruption })) ?? { problem: found };
   }
 
   #mechanism(): MechanismMaker {

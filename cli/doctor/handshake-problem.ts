@@ -24,7 +24,7 @@ export function handshakeProblem(progress: HandshakeProgress, reason: string): O
   switch (progress.stage) {
     case "greeting":
       return progress.received.byteLength < greetingBytes || progress.received[0] !== zmtpByte
-        ? strangerProblem(progress.received, reason)
+        ? unknownPeerProblem(progress.received, reason)
         : greetingProblem(progress, reason);
     case "begun":
       return progress.mechanism === "CURVE" ? serverKeyProblem(reason) : brokenProblem(reason);
@@ -36,7 +36,7 @@ export function handshakeProblem(progress: HandshakeProgress, reason: string): O
 }
 
 /** Explains a missing greeting: the other end does not speak ZMTP, has not answered yet, or speaks an old version. */
-function strangerProblem(received: Buffer, reason: string): Outcome<never> {
+function unknownPeerProblem(received: Buffer, reason: string): Outcome<never> {
   if (received.byteLength === 0) {
     return reason.startsWith("no handshake") ? silentProblem(reason) : closedProblem(reason);
   }
@@ -44,7 +44,7 @@ function strangerProblem(received: Buffer, reason: string): Outcome<never> {
     const revision = received[revisionAt] ?? currentRevision;
     return revision < currentRevision ? oldProblem(revision) : brokenProblem(reason);
   }
-  return otherServiceProblem(strangerName(received));
+  return otherServiceProblem(unknownPeerName(received));
 }
 
 /** `name`: the name of the service, with an article. */
@@ -56,7 +56,7 @@ export function otherServiceProblem(name: string): { readonly problem: Finding }
   );
 }
 
-function strangerName(received: Buffer): string {
+function unknownPeerName(received: Buffer): string {
   const text = received.toString("latin1");
   if (text.startsWith("HTTP/")) return `an HTTP server ("${printable(text.split("\r\n", 1)[0] ?? "")}")`;
   if ((received[0] === tlsAlertByte || received[0] === tlsHandshakeByte) && received[1] === tlsMajor) {

@@ -15,7 +15,7 @@ import {
 import { StepTime } from "./step-time.ts";
 
 /** The server that is examined a second time. */
-export interface SecondLook {
+export interface Recheck {
   readonly host: string;
   readonly port: number;
   /** The mechanism of this side. */
@@ -24,8 +24,8 @@ export interface SecondLook {
 }
 
 /** Tries to explain a failed handshake by the server's answer to another question. */
-export async function lookAgain(code: FindingCode, look: SecondLook): Promise<Outcome<never> | undefined> {
-  const time = new StepTime(secondLookMs, look.interruption);
+export async function recheck(code: FindingCode, look: Recheck): Promise<Outcome<never> | undefined> {
+  const time = new StepTime(recheckMs, look.interruption);
   try {
     if (wordless.includes(code) && (await speaksTls(look, time))) return otherServiceProblem(tlsServer);
     if (broken.includes(code)) return mechanismProblem(mechanismIn(await slowGreeting(look, time)), look.mechanism);
@@ -39,7 +39,7 @@ export async function lookAgain(code: FindingCode, look: SecondLook): Promise<Ou
  * Whether the server speaks TLS. A TLS server silently closes a connection that begins with something else. The
  * certificate is not checked and not trusted.
  */
-async function speaksTls({ host, port }: SecondLook, time: StepTime): Promise<boolean> {
+async function speaksTls({ host, port }: Recheck, time: StepTime): Promise<boolean> {
   const socket = connectTls({ host, port, rejectUnauthorized: false });
   try {
     await whatComes(socket, "secureConnect", time);
@@ -57,7 +57,7 @@ async function speaksTls({ host, port }: SecondLook, time: StepTime): Promise<bo
  * Gets the server's greeting without sending a whole one. libzmq closes the connection when it reads the name of a
  * mechanism that it does not support, before it sends its own.
  */
-async function slowGreeting({ host, port }: SecondLook, time: StepTime): Promise<Buffer> {
+async function slowGreeting({ host, port }: Recheck, time: StepTime): Promise<Buffer> {
   const socket = connectTcp({ host, port });
   let received = Buffer.alloc(0);
   try {
@@ -97,4 +97,4 @@ const wordless: readonly FindingCode[] = ["closed-at-once", "silent"];
 /** Problems in which the other end may not have sent everything. */
 const broken: readonly FindingCode[] = ["closed-at-once", "handshake-failed"];
 /** Every server except a very distant one answers within this time. */
-const secondLookMs = 1_000;
+const recheckMs = 1_000;

@@ -112,14 +112,14 @@ export class SessionVisit {
     if (this.#hasFailed) return;
     try {
       const { version, message } = decodeServerMessage(frame);
-      this.#told(version, message);
+      this.#handleMessage(version, message);
     } catch (error) {
       if (!(error instanceof WireError)) throw error;
       this.#settle({ type: "unreadable", frame, error });
     }
   }
 
-  #told(version: ProtocolVersion, message: ServerMessage): void {
+  #handleMessage(version: ProtocolVersion, message: ServerMessage): void {
     const { state } = this.#session;
     if (state === "closing" && message.type === "SessionClosed") this.#wasClosed = true;
     this.#step({ type: "received", version, message });

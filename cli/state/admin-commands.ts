@@ -1,28 +1,28 @@
 import { userInfo } from "node:os";
 import { json as readJson } from "node:stream/consumers";
-import type { OrderDone } from "../../runtime/protocol/replicated/system-port.ts";
+import type { AdminCommandDone } from "../../runtime/protocol/replicated/system-port.ts";
 import { findLeader, type Leader, Refusal } from "../cluster/admin-client.ts";
 import { type CommandOutput, usageError } from "../command.ts";
 import type { Source, StateValues } from "./source.ts";
 
 /** One line of an order. `name` says where it is from, in errors. */
-export interface OrderLine {
+export interface AdminCommandLine {
   readonly name: string;
   readonly text: string;
 }
 
 /** The service has refused a line, or the order that begins with it. */
 export class RefusedLine extends Error {
-  readonly line: OrderLine | undefined;
+  readonly line: AdminCommandLine | undefined;
 
-  constructor(problem: string, line: OrderLine | undefined) {
+  constructor(problem: string, line: AdminCommandLine | undefined) {
     super(line === undefined ? problem : `${line.name}: ${problem}`);
     this.line = line;
   }
 }
 
 /** Sends lines to the leader, several in each entry of the log. */
-export class Orders {
+export class AdminCommands {
   /** The lines that the service has applied, and how many of them have changed something. */
   doneCount = 0;
   changedCount = 0;
@@ -32,14 +32,14 @@ export class Orders {
   readonly #find: () => Promise<Leader>;
   readonly #operator: string;
 
-  static async open(command: string, source: Source, values: StateValues): Promise<Orders> {
+  static async open(command: string, source: Source, values: StateValues): Promise<AdminCommands> {
     if (!("urls" in source))
       throw usageError(
         command,
         "only a running service can be changed: give the URL of its admin endpoint, such as http://127.0.0.1:7001",
       );
     const find = () => findLeader(command, source.urls, values);
-    return new Orders(await find(), find, values.as ?? userName());
+    return new AdminCommands(await find(), find, values.as ?? userName());
   }
 
   private constructor(leader: Leader, find: () => Promise<Leader>, operator: string) {
@@ -49,7 +49,11 @@ export class Orders {
   }
 
   /** Shows its progress every two seconds. The lines of an array go into one entry. Throws `RefusedLine`, or a CommandError. */
-  async sendAll(path: string, lines: Iterable<OrderLine | readonly OrderLine[]>, output: CommandOutput): Promise<void> {
+  async sendAll(
+    path: string,
+    lines: Iterable<AdminCommandLine | readonly AdminCommandLine[]>,
+    output: CommandOutput,
+  ): Promise<void> {
     const progress = setInterval(
       () => output.printError(`${this.doneCount} done, ${this.changedCount} changed`),
       2_000,
@@ -62,16 +66,16 @@ export class Orders {
   }
 
   /** One entry. `path` ends with its parameters, if only with `?`. */
-  async send(path: string, lines: readonly OrderLine[]): Promise<void> {
+  async send(path: string, lines: readonly AdminCommandLine[]): Promise<void> {
     const target = `${path}&operator=${encodeURIComponent(this.#operator)}`;
-    const { changed, lastId } = await this.ask<OrderDone>(target, lines);
+    const { changed, lastId } = await this.ask<AdminCommandDone>(target, lines);
     this.changedCount += changed;
     this.doneCount += lines.length;
     this.lastId = lastId ?? this.lastId;
   }
 
   /** Posts lines to the leader, and returns its answer. */
-  async ask<Answer>(path: string, lines: readonly OrderLine[]): Promise<Answer> {
+  async ask<Answer>(path: string, lines: readonly AdminCommandLine[]): Promise<Answer> {
     const body = lines.map(({ text }) => text).join("\n");
     // Only rows that exchange unique values are more than a batch.
     const target = lines.length > BATCH_LINES ? `${path}&cycle` : path;
@@ -90,7 +94,7 @@ export class Orders {
 }
 
 /** Passes the lines to `send` in batches, and never divides an array. */
-export async function inBatches<Line extends OrderLine>(
+export async function inBatches<Line extends AdminCommandLine>(
   lines: Iterable<Line | readonly Line[]>,
   send: (batch: readonly Line[]) => Promise<void>,
 ): Promise<void> {

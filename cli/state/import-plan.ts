@@ -1,8 +1,8 @@
 import type { RowFacts } from "../../runtime/protocol/replicated/system-port.ts";
-import { type OrderLine, RefusedLine } from "./admin-commands.ts";
+import { type AdminCommandLine, RefusedLine } from "./admin-commands.ts";
 
 /** A row of a file, as JSON. */
-export interface RowLine extends OrderLine {
+export interface RowLine extends AdminCommandLine {
   readonly number: number;
 }
 

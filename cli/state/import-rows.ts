@@ -8,7 +8,7 @@ import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
 import { inputFile } from "../input-file.ts";
 import { countText } from "../schema/schema-file.ts";
 import { escaped } from "../store/log-lines.ts";
-import { inBatches, type OrderLine, type Orders, RefusedLine } from "./admin-commands.ts";
+import { type AdminCommandLine, type AdminCommands, inBatches, RefusedLine } from "./admin-commands.ts";
 import { type FileOptions, type Section, sectionsOf } from "./import-file.ts";
 import { ImportPlan, type RowLine } from "./import-plan.ts";
 import { served } from "./lists.ts";
@@ -26,7 +26,11 @@ export interface ImportOptions extends FileOptions {
 }
 
 /** Puts the rows of a file, after the leader has checked all of them. */
-export async function importRows(orders: Orders, options: ImportOptions, output: CommandOutput): Promise<ExitCode> {
+export async function importRows(
+  orders: AdminCommands,
+  options: ImportOptions,
+  output: CommandOutput,
+): Promise<ExitCode> {
   const service = served(orders.leader);
   const schema = await service.schema();
   const summary = (await service.tables()).find(({ name }) => name === options.table);
@@ -69,7 +73,7 @@ interface Target {
 
 class Import {
   readCount = 0;
-  readonly #orders: Orders;
+  readonly #orders: AdminCommands;
   readonly #options: ImportOptions;
   readonly #canCheck: boolean;
   readonly #key: readonly string[];
@@ -82,7 +86,7 @@ class Import {
   #farId = 0;
   #hasVersions = false;
 
-  constructor(orders: Orders, options: ImportOptions, { canCheck, summary }: Target, output: CommandOutput) {
+  constructor(orders: AdminCommands, options: ImportOptions, { canCheck, summary }: Target, output: CommandOutput) {
     const { leader } = orders;
     if (!canCheck && options.lastId)
       throw new CommandError(`${leader.memberId} runs an earlier hawser, which cannot move context.id`);
@@ -177,7 +181,10 @@ class Import {
     }
   }
 
-  #check(lines: readonly OrderLine[], absent: readonly string[]): Promise<CheckedRows & { readonly lastId: number }> {
+  #check(
+    lines: readonly AdminCommandLine[],
+    absent: readonly string[],
+  ): Promise<CheckedRows & { readonly lastId: number }> {
     return this.#orders.ask(`${this.#path("check", undefined)}&absent=${absent}`, lines);
   }
 

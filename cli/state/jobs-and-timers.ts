@@ -3,7 +3,7 @@ import { type Command, type CommandOutput, type ExitCode, parseOptions, usageErr
 import { discreet } from "../discreet-command.ts";
 import { countText } from "../schema/schema-file.ts";
 import { escaped } from "../store/log-lines.ts";
-import { type OrderLine, Orders, RefusedLine } from "./admin-commands.ts";
+import { type AdminCommandLine, AdminCommands, RefusedLine } from "./admin-commands.ts";
 import { printList, served } from "./lists.ts";
 import { parametersOf, refuseOptions, sourceIn, stateOptions, stateUsage } from "./source.ts";
 
@@ -92,7 +92,7 @@ async function run(subject: Subject, args: readonly string[], output: CommandOut
   if (operands.length > 0 === (values.failed === true))
     throw usageError(command, `--${action} needs either some ${list}, or --failed`);
   const texts = new Set(operands.map(subject.named));
-  const orders = await Orders.open(command, source, values);
+  const orders = await AdminCommands.open(command, source, values);
   let skippedCount = 0;
   for await (const lines of values.failed ? await served(orders.leader).lines(list, parameters) : [])
     for (const line of lines) {
@@ -100,7 +100,7 @@ async function run(subject: Subject, args: readonly string[], output: CommandOut
       if (text === undefined) skippedCount += 1;
       else texts.add(text);
     }
-  const lines = Array.from(texts, (text): OrderLine => ({ name: `the ${noun} ${JSON.parse(text)}`, text }));
+  const lines = Array.from(texts, (text): AdminCommandLine => ({ name: `the ${noun} ${JSON.parse(text)}`, text }));
   try {
     await orders.sendAll(`api/${list}/${action}?`, lines, output);
   } catch (error) {

@@ -1,7 +1,7 @@
 import { IMPORTED_ID_MAX } from "../../runtime/protocol/shared/imported-ids.ts";
 import { type Command, type CommandOutput, parseOptions, usageError } from "../command.ts";
 import { discreet } from "../discreet-command.ts";
-import { Orders, RefusedLine } from "./admin-commands.ts";
+import { AdminCommands, RefusedLine } from "./admin-commands.ts";
 import type { CsvOptions } from "./csv/read-csv.ts";
 import { exportRows } from "./export-rows.ts";
 import { type ImportOptions, importRows } from "./import-rows.ts";
@@ -76,7 +76,7 @@ Examples:
     if (values.put ? parts.length > 1 : parts.length === 0)
       throw usageError("rows", values.put ? "--put reads one file" : "--delete needs the key of a row");
     const options = values.put ? importOptionsOf(values, table, parts[0] ?? "-") : undefined;
-    const orders = await Orders.open("rows", source, values);
+    const orders = await AdminCommands.open("rows", source, values);
     if (options !== undefined) return importRows(orders, options, output);
     return deleteRow(orders, `api/rows/delete?${parametersOf({ table })}`, parts, output);
   },
@@ -86,7 +86,7 @@ function keyOf(text: string | undefined): string | undefined {
   return text === undefined || text.startsWith("[") ? text : JSON.stringify([text]);
 }
 
-async function deleteRow(orders: Orders, path: string, key: readonly string[], output: CommandOutput) {
+async function deleteRow(orders: AdminCommands, path: string, key: readonly string[], output: CommandOutput) {
   try {
     await orders.send(path, [{ name: "the key", text: JSON.stringify(key) }]);
   } catch (error) {

@@ -114,7 +114,7 @@ async function* directoryRecords(directory: string, output: CommandOutput): Asyn
   const source = await openDirectorySource(directory);
   try {
     const { snapshot } = source;
-    if (snapshot?.chunks === undefined) throw new CommandError(`${directory} has no snapshot yet. ${PRESENT_STATE}`);
+    if (snapshot?.chunks === undefined) throw new CommandError(`${directory} has no snapshot yet. ${CURRENT_STATE}`);
     let [index, count] = [0, 0];
     for await (const record of readSnapshot(snapshot.chunks(), snapshot.index)) {
       if (record.type === "Start") index = record.appliedIndex;
@@ -126,7 +126,7 @@ async function* directoryRecords(directory: string, output: CommandOutput): Asyn
     if (count === 0) return;
     const later = `${count} later ${count === 1 ? "entry is" : "entries are"} left out`;
     output.printError(
-      `This is the state after entry ${index}: ${later}, which only the service can apply. ${PRESENT_STATE}`,
+      `This is the state after entry ${index}: ${later}, which only the service can apply. ${CURRENT_STATE}`,
     );
   } finally {
     await source.close();
@@ -135,5 +135,5 @@ async function* directoryRecords(directory: string, output: CommandOutput): Asyn
 
 const HOST_AND_PORT = /^[^/\\]+:\d+(\/|$)/;
 
-const PRESENT_STATE =
+const CURRENT_STATE =
   "For the present state, give the URL of the running service's admin endpoint, or stop the service cleanly, which takes a snapshot.";

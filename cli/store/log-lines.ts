@@ -32,7 +32,7 @@ export type PayloadReader = (
 /** The decoders that need generated code, which the command loads late. */
 export type Decoders = Pick<
   typeof inspection,
-  "extensionIn" | "extensionMessageIn" | "orderIn" | "StateChunks" | "systemRowIn"
+  "extensionIn" | "extensionMessageIn" | "adminCommandIn" | "StateChunks" | "systemRowIn"
 >;
 
 /** A line for each command and each other record of an entry, in the order in which they are applied, and at least one for the entry. */
@@ -62,7 +62,7 @@ export function linesOfItem(item: LogItem, read: PayloadReader, decoders: Decode
     if (record.type !== "Commands") return [lineOf(place, record)];
     const caller = callerFields(record.caller, read);
     return record.payloads.map((payload, position) => {
-      const order = decoders.orderIn(record.sessionId, payload);
+      const order = decoders.adminCommandIn(record.sessionId, payload);
       if (order) return { place, type: "Order", fields: { operator: record.caller, message: opened(order, read) } };
       return {
         place,

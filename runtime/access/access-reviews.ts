@@ -42,7 +42,7 @@ const machineClock: StayClock = {
  * like the arrivals, and none waits for another's token. A stay whose rules have read a row is also checked when that
  * row changes.
  */
-export class Stays {
+export class AccessReviews {
   readonly #gate: Gate;
   readonly #limits: StayLimits;
   readonly #clock: StayClock;

@@ -1,7 +1,7 @@
 import type { AuthorizationRequest, Decision } from "../protocol/server/authorization.ts";
-import type { ClientIdentity, Pass } from "../protocol/server/client-identity.ts";
+import type { ClientIdentity, DerivedIdentity } from "../protocol/server/client-identity.ts";
 import type { ConnectionId, ServerEvent } from "../protocol/server/server-events.ts";
-import type { Stay, Stays } from "./access-reviews.ts";
+import type { AccessReviews, Stay } from "./access-reviews.ts";
 import { proofs } from "./admission.ts";
 import type { Ending, Gate } from "./gate.ts";
 
@@ -18,18 +18,18 @@ export interface ConnectionHolder {
  */
 export class GatedConnections {
   readonly #gate: Gate;
-  readonly #stays: Stays;
+  readonly #stays: AccessReviews;
   readonly #holder: ConnectionHolder;
   readonly #open = new Map<ConnectionId, Stay>();
 
-  constructor(gate: Gate, stays: Stays, holder: ConnectionHolder) {
+  constructor(gate: Gate, stays: AccessReviews, holder: ConnectionHolder) {
     this.#gate = gate;
     this.#stays = stays;
     this.#holder = holder;
   }
 
   /** Returns the caller context and the account of the connection, if the service has rules. */
-  connected(connectionId: ConnectionId, client: ClientIdentity): Pass | undefined {
+  connected(connectionId: ConnectionId, client: ClientIdentity): DerivedIdentity | undefined {
     const proof = proofs.get(client);
     const { hasRules } = this.#gate;
     if (!hasRules && proof === undefined) return undefined;
@@ -69,7 +69,7 @@ export class GatedConnections {
 
   /** Ends the session of a client that has lost its access, if it is a worker. Call this before the connection is reported lost. */
   dismiss(connectionId: ConnectionId, mayReturn: boolean): void {
-    this.#holder.step({ type: "dismissed", connectionId, mayReturn, kindsOfWork: this.#gate.kindsOfWork });
+    this.#holder.step({ type: "dismissed", connectionId, mayReturn, jobTypes: this.#gate.jobTypes });
   }
 
   /**

@@ -1,17 +1,17 @@
-import { askingOf } from "../protocol/replicated/session.ts";
+import { parseCallerContext } from "../protocol/replicated/session.ts";
 import type { Guard, RuleReader } from "../protocol/replicated/state-machine.ts";
 import { accountKey } from "../protocol/server/client-accounts.ts";
-import { type ClientIdentity, ownerOf, type Pass } from "../protocol/server/client-identity.ts";
+import { type ClientIdentity, type DerivedIdentity, ownerOf } from "../protocol/server/client-identity.ts";
 import { callerBytesMax, callerText } from "../protocol/shared/caller-context.ts";
 import { isOtherTenant } from "../protocol/shared/identity.ts";
-import { isClosedTable } from "../protocol/shared/locked-tables.ts";
+import { isLockedTable } from "../protocol/shared/locked-tables.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 
 /** What a gate needs from its server. */
 export interface GateParts {
   /** The service's rules, if its schema has `caller`. */
   readonly guard: Guard | undefined;
-  readonly kindsOfWork: readonly string[];
+  readonly jobTypes: readonly string[];
   /** The server's option of this name. */
   readonly claims: ((client: ClientIdentity) => unknown) | undefined;
   /** The server's option of this name. */
@@ -25,7 +25,7 @@ export interface GateParts {
 }
 
 /** A client, and what the gate has derived from its claims. */
-export interface Entrant extends Pass {
+export interface Entrant extends DerivedIdentity {
   readonly client: ClientIdentity;
   /** The claims that came with its token. */
   readonly proven: unknown;
@@ -68,13 +68,13 @@ export type Ending =
  */
 export class Gate {
   readonly #parts: GateParts;
-  readonly #kindsOfWork: Set<string>;
+  readonly #jobTypes: Set<string>;
   /** The only users whose connections may take jobs; `undefined` if all may. */
   #workers: readonly string[] | undefined;
 
   constructor(parts: GateParts) {
     this.#parts = parts;
-    this.#kindsOfWork = new Set(parts.kindsOfWork);
+    this.#jobTypes = new Set(parts.jobTypes);
     this.#workers = parts.workers;
   }
 
@@ -83,22 +83,22 @@ export class Gate {
     return this.#parts.guard !== undefined;
   }
 
-  get kindsOfWork(): ReadonlySet<string> {
-    return this.#kindsOfWork;
+  get jobTypes(): ReadonlySet<string> {
+    return this.#jobTypes;
   }
 
   /** Whether `refusal` can refuse a handshake. */
   get decides(): boolean {
-    return this.hasRules || (this.#workers !== undefined && this.#kindsOfWork.size > 0);
+    return this.hasRules || (this.#workers !== undefined && this.#jobTypes.size > 0);
   }
 
   /**
    * Registers an HTTP API, and returns the users who may take jobs through it. The workers that it names apply to
    * connections too, unless the server decides that by `workers` or `authorize`, or `bindsConnections` is false.
    */
-  addApi(kindsOfWork: readonly string[], named: readonly string[], bindsConnections = true): readonly string[] {
+  addApi(jobTypes: readonly string[], named: readonly string[], bindsConnections = true): readonly string[] {
     const { workers, hasAuthorize } = this.#parts;
-    for (const kind of kindsOfWork) this.#kindsOfWork.add(kind);
+    for (const kind of jobTypes) this.#jobTypes.add(kind);
     if (named.length === 0) return workers ?? [];
     if (workers !== undefined) return named.filter((name) => workers.includes(name));
     if (!hasAuthorize && bindsConnections) this.#workers = [...(this.#workers ?? []), ...named];
@@ -107,7 +107,7 @@ export class Gate {
 
   /** The job types among these capabilities. */
   workIn(capabilities: readonly string[]): readonly string[] {
-    return capabilities.filter((name) => this.#kindsOfWork.has(name));
+    return capabilities.filter((name) => this.#jobTypes.has(name));
   }
 
   /** `proven`: the claims of the client's token. Without them the server's option `claims` is asked. Never throws. */
@@ -126,7 +126,7 @@ export class Gate {
       }
       isOfRule = true;
       if (claims === undefined || claims === null)
-        return { ...plain, tenant: guard.tenantOf?.(askingOf(plain.caller)) };
+        return { ...plain, tenant: guard.tenantOf?.(parseCallerContext(plain.caller)) };
       const caller = this.#callerTextOf(guard, owner, claims, version);
       if (typeof caller !== "string") return { ...plain, denial: caller };
       return {
@@ -134,8 +134,8 @@ export class Gate {
         proven,
         caller,
         version,
-        tenant: guard.tenantOf?.(askingOf(caller)),
-        account: guard.shareOf(askingOf(caller)) ?? plain.account,
+        tenant: guard.tenantOf?.(parseCallerContext(caller)),
+        account: guard.shareOf(parseCallerContext(caller)) ?? plain.account,
       };
     } catch (error) {
       return { ...plain, denial: { type: "undecided", error, isOfRule } };
@@ -183,7 +183,7 @@ export class Gate {
     const denial = work && (present.denial ?? this.#byRules(present, work, reader));
     if (denial?.type === "forbidden") return denial;
     // A rule that throws denies access. The error is reported to the operator at the client's next attempt.
-    const hasFailed = denial !== undefined && !isClosedTable(denial.error);
+    const hasFailed = denial !== undefined && !isLockedTable(denial.error);
     const hasChanged = present.caller !== entrant.caller || present.denial?.type !== entrant.denial?.type;
     if (hasFailed) return { type: "outdated", failure: denial };
     const isOfVersion = entrant.version !== undefined && entrant.version !== this.#parts.version();
@@ -212,7 +212,7 @@ export class Gate {
 
   #byRules({ caller }: Entrant, capabilities: readonly string[], reader?: RuleReader): Denial | undefined {
     try {
-      const reason = this.#parts.guard?.refusal(askingOf(caller), capabilities, reader);
+      const reason = this.#parts.guard?.refusal(parseCallerContext(caller), capabilities, reader);
       return reason === undefined ? undefined : { type: "forbidden", reason };
     } catch (error) {
       return { type: "undecided", error, isOfRule: true };

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Action } from "../../generated/tables/messages.ts";
 import {
-  type Order,
-  OrderError,
+  type AdminCommand,
+  AdminCommandError,
   type RowOrder,
   type RowPut,
-  type RowsOrder,
+  type RowsCommand,
   type StateJson,
 } from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
@@ -14,13 +14,13 @@ import { limits } from "./limits.ts";
 import { checkParameters, tableOf } from "./state-lists.ts";
 
 /**
- * Reads the admin command of a request. Throws `OrderError` for a wrong line, and `InvalidArgumentError` for a wrong
+ * Reads the admin command of a request. Throws `AdminCommandError` for a wrong line, and `InvalidArgumentError` for a wrong
  * parameter.
  */
-export type OrderReader = (body: string, parameters: URLSearchParams, json: StateJson) => Order;
+export type AdminCommandReader = (body: string, parameters: URLSearchParams, json: StateJson) => AdminCommand;
 
 /** By path. Each body has JSON lines. */
-export const orderReaders: Readonly<Record<string, OrderReader>> = {
+export const adminCommandReaders: Readonly<Record<string, AdminCommandReader>> = {
   "/api/rows/put": (body, parameters, json) => {
     checkParameters(parameters, ["table", "operator", "version", "last-id"], ["new", "was", "cycle"]);
     const order = rowsToPut(body, parameters, json);
@@ -39,8 +39,8 @@ export const orderReaders: Readonly<Record<string, OrderReader>> = {
   "/api/jobs/split": jobsReader("Split"),
 };
 
-/** Reads the rows of a put, or of its check. Throws like an `OrderReader`. */
-export function rowsToPut(body: string, parameters: URLSearchParams, json: StateJson): RowsOrder {
+/** Reads the rows of a put, or of its check. Throws like an `AdminCommandReader`. */
+export function rowsToPut(body: string, parameters: URLSearchParams, json: StateJson): RowsCommand {
   const table = knownTable(parameters, json);
   const told = numberOf(parameters, "version", 1, 2 ** 32 - 1);
   const putOf = (line: string): RowPut => {
@@ -56,7 +56,7 @@ export function rowsToPut(body: string, parameters: URLSearchParams, json: State
     if (put === undefined || was === undefined || more.length > 0 || onlyNew)
       throw new InvalidArgumentError("was needs two lines, the new row and the present one, and excludes new");
     if (json.keyText(table, undefined, put.put) !== json.keyText(table, undefined, was.put))
-      throw new OrderError("the new row has another key than the present one: put it, and delete the other", 0);
+      throw new AdminCommandError("the new row has another key than the present one: put it, and delete the other", 0);
     return { ...order, changes: [{ ...put, was: was.put }] };
   }
   return { ...order, changes: puts };
@@ -73,17 +73,17 @@ export function operatorOf(parameters: URLSearchParams): string {
   throw new InvalidArgumentError("the operator's name must have 1 to 60 printable characters");
 }
 
-function jobsReader(action: Action): OrderReader {
+function jobsReader(action: Action): AdminCommandReader {
   return (body, parameters) => {
     checkParameters(parameters, ["operator"], []);
     return { type: "ChangeJobs", action, workIds: eachLine(body, workIdIn) };
   };
 }
 
-function actionReaders(action: Action): Readonly<Record<string, OrderReader>> {
+function actionReaders(action: Action): Readonly<Record<string, AdminCommandReader>> {
   return {
     [`/api/jobs/${action.toLowerCase()}`]: jobsReader(action),
-    [`/api/timers/${action.toLowerCase()}`]: (body: string, parameters: URLSearchParams): Order => {
+    [`/api/timers/${action.toLowerCase()}`]: (body: string, parameters: URLSearchParams): AdminCommand => {
       checkParameters(parameters, ["operator"], []);
       return { type: "ChangeTimers", action, names: eachLine(body, nameIn) };
     },
@@ -91,7 +91,7 @@ function actionReaders(action: Action): Readonly<Record<string, OrderReader>> {
 }
 
 /** Refuses different rows with the same key. An exact duplicate is allowed, because it loses nothing. */
-function refuseRepeatedKeys({ table, changes }: RowsOrder, json: StateJson): void {
+function refuseRepeatedKeys({ table, changes }: RowsCommand, json: StateJson): void {
   const rows = (changes as readonly RowPut[]).map(({ put }) => put);
   const positions = new Map<string, number>();
   for (const [position, row] of rows.entries()) {
@@ -99,7 +99,7 @@ function refuseRepeatedKeys({ table, changes }: RowsOrder, json: StateJson): voi
     const first = positions.get(key) ?? position;
     positions.set(key, first);
     if (!isDeepStrictEqual(rows[first], row))
-      throw new OrderError(`the row at position ${first} has the key ${key} too, with other values`, position);
+      throw new AdminCommandError(`the row at position ${first} has the key ${key} too, with other values`, position);
   }
 }
 
@@ -134,12 +134,12 @@ function knownTable(parameters: URLSearchParams, json: StateJson): string {
 
 function eachLine<Item>(body: string, read: (line: string) => Item, most = limits.adminOrderLinesMax): Item[] {
   const lines = body.trimEnd().split("\n", most + 1);
-  if (lines.length > most) throw new OrderError(`an order has at most ${most} lines: divide it`);
+  if (lines.length > most) throw new AdminCommandError(`an order has at most ${most} lines: divide it`);
   return lines.map((line, position) => {
     try {
       return read(line);
     } catch (cause) {
-      throw cause instanceof InvalidArgumentError ? new OrderError(cause.message, position, { cause }) : cause;
+      throw cause instanceof InvalidArgumentError ? new AdminCommandError(cause.message, position, { cause }) : cause;
     }
   });
 }

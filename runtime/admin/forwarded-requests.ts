@@ -1,7 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import { exposureProblem } from "../access/exposure.ts";
 import { warn } from "../shell/call-safely.ts";
-import { harmlessLogger, type Logger } from "../telemetry/logging.ts";
+import { type Logger, safeLogger } from "../telemetry/logging.ts";
 import { type Answer, refusal } from "./http-answer.ts";
 
 /** An endpoint without a token listens on loopback, but a proxy on this machine can still publish its data. */
@@ -12,7 +12,7 @@ export class ForwardedRequests {
 
   constructor(refuses: boolean, logger: Logger | undefined) {
     this.#refuses = refuses;
-    this.#logger = logger && harmlessLogger(logger);
+    this.#logger = logger && safeLogger(logger);
   }
 
   /** Takes a request for data that needs no token. Returns its refusal, or `undefined` if it may be answered. */

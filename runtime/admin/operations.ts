@@ -1,6 +1,6 @@
 import type { ServerResponse } from "node:http";
 import { EngineError, NotLeaderError, UnavailableError } from "../engine/consensus.ts";
-import { OrderError } from "../protocol/replicated/system-port.ts";
+import { AdminCommandError } from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { failureFrame } from "../server/backup/backup-file.ts";
 import type { UpgradeOptions } from "../server/operations.ts";
@@ -63,7 +63,7 @@ export function route(method: OperatorRoute["method"], answer: OperatorRoute["an
 }
 
 function refusalFor(error: unknown): Answer {
-  if (error instanceof OrderError) return json(422, { error: error.message, position: error.position });
+  if (error instanceof AdminCommandError) return json(422, { error: error.message, position: error.position });
   if (error instanceof InvalidArgumentError) return refusal(400, error.message);
   if (error instanceof NotLeaderError || error instanceof EngineError) return refusal(409, error.message);
   return refusal(error instanceof UnavailableError ? 503 : 500, messageOf(error));

@@ -5,7 +5,7 @@ import type { Inspection } from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import type { Server } from "../server/server.ts";
 import { nextTurn } from "../shell/next-turn.ts";
-import { type OrderReader, operatorOf, orderReaders, rowsToPut } from "./admin-commands.ts";
+import { type AdminCommandReader, adminCommandReaders, operatorOf, rowsToPut } from "./admin-commands.ts";
 import { type Answer, HEADERS, json, refusal } from "./http-answer.ts";
 import { limits } from "./limits.ts";
 import { type OperatorRoute, route, sent } from "./operations.ts";
@@ -30,7 +30,7 @@ export function stateRoutes(server: Server): Readonly<Record<string, OperatorRou
         streamCount -= 1;
       }
     });
-  const order = (read: OrderReader) =>
+  const order = (read: AdminCommandReader) =>
     posted((body, parameters) =>
       server.order(read(body, parameters, inspectionOf(server).json()), operatorOf(parameters)),
     );
@@ -40,7 +40,7 @@ export function stateRoutes(server: Server): Readonly<Record<string, OperatorRou
     ["/api/rows/check", posted((body, parameters) => checkRows(server, body, parameters))],
     ...LISTS.map((name) => [`/api/${name}`, page(name)]),
     ...LISTS.map((name) => [`/api/${name}.jsonl`, stream(name)]),
-    ...Object.entries(orderReaders).map(([path, read]) => [path, order(read)]),
+    ...Object.entries(adminCommandReaders).map(([path, read]) => [path, order(read)]),
   ]);
 }
 

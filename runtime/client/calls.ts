@@ -1,7 +1,7 @@
 import { Call, type CallExtras, type CallId } from "../protocol/client/call.ts";
 import { RequestError, type SessionError } from "../protocol/shared/errors.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
-import { givenBytes } from "../protocol/shared/own-bytes.ts";
+import { copyOut } from "../protocol/shared/own-bytes.ts";
 import { duration } from "../shell/check-options.ts";
 import { atEndOfTurn, inNextTurn } from "../shell/next-turn.ts";
 import { rejectedFor } from "./caller-stack.ts";
@@ -104,7 +104,7 @@ export class Calls {
     let answer: unknown;
     let outcome: CallOutcome = "ok";
     try {
-      answer = decoder === undefined ? givenBytes(result) : decodedAnswer(decoder, result, call.kind);
+      answer = decoder === undefined ? copyOut(result) : decodedAnswer(decoder, result, call.kind);
     } catch (error) {
       answer = Promise.reject(error);
       outcome = "ERR_INVALID_RESULT";

@@ -10,7 +10,7 @@ import { onAbort } from "./signals.ts";
  * length, which may admit the next caller at once.
  */
 export class Capacity {
-  readonly #room: () => number;
+  readonly #freeSlots: () => number;
   readonly #waiting = new Fifo<Waiter>();
   /** Callers that were admitted in this turn and have not made their call yet. */
   #permits = 0;
@@ -18,7 +18,7 @@ export class Capacity {
 
   /** `room` returns how many more calls fit now. */
   constructor(room: () => number) {
-    this.#room = room;
+    this.#freeSlots = room;
   }
 
   /** Resolves when there is capacity; rejects with the signal's reason. */
@@ -53,7 +53,7 @@ export class Capacity {
   /** Admits as many waiting callers as there is capacity for. Call this whenever capacity may have grown. */
   admit(): void {
     if (this.#waiting.size === 0) return;
-    for (let room = this.#room() - this.#permits; room > 0 && this.#waiting.size > 0; ) {
+    for (let room = this.#freeSlots() - this.#permits; room > 0 && this.#waiting.size > 0; ) {
       const admit = this.#waiting.shift()?.admit;
       if (admit === undefined) continue;
       room -= 1;

@@ -19,7 +19,7 @@ import { ClientSession } from "../protocol/client/client-session.ts";
 import type { SavedSession } from "../protocol/client/request-id-reserve.ts";
 import type { VersionedParts } from "../protocol/client/schema-fit.ts";
 import { InvalidArgumentError, RequestError, SessionError } from "../protocol/shared/errors.ts";
-import { givenBytes } from "../protocol/shared/own-bytes.ts";
+import { copyOut } from "../protocol/shared/own-bytes.ts";
 import { hasWatchGroups } from "../protocol/shared/versions.ts";
 import { Alarm, afterAwake } from "../shell/alarm.ts";
 import { inNextTurn } from "../shell/next-turn.ts";
@@ -578,7 +578,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     // The save runs in a later turn, so that errors thrown by `saveSession`, or calls that it makes, cannot
     // interrupt the effects of this step.
     this.#claim
-      ?.save(session, () => saveSession?.(givenBytes(encodeSessionToken(session))))
+      ?.save(session, () => saveSession?.(copyOut(encodeSessionToken(session))))
       .then(
         () => this.#step({ type: "saved" }),
         (error) => this.#step({ type: "saveFailed", reason: error instanceof Error ? error.message : String(error) }),

@@ -1,7 +1,7 @@
-import { keptBytes } from "#needs-node";
+import { copyIn } from "#needs-node";
 import { InvalidArgumentError, RequestError } from "../protocol/shared/errors.ts";
 import { versionsIn } from "../protocol/shared/negotiation.ts";
-import { givenBytes, isBytes } from "../protocol/shared/own-bytes.ts";
+import { copyOut, isBytes } from "../protocol/shared/own-bytes.ts";
 import { type PayloadDecoder, type PayloadEncoder, withSoleAnswer } from "../protocol/shared/payload-codec.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
 
@@ -111,7 +111,7 @@ export function encoded(encoder: PayloadEncoder<never> | undefined, value: unkno
   let problem: string;
   let cause: unknown;
   try {
-    if (isBytes(payload)) return keptBytes(payload);
+    if (isBytes(payload)) return copyIn(payload);
     problem = `${describe(payload)}, it must be a Uint8Array`;
   } catch (error) {
     problem = "in memory that was transferred to another thread";
@@ -150,7 +150,7 @@ export function decodedAnswer(
   what: "command" | "query",
 ): unknown {
   try {
-    return decoder.decode(givenBytes(payload));
+    return decoder.decode(copyOut(payload));
   } catch (error) {
     const problem = error instanceof Error ? error.message : String(error);
     const outcome = what === "command" ? "applied" : "not-applied";

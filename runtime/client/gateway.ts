@@ -1,12 +1,12 @@
 import type { WorkOutcome, WorkRequest } from "../../generated/protocol/messages.ts";
 import { decodeExtensionMessage } from "../../generated/web-work-extension/codec.ts";
 import { extensionOf } from "../protocol/client/extension-calls.ts";
-import { GatewayWork, type IsAttemptOver } from "../protocol/client/gateway-jobs.ts";
-import { mistakeDetail } from "../protocol/shared/bug-detail.ts";
+import { GatewayJobs, type IsAttemptOver } from "../protocol/client/gateway-jobs.ts";
+import { bugDetail } from "../protocol/shared/bug-detail.ts";
 import { isRequestError, RequestError } from "../protocol/shared/errors.ts";
 import { keysOf, recallNotice } from "../protocol/shared/job-notices.ts";
 import { refusalsCapability } from "../protocol/shared/overload.ts";
-import { givenBytes } from "../protocol/shared/own-bytes.ts";
+import { copyOut } from "../protocol/shared/own-bytes.ts";
 import type { TraceContext } from "../protocol/shared/trace-context.ts";
 import { inMicrotask } from "../shell/next-turn.ts";
 import { Client } from "./client.ts";
@@ -33,7 +33,7 @@ export async function connectGateway(
   const takeWork: CheckedConnectOptions["takeWork"] = ({ request, storeId, isNew }) => {
     const { workId, attempt, capability, timeout } = request;
     const keys = keysOf(request, storeId);
-    const payload = givenBytes(request.payload);
+    const payload = copyOut(request.payload);
     const parts = request.parts?.some(({ key }) => key !== undefined) && { hasOwnPartKeys: true };
     const own = { workId, attempt, capability, payload, timeout, ...keys, ...parts, hasNotices: isNew !== undefined };
     // Without an answer the attempt ends at its time limit.
@@ -44,12 +44,12 @@ export async function connectGateway(
   };
   // A command that had to wait for capacity would hold up those of all other callers, so the leader refuses it instead.
   const capabilities = { ...options.capabilities, [refusalsCapability]: "1" };
-  let work: GatewayWork | undefined;
+  let work: GatewayJobs | undefined;
   const opening = Client.open<BytesCodec>({
     ...checkConnectOptions({ ...options, capabilities }),
     takeWork,
     gatewayWork(start) {
-      work = new GatewayWork(start, isAttemptOver);
+      work = new GatewayJobs(start, isAttemptOver);
       return work;
     },
   }).then((client) => new Gateway(client, (capability) => work?.awaits(capability) === true));
@@ -125,7 +125,7 @@ export class Gateway {
     given: WorkOutcome,
     options: CallOptions = {},
   ): Promise<boolean> {
-    const result = given.type === "Done" ? givenBytes(given.result) : new Uint8Array(0);
+    const result = given.type === "Done" ? copyOut(given.result) : new Uint8Array(0);
     let outcome = given;
     if (given.type === "Done") outcome = { type: "Done", result };
     else if (given.type === "Failed") outcome = { ...given, problem: problemOf(given.problem) };
@@ -139,7 +139,7 @@ export class Gateway {
       throw error;
     }
     if (answer.length === 0 || decodeExtensionMessage(answer).message.type !== "Mistake") return true;
-    throw new RequestError("ERR_ATTEMPT_OVER", "applied", `the attempt has ended, but ${mistakeDetail}`, {
+    throw new RequestError("ERR_ATTEMPT_OVER", "applied", `the attempt has ended, but ${bugDetail}`, {
       cause: "Mistake",
     });
   }

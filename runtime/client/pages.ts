@@ -104,7 +104,7 @@ class PageChain implements LiveList<PageAnswer> {
   #state: PagesState<PageAnswer> = FIRST_PAGES;
   /** The states of the pages that `#state` was made from. */
   #shown: readonly unknown[] = [];
-  #told = this.#state;
+  #reported = this.#state;
   #isStopped = false;
 
   constructor(open: Open, limit: number, listener: (state: PagesState<PageAnswer>) => void) {
@@ -138,8 +138,8 @@ class PageChain implements LiveList<PageAnswer> {
   };
 
   readonly #changed = (): void => {
-    if (this.#isStopped || this.state === this.#told) return;
-    this.#told = this.#state;
+    if (this.#isStopped || this.state === this.#reported) return;
+    this.#reported = this.#state;
     this.#listener(this.#state);
   };
 

@@ -1,7 +1,7 @@
 import type { ServerRequest } from "../../generated/protocol/messages.ts";
 import type { ClientEvent } from "../protocol/client/client-events.ts";
 import { HandledRequests } from "../protocol/client/handled-requests.ts";
-import { givenBytes } from "../protocol/shared/own-bytes.ts";
+import { copyOut } from "../protocol/shared/own-bytes.ts";
 import type { PayloadDecoder } from "../protocol/shared/payload-codec.ts";
 import { inMicrotask, inNextTurn } from "../shell/next-turn.ts";
 import type { CheckedConnectOptions } from "./options.ts";
@@ -136,7 +136,7 @@ class IncomingServerRequest implements ReceivedServerRequest<unknown> {
 
   get payload(): unknown {
     if (this.#decoded === undefined) {
-      const bytes = givenBytes(this.#request.payload);
+      const bytes = copyOut(this.#request.payload);
       this.#decoded = { payload: this.#decoder === undefined ? bytes : this.#decoder.decode(bytes) };
     }
     return this.#decoded.payload;

@@ -1,7 +1,7 @@
 import type { WatchId } from "../../generated/protocol/messages.ts";
 import type { ClientEvent, Staleness } from "../protocol/client/client-events.ts";
 import { InvalidArgumentError, RequestError } from "../protocol/shared/errors.ts";
-import { givenBytes } from "../protocol/shared/own-bytes.ts";
+import { copyOut } from "../protocol/shared/own-bytes.ts";
 import { inMicrotask } from "../shell/next-turn.ts";
 import { type ClientCodec, decodedAnswer, encoded, nameOf } from "./codec.ts";
 import { shortText, type WatchOptions } from "./options.ts";
@@ -177,6 +177,6 @@ export class Watches {
 
   #decoded(result: Uint8Array): unknown {
     const decoder = this.#codec.queryResult;
-    return decoder === undefined ? givenBytes(result) : decodedAnswer(decoder, result, "query");
+    return decoder === undefined ? copyOut(result) : decodedAnswer(decoder, result, "query");
   }
 }

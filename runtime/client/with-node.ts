@@ -16,7 +16,7 @@ import type { ConnectOptions } from "./options.ts";
 export { decodeClientSessionMessage, encodeClientSessionMessage } from "../../generated/client-session/codec.ts";
 export { decodeServerMessage, encodeClientMessage } from "../../generated/protocol/codec.ts";
 export { answerHeadOf } from "../protocol/shared/message-head.ts";
-export { keptBytes } from "../protocol/shared/own-bytes.ts";
+export { copyIn } from "../protocol/shared/own-bytes.ts";
 
 /** Older servers speak version 1 only. */
 export const openingVersion: ProtocolVersion = 1;

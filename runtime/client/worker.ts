@@ -5,7 +5,7 @@ import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { keysOf } from "../protocol/shared/job-notices.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
-import { givenBytes } from "../protocol/shared/own-bytes.ts";
+import { copyOut } from "../protocol/shared/own-bytes.ts";
 import { count, describe } from "../shell/check-options.ts";
 import { inMicrotask } from "../shell/next-turn.ts";
 import {
@@ -229,8 +229,8 @@ export class Worker {
   #answer(job: Uint8Array, result: Uint8Array, isAgain: boolean): Uint8Array {
     try {
       const { frame, readBack } = this.#codec.work?.answerInVersionOf?.(job, result) ?? {};
-      const isWhole = readBack?.length === result.length && readBack.every((byte, at) => byte === result[at]);
-      return frame !== undefined && (isWhole || isAgain) ? encoded(undefined, frame, "workResult") : result;
+      const isComplete = readBack?.length === result.length && readBack.every((byte, at) => byte === result[at]);
+      return frame !== undefined && (isComplete || isAgain) ? encoded(undefined, frame, "workResult") : result;
     } catch {
       return result;
     }
@@ -243,7 +243,7 @@ export class Worker {
     try {
       const handler = this.#handlers.get(capability);
       if (handler === undefined) throw new Error(`the worker has no handler for ${capability}`);
-      const bytes = givenBytes(payload);
+      const bytes = copyOut(payload);
       const given: WorkAttempt & Extensible = {
         workId,
         ...keysOf(request, storeId),

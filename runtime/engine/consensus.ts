@@ -89,7 +89,7 @@ export interface ConsensusEngine {
    * snapshot, and it deletes its own snapshots that contain the entry. The server calls this within `onEntry` of a later
    * entry, and only if there are other members. The promise never rejects.
    */
-  standAside?(index: number): Promise<void>;
+  quarantine?(index: number): Promise<void>;
   /**
    * @internal Says that the leader's event loop may be blocked for this long from now on, so that its silence is no
    * reason for an election. The server calls this within `onEntry` on every member, and with 0 when the pause is over.
@@ -112,12 +112,12 @@ export interface ConsensusEngine {
 export interface StoreHome {
   /** The directory of a store on this machine. */
   readonly directory?: string;
-  /** Whether the store was a copy at the start, and this member has not called `settleIn` since. */
+  /** Whether the store was a copy at the start, and this member has not called `adoptLocation` since. */
   readonly wasCopy: boolean;
-  /** Checks again whether the store is a copy, because another member may have called `settleIn`. */
+  /** Checks again whether the store is a copy, because another member may have called `adoptLocation`. */
   isCopy(): Promise<boolean>;
   /** Records the current location as the store's home, so that it no longer counts as a copy. */
-  settleIn(): Promise<void>;
+  adoptLocation(): Promise<void>;
 }
 
 /** Lets followers, which cannot write to the log, tell the leader something. Notes may be lost or old. */
@@ -159,7 +159,7 @@ export interface Application {
    */
   readonly firstPayload?: Uint8Array | undefined;
   /**
-   * @internal Whether the application checks the engine's `home`, and calls `settleIn` for a copy. Otherwise copies are
+   * @internal Whether the application checks the engine's `home`, and calls `adoptLocation` for a copy. Otherwise copies are
    * not detected.
    */
   readonly watchesHome?: boolean | undefined;

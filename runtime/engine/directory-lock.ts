@@ -72,7 +72,7 @@ async function lockByFlags(directory: string): Promise<DirectoryLock> {
     for (let attempt = 0; attempt < attemptsMax; attempt++) {
       flag = await raiseFlag(address);
       if (flag === undefined) continue;
-      const holder = await lookAround(address, flag.name);
+      const holder = await findRival(address, flag.name);
       if (holder !== undefined) throw inUse(directory, holder);
       // Another starting process may have found this flag after its file was created but before it listened. It
       // would then have taken the flag for dead and removed it.
@@ -138,7 +138,7 @@ async function raiseFlag(address: SocketAddress): Promise<Flag | undefined> {
 }
 
 /** Finds a live flag of another process that goes first. Removes dead flags. */
-async function lookAround(address: SocketAddress, ownName: string): Promise<Holder | undefined> {
+async function findRival(address: SocketAddress, ownName: string): Promise<Holder | undefined> {
   for (const name of await readdir(address.directory)) {
     if (name === ownName || !isFlag(name)) continue;
     const deadline = performance.now() + lmdbLimits.directoryLockAnswerMs;

@@ -4,7 +4,7 @@ import { logFormatOf } from "../protocol/replicated/entry-format.ts";
 import type { AppliedEntry } from "../protocol/replicated/replicated-state.ts";
 import { WireError } from "../wire/index.ts";
 import { EngineError, type Entry } from "./consensus.ts";
-import { lent } from "./untransferable.ts";
+import { untransferable } from "./untransferable.ts";
 
 /**
  * Decodes a log entry. `indexBase` is added to the engine's index. Throws an `EngineError` with `ERR_STORE_VERSION` if a
@@ -12,7 +12,7 @@ import { lent } from "./untransferable.ts";
  */
 export function readLogEntry({ index, payload }: Entry, indexBase = 0): AppliedEntry {
   try {
-    const { version, message } = decodeLogMessage(lent(payload));
+    const { version, message } = decodeLogMessage(untransferable(payload));
     const { proposedAt, records, check, service, epoch, decisions } = message;
     const format = logFormatOf(version);
     return { index: indexBase + index, proposedAt, records, format, check, service, epoch, decisions };
@@ -24,7 +24,7 @@ export function readLogEntry({ index, payload }: Entry, indexBase = 0): AppliedE
 /** Decodes a chunk of the snapshot of entry `index`. Throws the same errors as `readLogEntry`. */
 export function readSnapshotChunk(chunk: Uint8Array, index: number): SnapshotChunk {
   try {
-    return decodeSnapshotMessage(lent(chunk)).message;
+    return decodeSnapshotMessage(untransferable(chunk)).message;
   } catch (error) {
     throw explained(error, `the snapshot of entry ${index}`);
   }

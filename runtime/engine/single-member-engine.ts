@@ -18,11 +18,11 @@ import { checkSnapshot, payloadProblem } from "./engine-arguments.ts";
 import { EntryDelivery } from "./entry-delivery.ts";
 import { limits } from "./limits.ts";
 import { type LogStore, type StoreListener, StoreWriteError } from "./log-store.ts";
-import { RoomForSnapshot } from "./snapshot-reserve.ts";
+import { SnapshotReserve } from "./snapshot-reserve.ts";
 
-/** The `StoreHome` of a store that only one process uses. `look` is called once, when the store is claimed. */
+/** The `StoreHome` of a store that only one process uses. `check` is called once, when the store is claimed. */
 export interface OwnHome extends StoreHome {
-  look(term: number, report: (problem: string) => void): Promise<void>;
+  check(term: number, report: (problem: string) => void): Promise<void>;
 }
 
 /**
@@ -58,7 +58,7 @@ export class SingleMemberEngine implements ConsensusEngine {
   #starting: Promise<void> | undefined;
   #stopping: Promise<void> | undefined;
   #isSavingSnapshot = false;
-  readonly #room = new RoomForSnapshot();
+  readonly #snapshotReserve = new SnapshotReserve();
   /** After a failed snapshot the engine asks for none before this instant. */
   #snapshotRetryAt = Number.NEGATIVE_INFINITY;
 
@@ -127,7 +127,7 @@ export class SingleMemberEngine implements ConsensusEngine {
       throw error instanceof StoreWriteError ? unavailable(error) : error;
     } finally {
       this.#isSavingSnapshot = false;
-      this.#room.free();
+      this.#snapshotReserve.free();
     }
   }
 
@@ -142,7 +142,7 @@ export class SingleMemberEngine implements ConsensusEngine {
         onReport: (report) => application.onReport?.(report),
         onShortOfSpace: () => {
           const comes = this.#requestSnapshot() || this.#isSavingSnapshot;
-          if (comes && this.#stopping === undefined) this.#room.keep(() => this.#isSavingSnapshot);
+          if (comes && this.#stopping === undefined) this.#snapshotReserve.keep(() => this.#isSavingSnapshot);
         },
       };
       const stored = await this.#store.open(listener, application.firstPayload !== undefined);
@@ -157,7 +157,9 @@ export class SingleMemberEngine implements ConsensusEngine {
       this.#lastIndex = await this.#store.claim(stored.term + 1, payload && { index: 1, term: 1, payload });
       await this.#replay(this.#lastIndex);
       if (application.watchesHome)
-        await this.home?.look(stored.term + 1, (problem) => application.onReport?.({ type: "engineProblem", problem }));
+        await this.home?.check(stored.term + 1, (problem) =>
+          application.onReport?.({ type: "engineProblem", problem }),
+        );
       this.#assertStarting();
       this.#term = stored.term + 1;
       this.#state = "leading";
@@ -192,7 +194,7 @@ export class SingleMemberEngine implements ConsensusEngine {
   }
 
   async #append({ payload, resolve, reject }: Proposal): Promise<void> {
-    if (this.#room.freed !== undefined) await this.#room.freed;
+    if (this.#snapshotReserve.freed !== undefined) await this.#snapshotReserve.freed;
     const position = { index: this.#lastIndex + 1, term: this.#term };
     // Spreading `position` would cost more than everything else here.
     const entry: Entry = { index: position.index, term: position.term, payload };
@@ -291,7 +293,7 @@ export class SingleMemberEngine implements ConsensusEngine {
   #fail(error: unknown): void {
     if (this.#state !== "leading") return;
     this.#state = "failed";
-    this.#room.free();
+    this.#snapshotReserve.free();
     this.#delivery.end(unavailable(error));
     void this.#store.close();
     try {
@@ -303,7 +305,7 @@ export class SingleMemberEngine implements ConsensusEngine {
 
   async #shutDown(): Promise<void> {
     if (this.#state === "new") this.#state = "stopped";
-    this.#room.free();
+    this.#snapshotReserve.free();
     await this.#starting?.catch(ignoreHandledElsewhere);
     await this.#appending;
     await this.#delivery.reached(this.#lastIndex).catch(ignoreHandledElsewhere);

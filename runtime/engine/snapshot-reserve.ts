@@ -3,7 +3,7 @@
  * client fills that space before the snapshot begins, and a log that no snapshot can replace stays on the disk
  * permanently.
  */
-export class RoomForSnapshot {
+export class SnapshotReserve {
   #kept: { readonly freed: Promise<void>; readonly free: () => void } | undefined;
   #timer: NodeJS.Timeout | undefined;
   /** If the application ignored a request for a snapshot, the engine does not wait for it again before this time. */

@@ -10,7 +10,7 @@ let marked: ArrayBufferLike | undefined;
  * Log entries usually share their buffer with the previous entry, so a buffer is not marked twice in a row. Marking
  * every frame and every entry would take 3 % of a server's time for unbatched commands.
  */
-export function lent(bytes: Uint8Array): Uint8Array {
+export function untransferable(bytes: Uint8Array): Uint8Array {
   const { buffer } = bytes;
   if (buffer !== marked) {
     markAsUntransferable(buffer);

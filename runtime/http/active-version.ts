@@ -8,7 +8,7 @@ import type { CheckedHttpApiOptions } from "./options.ts";
 import { Problem, unknownVersion, versionChanged } from "./problem.ts";
 
 /** Says which version of the schema is in force, as far as this member has applied the log. */
-export class VersionInForce {
+export class ActiveVersion {
   readonly #options: CheckedHttpApiOptions;
   readonly #machine: GatewayRoute["stateMachine"] & { schemaVersionOf?(machineVersion: number): number };
   readonly #link: ClusterLink;
@@ -45,15 +45,15 @@ export class VersionInForce {
    */
   async run<Result>(
     caller: Caller,
-    answer: (caller: Caller, inForce: number) => Promise<Result>,
+    answer: (caller: Caller, activeVersion: number) => Promise<Result>,
     isResult = false,
   ): Promise<Result> {
-    const inForce = this.known ?? (await this.learn());
+    const activeVersion = this.known ?? (await this.learn());
     try {
-      return await answer(caller, inForce);
+      return await answer(caller, activeVersion);
     } catch (error) {
       const isRefused = isRefusal(error) || (isResult && error instanceof Problem && error.status === 400);
-      if (!isRefused || !(await this.#hasChanged(caller, inForce))) throw error;
+      if (!isRefused || !(await this.#hasChanged(caller, activeVersion))) throw error;
     }
     const { denial, caller: text, version } = this.#gate.enter(caller.client, caller.proven);
     // The next request meets the refusal when it is admitted.
@@ -65,15 +65,18 @@ export class VersionInForce {
    * Whether a request may have been refused only because it was encoded for a version that is no longer active. Rejects with a
    * `Problem` that tells the caller to try again, if this member cannot find out.
    */
-  async explains(error: unknown, caller: Caller, inForce: number): Promise<boolean> {
-    return isRefusal(error) && (await this.#hasChanged(caller, inForce));
+  async explains(error: unknown, caller: Caller, activeVersion: number): Promise<boolean> {
+    return isRefusal(error) && (await this.#hasChanged(caller, activeVersion));
   }
 
-  async #hasChanged({ version }: Caller, inForce: number): Promise<boolean> {
+  async #hasChanged({ version }: Caller, activeVersion: number): Promise<boolean> {
     const { oldestVersion, version: newest } = this.#machine;
     if (oldestVersion === newest || this.#machine.schemaVersionOf === undefined) return false;
     await this.#catchUp.hasAdvanced();
-    return this.known !== inForce || (version !== undefined && this.#machine.schemaVersionOf(version) !== inForce);
+    return (
+      this.known !== activeVersion ||
+      (version !== undefined && this.#machine.schemaVersionOf(version) !== activeVersion)
+    );
   }
 
   /** Rejects with a `Problem` that tells the caller to try again, if the version does not become known in time. */
@@ -85,7 +88,7 @@ export class VersionInForce {
       const { known } = this;
       if (known !== undefined) return known;
       if (performance.now() >= endsAt || this.#options.server.status().phase === "stopped") throw unknownVersion();
-      await delay(LOOK_EVERY_MS);
+      await delay(CHECK_EVERY_MS);
     }
   }
 }
@@ -96,4 +99,4 @@ function isRefusal(error: unknown): boolean {
   return error.code === "ERR_INVALID_REQUEST" || error.code === "ERR_FORBIDDEN";
 }
 
-const LOOK_EVERY_MS = 20;
+const CHECK_EVERY_MS = 20;

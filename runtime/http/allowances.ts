@@ -1,7 +1,7 @@
 import { limits as sessionLimits } from "../protocol/client/limits.ts";
 import type { Charge } from "../protocol/server/client-accounts.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
-import { shortageText } from "../protocol/shared/overload.ts";
+import { overloadText } from "../protocol/shared/overload.ts";
 import type { GatewayRoute } from "../server/member/gateway-listener.ts";
 import type { Caller } from "./callers.ts";
 import { limits } from "./limits.ts";
@@ -19,11 +19,11 @@ export class Allowances {
   /** The room of the session that all callers share. */
   readonly #calls: Quota;
   readonly #frames: Quota;
-  readonly #sharesRates: boolean;
+  readonly #hasRateQuotas: boolean;
 
   /** `sharesRates`: whether requests count against the rates that a caller has at the server's other transports. */
   constructor(route: GatewayRoute, requestsPerSecond: number, sharesRates: boolean) {
-    this.#sharesRates = sharesRates;
+    this.#hasRateQuotas = sharesRates;
     const totals = { ...limits, ...sessionLimits };
     const quota = (what: string, limit: keyof typeof totals, callerMax?: number) =>
       new Quota(route, { what, limit, totalMax: totals[limit], callerMax });
@@ -40,19 +40,19 @@ export class Allowances {
   charge(caller: Caller, byteLength = 0): void {
     const now = performance.now();
     this.#rates.check(caller.account, now);
-    this.#chargeAtAllDoors(caller, { requestsPerSecond: 1, bytesPerSecond: byteLength });
+    this.#chargeOnAllTransports(caller, { requestsPerSecond: 1, bytesPerSecond: byteLength });
     this.#rates.count(caller.account, now);
   }
 
   /** Counts requests that were served whatever the rates said. Later requests wait until the rates have made up for them. */
   overdraw(caller: Caller, count: number): void {
-    if (this.#sharesRates) this.#route.charge(caller, caller.rates, { requestsPerSecond: count }, true);
+    if (this.#hasRateQuotas) this.#route.charge(caller, caller.rates, { requestsPerSecond: count }, true);
     this.#rates.count(caller.account, performance.now(), count);
   }
 
   /** Counts bytes that were not known when their request was charged. */
   chargeBytes(caller: Caller, byteLength: number): void {
-    this.#chargeAtAllDoors(caller, { bytesPerSecond: byteLength });
+    this.#chargeOnAllTransports(caller, { bytesPerSecond: byteLength });
   }
 
   /** Counts a frame against its caller's share of the session, for as long as `call` takes. */
@@ -71,9 +71,9 @@ export class Allowances {
     }
   }
 
-  #chargeAtAllDoors(caller: Caller, amounts: Charge): void {
-    if (!this.#sharesRates) return;
+  #chargeOnAllTransports(caller: Caller, amounts: Charge): void {
+    if (!this.#hasRateQuotas) return;
     const shortage = this.#route.charge(caller, caller.rates, amounts);
-    if (shortage !== undefined) throw overloaded(shortageText(shortage), shortage.retryAfterMs);
+    if (shortage !== undefined) throw overloaded(overloadText(shortage), shortage.retryAfterMs);
   }
 }

@@ -1,7 +1,7 @@
 import { RecentMap } from "../protocol/collections/recent-map.ts";
 import { type FlowDefinition, namesOf } from "../service/definition.ts";
 import { shortened } from "../wire/json/parse-json.ts";
-import type { VersionInForce } from "./active-version.ts";
+import type { ActiveVersion } from "./active-version.ts";
 import type { Allowances } from "./allowances.ts";
 import { beginningOf, commandItemOf, itemsOf, reportItemOf, workIdOf } from "./batch-bodies.ts";
 import { outcomeOf, replyWithOutcomes } from "./batch-replies.ts";
@@ -12,16 +12,16 @@ import { limits } from "./limits.ts";
 import type { Body, Messages } from "./messages.ts";
 import { Problem, problemOf, versionChanged } from "./problem.ts";
 import type { ObservedRequest, RequestObserver } from "./request-observer.ts";
-import type { WorkRoutes } from "./worker-routes.ts";
+import type { WorkerRoutes } from "./worker-routes.ts";
 
 /** The parts that answer single requests. */
 export interface BatchParts {
   readonly flows: readonly FlowDefinition[];
-  readonly version: VersionInForce;
+  readonly version: ActiveVersion;
   readonly allowances: Allowances;
   readonly observer: RequestObserver;
   readonly commands: Commands;
-  readonly work: WorkRoutes;
+  readonly work: WorkerRoutes;
   problemOf(error: unknown): Problem;
 }
 
@@ -63,7 +63,7 @@ export class Batches {
     const { messages } = batch;
     const items = itemsOf(batch.body, "commands");
     // No item waits for anything on its way to the session, so the commands keep their order.
-    const inForce = version.known ?? (await version.learn());
+    const activeVersion = version.known ?? (await version.learn());
     return this.#answer(batch, items, (json) => {
       const { content, key } = commandItemOf(json);
       const type = messages.typeOfCommand(content);
@@ -71,11 +71,11 @@ export class Batches {
       if (flow === undefined) throw noSuchCommand(type);
       const answer = async (caller: Caller) => {
         try {
-          const sent = messages.read(content, "command", [flow.ask], inForce);
+          const sent = messages.read(content, "command", [flow.ask], activeVersion);
           return await commands.answer({ flow, sent, key, messages }, caller, content.format);
         } catch (error) {
           // A second try would come after the later commands of the batch.
-          throw (await version.explains(error, caller, inForce)) ? versionChanged() : error;
+          throw (await version.explains(error, caller, activeVersion)) ? versionChanged() : error;
         }
       };
       return { route: `/commands/${flow.ask}`, key, answer };

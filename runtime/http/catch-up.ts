@@ -32,7 +32,7 @@ export class CatchUp {
     const before = this.#server.appliedIndex;
     this.#next ??= this.#running.then(() => {
       this.#next = undefined;
-      this.#running = this.#passes().catch(() => false);
+      this.#running = this.#runBarriers().catch(() => false);
       return this.#running;
     });
     if (!(await withTimeout(this.#next, limits.httpLeaderWaitMs)))
@@ -40,7 +40,7 @@ export class CatchUp {
     return this.#server.appliedIndex !== before;
   }
 
-  async #passes(): Promise<boolean> {
+  async #runBarriers(): Promise<boolean> {
     const timeoutMs = limits.httpLeaderWaitMs;
     const passed = this.#route.barrier()?.then(() => true) ?? this.#reachesLeader(timeoutMs);
     return (await withTimeout(passed, timeoutMs)) === true;

@@ -56,7 +56,7 @@ export interface Outlet {
 /** A long reply is written in pieces of this length. Each piece that leaves starts `httpSendTimeoutMs` again. */
 export const pieceBytes: number = 64 * 1024;
 
-export function isWhole(body: Reply["body"]): body is string | Uint8Array | undefined {
+export function isComplete(body: Reply["body"]): body is string | Uint8Array | undefined {
   return typeof body !== "object" || ArrayBuffer.isView(body);
 }
 

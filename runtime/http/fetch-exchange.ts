@@ -1,4 +1,4 @@
-import { type Answered, type Incoming, isWhole, type Peer, pieceBytes, type Sending } from "./exchange.ts";
+import { type Answered, type Incoming, isComplete, type Peer, pieceBytes, type Sending } from "./exchange.ts";
 import { Problem } from "./problem.ts";
 
 /** Answers a standard `Request`. */
@@ -23,7 +23,7 @@ export async function exchangeByFetch(
     },
   });
   const { status, headers, body } = reply;
-  if (!isWhole(body)) {
+  if (!isComplete(body)) {
     const first = await body.next();
     return new Response(streamOf(first.value ?? "", body, sending, cancelled), { status, headers });
   }

@@ -1,5 +1,5 @@
 import type { FamilyCodec, Message, ServiceDefinition, ServiceFamily } from "../service/definition.ts";
-import { attempt, saysAll } from "../service/service-messages.ts";
+import { attempt, isLossless } from "../service/service-messages.ts";
 import { WireError } from "../wire/index.ts";
 import { isInVersion, type VersionedValue } from "../wire/json/versions.ts";
 import { Problem, tooNew, unknownVersion } from "./problem.ts";
@@ -22,11 +22,11 @@ export class FrameVersions {
   }
 
   /** A caller that is ahead falls back to the active version, if that can say all of its message. */
-  named(message: Message, version: number, inForce: number): Uint8Array {
+  named(message: Message, version: number, activeVersion: number): Uint8Array {
     const codec = this.#codec;
     const frame = codec.encode(message, version);
-    if (version <= inForce) return frame;
-    const older = () => this.upTo(codec.decode(frame), inForce);
+    if (version <= activeVersion) return frame;
+    const older = () => this.upTo(codec.decode(frame), activeVersion);
     return this.#isResult ? older() : (attempt(older) ?? frame);
   }
 
@@ -34,7 +34,7 @@ export class FrameVersions {
    * The frame for JSON without a version. Only versions count that have a place for all of the `versioned` values. What only a newer one
    * can say is passed on too, because this member may not have heard yet that it has begun.
    */
-  guessed(message: Message, versioned: readonly VersionedValue[], inForce: number): Uint8Array {
+  guessed(message: Message, versioned: readonly VersionedValue[], activeVersion: number): Uint8Array {
     const all = this.#versions;
     const versions =
       versioned.length === 0 ? all : all.filter((one) => versioned.every((value) => isInVersion(value, one)));
@@ -42,24 +42,24 @@ export class FrameVersions {
     if (first === undefined) {
       const paths = [...new Set(versioned.map(({ path }) => path))].slice(0, PATHS_MAX).join(", ");
       throw new Problem(400, "ERR_BAD_REQUEST", `no version of the schema has all of these fields: ${paths}`, {
-        field: fieldOf(versioned.find((value) => !isInVersion(value, inForce))?.path),
+        field: fieldOf(versioned.find((value) => !isInVersion(value, activeVersion))?.path),
       });
     }
-    const older = versions.filter((version) => version <= inForce).reverse();
+    const older = versions.filter((version) => version <= activeVersion).reverse();
     // A result that the cluster refuses would cost its job an attempt.
-    if (this.#isResult && older.length === 0) return this.named(message, first, inForce);
-    const newer = this.#isResult ? [] : versions.filter((version) => version > inForce);
+    if (this.#isResult && older.length === 0) return this.named(message, first, activeVersion);
+    const newer = this.#isResult ? [] : versions.filter((version) => version > activeVersion);
     return this.#firstFrame(message, older.concat(newer));
   }
 
   /** Throws a `Problem` unless the active version, or an older one, can say all of a message. */
-  upTo(given: Decoded, inForce: number): Uint8Array {
+  upTo(given: Decoded, activeVersion: number): Uint8Array {
     const codec = this.#codec;
     let refusal: { readonly path: string | undefined; readonly message: string } | undefined;
-    for (const version of this.#versions.filter((one) => one <= inForce).reverse()) {
+    for (const version of this.#versions.filter((one) => one <= activeVersion).reverse()) {
       const frame = inVersion(codec, given.message, version);
       if (frame instanceof WireError) refusal ??= frame;
-      else if (saysAll(codec, frame, given)) return frame;
+      else if (isLossless(codec, frame, given)) return frame;
       else {
         const path = firstLost(codec.decode(frame).message, given.message, given.message.type);
         refusal ??= { path, message: `version ${version} has no place for ${path}` };
@@ -68,7 +68,7 @@ export class FrameVersions {
       if (this.#isNamed) break;
     }
     if (refusal === undefined) throw unknownVersion();
-    const detail = `${refusal.message}; version ${inForce} is in force until the operator runs hawser upgrade`;
+    const detail = `${refusal.message}; version ${activeVersion} is in force until the operator runs hawser upgrade`;
     const field = fieldOf(refusal.path);
     throw this.#isNamed ? tooNew(detail, field) : new Problem(400, "ERR_BAD_REQUEST", detail, { field });
   }
@@ -99,7 +99,7 @@ export class FrameVersions {
       const other = version === given.version ? undefined : attempt(() => codec.encode(message, version));
       if (other === undefined) return [];
       const hasAll = isJson && firstLost(codec.decode(other).message, message, "") === undefined;
-      return hasAll || saysAll(codec, other, given) ? [other] : [];
+      return hasAll || isLossless(codec, other, given) ? [other] : [];
     });
   }
 }

@@ -7,7 +7,7 @@ import type { Lasting } from "./lasting.ts";
 import { limits } from "./limits.ts";
 
 /** Writes a job in the best of these versions of the schema; `undefined` if none says it without loss. */
-export type Reword = (frame: Uint8Array, versions: readonly number[]) => Uint8Array | undefined;
+export type Transcode = (frame: Uint8Array, versions: readonly number[]) => Uint8Array | undefined;
 
 /** What a worker asks for. */
 export interface Wish {
@@ -29,10 +29,10 @@ interface Poll extends Pick<Wish, "versions"> {
  * The workers that wait for one kind of work. The cluster is asked for as many jobs as their polls want. Each change of that
  * number is an entry of the log, so a worker that polls again at once changes nothing, and an idle service writes nothing.
  */
-export class WorkPolls {
+export class JobPolls {
   readonly #capability: string;
   readonly #link: ClusterLink;
-  readonly #reword: Reword;
+  readonly #transcode: Transcode;
   /** Oldest first. */
   readonly #polls = new Set<Poll>();
   /** The polls that have named the versions which their workers read. */
@@ -53,10 +53,10 @@ export class WorkPolls {
   #isAsking = false;
   #withdrawal: NodeJS.Timeout | undefined;
 
-  constructor(capability: string, link: ClusterLink, reword: Reword) {
+  constructor(capability: string, link: ClusterLink, reword: Transcode) {
     this.#capability = capability;
     this.#link = link;
-    this.#reword = reword;
+    this.#transcode = reword;
     this.#declared = this.#usualNotice;
   }
 
@@ -179,7 +179,7 @@ export class WorkPolls {
     for (const poll of this.#named) {
       const versions = poll.versions ?? [];
       frames ??= new Map();
-      if (!frames.has(`${versions}`)) frames.set(`${versions}`, this.#reword(job.payload, versions));
+      if (!frames.has(`${versions}`)) frames.set(`${versions}`, this.#transcode(job.payload, versions));
       const payload = frames.get(`${versions}`);
       if (payload === undefined) continue;
       poll.give({ ...job, payload });

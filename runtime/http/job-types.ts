@@ -7,7 +7,7 @@ import { Problem } from "./problem.ts";
  * Sees to it that a report is about a job of the kind that its route names, because its sender was admitted for that kind. The
  * message `FinishWork` has no field for the kind, so this member looks the job up in its own state.
  */
-export class JobKinds {
+export class JobTypes {
   readonly #route: GatewayRoute;
   readonly #catchUp: CatchUp;
 

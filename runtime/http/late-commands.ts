@@ -6,15 +6,15 @@ import { noLeader } from "./problem.ts";
  * while another attempt was applied and the key expired. A caller that still waits repeats it.
  */
 export class LateCommands {
-  readonly #timer = setInterval(() => this.#look(), LOOK_EVERY_MS).unref();
+  readonly #timer = setInterval(() => this.#check(), CHECK_EVERY_MS).unref();
   /** By the wall clock, which also advances while the machine is suspended. */
-  #lookedAtUnixMs = Date.now();
+  #checkedAtUnixMs = Date.now();
   #pauseMs = 0;
   #refusesUntil = 0;
 
   /** Throws a `Problem` if the pause took more than a quarter of the key's time. */
   check(key: string): void {
-    this.#look();
+    this.#check();
     if (this.#pauseMs > 0 && 4 * this.#pauseMs > 1_000 * (askedSecondsOf(key) ?? Number.POSITIVE_INFINITY))
       throw noLeader("this member stood still, so the request may be older than its key; try again");
   }
@@ -23,11 +23,11 @@ export class LateCommands {
     clearInterval(this.#timer);
   }
 
-  #look(): void {
+  #check(): void {
     const unixMs = Date.now();
-    const lateMs = unixMs - this.#lookedAtUnixMs - LOOK_EVERY_MS;
-    this.#lookedAtUnixMs = unixMs;
-    if (lateMs > LOOK_EVERY_MS) {
+    const lateMs = unixMs - this.#checkedAtUnixMs - CHECK_EVERY_MS;
+    this.#checkedAtUnixMs = unixMs;
+    if (lateMs > CHECK_EVERY_MS) {
       this.#pauseMs = Math.max(this.#pauseMs, lateMs);
       this.#refusesUntil = performance.now() + CATCH_UP_MS;
     } else if (this.#pauseMs > 0 && performance.now() > this.#refusesUntil) {
@@ -36,6 +36,6 @@ export class LateCommands {
   }
 }
 
-const LOOK_EVERY_MS = 1_000;
+const CHECK_EVERY_MS = 1_000;
 /** Everything that arrived during a pause is read within this time. */
 const CATCH_UP_MS = 5_000;

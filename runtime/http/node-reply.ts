@@ -1,7 +1,7 @@
 import type { ServerResponse } from "node:http";
 import type { ServerHttp2Stream } from "node:http2";
 import { constants } from "node:http2";
-import { type Answered, isWhole, type Outlet, offHeap, pieceBytes, type Reply, type Sending } from "./exchange.ts";
+import { type Answered, isComplete, type Outlet, offHeap, pieceBytes, type Reply, type Sending } from "./exchange.ts";
 import { http2StreamOf } from "./http2-connections.ts";
 import { limits } from "./limits.ts";
 import { whenOver } from "./response-end.ts";
@@ -13,7 +13,7 @@ export async function sendToNode({ reply, sending }: Answered, response: ServerR
   if (response.headersSent) return sending.end();
   const headers = headersFor(response, reply);
   const outlet = new NodeOutlet(response, sending);
-  if (!isWhole(body)) {
+  if (!isComplete(body)) {
     response.writeHead(status, headers);
     for await (const event of body) if (!(await outlet.write(event))) return;
     return outlet.end(undefined, 0);

@@ -4,7 +4,7 @@ import type { FindUser } from "../access/visitor.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import type { Server } from "../server/server.ts";
 import { checkKeys, describe, flag, withMethods } from "../shell/check-options.ts";
-import { harmlessLogger, type Logger } from "../telemetry/logging.ts";
+import { type Logger, safeLogger } from "../telemetry/logging.ts";
 import type { ApiDefinition } from "./api-definition.ts";
 import { limits } from "./limits.ts";
 
@@ -120,7 +120,7 @@ export function checkHttpApiOptions(options: HttpApiOptions): CheckedHttpApiOpti
   }
   assertProtected({ isLocal: true, isEncrypted: false }, access);
   if (options.requestLogger !== undefined) withMethods("requestLogger", options.requestLogger, ["info"]);
-  const requestLogger = options.requestLogger && harmlessLogger(options.requestLogger);
+  const requestLogger = options.requestLogger && safeLogger(options.requestLogger);
   const legacy = checkLegacy(options.legacy);
   return {
     server,

@@ -1,6 +1,6 @@
 import type { Client } from "../client/client.ts";
 import { refusedError } from "../protocol/client/call-errors.ts";
-import { givenBytes, isBytes } from "../protocol/shared/own-bytes.ts";
+import { copyOut, isBytes } from "../protocol/shared/own-bytes.ts";
 import type { GatewayRoute } from "../server/member/gateway-listener.ts";
 
 /** Lets this member answer a query as a follower if it can, and otherwise the leader. Both ways reject with the same errors. */
@@ -14,7 +14,7 @@ export function answerQuery(
   if (asFollower === undefined) return client.query(query, options);
   return asFollower.then((answer) => {
     if (answer === undefined) return client.query(query, options);
-    if (isBytes(answer)) return givenBytes(answer);
+    if (isBytes(answer)) return copyOut(answer);
     throw refusedError("query", answer);
   });
 }

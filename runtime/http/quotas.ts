@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Visitor } from "../access/visitor.ts";
 import { RecentMap } from "../protocol/collections/recent-map.ts";
-import { Shares } from "../protocol/server/quotas/quotas.ts";
+import { Quotas } from "../protocol/server/quotas/quotas.ts";
 import { TokenBucket } from "../protocol/server/token-bucket.ts";
 import type { GatewayRoute } from "../server/member/gateway-listener.ts";
 import { limits } from "./limits.ts";
@@ -22,32 +22,32 @@ export interface QuotaLimits {
 export class Quota {
   readonly #limits: QuotaLimits;
   readonly #report: GatewayRoute["report"];
-  readonly #shares: Shares;
+  readonly #quotas: Quotas;
   #total = 0;
 
   constructor({ holders, report }: GatewayRoute, limits: QuotaLimits) {
     this.#limits = limits;
     this.#report = report;
-    this.#shares = new Shares(holders);
+    this.#quotas = new Quotas(holders);
   }
 
   /** Throws a `Problem`, and takes nothing, if that would pass a limit. */
   take(account: string, amount: number): void {
     const { what, totalMax, callerMax = Number.POSITIVE_INFINITY } = this.#limits;
     const free = totalMax - this.#total;
-    if (this.#shares.heldBy(account) + amount > callerMax) {
+    if (this.#quotas.heldBy(account) + amount > callerMax) {
       this.#refuse(account, `a caller may have ${callerMax} ${what} at a time`);
     }
-    if (this.#shares.exceeds(account, amount, free)) {
+    if (this.#quotas.exceeds(account, amount, free)) {
       this.#refuse(account, `this caller has its share of this member's ${totalMax} ${what}`);
     }
     if (amount > free) this.#refuse(undefined, `this member has its ${totalMax} ${what}`);
-    this.#shares.add(account, amount);
+    this.#quotas.add(account, amount);
     this.#total += amount;
   }
 
   giveBack(account: string, amount: number): void {
-    this.#shares.add(account, -amount);
+    this.#quotas.add(account, -amount);
     this.#total -= amount;
   }
 

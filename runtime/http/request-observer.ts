@@ -24,7 +24,7 @@ export class RequestObserver {
   readonly #answers: UnsentAnswers;
   readonly #recorder: Recorder | undefined;
   readonly #logger: Logger | undefined;
-  readonly #routes = new Map<string, RouteFigures>();
+  readonly #routes = new Map<string, RouteMeasurements>();
 
   constructor(member: string, telemetry: Telemetry | undefined, logger: Logger | undefined, answers: UnsentAnswers) {
     this.#answers = answers;
@@ -74,8 +74,8 @@ export class RequestObserver {
     });
   }
 
-  #add(route: string): RouteFigures {
-    const figures = new RouteFigures();
+  #add(route: string): RouteMeasurements {
+    const figures = new RouteMeasurements();
     this.#routes.set(route, figures);
     return figures;
   }
@@ -87,7 +87,7 @@ export class RequestObserver {
   }
 }
 
-class RouteFigures {
+class RouteMeasurements {
   readonly #statuses = new Map<number, number>();
   readonly #buckets = BOUNDS.map((seconds) => ({ seconds, bound: Number(seconds), count: 0 }));
   #seconds = 0;

@@ -8,7 +8,7 @@ import { isRequestError } from "../protocol/shared/errors.ts";
 import type { FlowDefinition, ServiceDefinition } from "../service/definition.ts";
 import { ServiceMessages } from "../service/service-messages.ts";
 import { withTimeout } from "../shell/with-timeout.ts";
-import type { VersionInForce } from "./active-version.ts";
+import type { ActiveVersion } from "./active-version.ts";
 import type { Allowances } from "./allowances.ts";
 import type { Report } from "./batch-bodies.ts";
 import { replyWithReservation, reservedJobOf } from "./batch-replies.ts";
@@ -22,8 +22,8 @@ import {
   timeoutOfExtension,
   waitOfPoll,
 } from "./job-parameters.ts";
-import { type Reword, WorkPolls } from "./job-polls.ts";
-import type { JobKinds } from "./job-types.ts";
+import { JobPolls, type Transcode } from "./job-polls.ts";
+import type { JobTypes } from "./job-types.ts";
 import type { Lasting } from "./lasting.ts";
 import { limits } from "./limits.ts";
 import type { Messages } from "./messages.ts";
@@ -32,11 +32,11 @@ import { Reservations } from "./reservations.ts";
 import type { Attempt } from "./routes.ts";
 
 /** What the routes of workers need from the rest of the API. */
-export interface WorkParts {
+export interface WorkerRouteParts {
   readonly definition: ServiceDefinition;
   readonly link: ClusterLink;
-  readonly version: VersionInForce;
-  readonly kinds: JobKinds;
+  readonly version: ActiveVersion;
+  readonly kinds: JobTypes;
   readonly allowances: Allowances;
 }
 
@@ -49,28 +49,28 @@ export interface Polling {
 
 /** The polls and reservations of one kind of work. */
 interface Desk {
-  readonly polls: WorkPolls;
+  readonly polls: JobPolls;
   readonly reservations: Reservations;
 }
 
 /** Gives jobs to workers that poll, and takes their reports. */
-export class WorkRoutes {
-  readonly #parts: WorkParts;
+export class WorkerRoutes {
+  readonly #parts: WorkerRouteParts;
   readonly #desks = new Map<string, Desk>();
-  readonly #reword: Reword;
+  readonly #transcode: Transcode;
   /** The attempts that went to workers which have named their versions, and so can read them. The leader knows only that some polls have. */
   readonly #named = new RecentMap<number, number>(limits.httpBegunJobsMax);
   /** The names of this API's reservations begin with this text, and no others do. */
   readonly #prefix = `${randomUUID()}.`;
 
-  constructor(parts: WorkParts) {
+  constructor(parts: WorkerRouteParts) {
     const frames = new ServiceMessages(parts.definition);
     // A worker answers in the version of its job, so the best one is the newest that is in force.
-    this.#reword = (frame, versions) => {
-      const inForce = parts.version.known ?? Number.POSITIVE_INFINITY;
-      const older = versions.filter((version) => version <= inForce).reverse();
-      for (const version of [...older, ...versions.filter((version) => version > inForce)]) {
-        const reworded = frames.reworded("work", frame, version);
+    this.#transcode = (frame, versions) => {
+      const activeVersion = parts.version.known ?? Number.POSITIVE_INFINITY;
+      const older = versions.filter((version) => version <= activeVersion).reverse();
+      for (const version of [...older, ...versions.filter((version) => version > activeVersion)]) {
+        const reworded = frames.transcoded("work", frame, version);
         if (reworded !== undefined) return reworded;
       }
       return undefined;
@@ -175,8 +175,13 @@ export class WorkRoutes {
     try {
       return await version.run(
         caller,
-        (current, inForce) => {
-          const result = messages.read(report.result, "workResult", [...flow.answers, ...flow.refusals], inForce).frame;
+        (current, activeVersion) => {
+          const result = messages.read(
+            report.result,
+            "workResult",
+            [...flow.answers, ...flow.refusals],
+            activeVersion,
+          ).frame;
           return allowances.counted(result, current, () =>
             this.#finish(flow, attempt, { type: "Done", result }, current),
           );
@@ -267,7 +272,7 @@ export class WorkRoutes {
     const known = this.#desks.get(kind);
     if (known !== undefined) return known;
     const { link, allowances } = this.#parts;
-    const polls = new WorkPolls(kind, link, this.#reword);
+    const polls = new JobPolls(kind, link, this.#transcode);
     const reservations = new Reservations({
       handBack: (jobs) => void polls.handBack(jobs),
       released: (account, count) => allowances.requests.giveBack(account, count),

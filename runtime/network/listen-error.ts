@@ -1,11 +1,11 @@
 import { ListenError } from "../protocol/shared/errors.ts";
-import { aboutOption, type Wording } from "../protocol/shared/option-errors.ts";
+import { aboutOption, type MessageBuilder } from "../protocol/shared/option-errors.ts";
 
 /** Creates the error for a server that cannot listen. `address`: as the user wrote it. `cause`: the system's error. */
 export function listenError(address: string, cause: unknown): ListenError {
   const isInUse = cause instanceof Error && "code" in cause && cause.code === "EADDRINUSE";
   const why = cause instanceof Error ? cause.message : String(cause);
-  const wording: Wording = (name, the) =>
+  const wording: MessageBuilder = (name, the) =>
     isInUse
       ? `${name} "${address}" is in use: stop what listens there, or choose another port by ${the("address")}`
       : `cannot listen at "${address}", ${why}: use an address of this machine, or * for all of them`;
@@ -14,6 +14,6 @@ export function listenError(address: string, cause: unknown): ListenError {
 }
 
 /** Creates the error for an address that another server of this process has. */
-export function addressInUse(wording: Wording): ListenError {
+export function addressInUse(wording: MessageBuilder): ListenError {
   return aboutOption("address", wording, (message) => new ListenError("ERR_ADDRESS_IN_USE", message));
 }

@@ -1,13 +1,13 @@
 import { isOnLoopback, namesThisMachine } from "../access/local.ts";
 import { guardOf } from "../protocol/replicated/migrator.ts";
-import { askingOf } from "../protocol/replicated/session.ts";
+import { parseCallerContext } from "../protocol/replicated/session.ts";
 import type { Guard } from "../protocol/replicated/state-machine.ts";
 import type { Logger } from "../telemetry/logging.ts";
 import type { ProgramOptions } from "./options.ts";
 import type { Settings } from "./settings.ts";
 
 /** Where a server listens, and what protects it. */
-export interface Doors {
+export interface Endpoints {
   readonly program: ProgramOptions;
   readonly settings: Settings;
   /** Whether the server runs under `hawser dev`. */
@@ -19,12 +19,12 @@ export interface Doors {
 }
 
 /** Logs one line for each endpoint: what callers can do there without a token or key, and whether tokens arrive in clear text. */
-export function logDoors(doors: Doors, member: string, logger: Logger): void {
+export function logEndpoints(doors: Endpoints, member: string, logger: Logger): void {
   const asksForProof = doors.http?.hasUsers === true || doors.settings.text("curveKeys") !== undefined;
   for (const { door, address, needs, open, exposure, hasProxy = false } of [
-    ...clientDoors(doors),
-    ...webDoors(doors),
-    ...adminDoors(doors),
+    ...clientEndpoints(doors),
+    ...webEndpoints(doors),
+    ...adminEndpoints(doors),
   ]) {
     const isLocal = !hasProxy && isLocalAddress(address);
     const can = `${isLocal ? "every program of this machine" : "everybody who reaches it"} can ${open}`;
@@ -56,7 +56,7 @@ export function logDoors(doors: Doors, member: string, logger: Logger): void {
   }
 }
 
-interface Door {
+interface Endpoint {
   readonly door: "clients" | "http" | "webSocket" | "admin";
   readonly address: string;
   /** The proof that a caller must show. */
@@ -68,7 +68,7 @@ interface Door {
   readonly hasProxy?: boolean;
 }
 
-function clientDoors(doors: Doors): readonly Door[] {
+function clientEndpoints(doors: Endpoints): readonly Endpoint[] {
   const { program, settings, addresses, http } = doors;
   const hasKeys = settings.text("curveKeys") !== undefined;
   const isDecided = settings.text("curveClients") === undefined && program.authorize !== undefined;
@@ -76,7 +76,7 @@ function clientDoors(doors: Doors): readonly Door[] {
   const transports = [program.transport, ...(program.alsoAt ?? []).map(({ transport }) => transport)];
   // Members without keys cannot tell a client from the gateway of another member. They use only `ADDRESS`.
   const trustsAll = isCluster && !hasKeys && http !== undefined && program.api !== undefined;
-  return transports.map((transport, index): Door => {
+  return transports.map((transport, index): Endpoint => {
     const place = { door: "clients", address: addresses[index] ?? "" } as const;
     if (typeof transport === "object" && transport.authenticatesClients)
       return { ...place, needs: `what the transport ${transport.name} asks for` };
@@ -92,14 +92,14 @@ function clientDoors(doors: Doors): readonly Door[] {
   });
 }
 
-function webDoors(doors: Doors): readonly Door[] {
+function webEndpoints(doors: Endpoints): readonly Endpoint[] {
   const { program, http, addresses } = doors;
   if (http === undefined) return [];
   const { address, hasUsers, hasProxy } = http;
   const token = program.user === undefined ? "a token" : "what the program's function user asks for";
   const guarded = hasUsers ? { needs: token, exposure: exposureAt(address, hasProxy) } : { open: callsOf(doors) };
   const ownRoutes = program.onRequest === undefined ? {} : { open: OWN_ROUTES };
-  const webSocket: Door = { door: "webSocket", address: addresses.at(-1) ?? "", hasProxy, ...guarded };
+  const webSocket: Endpoint = { door: "webSocket", address: addresses.at(-1) ?? "", hasProxy, ...guarded };
   return [
     {
       door: "http",
@@ -111,7 +111,7 @@ function webDoors(doors: Doors): readonly Door[] {
   ];
 }
 
-function adminDoors({ adminAddress, settings }: Doors): readonly Door[] {
+function adminEndpoints({ adminAddress, settings }: Endpoints): readonly Endpoint[] {
   if (adminAddress === undefined) return [];
   const guarded =
     settings.text("adminToken") !== undefined
@@ -131,19 +131,19 @@ function isLocalAddress(address: string): boolean {
 }
 
 /** What a caller without proof can do behind a door that admits it. */
-function callsOf({ program, isDev }: Doors): string {
+function callsOf({ program, isDev }: Endpoints): string {
   const guard = guardOf(program.stateMachine);
   const condition = program.authorize === undefined ? "" : ", if authorize admits it";
   if (guard === undefined) return `make every call and take every job${condition}`;
   if (isDev && program.devClaims !== undefined) return `${WITH_CLAIMS} of the option devClaims${condition}`;
   if (program.claims !== undefined) return `${WITH_CLAIMS} that the program's function claims gives it${condition}`;
-  return admitsGuests(guard) ? `${WITH_CLAIMS} that the service's function caller gives it${condition}` : NOTHING;
+  return admitsAnonymous(guard) ? `${WITH_CLAIMS} that the service's function caller gives it${condition}` : NOTHING;
 }
 
 /** A rule that fails at present may admit a caller later. */
-function admitsGuests(guard: Guard): boolean {
+function admitsAnonymous(guard: Guard): boolean {
   try {
-    return guard.refusal(askingOf(""), []) === undefined;
+    return guard.refusal(parseCallerContext(""), []) === undefined;
   } catch {
     return true;
   }

@@ -1,5 +1,5 @@
 import { checkKeys } from "../shell/check-options.ts";
-import { harmlessLogger } from "../telemetry/logging.ts";
+import { safeLogger } from "../telemetry/logging.ts";
 import { development } from "./development.ts";
 import { helpText } from "./help.ts";
 import { checkNearMisses } from "./near-misses.ts";
@@ -49,13 +49,13 @@ async function run(options: ProgramOptions, settings: Settings): Promise<Running
     isStopping = true;
     stop().catch(failed);
   };
-  handleSignals(harmlessLogger(logger), stopAtSignal, reload);
+  handleSignals(safeLogger(logger), stopAtSignal, reload);
   const { server, httpAddress, adminAddress } = await start().catch((error: unknown) => {
     if (!isStopping) throw error;
     return exit(0, process.stdout);
   });
   settings.naming(() => server.stopped).then(() => exit(0, process.stdout), failed);
-  tellReady(harmlessLogger(logger));
+  tellReady(safeLogger(logger));
   return { server, logger, httpAddress, adminAddress };
 }
 

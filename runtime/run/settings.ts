@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { reworded } from "../protocol/shared/option-errors.ts";
+import { withOptionNames } from "../protocol/shared/option-errors.ts";
 import { keyFileText } from "../security/key-file-text.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
 import { flagOf, type SettingName, settingNames, settingOf } from "./setting-table.ts";
@@ -160,7 +160,7 @@ export class Settings {
       if (!(error instanceof Error && "option" in error) || this.#named.has(error)) throw error;
       const settings = new Map(Object.entries({ ...OPTIONS, ...own }));
       const { message, stack } = error;
-      error.message = reworded(error, String(error.option), (option) => {
+      error.message = withOptionNames(error, String(error.option), (option) => {
         const name = settings.get(option);
         return name && this.nameOf(name);
       });

@@ -8,7 +8,7 @@ import type { ContinuousBackupOptions } from "../server/archive/options.ts";
 import type { ServerOptions } from "../server/options.ts";
 import { createServer, type Server } from "../server/server.ts";
 import { withTimeout } from "../shell/with-timeout.ts";
-import { harmlessLogger, type Logger } from "../telemetry/logging.ts";
+import { type Logger, safeLogger } from "../telemetry/logging.ts";
 import { checkObservation } from "../telemetry/options.ts";
 import { prometheus } from "../telemetry/prometheus.ts";
 import type { RestoringServer } from "./auto-restore.ts";
@@ -17,7 +17,7 @@ import { Credentials } from "./credentials.ts";
 import { withDevClaims } from "./dev-claims.ts";
 import { lineLogger } from "./line-logger.ts";
 import { membershipOf } from "./membership.ts";
-import { logDoors } from "./open-listeners.ts";
+import { logEndpoints } from "./open-listeners.ts";
 import { checkOptions, DEFAULTS, type ProgramOptions, type StartServiceOptions } from "./options.ts";
 import { Settings } from "./settings.ts";
 import { WebFront } from "./web-front.ts";
@@ -74,7 +74,7 @@ export interface PreparedService extends Pick<StartedService, "logger" | "reload
 export function prepareService(options: ProgramOptions, settings: Settings, isDev = false): Promise<PreparedService> {
   return settings.naming(async () => {
     const logger = options.logger ?? lineLogger(settings, process.stdout);
-    const log = harmlessLogger(logger);
+    const log = safeLogger(logger);
     const credentials = new Credentials(settings, claimsTypeOf(options.stateMachine), log);
     const telemetry = prometheus();
     const telemetries = [telemetry, options.telemetry ?? []].flat();
@@ -140,7 +140,7 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
         http: web?.door,
         adminAddress,
       };
-      logDoors(endpoints, member, log);
+      logEndpoints(endpoints, member, log);
       const addresses = { address: server.address, httpAddress: web?.address, adminAddress };
       log.info({ member, event: "serving", ...addresses }, "the server serves");
       return { server, ...addresses, ...controls, [Symbol.asyncDispose]: stop };

@@ -95,7 +95,7 @@ export function askHook(
 }
 
 /** The job types in the schema of a state machine that `service()` has made. */
-export function kindsOfWork(stateMachine: object): readonly string[] {
+export function jobTypes(stateMachine: object): readonly string[] {
   const flows: unknown = Reflect.get(stateMachine, "definition")?.flows;
   return Array.isArray(flows) ? flows.filter((flow) => flow?.kind === "work").map(({ ask }) => ask) : [];
 }

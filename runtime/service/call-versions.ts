@@ -28,7 +28,7 @@ export class ServiceCallVersions implements CallVersions {
     if (active === definition.versions.at(-1)) return commands;
     return commands.map((frame) => {
       const isAhead = (messages.tryDecode("command", frame)?.version ?? 0) > active;
-      const older = isAhead ? messages.reworded("command", frame, active) : undefined;
+      const older = isAhead ? messages.transcoded("command", frame, active) : undefined;
       // The older version adds the defaults of removed fields, which can make a command too long for the log.
       return older !== undefined && older.length <= limits.payloadBytesMax ? older : frame;
     });

@@ -43,7 +43,7 @@ export class CarriedRows {
   readonly tables: Database["tables"];
   readonly #database: Database;
   readonly #change: SchemaChange;
-  readonly #passed: ReadonlySet<string>;
+  readonly #migrated: ReadonlySet<string>;
   readonly #findings: Findings;
   readonly #uses: readonly Use[];
   #writes = 0;
@@ -52,7 +52,7 @@ export class CarriedRows {
 
   /** `passed`: the tables that migration steps carry over. */
   constructor(database: Database, change: SchemaChange, passed: ReadonlySet<string>, findings: Findings) {
-    this.#passed = passed;
+    this.#migrated = passed;
     this.#database = database;
     this.#change = change;
     this.#findings = findings;
@@ -74,13 +74,13 @@ export class CarriedRows {
     // Migration steps can carry rows through a table that only the skipped versions have.
     const addsTable = this.#uses.some(
       ({ table: { definition }, isOld }) =>
-        (!isOld || this.#passed.has(definition.name)) && !existsIn(from, definition),
+        (!isOld || this.#migrated.has(definition.name)) && !existsIn(from, definition),
     );
     for (const use of this.#uses) {
       const { name, since, removed = Number.POSITIVE_INFINITY } = use.table.definition;
       // Earlier releases completed a version change even if its handler threw, and kept the rows until the next change.
       const mustCarry = removed <= from ? !isRewriting : addsTable || use.read.size > 0;
-      if (use.isOld && since <= to && mustCarry && !this.#passed.has(name)) this.#checkCarried(use);
+      if (use.isOld && since <= to && mustCarry && !this.#migrated.has(name)) this.#checkCarried(use);
     }
     this.#checkReplaced();
   }

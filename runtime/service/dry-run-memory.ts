@@ -7,7 +7,7 @@ import type { RowText } from "./row-text.ts";
  * it replaces or deletes stays in the heap. These rows count against what is left of `limits.tablesBytesMax`, as
  * lowered for the heap. Only the leader does dry runs, so no replicated outcome depends on this.
  */
-export class TrialRoom {
+export class DryRunMemory {
   readonly #sums: RowSums;
   #replacedBytes = 0;
   #error: Error | undefined;

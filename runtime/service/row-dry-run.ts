@@ -20,18 +20,18 @@ interface SeenTable {
 /**
  * Tries a change of version on copies of the tables, in two steps. `lookAhead` takes time in proportion to all rows, and
  * commands go on meanwhile. No entry may come between `finish` and the change, so it looks only at the rows that differ
- * from those of the first step. The tables that passes get are left to `PassTrial`.
+ * from those of the first step. The tables that passes get are left to `StepDryRun`.
  */
-export class RowTrial {
+export class RowDryRun {
   readonly #target: RowTarget;
-  readonly #passed: ReadonlySet<string>;
+  readonly #migrated: ReadonlySet<string>;
   readonly #seen: SeenTable[];
   /** By how many bytes the rows grow when they are written anew. */
   #growth = 0;
 
   constructor(database: Database, target: RowTarget, passed: ReadonlySet<string>) {
     this.#target = target;
-    this.#passed = passed;
+    this.#migrated = passed;
     this.#seen = database.copy().stored.map((table) => ({ table, misfits: new Set() }));
   }
 
@@ -58,7 +58,7 @@ export class RowTrial {
     const seen = this.#seen.splice(0);
     const copy = database.copy();
     const findings = new Findings();
-    const carried = new CarriedRows(copy, change, this.#passed, this.#target.acceptsLoss ? new Findings() : findings);
+    const carried = new CarriedRows(copy, change, this.#migrated, this.#target.acceptsLoss ? new Findings() : findings);
     try {
       run(copy, carried.tables);
     } catch (error) {
@@ -75,7 +75,7 @@ export class RowTrial {
   }
 
   #isChecked({ definition }: StoredTable): boolean {
-    return existsIn(this.#target.version, definition) && !this.#passed.has(definition.name);
+    return existsIn(this.#target.version, definition) && !this.#migrated.has(definition.name);
   }
 
   #recheck(table: StoredTable, seen: SeenTable, findings: Findings): void {
@@ -96,7 +96,7 @@ export class RowTrial {
     const { version } = this.#target;
     const { name, since } = table.definition;
     this.#growth -= table.bytes;
-    if (since <= version || this.#passed.has(name)) return;
+    if (since <= version || this.#migrated.has(name)) return;
     for (const text of table.rows.tree.values()) {
       findings.add(
         `stranded ${name}`,

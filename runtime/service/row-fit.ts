@@ -7,7 +7,7 @@ import { shown } from "./findings.ts";
 import type { TreeKey } from "./keys.ts";
 import { fieldsLost, firstLost, versionsFrom } from "./lost-fields.ts";
 import { bytesOf, type RowText } from "./row-text.ts";
-import { saysAll } from "./service-messages.ts";
+import { isLossless } from "./service-messages.ts";
 import { type Row, rowIn, type StoredTable } from "./stored-table.ts";
 import type { UniqueIndex } from "./unique-index.ts";
 
@@ -30,7 +30,7 @@ export function fitOf(table: StoredTable, text: RowText, { codec, version, accep
     checkRowLength(table, bytes);
     // In an upgrade the schema itself says that a removed field may be dropped.
     const mayLose = stored.version < version || acceptsLoss;
-    const lost = mayLose || saysAll(codec, bytes, stored) ? undefined : lostField(row, table.decodeBytes(bytes));
+    const lost = mayLose || isLossless(codec, bytes, stored) ? undefined : lostField(row, table.decodeBytes(bytes));
     return lost === undefined ? bytes.length - text.length : `its ${lost} would be lost; ${ACCEPT_LOSS}`;
   } catch (error) {
     return textOfThrown(error);

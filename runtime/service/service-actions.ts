@@ -6,7 +6,7 @@ import { checkKeys, flag } from "../shell/check-options.ts";
 import { existsIn, type Message, type TimerDefinition } from "./definition.ts";
 import { JOB_STATE, JOB_STATES, type JobState } from "./job-state.ts";
 import type { Context } from "./service-code.ts";
-import { jobTimer, tooMuchWork } from "./system/system-jobs.ts";
+import { jobTimer, tooManyJobs } from "./system/system-jobs.ts";
 import type { SystemRules } from "./system/system-rules.ts";
 import type { JobKeyOption } from "./system-types.ts";
 import { timerName } from "./timer-names.ts";
@@ -170,7 +170,7 @@ export class ServiceActions implements Actions {
     };
     const given = options === undefined ? usual : overridden(usual, options);
     const workId = jobsOf(context).add(job.type, payloadOf, given);
-    if (workId === undefined) throw tooMuchWork(context, limit);
+    if (workId === undefined) throw tooManyJobs(context, limit);
     return workId;
   }
 

@@ -10,7 +10,7 @@ import type {
   TableSummary,
   TimerSummary,
 } from "../protocol/replicated/system-port.ts";
-import { saysClosedTable } from "../protocol/shared/locked-tables.ts";
+import { reportsLockedTable } from "../protocol/shared/locked-tables.ts";
 import type { Database } from "./database.ts";
 import { unknownName } from "./findings.ts";
 import { JOB_STATES } from "./job-state.ts";
@@ -59,7 +59,7 @@ export class ServiceInspection implements Inspection {
 
   read<Value>(run: (tables: object) => Value): Value {
     const copy = this.#database.copy();
-    copy.trialRoom = undefined;
+    copy.dryRunMemory = undefined;
     return copy.read(undefined, () => run(copy.tables));
   }
 
@@ -172,7 +172,7 @@ export class ServiceInspection implements Inspection {
  */
 function isRetriedForMigration(tables: SystemTables | undefined, name: string): boolean {
   const migration = tables?.migration.first();
-  return migration !== undefined && !migration.isOrdered && saysClosedTable(tables?.problems.get(name)?.text ?? "");
+  return migration !== undefined && !migration.isOrdered && reportsLockedTable(tables?.problems.get(name)?.text ?? "");
 }
 
 function* decoded(table: StoredTable, texts: Iterable<RowText>): Generator<Row> {

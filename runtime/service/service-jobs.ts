@@ -7,10 +7,10 @@ import type { Transactions } from "./transactions.ts";
 export class ServiceJobs implements JobPort {
   readonly optionOfFormat3: string | undefined;
   /** A restore replaces `calls`. */
-  readonly #present: { readonly calls: Transactions };
+  readonly #current: { readonly calls: Transactions };
 
   constructor(present: { readonly calls: Transactions }) {
-    this.#present = present;
+    this.#current = present;
     this.optionOfFormat3 = Object.entries(present.calls.code.handlers.work ?? {}).flatMap(([capability, handler]) =>
       OPTIONS_OF_FORMAT_3.filter((name) => (ownOption(handler, name) ?? false) !== false).map(
         (name) => `work.${capability}.${name}`,
@@ -18,13 +18,13 @@ export class ServiceJobs implements JobPort {
     )[0];
   }
 
-  get hasOwnKeys(): boolean {
-    for (const { key } of this.#present.calls.system?.tables.jobDetails.all() ?? []) if (key !== undefined) return true;
+  get hasCustomKeys(): boolean {
+    for (const { key } of this.#current.calls.system?.tables.jobDetails.all() ?? []) if (key !== undefined) return true;
     return false;
   }
 
   schedulingOf(capability: string): JobScheduling {
-    const { handlers, messages } = this.#present.calls.code;
+    const { handlers, messages } = this.#current.calls.code;
     const handler = Object.hasOwn(handlers.work ?? {}, capability) ? handlers.work?.[capability] : undefined;
     const priority = ownOption(handler, "priority");
     return {
@@ -39,11 +39,11 @@ export class ServiceJobs implements JobPort {
   }
 
   keysOf(workId: WorkId): JobKeys | undefined {
-    return this.#present.calls.system?.jobs.keysOf(workId);
+    return this.#current.calls.system?.jobs.keysOf(workId);
   }
 
   leaveFormat3(context: ApplyContext): void {
-    const { calls } = this.#present;
+    const { calls } = this.#current;
     if (calls.system?.tables.format === 3) calls.run(context, () => calls.system?.jobs.leaveFormat3());
   }
 }

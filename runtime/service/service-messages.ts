@@ -85,12 +85,12 @@ export class ServiceMessages {
    * Transcodes a message to another version; `undefined` if the frame cannot be read, or that version cannot represent
    * all of it.
    */
-  reworded(family: ServiceFamily, frame: Uint8Array, version: number): Uint8Array | undefined {
+  transcoded(family: ServiceFamily, frame: Uint8Array, version: number): Uint8Array | undefined {
     const given = this.tryDecode(family, frame);
     if (given === undefined || given.version === version) return given && frame;
     const codec = this.codec(family);
     const other = attempt(() => codec.encode(given.message, version));
-    return other && saysAll(codec, other, given) ? other : undefined;
+    return other && isLossless(codec, other, given) ? other : undefined;
   }
 
   /**
@@ -108,7 +108,7 @@ export class ServiceMessages {
    * is.
    */
   nearest(family: ServiceFamily, frame: Uint8Array, version: number): Uint8Array {
-    return this.reworded(family, frame, version) ?? this.atMost(family, frame, version) ?? frame;
+    return this.transcoded(family, frame, version) ?? this.atMost(family, frame, version) ?? frame;
   }
 
   /**
@@ -117,10 +117,10 @@ export class ServiceMessages {
    */
   otherFrames(family: ServiceFamily, frame: Uint8Array): readonly Uint8Array[] {
     const { versions } = this.#definition;
-    const reworded = versions.flatMap((version) => this.reworded(family, frame, version) ?? []);
-    const known = [...reworded, ...reworded.flatMap((other) => this.#renumbered(family, frame, other) ?? [])];
+    const transcoded = versions.flatMap((version) => this.transcoded(family, frame, version) ?? []);
+    const known = [...transcoded, ...transcoded.flatMap((other) => this.#renumbered(family, frame, other) ?? [])];
     const newest = versions.at(-1) ?? 1;
-    const last = this.reworded(family, frame, newest);
+    const last = this.transcoded(family, frame, newest);
     if (last === undefined) return known;
     const numbered = (at: number, version: number) => Uint8Array.from(last).fill(version, at, at + 1);
     const at = last
@@ -203,7 +203,7 @@ export function versionInRefusal(text: string): number | undefined {
  * Whether a frame of another version has all of a message. The two may read differently without a loss: a version without a
  * field gives its default even where its `when` does not hold, and the message's own version drops that default again.
  */
-export function saysAll(
+export function isLossless(
   codec: FamilyCodec,
   frame: Uint8Array,
   { version, message }: ReturnType<FamilyCodec["decode"]>,

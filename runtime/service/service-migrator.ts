@@ -1,12 +1,12 @@
 import type {
   CallWatcher,
+  DryRunInput,
   FirstCommand,
-  KeptMessages,
   Migrator,
-  RewordedResult,
-  Rewording,
-  TriedChange,
-  VersionTrial,
+  StoredMessages,
+  TranscodedResult,
+  Transcoding,
+  VersionDryRun,
 } from "../protocol/replicated/migrator.ts";
 import type { ApplyContext } from "../protocol/replicated/state-machine.ts";
 import type { Inspection, ScheduledState, SystemPort } from "../protocol/replicated/system-port.ts";
@@ -14,25 +14,25 @@ import { ServiceCallVersions } from "./call-versions.ts";
 import { Database } from "./database.ts";
 import { existsIn, type FamilyCodec } from "./definition.ts";
 import { Findings } from "./findings.ts";
-import { RowTrial } from "./row-dry-run.ts";
+import { RowDryRun } from "./row-dry-run.ts";
 import { rowName, visitRows } from "./row-fit.ts";
 import { bytesOf, textOf } from "./row-text.ts";
 import type { Context, ServiceCode } from "./service-code.ts";
 import { ServiceInspection } from "./service-inspection.ts";
 import type { ServiceMessages } from "./service-messages.ts";
 import { withSortedMaps } from "./sorted-maps.ts";
-import { keptProblems } from "./stored-message-checks.ts";
+import { storedMessageProblems } from "./stored-message-checks.ts";
 import { rowIn } from "./stored-table.ts";
 import { changeProblems, rowsLeftIn } from "./system/change-checks.ts";
-import { passesOf } from "./system/migration-steps.ts";
+import { migrationStepsOf } from "./system/migration-steps.ts";
 import { ServiceSystem } from "./system/service-system.ts";
-import { PassTrial } from "./system/step-dry-run.ts";
+import { StepDryRun } from "./system/step-dry-run.ts";
 import { tryUndo } from "./system/undo-dry-run.ts";
 import { viewOf } from "./table-snapshots.ts";
 import { Transactions } from "./transactions.ts";
 
 /** The state of a service. A snapshot replaces it. */
-export interface PresentState {
+export interface CurrentState {
   calls: Transactions;
   watcher?: CallWatcher;
 }
@@ -46,15 +46,15 @@ export class ServiceMigrator implements Migrator {
   readonly callVersions: Migrator["callVersions"];
   readonly #code: ServiceCode;
   readonly #messages: ServiceMessages;
-  readonly #present: PresentState;
+  readonly #current: CurrentState;
 
-  constructor(present: PresentState) {
+  constructor(present: CurrentState) {
     const { code, system } = present.calls;
     this.#code = code;
     this.guard = code.guard;
     this.callVersions = new ServiceCallVersions(code);
     this.#messages = code.messages;
-    this.#present = present;
+    this.#current = present;
     this.system = system && new ServiceSystem(() => present.calls);
   }
 
@@ -67,19 +67,19 @@ export class ServiceMigrator implements Migrator {
   }
 
   watchCalls(watcher: CallWatcher): ReturnType<Migrator["watchCalls"]> {
-    this.#present.watcher = watcher;
+    this.#current.watcher = watcher;
     return this.#code.definition.flows;
   }
 
-  unreadable(kept: KeptMessages): readonly string[] {
-    const problems = keptProblems(this.#code, kept, this.#database);
+  unreadable(kept: StoredMessages): readonly string[] {
+    const problems = storedMessageProblems(this.#code, kept, this.#database);
     if (problems.length === 0) this.#database.storedCatalog = undefined;
     return problems;
   }
 
-  async leftBehind(serviceVersion: number): Promise<readonly string[]> {
+  async remainingProblems(serviceVersion: number): Promise<readonly string[]> {
     const version = this.#code.schemaVersionOf(serviceVersion);
-    const { system } = this.#present.calls;
+    const { system } = this.#current.calls;
     const kept = system && serviceVersion < system.since ? rowsLeftIn(system) : [];
     if (this.#code.definition.versions.at(-1) === 1) return kept;
     const findings = new Findings();
@@ -96,18 +96,19 @@ export class ServiceMigrator implements Migrator {
     return [...kept, ...findings.texts];
   }
 
-  async beginTrial(tried: TriedChange): Promise<VersionTrial> {
+  async startDryRun(tried: DryRunInput): Promise<VersionDryRun> {
     const code = this.#code;
     const { to, acceptsLoss } = tried;
     const version = code.schemaVersionOf(to);
     const target = { codec: this.#rowCodec, version, from: code.schemaVersionOf(tried.from), acceptsLoss };
-    if (tried.mode === "Undo") return tryUndo(() => this.#present.calls, tried, target);
-    const obstacles = changeProblems(this.#present.calls, tried.from, to);
+    if (tried.mode === "Undo") return tryUndo(() => this.#current.calls, tried, target);
+    const obstacles = changeProblems(this.#current.calls, tried.from, to);
     if (obstacles.length > 0) return { steps: [], finish: () => obstacles };
-    const passes = passesOf(code, tried.from, to);
-    const rows = new RowTrial(this.#database, target, new Set(passes.map(({ table }) => table.name)));
+    const migrationSteps = migrationStepsOf(code, tried.from, to);
+    const rows = new RowDryRun(this.#database, target, new Set(migrationSteps.map(({ table }) => table.name)));
     await rows.lookAhead();
-    const passTrial = passes.length === 0 ? undefined : new PassTrial(code, this.#database, passes, tried, target);
+    const passTrial =
+      migrationSteps.length === 0 ? undefined : new StepDryRun(code, this.#database, migrationSteps, tried, target);
     await passTrial?.lookAhead(() => this.#database);
     return {
       get steps() {
@@ -118,24 +119,24 @@ export class ServiceMigrator implements Migrator {
         const database = this.#database;
         const change = { from: target.from, to: version, isRewriting };
         const { problems: ofPasses = [], growth = 0 } = passTrial?.finish(database) ?? {};
-        let after = this.#present.calls;
+        let after = this.#current.calls;
         const ofRows = rows.finish(database, change, tablesBytesMax, growth, (copy, tables) => {
           after = this.#tryHandler(from, context, copy, tables);
         });
-        const wayBack = version < change.from ? { version, acceptsLoss } : undefined;
+        const rollback = version < change.from ? { version, acceptsLoss } : undefined;
         const own = { system: after.database.system, storedCatalog: database.storedCatalog };
         const left = after.system && to < after.system.since ? rowsLeftIn(after.system) : [];
-        return [...ofPasses, ...ofRows, ...left, ...keptProblems(code, kept, own, { context, wayBack })];
+        return [...ofPasses, ...ofRows, ...left, ...storedMessageProblems(code, kept, own, { context, rollback })];
       },
     };
   }
 
-  rewording(fromVersion: number, toVersion: number): Rewording | undefined {
+  transcoding(fromVersion: number, toVersion: number): Transcoding | undefined {
     const [from, to] = [this.#code.schemaVersionOf(fromVersion), this.#code.schemaVersionOf(toVersion)];
     const messages = this.#messages;
     if (from === to) return undefined;
     // An upgrade leaves results unchanged, because the clients of the older version may still retry their commands.
-    if (from < to) return { job: (payload) => messages.reworded("work", payload, to) ?? payload, result: undefined };
+    if (from < to) return { job: (payload) => messages.transcoded("work", payload, to) ?? payload, result: undefined };
     return {
       job: (payload) => messages.atMost("work", payload, to) ?? payload,
       result: (result) => this.#resultIn(to, result),
@@ -160,7 +161,7 @@ export class ServiceMigrator implements Migrator {
   }
 
   forgetRows(): void {
-    this.#present.calls = new Transactions(this.#code, new Database(this.#code.definition));
+    this.#current.calls = new Transactions(this.#code, new Database(this.#code.definition));
   }
 
   snapshotOf(rows: Readonly<Record<string, readonly object[]>>, serviceVersion: number): Iterable<Uint8Array> {
@@ -180,15 +181,15 @@ export class ServiceMigrator implements Migrator {
   #tryHandler(from: number, context: ApplyContext, copy: Database, tables: Database["tables"]): Transactions {
     const calls = new Transactions(this.#code, copy);
     calls.run(context, (own) => this.#code.handlers.versionChanged?.(from, { ...own, tables } as Context));
-    copy.trialRoom?.rethrow();
+    copy.dryRunMemory?.rethrow();
     return calls;
   }
 
   get #database(): Database {
-    return this.#present.calls.database;
+    return this.#current.calls.database;
   }
 
-  #resultIn(version: number, frame: Uint8Array): RewordedResult | undefined {
+  #resultIn(version: number, frame: Uint8Array): TranscodedResult | undefined {
     const given = this.#messages.tryDecode("result", frame);
     if (given === undefined || given.version <= version) return undefined;
     const isComparable = this.#code.definition.flows.every(

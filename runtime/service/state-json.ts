@@ -143,13 +143,13 @@ function takeVersion(json: unknown): number | typeof MIXED_VERSION | undefined {
  * types.
  */
 function partOf(field: KeyField, json: unknown, owner: string): unknown {
-  const isWhole = (typeof json === "string" && /^-?\d{1,20}$/.test(json)) || Number.isSafeInteger(json);
+  const isComplete = (typeof json === "string" && /^-?\d{1,20}$/.test(json)) || Number.isSafeInteger(json);
   let part = json;
   const number = json instanceof RoundedNumber ? json.text : typeof json === "number" ? String(json) : "";
-  if (field.kind === "bigint" && !isWhole && /^-?\d{1,20}$/.test(number))
+  if (field.kind === "bigint" && !isComplete && /^-?\d{1,20}$/.test(number))
     throw new TypeError(`${field.name} of ${owner} is ${number}, which a number may have rounded: put it in quotes`);
-  if (field.kind === "number" && isWhole && Number.isSafeInteger(Number(json))) part = Number(json) || 0;
-  else if (field.kind === "bigint" && isWhole) part = BigInt(json as string | number);
+  if (field.kind === "number" && isComplete && Number.isSafeInteger(Number(json))) part = Number(json) || 0;
+  else if (field.kind === "bigint" && isComplete) part = BigInt(json as string | number);
   else if (field.kind === "boolean" && (json === "true" || json === "false")) part = json === "true";
   else if (field.kind === "bytes") part = hexBytes(json);
   if (field.kind === "bytes" && part === undefined)

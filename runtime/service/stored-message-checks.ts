@@ -1,4 +1,4 @@
-import type { KeptMessages } from "../protocol/replicated/migrator.ts";
+import type { StoredMessages } from "../protocol/replicated/migrator.ts";
 import type { ApplyContext, WorkId } from "../protocol/replicated/state-machine.ts";
 import { DATE_MS_MAX } from "../protocol/shared/limits.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
@@ -11,13 +11,13 @@ import type { StoredCatalog } from "./system/stored-catalog.ts";
 import type { SystemTables } from "./system/system-tables.ts";
 
 /** What the service itself stores besides its rows. */
-export interface KeptByService {
+export interface StoredByService {
   readonly system: SystemTables | undefined;
   readonly storedCatalog: StoredCatalog | undefined;
 }
 
 /** A rollback to an older version of the schema, after which code without the newer ones must be able to start. */
-export interface WayBack {
+export interface Rollback {
   readonly version: number;
   readonly acceptsLoss: boolean;
   /**
@@ -28,25 +28,25 @@ export interface WayBack {
 }
 
 /** The version change that is in its dry run. A start without a change has none. */
-export interface KeptTrial {
+export interface StoredMessagesDryRun {
   /** The context that `versionChanged` has used. What the handler has cancelled cannot be cancelled again. */
   readonly context: ApplyContext;
-  readonly wayBack: WayBack | undefined;
+  readonly rollback: Rollback | undefined;
 }
 
 /**
  * Says which stored jobs, timers and idempotency keys would be lost, because the code that runs next cannot read them.
  */
-export function keptProblems(
+export function storedMessageProblems(
   { definition, messages, handlers }: ServiceCode,
-  kept: KeptMessages,
-  { system, storedCatalog }: KeptByService,
-  trial?: KeptTrial,
+  kept: StoredMessages,
+  { system, storedCatalog }: StoredByService,
+  dryRun?: StoredMessagesDryRun,
 ): readonly string[] {
   const findings = new Findings();
   const check = (family: JobFamily, workId: WorkId, frame: Uint8Array, capability?: string) => {
-    const problem = pieceProblem(messages, storedCatalog, family, frame, capability, trial?.wayBack);
-    if (problem === undefined || (capability !== undefined && trial?.context.work.cancel(workId) === false)) return;
+    const problem = jobProblem(messages, storedCatalog, family, frame, capability, dryRun?.rollback);
+    if (problem === undefined || (capability !== undefined && dryRun?.context.work.cancel(workId) === false)) return;
     const name =
       family === "callerClaims" ? undefined : (capability ?? messages.tryDecode(family, frame)?.message.type);
     const subject = `${PARTS[family]}job ${workId}${name ? ` of the kind ${name}` : ""}`;
@@ -71,14 +71,14 @@ export function keptProblems(
   const waitingNames = new Set(waiting.map(({ name }) => name));
   for (const name of concat(kept.timerNames(), waitingNames)) {
     // The names of the schema's timers begin with `["kind",`. The others are hawser's own, or those of a wrapper.
-    if (!name.startsWith('["') || (trial?.wayBack?.isUndo && system?.undoTimers.get(name))) continue;
+    if (!name.startsWith('["') || (dryRun?.rollback?.isUndo && system?.undoTimers.get(name))) continue;
     const kind = name.slice(2, name.indexOf('"', 2));
     const problem =
-      timerProblem(sinces.get(kind), trial?.wayBack) ?? misread(storedCatalog?.problemOfTimer(kind, name));
-    if (problem === undefined || (!waitingNames.has(name) && trial?.context.timers.cancel(name) === false)) continue;
+      timerProblem(sinces.get(kind), dryRun?.rollback) ?? misread(storedCatalog?.problemOfTimer(kind, name));
+    if (problem === undefined || (!waitingNames.has(name) && dryRun?.context.timers.cancel(name) === false)) continue;
     findings.add(`timer ${kind}`, () => `the timer ${name} ${problem}`);
   }
-  return [...findings.texts, ...keyProblems(definition, messages, kept, trial?.wayBack)];
+  return [...findings.texts, ...keyProblems(definition, messages, kept, dryRun?.rollback)];
 }
 
 function* concat<First, Second>(first: Iterable<First>, second: Iterable<Second>): Generator<First | Second> {
@@ -87,13 +87,13 @@ function* concat<First, Second>(first: Iterable<First>, second: Iterable<Second>
 }
 
 /** `capability`: the name under which the replicated state has the job, if it has it. */
-function pieceProblem(
+function jobProblem(
   messages: ServiceMessages,
   catalog: StoredCatalog | undefined,
   family: JobFamily,
   frame: Uint8Array,
   capability: string | undefined,
-  wayBack: WayBack | undefined,
+  rollback: Rollback | undefined,
 ): string | undefined {
   const untilEnded = "until such jobs have ended";
   try {
@@ -105,12 +105,12 @@ function pieceProblem(
   } catch (error) {
     return `cannot be read (${textOfThrown(error)}): keep its message and its version in the schema ${untilEnded}`;
   }
-  const loss = wayBack && lossOf(messages, family, frame, wayBack.version);
-  if (wayBack === undefined || loss === undefined || (loss === "some" && wayBack.acceptsLoss)) return undefined;
-  const advice = `wait ${untilEnded}, or cancel them ${wayBack.isUndo ? "with hawser jobs" : "in versionChanged"}`;
+  const loss = rollback && lossOf(messages, family, frame, rollback.version);
+  if (rollback === undefined || loss === undefined || (loss === "some" && rollback.acceptsLoss)) return undefined;
+  const advice = `wait ${untilEnded}, or cancel them ${rollback.isUndo ? "with hawser jobs" : "in versionChanged"}`;
   return loss === "some"
-    ? `would lose a value in version ${wayBack.version} of the schema: ${advice}; ${ACCEPT_LOSS}`
-    : `does not fit version ${wayBack.version} of the schema: ${advice}`;
+    ? `would lose a value in version ${rollback.version} of the schema: ${advice}; ${ACCEPT_LOSS}`
+    : `does not fit version ${rollback.version} of the schema: ${advice}`;
 }
 
 function misread(problem: string | undefined): string | undefined {
@@ -119,22 +119,22 @@ function misread(problem: string | undefined): string | undefined {
   );
 }
 
-function timerProblem(since: number | undefined, wayBack: WayBack | undefined): string | undefined {
+function timerProblem(since: number | undefined, rollback: Rollback | undefined): string | undefined {
   if (since === undefined)
     return "is of a kind that this code lacks: keep the kind and its handler until its timers have fired";
-  if (wayBack === undefined || since <= wayBack.version) return undefined;
-  const how = wayBack.isUndo ? "with hawser timers" : "in versionChanged";
-  return `is of a kind that version ${wayBack.version} of the schema lacks: cancel such timers ${how}`;
+  if (rollback === undefined || since <= rollback.version) return undefined;
+  const how = rollback.isUndo ? "with hawser timers" : "in versionChanged";
+  return `is of a kind that version ${rollback.version} of the schema lacks: cancel such timers ${how}`;
 }
 
 function keyProblems(
   { versions, shortForm }: ServiceDefinition,
   messages: ServiceMessages,
-  kept: KeptMessages,
-  wayBack: WayBack | undefined,
+  kept: StoredMessages,
+  rollback: Rollback | undefined,
 ): readonly string[] {
   const [oldest = 1] = versions;
-  const isAsked = wayBack !== undefined && !wayBack.acceptsLoss;
+  const isAsked = rollback !== undefined && !rollback.acceptsLoss;
   if (oldest === 1 && !isAsked) return [];
   const findings = new Findings();
   let retiredUntil: number | undefined;
@@ -142,8 +142,8 @@ function keyProblems(
     if (result === undefined) continue;
     if (messages.lacksVersion("result", result)) {
       retiredUntil = Math.max(retiredUntil ?? 0, expiresAt);
-    } else if (isAsked && lossOf(messages, "result", result, wayBack.version) === "all") {
-      const problem = `does not fit version ${wayBack.version} of the schema, so a repetition would get an error`;
+    } else if (isAsked && lossOf(messages, "result", result, rollback.version) === "all") {
+      const problem = `does not fit version ${rollback.version} of the schema, so a repetition would get an error`;
       findings.add("keys", () => `the answer that the idempotency key ${shown(name)} keeps ${problem}; ${ACCEPT_LOSS}`);
     }
   }
@@ -165,7 +165,7 @@ function lossOf(
 ): "some" | "all" | undefined {
   const older = messages.atMost(family, frame, version);
   if (older === undefined) return "all";
-  return older === frame || messages.reworded(family, frame, version) !== undefined ? undefined : "some";
+  return older === frame || messages.transcoded(family, frame, version) !== undefined ? undefined : "some";
 }
 
 type JobFamily = keyof typeof PARTS;

@@ -1,7 +1,7 @@
 import { decodeTablesMessage, encodeTablesMessage } from "../../generated/tables/codec.ts";
 import type { TablesMessage } from "../../generated/tables/messages.ts";
 import { tooLargeFor } from "../protocol/replicated/limits.ts";
-import { partsOf, WholeChunks } from "../protocol/shared/chunk-parts.ts";
+import { ChunkAssembler, partsOf } from "../protocol/shared/chunk-parts.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
 import { heapLimitBytes } from "../shell/heap-gauge.ts";
 import { nextTurn } from "../shell/next-turn.ts";
@@ -18,7 +18,7 @@ import { systemCodec } from "./system/system-tables.ts";
  * The chunks of the tables as they are now, while this version of the service is active. A clone of a tree shares all
  * nodes until one of them changes, so this call takes the same time for any number of rows.
  */
-export function viewOf(database: Database, version: VersionInForce): Iterable<Uint8Array> {
+export function viewOf(database: Database, version: ActiveVersion): Iterable<Uint8Array> {
   const { definition, stored, system, rewrittenUpTo, views } = database;
   const { catalog, systemTablesSince = Number.POSITIVE_INFINITY } = definition;
   const rowsOf = (tables: readonly StoredTable[]) => tables.map(({ rows }) => rows.tree.clone().values());
@@ -31,7 +31,7 @@ export function viewOf(database: Database, version: VersionInForce): Iterable<Ui
 }
 
 /** The version that was active at a snapshot. */
-export interface VersionInForce {
+export interface ActiveVersion {
   readonly service: number;
   readonly schema: number;
 }
@@ -40,7 +40,7 @@ export interface VersionInForce {
 export async function restored(
   definition: ServiceDefinition,
   chunks: AsyncIterable<Uint8Array>,
-  version: VersionInForce | undefined,
+  version: ActiveVersion | undefined,
 ): Promise<Database> {
   const database = new Database(definition);
   const reader = new ChunkReader(database, version);
@@ -50,7 +50,7 @@ export async function restored(
   // counted.
   const waiting: Uint8Array[] = [];
   let waitingBytes = 0;
-  const whole = database.system && new WholeChunks();
+  const whole = database.system && new ChunkAssembler();
   for await (const part of chunks) {
     const chunk = whole === undefined ? part : whole.add(part);
     if (chunk === undefined) continue;
@@ -80,7 +80,7 @@ export async function restored(
 }
 
 /** Refuses code that has rules which the active version did not have when its rows were written. */
-async function checkOtherCode(database: Database, version: VersionInForce, hasCatalog: boolean): Promise<void> {
+async function checkOtherCode(database: Database, version: ActiveVersion, hasCatalog: boolean): Promise<void> {
   const { systemTablesSince: since = Number.POSITIVE_INFINITY } = database.definition;
   const isMigrating = database.system?.migration.first() !== undefined;
   if (hasCatalog ? version.service < since && database.system?.isEmpty : version.service >= since) {
@@ -107,7 +107,7 @@ async function checkOtherCode(database: Database, version: VersionInForce, hasCa
 /** Only a change of the service's version migrates rows, so the active version must keep its version of the schema. */
 function checkSchemaVersion(
   { versions }: ServiceDefinition,
-  { service, schema }: VersionInForce,
+  { service, schema }: ActiveVersion,
   stored: number | undefined,
 ): void {
   if (stored === undefined || stored === schema) return;
@@ -128,11 +128,11 @@ class ChunkReader {
   /** Whether code with the same schema has written the snapshot. */
   isOwn = false;
   readonly #database: Database;
-  readonly #version: VersionInForce | undefined;
+  readonly #version: ActiveVersion | undefined;
   readonly #tables: ReadonlyMap<string, StoredTable>;
   #checked: { readonly table: StoredTable; readonly version: number } | undefined;
 
-  constructor(database: Database, version: VersionInForce | undefined) {
+  constructor(database: Database, version: ActiveVersion | undefined) {
     this.#database = database;
     this.#version = version;
     this.#tables = new Map(database.stored.map((table) => [table.definition.message, table]));

@@ -21,7 +21,7 @@ export class Backlog {
    */
   take(): boolean {
     if (this.#looking !== undefined) return true;
-    this.#look();
+    this.#check();
     return false;
   }
 
@@ -30,13 +30,13 @@ export class Backlog {
     this.#looking = undefined;
   }
 
-  #look(): void {
+  #check(): void {
     this.#arrivalsBefore = this.#arrivals();
     this.#looking = inNextTurn(this.#haveRead);
   }
 
   readonly #haveRead = (): void => {
     this.#looking = undefined;
-    if (this.#arrivals() !== this.#arrivalsBefore) this.#look();
+    if (this.#arrivals() !== this.#arrivalsBefore) this.#check();
   };
 }

@@ -6,7 +6,7 @@ import { withoutSecrets } from "../protocol/shared/without-secrets.ts";
  * promise, are passed to `failed`. Rethrowing would interrupt a step, and an unhandled rejection would crash the
  * process.
  */
-export function harmlessly<Value>(
+export function callSafely<Value>(
   act: (value: Value) => unknown,
   value: Value,
   failed: (error: unknown) => void,

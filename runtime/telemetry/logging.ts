@@ -5,7 +5,7 @@ import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { keysLimit } from "../protocol/shared/overload.ts";
 import { loggableMessageOf } from "../protocol/shared/own-errors.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
-import { harmlessly, warnOnceOf } from "../shell/call-safely.ts";
+import { callSafely, warnOnceOf } from "../shell/call-safely.ts";
 import { placeOf } from "./error-location.ts";
 import { limits } from "./limits.ts";
 import { keptAdvice, loggedText, loggedTimer } from "./logged-text.ts";
@@ -19,9 +19,9 @@ export interface Logger {
 }
 
 /** Wraps a logger so that its errors only cause one warning. */
-export function harmlessLogger(logger: Logger): Logger {
+export function safeLogger(logger: Logger): Logger {
   const at = (level: keyof Logger) => (fields: object, message: string) =>
-    harmlessly(
+    callSafely(
       () => logger[level](fields, message),
       undefined,
       (error) => warnOnceOf(logger, LOGGER_THREW, error),
@@ -63,7 +63,7 @@ export interface ServerLog {
 export function serverLog(options: LoggingOptions): ServerLog {
   const { write, flush } = new Log<ServerReport>(options, serverLines);
   const lacksSystemTables = () =>
-    harmlessLogger(options.logger).info({ ...options.fields, event: "systemTablesMissing" }, SYSTEM_TABLES_MISSING);
+    safeLogger(options.logger).info({ ...options.fields, event: "systemTablesMissing" }, SYSTEM_TABLES_MISSING);
   return Object.assign(write, { flush, lacksSystemTables });
 }
 
@@ -75,7 +75,7 @@ export function clientLog(options: LoggingOptions): (status: ClientStatus) => vo
 class Log<Event extends { readonly type: string }> {
   readonly #options: LoggingOptions;
   readonly #lines: Lines<Event>;
-  readonly #gates = new Map<string, Gate>();
+  readonly #gates = new Map<string, RateLimit>();
 
   constructor(options: LoggingOptions, lines: Lines<Event>) {
     this.#options = options;
@@ -83,7 +83,7 @@ class Log<Event extends { readonly type: string }> {
   }
 
   /** Logs an event, if there is a line for it. An error of the logger has no other effect and is reported once. */
-  readonly write = (event: Event): void => harmlessly(this.#write, event, this.#failed);
+  readonly write = (event: Event): void => callSafely(this.#write, event, this.#failed);
 
   readonly #failed = (error: unknown): void => warnOnceOf(this.#options.logger, LOGGER_THREW, error);
 
@@ -125,17 +125,17 @@ class Log<Event extends { readonly type: string }> {
     return undefined;
   }
 
-  #tellLeftOut(gate: Gate): void {
+  #tellLeftOut(gate: RateLimit): void {
     const leftOut = takeLeftOut(gate);
     if (leftOut === 0) return;
     const { logger, fields } = this.#options;
     const tell = () => logger[gate.level]({ ...fields, event: gate.type, leftOut }, "more such events were left out");
-    harmlessly(tell, undefined, this.#failed);
+    callSafely(tell, undefined, this.#failed);
   }
 }
 
 /** Rate-limits the log lines of similar events. */
-interface Gate {
+interface RateLimit {
   readonly type: string;
   readonly level: Level;
   /** When the next interval begins. */
@@ -145,7 +145,7 @@ interface Gate {
   timer?: NodeJS.Timeout | undefined;
 }
 
-function takeLeftOut(gate: Gate): number {
+function takeLeftOut(gate: RateLimit): number {
   const { leftOut } = gate;
   clearTimeout(gate.timer);
   gate.timer = undefined;

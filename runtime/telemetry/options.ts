@@ -2,7 +2,7 @@ import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { describe, flag, withMethods } from "../shell/check-options.ts";
 import { combined } from "./combined.ts";
 import type { Logger, LoggingOptions } from "./logging.ts";
-import { harmlessTelemetry } from "./safe-telemetry.ts";
+import { safeTelemetry } from "./safe-telemetry.ts";
 import type { Telemetry } from "./telemetry.ts";
 
 /** Options for observing a server or a client. */
@@ -38,7 +38,7 @@ export function checkObservation(options: ObservationOptions, fields: LoggingOpt
   if (logger !== undefined) withMethods("logger", logger, ["debug", "info", "warn", "error"]);
   const now = () => performance.now();
   return {
-    telemetry: combined(telemetries(options.telemetry).map((telemetry) => harmlessTelemetry(telemetry))),
+    telemetry: combined(telemetries(options.telemetry).map((telemetry) => safeTelemetry(telemetry))),
     logging: logger === undefined ? undefined : { logger, fields, logSessionIds, now },
   };
 }

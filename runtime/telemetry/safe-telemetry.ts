@@ -1,11 +1,11 @@
-import { harmlessly, warnOnceOf } from "../shell/call-safely.ts";
+import { callSafely, warnOnceOf } from "../shell/call-safely.ts";
 import type { Recorder, Span, Telemetry, Tracer } from "./telemetry.ts";
 
 /**
  * Wraps a telemetry object so that its errors affect neither server nor client. The first error is written to standard
  * error, and processing continues without the metric.
  */
-export function harmlessTelemetry(telemetry: Telemetry): Telemetry {
+export function safeTelemetry(telemetry: Telemetry): Telemetry {
   const failed = (error: unknown): void =>
     warnOnceOf(telemetry, "a telemetry threw, and figures or traces are missing", error);
   /** Returns the result of `make`, or `instead` if it throws. */
@@ -22,18 +22,18 @@ export function harmlessTelemetry(telemetry: Telemetry): Telemetry {
       const recorder = attempt(() => telemetry.attach(source), NO_RECORDER);
       const tracer = attempt(() => recorder.tracer, undefined);
       return {
-        tracer: tracer && harmlessTracer(tracer, attempt, failed),
+        tracer: tracer && safeTracer(tracer, attempt, failed),
         histogram(name, attributes) {
           const take = attempt(() => recorder.histogram(name, attributes), ignore);
-          return (seconds) => harmlessly(take, seconds, failed);
+          return (seconds) => callSafely(take, seconds, failed);
         },
-        detach: () => harmlessly(() => recorder.detach(), undefined, failed),
+        detach: () => callSafely(() => recorder.detach(), undefined, failed),
       };
     },
   };
 }
 
-function harmlessTracer(
+function safeTracer(
   tracer: Tracer,
   attempt: <Made>(make: () => Made, instead: Made) => Made,
   failed: (error: unknown) => void,
@@ -43,7 +43,7 @@ function harmlessTracer(
       const span = attempt(() => tracer.startSpan(name, options), NO_SPAN);
       return {
         context: attempt(() => span.context, undefined),
-        end: (...outcome) => harmlessly(() => span.end(...outcome), undefined, failed),
+        end: (...outcome) => callSafely(() => span.end(...outcome), undefined, failed),
       };
     },
   };

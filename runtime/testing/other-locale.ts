@@ -7,7 +7,7 @@ import { replace } from "./randomness-traps.ts";
  * Only dates that are made in such a call are in the other zone. A constant like `new Date(2030, 0, 1)` was made in the zone of the
  * process, and its `getFullYear()` gives the same on every machine.
  */
-export function abroad<Result>(run: () => Result): Result {
+export function inOtherLocale<Result>(run: () => Result): Result {
   const { Date: HomeDate } = globalThis;
   place ??= otherPlace();
   replacements ??= replacementsFor(place);
@@ -23,7 +23,7 @@ export function abroad<Result>(run: () => Result): Result {
   }
 }
 
-interface Place {
+interface Locale {
   /** A zone without summer time. */
   readonly timeZone: string;
   readonly offsetMs: number;
@@ -38,14 +38,14 @@ type Replacement = readonly [owner: object, name: string, value: unknown];
  * Chooses a zone on the other side of Greenwich, so that the first moment of a test's clock has another year, day, hour
  * and minute.
  */
-function otherPlace(): Place {
+function otherPlace(): Locale {
   const locale = new Intl.NumberFormat().resolvedOptions().locale.startsWith("en") ? "de-DE" : "en-US";
   return new Date(Date.UTC(2030, 0)).getTimezoneOffset() > 0
     ? { timeZone: "Australia/Darwin", offsetMs: 9.5 * 3_600_000, offsetText: "GMT+0930", locale }
     : { timeZone: "Pacific/Marquesas", offsetMs: -9.5 * 3_600_000, offsetText: "GMT-0930", locale };
 }
 
-function replacementsFor(place: Place): readonly Replacement[] {
+function replacementsFor(place: Locale): readonly Replacement[] {
   const numbers = [Number.prototype, BigInt.prototype].map((owner): Replacement => {
     const home = owner.toLocaleString as Method;
     const method: Method = function (locales, options) {
@@ -56,7 +56,7 @@ function replacementsFor(place: Place): readonly Replacement[] {
   const dates = Object.entries(dateMethodsOf(place)).map(([name, there]): Replacement => {
     const home = methodOf(name);
     const method: Method = function (...parts) {
-      return datesAbroad.has(this as Date) ? there(this as Date, ...parts) : home.apply(this, parts);
+      return datesInOtherLocale.has(this as Date) ? there(this as Date, ...parts) : home.apply(this, parts);
     };
     return [DATE_PROTOTYPE, name, method];
   });
@@ -64,7 +64,7 @@ function replacementsFor(place: Place): readonly Replacement[] {
 }
 
 /** Fake timers replace `Intl`, so each call takes the present one. */
-function formatsIn(place: Place): readonly Replacement[] {
+function formatsIn(place: Locale): readonly Replacement[] {
   return FORMATS.map((name): Replacement => {
     const partsOf = ([locales, options]: unknown[]) => [
       locales ?? place.locale,
@@ -78,7 +78,7 @@ function formatsIn(place: Place): readonly Replacement[] {
   });
 }
 
-function dateMethodsOf(place: Place): Record<string, (date: Date, ...parts: unknown[]) => unknown> {
+function dateMethodsOf(place: Locale): Record<string, (date: Date, ...parts: unknown[]) => unknown> {
   const { offsetMs, offsetText, locale } = place;
   /** Its fields in UTC are those on the clock of the zone. */
   const onClock = (date: Date) => new NativeDate(date.getTime() + offsetMs);
@@ -105,7 +105,7 @@ function dateMethodsOf(place: Place): Record<string, (date: Date, ...parts: unkn
   return methods;
 }
 
-function dateClassOf({ offsetMs }: Place, HomeDate: DateConstructor): DateConstructor {
+function dateClassOf({ offsetMs }: Locale, HomeDate: DateConstructor): DateConstructor {
   const timeOf = (parts: unknown[]): unknown[] => {
     if (parts.length > 1) return [Reflect.apply(NativeDate.UTC, undefined, parts) - offsetMs];
     return typeof parts[0] === "string" ? [HomeDate.parse(parts[0])] : parts;
@@ -113,14 +113,14 @@ function dateClassOf({ offsetMs }: Place, HomeDate: DateConstructor): DateConstr
   return new Proxy(HomeDate, {
     construct(target, parts, derived) {
       const date: Date = Reflect.construct(target, timeOf(parts), derived);
-      const isCopyFromHome = parts[0] instanceof NativeDate && !datesAbroad.has(parts[0]);
-      if (!isCopyFromHome) datesAbroad.add(date);
+      const isCopyFromHome = parts[0] instanceof NativeDate && !datesInOtherLocale.has(parts[0]);
+      if (!isCopyFromHome) datesInOtherLocale.add(date);
       return date;
     },
   });
 }
 
-function parserOf({ offsetMs }: Place, parse: DateConstructor["parse"]): DateConstructor["parse"] {
+function parserOf({ offsetMs }: Locale, parse: DateConstructor["parse"]): DateConstructor["parse"] {
   return (given) => {
     const text = String(given);
     const atHome = parse(text);
@@ -130,7 +130,7 @@ function parserOf({ offsetMs }: Place, parse: DateConstructor["parse"]): DateCon
   };
 }
 
-function inZone({ timeZone }: Place, options: unknown): unknown {
+function inZone({ timeZone }: Locale, options: unknown): unknown {
   const given = Object(options);
   return given.timeZone === undefined ? Object.create(given, { timeZone: { value: timeZone } }) : options;
 }
@@ -144,9 +144,9 @@ function nativePrototype(prototype: Date): Date {
   return Object.hasOwn(prototype, "getHours") ? prototype : nativePrototype(Object.getPrototypeOf(prototype));
 }
 
-let place: Place | undefined;
+let place: Locale | undefined;
 let replacements: readonly Replacement[] | undefined;
-const datesAbroad = new WeakSet<Date>();
+const datesInOtherLocale = new WeakSet<Date>();
 const DATE_PROTOTYPE = nativePrototype(Date.prototype);
 const NativeDate = DATE_PROTOTYPE.constructor as DateConstructor;
 const FORMATS = ["DateTimeFormat", "NumberFormat", "ListFormat", "RelativeTimeFormat"] as const;

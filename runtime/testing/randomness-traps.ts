@@ -8,7 +8,7 @@ import { StateMachineFault } from "./fault.ts";
  * Libraries may use them, because loggers and the test runner's `console` do. If such a value reaches the state, the
  * twin shows it, since its clock is ahead by `skewMs`.
  */
-export function withoutChance<Result>(run: () => Result, skewMs: number): Result {
+export function withoutRandomness<Result>(run: () => Result, skewMs: number): Result {
   let fault: StateMachineFault | undefined;
   const note = (what: string, advice: string, trap: (...parts: never[]) => unknown) => {
     const found = new StateMachineFault(`the state machine calls ${what}, which differs between members: ${advice}`);

@@ -2,7 +2,7 @@ import { type Entrant, Gate } from "../access/gate.ts";
 import { activeVersionOf } from "../protocol/replicated/machine-versions.ts";
 import { userOf } from "../protocol/replicated/session.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { kindsOfWork } from "../server/access.ts";
+import { jobTypes } from "../server/access.ts";
 import type { TestLog } from "./test-log.ts";
 
 /** The client behind a session of a test, as a server's gate sees it. */
@@ -18,7 +18,7 @@ export class TestCaller {
     const client = { address: undefined, publicKey: user === undefined ? owner : undefined, user };
     this.#gate = new Gate({
       guard: replicated.guard,
-      kindsOfWork: kindsOfWork(stateMachine),
+      jobTypes: jobTypes(stateMachine),
       claims: undefined,
       workers: undefined,
       hasAuthorize: false,
@@ -37,7 +37,7 @@ export class TestCaller {
   }
 
   /** The field `caller` of a record. It follows the active version, as it does for a client that connects again. */
-  get stamp(): string | undefined {
+  get callerContext(): string | undefined {
     return this.#hasClaims ? this.#enter().caller : undefined;
   }
 

@@ -3,7 +3,7 @@ import type { SessionId, WorkId } from "../../generated/protocol/messages.ts";
 import { isRunning, type Job } from "../protocol/replicated/jobs/job.ts";
 import type { ReplicatedState, StateEffect } from "../protocol/replicated/replicated-state.ts";
 import { Schedule } from "../protocol/replicated/schedule.ts";
-import { type Choice, Scheduler, type Taker } from "../protocol/server/jobs/scheduler.ts";
+import { type Choice, Scheduler, type SlotGroup } from "../protocol/server/jobs/scheduler.ts";
 import { StateMachineFault } from "./fault.ts";
 import { textOf } from "./test-member.ts";
 
@@ -64,7 +64,7 @@ export class TestJobs {
       if (holder !== undefined) this.#silent.add(holder);
     }
     ends.sort((one, other) => one.until - other.until || one.workId - other.workId);
-    ends.splice(Math.min(this.#replicated.limits.inForce.deadlinesPerEntryMax, ENDS_MAX));
+    ends.splice(Math.min(this.#replicated.limits.active.deadlinesPerEntryMax, ENDS_MAX));
     for (const { sessionId } of records) {
       this.#silent.delete(sessionId);
       for (const slots of this.#clients.get(sessionId)?.values() ?? []) this.#scheduler.wake(slots);
@@ -122,7 +122,7 @@ export class TestJobs {
   }
 }
 
-class ClientSlots implements Taker {
+class ClientSlots implements SlotGroup {
   readonly sessionId: SessionId;
   readonly isGateway = false;
   readonly #replicated: ReplicatedState;
@@ -144,7 +144,7 @@ class ClientSlots implements Taker {
     const heldCount = given.filter(
       ({ stage, capability }) => stage === "Held" && capability === this.#capability,
     ).length;
-    const { workHeldMax, serverRequestsPendingMax } = limits.inForce;
+    const { workHeldMax, serverRequestsPendingMax } = limits.active;
     return Math.min(workHeldMax - heldCount, serverRequestsPendingMax - session.outbox.length);
   }
 

@@ -11,13 +11,13 @@ import { migratorOf, REWRITE_TIMER, type VersionChange } from "../protocol/repli
 import type { AppliedEntry, StateEffect } from "../protocol/replicated/replicated-state.ts";
 import type { RunningAttempt } from "../protocol/replicated/state-effect.ts";
 import type { SessionInfo } from "../protocol/replicated/state-machine.ts";
-import type { Order, OrderDone } from "../protocol/replicated/system-port.ts";
+import type { AdminCommand, AdminCommandDone } from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { viewOf } from "../server/snapshots/snapshot.ts";
 import { describe } from "../shell/check-options.ts";
 import { ownZones } from "../shell/zone-rules.ts";
 import { StateMachineFault } from "./fault.ts";
-import { withoutChance } from "./randomness-traps.ts";
+import { withoutRandomness } from "./randomness-traps.ts";
 import { TestJobs } from "./test-jobs.ts";
 import { type QueryRun, snapshotOf, type TestMember, textOf } from "./test-member.ts";
 import type { Twin } from "./twin.ts";
@@ -155,11 +155,11 @@ export class TestLog {
     throwFault(outcome);
   }
 
-  /** Runs an admin command. Rejects with `OrderError` if it is refused; the test can continue then. */
-  async order(order: Order): Promise<OrderDone> {
+  /** Runs an admin command. Rejects with `AdminCommandError` if it is refused; the test can continue then. */
+  async order(order: AdminCommand): Promise<AdminCommandDone> {
     const outcome = await this.#step(() => this.#call({ type: "order", order, operator: "test" }));
     if ("error" in outcome) throw outcome.error;
-    return outcome.value as OrderDone;
+    return outcome.value as AdminCommandDone;
   }
 
   /** In format 3: gives a session the next job of a type, if one may begin. */
@@ -263,7 +263,7 @@ export class TestLog {
   /** The member gets no `deadline`, so it adds no entry that the test has not caused. Returns the effects of an entry. */
   #tell(event: MemberEvent): readonly StateEffect[] {
     let applied: readonly StateEffect[] = [];
-    for (const effect of withoutChance(() => this.core.step(event, 0), 0)) {
+    for (const effect of withoutRandomness(() => this.core.step(event, 0), 0)) {
       if (effect.type === "request") this.#requests.push(effect);
       else if (effect.type === "told" && effect.event.type === "applied") applied = effect.event.effects;
       else if (effect.type === "answer") this.#outcome = effect.outcome;
@@ -275,8 +275,8 @@ export class TestLog {
 
   async #perform(request: MemberRequest): Promise<unknown> {
     const migrator = migratorOf(this.member.stateMachine);
-    if (request.type === "beginTrial") return migrator?.beginTrial(request.change);
-    if (request.type === "leftBehind") return migrator?.leftBehind(request.version);
+    if (request.type === "startDryRun") return migrator?.startDryRun(request.change);
+    if (request.type === "remainingProblems") return migrator?.remainingProblems(request.version);
     // Every entry is applied before the next request, so a read barrier has nothing to wait for.
     if (request.type !== "append") return undefined;
     const bytes = encodeEntry(request.entry, request.format);
@@ -284,7 +284,7 @@ export class TestLog {
     const read = () => readLogEntry({ index, term: 1, payload: new Uint8Array(bytes) });
     const apply = (entry: AppliedEntry) => this.#tell({ type: "entry", entry, byteLength: bytes.length });
     const effects = this.#twin === undefined ? apply(read()) : await this.#twin.apply(read, apply);
-    this.#throwMistake(effects);
+    this.#throwProgrammingError(effects);
     this.#effects = this.#effects.concat(effects);
     if (this.#jobs !== undefined) this.#jobs.applied(effects);
     else if (this.member.replicated.service.format > 2)
@@ -305,7 +305,7 @@ export class TestLog {
   }
 
   /** A server only reports an error in an event, and a test would not notice it. Errors of commands reach their callers. */
-  #throwMistake(effects: readonly StateEffect[]): void {
+  #throwProgrammingError(effects: readonly StateEffect[]): void {
     for (const effect of effects) {
       if (effect.type !== "stateMachineError" || effect.call === "apply") continue;
       const { call, event, timer, capability, error, isKept } = effect;

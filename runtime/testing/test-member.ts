@@ -7,8 +7,8 @@ import type { KeyRange, SessionInfo, StateMachine } from "../protocol/replicated
 import { restoreSnapshot, type SnapshotView, snapshotChunks } from "../server/snapshots/snapshot.ts";
 import { checkStateMachine } from "../server/state-machine/check-state-machine.ts";
 import { StateMachineFault } from "./fault.ts";
-import { abroad } from "./other-locale.ts";
-import { withoutChance } from "./randomness-traps.ts";
+import { inOtherLocale } from "./other-locale.ts";
+import { withoutRandomness } from "./randomness-traps.ts";
 
 /** One run of a query: its answer or the error that refused it, and what it has named in `dependOn`. */
 export interface QueryRun {
@@ -32,7 +32,7 @@ export class TestMember implements MemberState {
   readonly versions: MemberState["versions"];
   readonly limits: ReplicatedLimits;
   readonly #skewMs: number;
-  readonly #isAbroad: boolean;
+  readonly #usesOtherLocale: boolean;
 
   /** `skewMs`: how far this member's clock is ahead. `isAbroad`: whether it has another time zone and locale. */
   constructor(stateMachine: StateMachine, limits: ReplicatedLimits, skewMs = 0, isAbroad = false) {
@@ -42,7 +42,7 @@ export class TestMember implements MemberState {
     this.limits = limits;
     this.versions = versionsOf(stateMachine);
     this.#skewMs = skewMs;
-    this.#isAbroad = isAbroad;
+    this.#usesOtherLocale = isAbroad;
   }
 
   apply(entry: AppliedEntry): readonly StateEffect[] {
@@ -73,8 +73,8 @@ export class TestMember implements MemberState {
   }
 
   #run<Result>(run: () => Result): Result {
-    const watched = () => withoutChance(run, this.#skewMs);
-    return this.#isAbroad ? abroad(watched) : watched();
+    const watched = () => withoutRandomness(run, this.#skewMs);
+    return this.#usesOtherLocale ? inOtherLocale(watched) : watched();
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Action } from "../../generated/tables/messages.ts";
 import type { BytesCodec, ClientCodec } from "../client/codec.ts";
 import { migratorOf } from "../protocol/replicated/migrator.ts";
-import type { JobSummary, Order, TimerSummary } from "../protocol/replicated/system-port.ts";
+import type { AdminCommand, JobSummary, TimerSummary } from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import type { ServiceTypes } from "../service/definition.ts";
 import type { Service } from "../service/service.ts";
@@ -147,7 +147,7 @@ function servicePartsOf<Types extends ServiceTypes>(log: TestLog): Omit<TestServ
 }
 
 function operatorOf<Types extends ServiceTypes>(log: TestLog): TestOperator<Types> {
-  const give = async (order: Order) => (await log.order(order)).changed > 0;
+  const give = async (order: AdminCommand) => (await log.order(order)).changed > 0;
   const acting = (action: Action) => async (what: JobOrTimer) => {
     const { workId, name } = Object(what);
     if (typeof workId === "number") return give({ type: "ChangeJobs", action, workIds: [workId] });

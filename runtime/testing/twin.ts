@@ -16,7 +16,7 @@ export class Twin {
   readonly #first: TestMember;
   readonly #make: () => StateMachine;
   readonly #codec: ClientCodec;
-  readonly #isAbroad: boolean;
+  readonly #usesOtherLocale: boolean;
   /** A member that falls behind, and so gets snapshots while it has an older state. */
   readonly #straggler: TestMember;
   #twin: TestMember;
@@ -26,7 +26,7 @@ export class Twin {
     this.#first = first;
     this.#make = make;
     this.#codec = codec;
-    this.#isAbroad = isAbroad;
+    this.#usesOtherLocale = isAbroad;
     this.#twin = this.#newMember();
     this.#straggler = this.#newMember();
   }
@@ -104,7 +104,7 @@ export class Twin {
   #newMember(): TestMember {
     const machine = this.#make();
     if (machine !== this.#first.stateMachine)
-      return new TestMember(machine, this.#first.limits, SKEW_MS, this.#isAbroad);
+      return new TestMember(machine, this.#first.limits, SKEW_MS, this.#usesOtherLocale);
     throw new InvalidArgumentError(
       "the function must make a new state machine at each call, and returned the same one",
     );

@@ -393,18 +393,18 @@ export function encode<Message>(head: Form<number>, form: Form<Message>, message
   return frame.bytes.subarray(0, frame.at);
 }
 
-/** `isWhole`: bytes behind the last field are refused. */
+/** `isComplete`: bytes behind the last field are refused. */
 export function decode<Message extends Tagged>(
   head: Form<number>,
   form: Form<Message>,
   bytes: Uint8Array,
-  isWhole: boolean,
+  isComplete: boolean,
 ): Message {
   const frame = new Frame(bytes, bytes.length);
   try {
     head.read(frame);
     const message = form.read(frame);
-    if (isWhole && frame.at < frame.end) throw trailingBytes(message.type, frame.at, frame.end);
+    if (isComplete && frame.at < frame.end) throw trailingBytes(message.type, frame.at, frame.end);
     return message;
   } catch (error) {
     throw error instanceof WireError && error.path.startsWith(".") ? within(error, "frame") : error;

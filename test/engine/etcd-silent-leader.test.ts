@@ -1,6 +1,6 @@
 import type { ServerReport } from "hawser/server";
 import { expect, test } from "vitest";
-import { GatewayDoor } from "../../runtime/server/member/gateway-listener.ts";
+import { GatewayAccess } from "../../runtime/server/member/gateway-listener.ts";
 import { type EngineTimes, TimedEngine } from "../../runtime/server/monitoring/timed-engine.ts";
 import type { CheckedServerOptions } from "../../runtime/server/options.ts";
 import { createMemoryTransport } from "../../runtime/transport/memory.ts";
@@ -23,7 +23,7 @@ describeWithEtcd("a gateway without a link", () => {
       transport: createMemoryTransport(),
       onReport: (report) => void reports.push(report),
     };
-    const door = new GatewayDoor(
+    const door = new GatewayAccess(
       options as CheckedServerOptions,
       () => [],
       () => false,

@@ -3,7 +3,7 @@ import type { RequestFailure } from "../../runtime/engine/etcd/client/etcd-api.t
 import type { EtcdStatus } from "../../runtime/engine/etcd/client/etcd-client.ts";
 import { EtcdRequestError } from "../../runtime/engine/etcd/client/etcd-failure.ts";
 import { HistoryCompaction } from "../../runtime/engine/etcd/snapshots/history-compaction.ts";
-import { StorageUpkeep } from "../../runtime/engine/etcd/storage-monitor.ts";
+import { StorageMonitor } from "../../runtime/engine/etcd/storage-monitor.ts";
 import { limits } from "../../runtime/limits.ts";
 import type { EngineReport } from "../../runtime/protocol/server/engine-report.ts";
 
@@ -120,7 +120,7 @@ function startUpkeep(storageBytes = 0): Store {
     if (store.failure !== undefined) throw new EtcdRequestError(store.failure);
     store.compactions.push(revision);
   };
-  const upkeep = new StorageUpkeep({
+  const upkeep = new StorageMonitor({
     client: { status: async () => store.status },
     compaction: new HistoryCompaction({ compact }, onReport),
     storageQuotaBytes: 1_000,

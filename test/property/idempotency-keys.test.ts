@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { KeptKeys } from "../../runtime/protocol/replicated/keys/idempotency-keys.ts";
+import { IdempotencyKeys } from "../../runtime/protocol/replicated/keys/idempotency-keys.ts";
 import type { KeyRecord } from "../../runtime/protocol/replicated/keys/key-records.ts";
 import { limits } from "../../runtime/protocol/replicated/limits.ts";
 import { Schedule, type Scheduled } from "../../runtime/protocol/replicated/schedule.ts";
@@ -66,7 +66,7 @@ const steps = fc.record({
 test("keys in blocks of bytes behave like objects in a schedule, and a view keeps its moment", () => {
   fc.assert(
     fc.property(fc.array(steps, { maxLength: 20, size: "max" }), fc.nat(2 ** 32 - 1), (script, seed) => {
-      const keys = new KeptKeys(limits, undefined, seed);
+      const keys = new IdempotencyKeys(limits, undefined, seed);
       const plain = new PlainKeys();
       const views: (readonly [Iterable<object>, readonly KeyRecord[]])[] = [];
       let now = 1.8e12;

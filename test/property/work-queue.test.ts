@@ -32,7 +32,7 @@ class Foreman implements StateMachine {
   async restore(): Promise<void> {}
 }
 
-type WorkRecord = SnapshotRecord & { readonly type: "Work" };
+type JobRecord = SnapshotRecord & { readonly type: "Work" };
 
 /** Two members that apply the same log. The second one begins with a snapshot of the first. */
 class Cluster {
@@ -51,7 +51,7 @@ class Cluster {
     return replicated;
   }
 
-  get work(): readonly WorkRecord[] {
+  get work(): readonly JobRecord[] {
     return [...this.replicated.snapshot()].filter((record) => record.type === "Work");
   }
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { refusedError } from "../../runtime/protocol/client/call-errors.ts";
-import { askingOf } from "../../runtime/protocol/replicated/session.ts";
+import { parseCallerContext } from "../../runtime/protocol/replicated/session.ts";
 import { callerText } from "../../runtime/protocol/shared/caller-context.ts";
 import { textOfClaims } from "../../runtime/service/service-guard.ts";
 
@@ -16,7 +16,7 @@ test.each([
   ["user with BAEE user ann", { owner: "user with BAEE user ann", user: "with BAEE user ann" }],
   ["", {}],
 ])("the caller %j is read as %j", (stamp, asking) => {
-  expect(askingOf(stamp)).toEqual(asking);
+  expect(parseCallerContext(stamp)).toEqual(asking);
 });
 
 test.each([

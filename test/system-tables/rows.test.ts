@@ -1,7 +1,7 @@
 import { DuplicateError, type Edits } from "hawser/service";
 import { describe, expect, test } from "vitest";
 import { migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
-import type { Inspection, Order, RowOrder } from "../../runtime/protocol/replicated/system-port.ts";
+import type { AdminCommand, Inspection, RowOrder } from "../../runtime/protocol/replicated/system-port.ts";
 import { beginTest } from "../../runtime/testing/test-machine.ts";
 import { begin, build, clubOf, count, mail, type Own, REFUSE, schemaOf } from "../support/club.ts";
 
@@ -114,7 +114,7 @@ async function inside() {
   await begun;
   const { stateMachine, replicated } = log.member;
   const inspect = () => migratorOf(stateMachine)?.inspect(replicated.scheduled) as Inspection;
-  const order = async (order: Order) => (await log.order(order)).changed;
+  const order = async (order: AdminCommand) => (await log.order(order)).changed;
   return { inspect, order, rows: (table: string) => [...inspect().rows(table)] };
 }
 
@@ -135,7 +135,7 @@ describe("an order for rows", () => {
   ])("changes nothing, and names the place of %j", async (wrong, text) => {
     const { order, rows } = await inside();
     await expect(order(change([{ put: count(1, { mail: "a" }) }, wrong]))).rejects.toMatchObject({
-      name: "OrderError",
+      name: "AdminCommandError",
       position: 1,
       message: expect.stringContaining(text),
     });

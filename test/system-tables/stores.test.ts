@@ -243,9 +243,9 @@ describe("a migration on a server", () => {
       { oldestVersion: 1 },
     );
     const migrator: Migrator = Reflect.get(stateMachine, MIGRATOR);
-    const beginTrial = migrator.beginTrial.bind(migrator);
-    migrator.beginTrial = async (change) => {
-      const trial = await beginTrial(change);
+    const startDryRun = migrator.startDryRun.bind(migrator);
+    migrator.startDryRun = async (change) => {
+      const trial = await startDryRun(change);
       // The second row takes the new key that the first has given up.
       await run(({ tables }) => [late, { id: 3, mail: "m3b" }, { id: 100, mail: "m3" }].map(tables.users.put));
       return trial;

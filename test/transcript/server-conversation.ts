@@ -233,8 +233,8 @@ export function serverConversation(): (command: string) => readonly string[] {
       case "user": {
         const client = { address: undefined, publicKey: undefined, user: detail };
         const tenant = words(command)[3];
-        const pass = tenant && { caller: callerText(ownerOf(client), tenant), account: `share ${tenant}` };
-        return step({ type: "connected", connectionId: Number(argument), client, pass: pass || undefined });
+        const derived = tenant && { caller: callerText(ownerOf(client), tenant), account: `share ${tenant}` };
+        return step({ type: "connected", connectionId: Number(argument), client, derived: derived || undefined });
       }
       case "extensions":
         // The pinboard borrows the system tables of a service.

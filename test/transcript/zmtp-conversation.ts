@@ -34,7 +34,7 @@ export function zmtpConversation(): (command: string) => readonly string[] {
     const effects = {
       write(bytes: Uint8Array) {
         lines.push(`-> ${describeSent(bytes)}`);
-        peer?.noteSaid(now);
+        peer?.noteSent(now);
       },
       ready: () => lines.push("ready"),
       tooLong: passes ? tooLong : undefined,

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { closedTableError, isClosedTable } from "../../runtime/protocol/shared/locked-tables.ts";
+import { isLockedTable, lockedTableError } from "../../runtime/protocol/shared/locked-tables.ts";
 
-const closed = closedTableError("users");
+const closed = lockedTableError("users");
 
 test("a closed table is recognized, also as the cause of another error", () => {
-  expect([closed, new Error("no user", { cause: closed })].map(isClosedTable)).toEqual([true, true]);
+  expect([closed, new Error("no user", { cause: closed })].map(isLockedTable)).toEqual([true, true]);
 });
 
 test("an error that only repeats its words, or cannot be read, is no closed table", () => {
@@ -16,5 +16,5 @@ test("an error that only repeats its words, or cannot be read, is no closed tabl
     },
   });
   const thrown = [new Error(`no item ${closed.message}`), closed.message, circle, unreadable, undefined];
-  expect(thrown.filter(isClosedTable)).toEqual([]);
+  expect(thrown.filter(isLockedTable)).toEqual([]);
 });

@@ -1,9 +1,9 @@
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import { Stays } from "../../runtime/access/access-reviews.ts";
+import { AccessReviews } from "../../runtime/access/access-reviews.ts";
 import type { Proof } from "../../runtime/access/admission.ts";
 import { type Ending, type Finding, Gate, type GateParts } from "../../runtime/access/gate.ts";
 import type { Guard } from "../../runtime/protocol/replicated/state-machine.ts";
-import { closedTableError } from "../../runtime/protocol/shared/locked-tables.ts";
+import { lockedTableError } from "../../runtime/protocol/shared/locked-tables.ts";
 import { limits } from "../../runtime/server/limits.ts";
 
 beforeEach(() => {
@@ -25,9 +25,9 @@ function begin(own: Partial<GateParts> = {}) {
       return state.bans.has(user) || (kind !== undefined && claims !== "worker") ? "no" : undefined;
     },
   };
-  const parts = { guard, kindsOfWork: ["Mail"], claims: undefined, workers: undefined, hasAuthorize: false };
+  const parts = { guard, jobTypes: ["Mail"], claims: undefined, workers: undefined, hasAuthorize: false };
   const gate = new Gate({ ...parts, version: () => 1, ...own });
-  const stays = new Stays(gate, limits);
+  const stays = new AccessReviews(gate, limits);
   onTestFinished(() => stays.stop());
   const endings = new Map<string, Ending["type"]>();
   function keep(user: string, again: () => Finding | Promise<Finding>, more: Partial<Proof> = {}, work: string[] = []) {
@@ -91,7 +91,7 @@ test("a changed row runs the rules only for the stays that have read it", () => 
 test("a table that is being migrated ends nothing, and any other error of a rule does", async () => {
   const { state, keep, same, endings } = begin();
   keep("ann", same("ann"));
-  state.error = closedTableError("bans");
+  state.error = lockedTableError("bans");
   await vi.advanceTimersByTimeAsync(5_000);
   expect(endings()).toEqual({});
   state.error = new TypeError("a mistake");

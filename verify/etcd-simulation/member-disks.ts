@@ -182,7 +182,7 @@ export class MemberDisks {
 
   get #present(): { readonly copies: readonly SeenCopy[]; readonly goneIndex: number; readonly isCut: boolean } {
     const store = this.#store();
-    const result = store.transact(this.#transactions.lookAtCopies(NO_STORE));
+    const result = store.transact(this.#transactions.readViewAndCopies(NO_STORE));
     const present = snapshotOf(store.get(this.#keys.snapshot));
     const copies = result === "noSpace" ? [] : copiesOf(result, this.#keys);
     return { copies, goneIndex: goneIndexOf(present), isCut: present.cut !== undefined };

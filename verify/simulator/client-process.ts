@@ -11,7 +11,7 @@ import type {
 import { ClientSession } from "../../runtime/protocol/client/client-session.ts";
 import type { ClientIdentity } from "../../runtime/protocol/server/client-identity.ts";
 import type { RequestError, SessionError } from "../../runtime/protocol/shared/errors.ts";
-import { givenBytes, keptBytes } from "../../runtime/protocol/shared/own-bytes.ts";
+import { copyIn, copyOut } from "../../runtime/protocol/shared/own-bytes.ts";
 import { type RegisterCommand, readNumber, writeCommand } from "./application.ts";
 import type { SkewedClock } from "./clock.ts";
 import { Patience } from "./patience.ts";
@@ -220,7 +220,7 @@ export class ClientProcess extends SessionProcess {
     const type = verb === "read" || (verb === "refuse" && this.world.chance.happens(0.3)) ? "query" : "submit";
     // The application reuses one buffer for all of its calls. Like the real shell, this one makes a copy.
     writeCommand(command, this.#buffer);
-    const asked = new Call(type, callId, keptBytes(this.#buffer), timeoutMs);
+    const asked = new Call(type, callId, copyIn(this.#buffer), timeoutMs);
     this.open.set(callId, { ...command, calledAt, asked });
     this.step(asked);
     check(this.open.size <= limits.requestsInFlightMax, "bounded memory", () => {
@@ -231,7 +231,7 @@ export class ClientProcess extends SessionProcess {
   #resolved({ callId }: Call, kept: Uint8Array): void {
     const call = this.#take(callId);
     // The application transfers every result to another thread.
-    const given = givenBytes(kept);
+    const given = copyOut(kept);
     const result = structuredClone(given, { transfer: [given.buffer as ArrayBuffer] });
     this.world.note(() => `${this.name} has the result of ${callId}: ${readNumber(result)}`);
     this.world.checks.resolved(call, readNumber(result));

@@ -18,7 +18,7 @@ import { versionsOf } from "../../runtime/protocol/replicated/machine-versions.t
 import { type Migrator, migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
 import { ReplicatedState } from "../../runtime/protocol/replicated/replicated-state.ts";
 import type { AuthorizationRequest, Decision } from "../../runtime/protocol/server/authorization.ts";
-import type { ClientIdentity, Pass } from "../../runtime/protocol/server/client-identity.ts";
+import type { ClientIdentity, DerivedIdentity } from "../../runtime/protocol/server/client-identity.ts";
 import type { Role, ServerEffect, ServerReport } from "../../runtime/protocol/server/server-events.ts";
 import { DeployedServerManner } from "../../test/support/deployed-server.ts";
 import { RateWatch } from "./access.ts";
@@ -43,7 +43,9 @@ export interface StoredSnapshot {
 /** Finds the users behind the connections of one member's process, and brings them before the gate. */
 export interface MemberDoor {
   /** Returns `undefined` if the transport refuses the connection. */
-  connected(link: Link): { readonly client: ClientIdentity; readonly pass?: Pass | undefined } | undefined;
+  connected(
+    link: Link,
+  ): { readonly client: ClientIdentity; readonly derived?: DerivedIdentity | undefined } | undefined;
   heard(link: Link, message: ClientMessage): void;
   decide(link: Link, request: AuthorizationRequest): Decision;
   lost(connectionId: number): void;
@@ -562,8 +564,8 @@ export class MemberProcess extends SimulatedProcess {
     else if (request.type === "readNotes") later(() => new Map(consensus.notes));
     else if (request.type === "postNote")
       later(() => consensus.notes.set(this.memberId, request.note), isCalm ? 1 : chance.oneOf(1, 1, 2_000));
-    else if (request.type === "beginTrial") awaited(migrator.beginTrial(request.change));
-    else if (request.type === "leftBehind") awaited(migrator.leftBehind(request.version));
+    else if (request.type === "startDryRun") awaited(migrator.startDryRun(request.change));
+    else if (request.type === "remainingProblems") awaited(migrator.remainingProblems(request.version));
     else if (request.type === "handOver") later(() => consensus.handOver(this));
     else if (request.type === "closeListener") later(() => this.#closeListener());
   }

@@ -1,5 +1,5 @@
 import { importWithEdits } from "../shared/mutated-copy.ts";
-import type { Mutation } from "./mutations.ts";
+import type { Mutation } from "./mutations/mutation.ts";
 import type { runWorld, singleWorlds } from "./run-world.ts";
 
 /** Loads the simulator with a planted bug. */

@@ -2,7 +2,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { seedsToSearch } from "../shared/mutated-copy.ts";
 import { withMutation } from "./mutated-copy.ts";
-import { type Mutation, mutations } from "./mutations.ts";
+import type { Mutation } from "./mutations/mutation.ts";
+import { mutations } from "./mutations.ts";
 import type { Violation } from "./violation.ts";
 
 /** A bug, and the effort of the simulator to find it. */

@@ -2,7 +2,7 @@ import type { ServiceAnswer, TableRow } from "../answers.ts";
 import { Connection, TokenNeeded } from "./connection.ts";
 import { element, setText } from "./element.ts";
 import { RowBrowser } from "./row-browser.ts";
-import { KeptFailures } from "./stored-failures.ts";
+import { StoredFailures } from "./stored-failures.ts";
 
 /**
  * Asks for the operator's token, and then shows the parts that contain users' data: the rows, and the failures with
@@ -15,7 +15,7 @@ export class OperatorPart {
   readonly #token = element("input", { type: "password", autocomplete: "off", spellcheck: "false", required: true });
   readonly #problem = element("p", { class: "error", role: "alert" });
   readonly #form: HTMLElement;
-  #failures: KeptFailures | undefined;
+  #failures: StoredFailures | undefined;
   #isOpen = false;
 
   constructor({ systemTables }: ServiceAnswer) {
@@ -51,7 +51,7 @@ export class OperatorPart {
         { type: "button", onclick: () => this.#close("") },
         "Forget the operator's token",
       );
-      this.#failures = this.#keepsFailures ? new KeptFailures(this.#connection, this.#failed) : undefined;
+      this.#failures = this.#keepsFailures ? new StoredFailures(this.#connection, this.#failed) : undefined;
       this.#isOpen = true;
       this.element.replaceChildren(this.#problem, this.#failures?.element ?? "", rows, forget);
       await this.refresh();

@@ -5,7 +5,7 @@ import { formatDate, formatNumber } from "./format.ts";
 import { valueView } from "./value-view.ts";
 
 /** The failed jobs and timers of a service, with their errors and buttons to retry them. */
-export class KeptFailures {
+export class StoredFailures {
   readonly element: HTMLElement;
   readonly #connection: Connection;
   readonly #failed: (error: unknown) => string;

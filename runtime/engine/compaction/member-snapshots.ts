@@ -17,7 +17,7 @@ export async function* compactSnapshots(
 ): AsyncIterable<Finding> {
   const files = await SnapshotFiles.open(directory);
   try {
-    if (member !== undefined) await files.makeRoom(await checkedPromise(files, member, directory));
+    if (member !== undefined) await files.freeSpace(await checkedPromise(files, member, directory));
     await files.dropIncomplete();
     const kept = files.all.toSorted((one, other) => one.index - other.index);
     for (const file of kept) yield* surveySnapshot(files.chunks(file), file.index, search);

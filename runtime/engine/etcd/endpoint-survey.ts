@@ -36,7 +36,7 @@ export class EndpointSurvey {
 
   /** One failure is not reported, because a member of etcd may just be restarting. */
   #note(statuses: readonly EndpointStatus[]): void {
-    this.#client.turnToBest(statuses);
+    this.#client.preferLeader(statuses);
     const now = performance.now();
     const usable = statuses.filter(({ status }) => !(status instanceof Error)).length;
     const before = this.#failing;

@@ -32,10 +32,10 @@ import type { CheckedEtcdEngineOptions, CheckedSnapshotOptions } from "./options
 import { PendingAnswers } from "./pending-answers.ts";
 import { HistoryCompaction } from "./snapshots/history-compaction.ts";
 import { OwnSnapshots } from "./snapshots/own-snapshots.ts";
-import { PatientRequests } from "./snapshots/retrying-requests.ts";
+import { RetryingRequests } from "./snapshots/retrying-requests.ts";
 import { readSnapshot } from "./snapshots/snapshot-reader.ts";
 import { collectChunks, SnapshotWriter } from "./snapshots/snapshot-writer.ts";
-import { StorageUpkeep } from "./storage-monitor.ts";
+import { StorageMonitor } from "./storage-monitor.ts";
 import type { SnapshotFile } from "./store/copy-records.ts";
 import { StoreKeys } from "./store/store-keys.ts";
 import { goneIndexOf, StoreTransactions, viewOf } from "./store/store-transactions.ts";
@@ -58,10 +58,10 @@ export class EtcdEngine implements ConsensusEngine {
   readonly #options: CheckedEtcdEngineOptions;
   readonly #client: EtcdClient;
   readonly #transactions: StoreTransactions;
-  readonly #requests: PatientRequests;
+  readonly #requests: RetryingRequests;
   readonly #compaction: HistoryCompaction;
   readonly #snapshotWriter: SnapshotWriter;
-  readonly #storageUpkeep: StorageUpkeep;
+  readonly #storageUpkeep: StorageMonitor;
   readonly #survey: EndpointSurvey;
   readonly #ending: AbortController = new AbortController();
   readonly #alarm: Alarm = new Alarm(() => this.#step({ type: "deadline" }));
@@ -103,12 +103,12 @@ export class EtcdEngine implements ConsensusEngine {
   constructor(options: CheckedEtcdEngineOptions) {
     this.#options = options;
     this.#client = new EtcdClient(options.client, {
-      strange: (problem) => this.#reportProblem(`${problem}. It is not used: replace that member of etcd`),
+      onForeign: (problem) => this.#reportProblem(`${problem}. It is not used: replace that member of etcd`),
       outvoted: (endpoints) => this.#step({ type: "broken", error: replacedCluster(endpoints) }),
     });
     this.#survey = new EndpointSurvey(this.#client, (problem) => this.#reportProblem(problem));
     this.#transactions = new StoreTransactions(new StoreKeys(options.prefix));
-    this.#requests = new PatientRequests(this.#client, this.#ending.signal);
+    this.#requests = new RetryingRequests(this.#client, this.#ending.signal);
     const { storageQuotaBytes, snapshots, memberId } = options;
     const storeId = () => this.#core?.storeId;
     this.notes = storedNotes({ requests: this.#requests, transactions: this.#transactions, memberId, storeId });
@@ -120,7 +120,7 @@ export class EtcdEngine implements ConsensusEngine {
     this.#snapshotWriter = new SnapshotWriter(this.#requests, this.#transactions, compaction);
     const isLeading = () => this.#leadership.role === "leader";
     const lacksCopies = () => this.#core?.lackOfCopies !== undefined;
-    this.#storageUpkeep = new StorageUpkeep({
+    this.#storageUpkeep = new StorageMonitor({
       client,
       compaction,
       storageQuotaBytes,
@@ -154,7 +154,7 @@ export class EtcdEngine implements ConsensusEngine {
     return {
       wasCopy: this.#wasCopy,
       isCopy: async () => (await homeOf({ client, prefix: this.#options.prefix })) === "other",
-      settleIn: async () => {
+      adoptLocation: async () => {
         const write = this.#transactions.writeHome(this.#core?.storeId ?? "", client.cluster.id ?? 0);
         await client.transact(write, limits.etcdAttemptTimeoutMs);
         this.#wasCopy = false;
@@ -252,9 +252,9 @@ export class EtcdEngine implements ConsensusEngine {
     this.#step({ type: "pauseExpected", forMs });
   }
 
-  async standAside(index: number): Promise<void> {
+  async quarantine(index: number): Promise<void> {
     this.#wrongIndex = index;
-    this.#step({ type: "standAside" });
+    this.#step({ type: "quarantine" });
     await this.#own?.disown(this.#core?.storeId ?? "", index).catch((error: unknown) => this.#reportCleanup(error));
   }
 
@@ -318,7 +318,7 @@ export class EtcdEngine implements ConsensusEngine {
       // A copy counts as a copy until its leader has skipped the ids of the original.
       if (this.#application?.watchesHome) return;
     }
-    await this.home.settleIn().catch(ignoreHandledElsewhere);
+    await this.home.adoptLocation().catch(ignoreHandledElsewhere);
   }
 
   async #shutDown(): Promise<void> {
@@ -590,10 +590,10 @@ export class EtcdEngine implements ConsensusEngine {
     const watched = each(chunks, () => this.#assertSaving());
     const file = await own.write(storeId, index, watched, needsEntry);
     // A divergence may have been detected while the file was flushed.
-    if (this.#wrongIndex !== undefined) await this.standAside(this.#wrongIndex);
+    if (this.#wrongIndex !== undefined) await this.quarantine(this.#wrongIndex);
     if (!needsEntry) await this.#promised(index);
     this.#snapshotIndex = Math.max(this.#snapshotIndex, index);
-    const view = viewOf(await this.#requests.transact(this.#transactions.look(storeId)));
+    const view = viewOf(await this.#requests.transact(this.#transactions.readView(storeId)));
     this.#isInEtcd = own.known.inEtcd ?? view.cut === undefined;
     const isNeeded = this.#isInEtcd && index > goneIndexOf(view);
     if (isNeeded && this.#leadership.role === "leader") await this.#writeSnapshot(index, own.chunks(file));

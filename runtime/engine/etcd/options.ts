@@ -4,7 +4,7 @@ import { isOnLoopback } from "../../access/local.ts";
 import type { MemberId } from "../../protocol/index.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { wrongOption } from "../../protocol/shared/option-errors.ts";
-import { harmlessly, warnOnceOf } from "../../shell/call-safely.ts";
+import { callSafely, warnOnceOf } from "../../shell/call-safely.ts";
 import { checkKeys, count, describe, duration, flag, text } from "../../shell/check-options.ts";
 import { withPort } from "./client/addresses.ts";
 import type { EtcdClientOptions, EtcdTls } from "./client/etcd-client.ts";
@@ -170,7 +170,7 @@ export function checkEtcdEngineOptions(options: EtcdEngineOptions): CheckedEtcdE
     snapshots: options.snapshots && checkSnapshots(options.snapshots, tls),
     mustExist: options.mustExist !== undefined && flag("mustExist", options.mustExist),
     onReport: (report) =>
-      harmlessly(onReport, report, (error) => warnOnceOf(options, "onReport of etcdEngine threw", error)),
+      callSafely(onReport, report, (error) => warnOnceOf(options, "onReport of etcdEngine threw", error)),
   };
 }
 

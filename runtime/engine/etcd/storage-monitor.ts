@@ -4,7 +4,7 @@ import type { EtcdStatus } from "./client/etcd-client.ts";
 import { limits } from "./limits.ts";
 import type { HistoryCompaction } from "./snapshots/history-compaction.ts";
 
-/** Options of `StorageUpkeep`. */
+/** Options of `StorageMonitor`. */
 export interface StorageUpkeepOptions {
   readonly client: { status(timeoutMs: number): Promise<EtcdStatus> };
   readonly compaction: HistoryCompaction;
@@ -20,7 +20,7 @@ export interface StorageUpkeepOptions {
  * delete history older than `limits.etcdHistoryMs`. Even an idle leader sends heartbeats, whose history alone would
  * fill the store within weeks.
  */
-export class StorageUpkeep {
+export class StorageMonitor {
   readonly #options: StorageUpkeepOptions;
   #timer: NodeJS.Timeout | undefined;
   /** The last reported percentage. A value below the reporting threshold means that nothing was reported. */
@@ -54,8 +54,8 @@ export class StorageUpkeep {
   }
 
   start(): void {
-    void this.#look();
-    this.#timer = setInterval(() => void this.#look(), limits.etcdStorageCheckIntervalMs);
+    void this.#check();
+    this.#timer = setInterval(() => void this.#check(), limits.etcdStorageCheckIntervalMs);
   }
 
   stop(): void {
@@ -63,7 +63,7 @@ export class StorageUpkeep {
     this.#timer = undefined;
   }
 
-  async #look(): Promise<void> {
+  async #check(): Promise<void> {
     // A failed request is ignored here, because other parts of the engine notice when etcd does not answer.
     const status = await this.#options.client.status(limits.etcdRequestTimeoutMs).catch(() => undefined);
     if (status === undefined || this.#timer === undefined) return;

@@ -50,7 +50,7 @@ export async function checkStore(check: StoreCheck): Promise<CheckedStore> {
     for (const { endpoint, status } of statuses) assertVersion(endpoint, status);
     client.cluster.id = clusterOf(answers);
     // Otherwise every other attempt would fail at a silent endpoint, and the last one decides what the error says.
-    client.turnToBest(answers);
+    client.preferLeader(answers);
     if (check.firstPayload !== undefined) await createStore(check);
     await testGuard(client, prefix);
     const home = await homeOf(check);
@@ -77,7 +77,7 @@ export function clusterOf(answers: readonly EndpointStatus[]): number | undefine
 async function createStore({ client, prefix, firstPayload }: StoreCheck): Promise<void> {
   const transactions = new StoreTransactions(new StoreKeys(prefix));
   const storeId = randomUUID();
-  const found = await client.transact(transactions.look(storeId), limits.etcdRequestTimeoutMs);
+  const found = await client.transact(transactions.readView(storeId), limits.etcdRequestTimeoutMs);
   if (found.succeeded || viewOf(found).storeId !== undefined) return;
   await client.transact(transactions.create(storeId, undefined, firstPayload), limits.etcdRequestTimeoutMs);
 }

@@ -1,13 +1,13 @@
 import type { MemberId } from "../../protocol/index.ts";
 import { type MemberNotes, UnavailableError } from "../consensus.ts";
 import { EtcdRequestError } from "./client/etcd-failure.ts";
-import type { PatientRequests } from "./snapshots/retrying-requests.ts";
+import type { RetryingRequests } from "./snapshots/retrying-requests.ts";
 import { pageOf, type StoreTransactions } from "./store/store-transactions.ts";
 import { unavailable } from "./store/unavailable.ts";
 
 /** Options of `storedNotes`. */
 export interface StoredNotesOptions {
-  readonly requests: PatientRequests;
+  readonly requests: RetryingRequests;
   readonly transactions: StoreTransactions;
   readonly memberId: MemberId;
   /** Returns the identity of the store, once it is known. */

@@ -107,7 +107,7 @@ class Reader {
 
   /** The records about the members' own snapshots. The answer is never stale, so the user must be allowed to write. */
   async copies(): Promise<readonly SeenCopy[]> {
-    return copiesOf(await this.#ask(this.#transactions.lookAtCopies(noStoreId)), this.#transactions.keys);
+    return copiesOf(await this.#ask(this.#transactions.readViewAndCopies(noStoreId)), this.#transactions.keys);
   }
 
   close(): void {

@@ -12,4 +12,4 @@ export {
   readSnapshot,
   type SnapshotRecord,
 } from "./read-log.ts";
-export { type Catalog, catalogIn, orderIn, StateChunks, systemRowIn } from "./state-chunks.ts";
+export { adminCommandIn, type Catalog, catalogIn, StateChunks, systemRowIn } from "./state-chunks.ts";

@@ -1,7 +1,7 @@
 import { decodeOrderMessage, decodeSystemMessage, decodeTablesMessage } from "../../../generated/tables/codec.ts";
 import type { OrderMessage, SystemMessage, TablesMessage } from "../../../generated/tables/messages.ts";
 import { OPERATOR_SESSION } from "../../protocol/replicated/system-port.ts";
-import { WholeChunks } from "../../protocol/shared/chunk-parts.ts";
+import { ChunkAssembler } from "../../protocol/shared/chunk-parts.ts";
 import { WireError } from "../../wire/index.ts";
 import type { SnapshotRecord } from "./read-log.ts";
 
@@ -9,7 +9,7 @@ export type Catalog = TablesMessage & { readonly type: "Catalog" };
 
 /** Decodes the chunks in which `service()` stores its tables. Give it all chunks of one snapshot, in their order. */
 export class StateChunks {
-  readonly #whole = new WholeChunks();
+  readonly #whole = new ChunkAssembler();
 
   /** Returns a `Part` until its chunk is complete, and `undefined` for the chunk of another state machine. */
   read(chunk: Uint8Array): TablesMessage | undefined {
@@ -34,7 +34,7 @@ export function systemRowIn(frame: Uint8Array): SystemMessage | undefined {
 }
 
 /** The admin command in a payload; `undefined` for a client's command. */
-export function orderIn(sessionId: string, payload: Uint8Array): OrderMessage | undefined {
+export function adminCommandIn(sessionId: string, payload: Uint8Array): OrderMessage | undefined {
   return sessionId === OPERATOR_SESSION ? tried(() => decodeOrderMessage(payload).message) : undefined;
 }
 

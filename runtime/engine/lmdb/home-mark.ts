@@ -20,14 +20,14 @@ export class HomeMark implements OwnHome {
     this.directory = directory;
   }
 
-  async look(term: number, report: (problem: string) => void): Promise<void> {
+  async check(term: number, report: (problem: string) => void): Promise<void> {
     this.#term = term;
     this.#report = report;
     for (const name of await this.#marks()) {
       const markedTerm = Number(name.split("-").at(-1));
       this.wasCopy ||= markedTerm >= term || !(await this.#namesFor(name, markedTerm)).includes(name);
     }
-    if (!this.wasCopy) await this.settleIn();
+    if (!this.wasCopy) await this.adoptLocation();
   }
 
   async isCopy(): Promise<boolean> {
@@ -35,7 +35,7 @@ export class HomeMark implements OwnHome {
   }
 
   /** A mark that a crash loses or brings back costs at most another gap in the ids, so nothing is flushed. */
-  async settleIn(): Promise<void> {
+  async adoptLocation(): Promise<void> {
     const path = (name: string) => join(this.directory, name);
     try {
       const former = await this.#marks();

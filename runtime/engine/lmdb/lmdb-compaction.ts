@@ -130,7 +130,7 @@ class StoreCopy {
 
   #commit(): void {
     // A record can need twice its length in the store.
-    this.#files.assertRoom("cleanup", 2 * this.#waitingBytes);
+    this.#files.assertFreeSpace("cleanup", 2 * this.#waitingBytes);
     this.#files.log.transactionSync(() => {
       for (const put of this.#waiting) put();
     });

@@ -162,7 +162,7 @@ export class LmdbFiles {
    * - if the write is likely to use free pages of the file, entries at a quarter and upkeep at an eighth. Entries may use
    *   only half of the file, so that the other half is left for the snapshot that replaces them.
    */
-  assertRoom(purpose: WritePurpose, bytes: number): void {
+  assertFreeSpace(purpose: WritePurpose, bytes: number): void {
     const free = this.#asking(() => freeBytes(this.directory));
     const reserve = lmdbLimits.diskReserveBytes;
     const { logBytes, snapshotBytes, unusedBytes } = this.#usage;
@@ -173,7 +173,7 @@ export class LmdbFiles {
     throw new StoreWriteError("not-written", false, message, { cause: diskFull });
   }
 
-  /** Bytes of a snapshot for the next transaction. It is short on a full disk, because `assertRoom` expects the worst of it. */
+  /** Bytes of a snapshot for the next transaction. It is short on a full disk, because `assertFreeSpace` expects the worst of it. */
   pieceBytes(): number {
     return Math.min(lmdbLimits.transactionChunkBytes, this.#asking(() => freeBytes(this.directory)) / 8);
   }

@@ -203,8 +203,8 @@ export class LmdbStore {
   }
 
   /** Throws a `StoreWriteError` if the disk has no room for entries of this length. */
-  assertRoom(bytes: number): void {
-    this.#opened().assertRoom("entries", bytes);
+  assertFreeSpace(bytes: number): void {
+    this.#opened().assertFreeSpace("entries", bytes);
   }
 
   /** How the space is used. Throws `StoreWriteError` if the disk cannot be asked. */

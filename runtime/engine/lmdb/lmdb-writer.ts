@@ -54,7 +54,7 @@ export class LmdbWriter {
     if (cause !== undefined) throw new StoreWriteError("not-written", true, cause.message, { cause });
     files.assertInPlace();
     files.assertNotOverwritten();
-    files.assertRoom(purpose, bytes);
+    files.assertFreeSpace(purpose, bytes);
     let isOurs: boolean;
     try {
       isOurs = await claims.ifVersion(claimKey, term, change);
@@ -97,7 +97,10 @@ export interface WriteTarget {
   readonly claimKey: string;
   /** The term of this process's claim. Nothing is written without it. */
   readonly term: number;
-  readonly files: Pick<LmdbFiles, "directory" | "assertInPlace" | "assertNotOverwritten" | "assertRoom" | "committed">;
+  readonly files: Pick<
+    LmdbFiles,
+    "directory" | "assertInPlace" | "assertNotOverwritten" | "assertFreeSpace" | "committed"
+  >;
   /** Whether a fresh read shows the store as the last successful write left it. Throws if the store cannot be read. */
   isUnchanged(): boolean;
 }

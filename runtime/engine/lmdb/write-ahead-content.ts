@@ -55,7 +55,7 @@ export class WriteAheadContent {
       try {
         entries.push(decodeWriteAheadEntry(file.subarray(at, end)));
       } catch (error) {
-        this.#assertIncomplete(file, at, hasWholeHead(error) ? end : sectorEnd(at + headBytes - 1), error);
+        this.#assertIncomplete(file, at, hasCompleteHead(error) ? end : sectorEnd(at + headBytes - 1), error);
         break;
       }
       at = end;
@@ -77,7 +77,7 @@ export class WriteAheadContent {
 }
 
 /** Whether the length of a refused record can be trusted, because the part that has it is as it was written. */
-function hasWholeHead(error: unknown): boolean {
+function hasCompleteHead(error: unknown): boolean {
   const cause = error instanceof DamagedRecordError ? error.cause : undefined;
   return !(cause instanceof WireError && headFields.has(cause.path));
 }

@@ -1,5 +1,5 @@
 import { clearInterval, setInterval } from "node:timers";
-import { keptBytes } from "../../protocol/shared/own-bytes.ts";
+import { copyIn } from "../../protocol/shared/own-bytes.ts";
 import type { EngineFigures, Entry } from "../consensus.ts";
 import { errorCodeOf, isShortage, problemOf, unusableDirectory } from "../data-directory.ts";
 import { type LogStore, type StoredLog, type StoreListener, StoreWriteError, unknownOutcome } from "../log-store.ts";
@@ -99,7 +99,7 @@ export class WriteAheadStore implements LogStore {
     const [first] = this.#unsettled;
     const entry = first && this.#unsettled[index - first.index];
     if (entry === undefined) return this.#store.entry(index);
-    return { index, term: entry.term, payload: keptBytes(entry.payload) };
+    return { index, term: entry.term, payload: copyIn(entry.payload) };
   }
 
   async claim(term: number, first?: Entry): Promise<number> {
@@ -349,7 +349,7 @@ export class WriteAheadStore implements LogStore {
     if (displaced !== undefined) await this.#rescue(displaced);
     this.#measure();
     if (!this.#isFull) return;
-    this.#store.assertRoom(0);
+    this.#store.assertFreeSpace(0);
     this.#isFull = false;
   }
 
@@ -412,7 +412,7 @@ export class WriteAheadStore implements LogStore {
     this.#measure();
     const content = new WriteAheadContent(WriteAheadContent.newId());
     // Entries can need twice their length in the store, and there must be room for all that the files can hold.
-    this.#store.assertRoom(2 * lmdbLimits.aheadFileBytes);
+    this.#store.assertFreeSpace(2 * lmdbLimits.aheadFileBytes);
     this.#spareImage ??= Buffer.allocUnsafeSlow(lmdbLimits.aheadFileBytes);
     const image = content.unwritten(this.#spareImage);
     const file = await this.#disk.create(content.id, image);
@@ -502,7 +502,7 @@ export type SettledStore = Pick<
   | "writeAheadFiles"
   | "append"
   | "assertNotOverwritten"
-  | "assertRoom"
+  | "assertFreeSpace"
   | "claim"
   | "close"
   | "confirmClaim"

@@ -18,7 +18,7 @@ import type { AnswerHead, FrameLengths } from "../shared/message-head.ts";
 import type { Call } from "./call.ts";
 import type { CircuitState } from "./circuit-breaker.ts";
 import type { Extension } from "./extension-calls.ts";
-import type { Arrival, GatewayWork } from "./gateway-jobs.ts";
+import type { Arrival, GatewayJobs } from "./gateway-jobs.ts";
 import type { ClientSessionLimits } from "./limits.ts";
 import type { SavedSession } from "./request-id-reserve.ts";
 import type { VersionedParts } from "./schema-fit.ts";
@@ -79,7 +79,7 @@ export interface ClientSessionOptions {
   /** @internal Whether the client is a gateway that understands job notices. It confirms each job by a keep-alive. */
   readonly takesNotices?: boolean | undefined;
   /** @internal Creates a gateway's job handling. The gateway supplies it, so that browser bundles leave it out. */
-  readonly gatewayWork?: ((start: (job: Arrival) => void) => GatewayWork) | undefined;
+  readonly gatewayWork?: ((start: (job: Arrival) => void) => GatewayJobs) | undefined;
   /**
    * Whether the shell performs the effects `ask` and `stopAsking`. Without them the client needs half a minute to give
    * up on a silent leader.

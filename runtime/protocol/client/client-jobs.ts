@@ -37,7 +37,7 @@ interface Job {
  *
  * Units: instants are monotonic milliseconds.
  */
-export class ClientWork {
+export class ClientJobs {
   readonly #workMax: number;
   readonly #calls: ClientCalls;
   readonly #output: ClientOutput;

@@ -26,16 +26,16 @@ import { tooOldText } from "./call-errors.ts";
 import { ClientCalls } from "./client-calls.ts";
 import type { ClientEffect, ClientEvent, ClientSessionOptions, ClientStatus } from "./client-events.ts";
 import { ClientHandshakes } from "./client-handshakes.ts";
-import { ClientWork } from "./client-jobs.ts";
+import { ClientJobs } from "./client-jobs.ts";
 import { ClientOutput } from "./client-output.ts";
 import { ClientRoute } from "./client-route.ts";
 import {
   type ClientState,
   type Connected,
   type Connecting,
+  closeMessages,
   connected,
   earliest,
-  farewell,
   rejection,
   retryReasons,
   signOfLifeMs,
@@ -43,7 +43,7 @@ import {
 } from "./client-state.ts";
 import type { ClientFigures } from "./client-tally.ts";
 import { ClientWatches } from "./client-watches.ts";
-import type { Arrival, GatewayWork } from "./gateway-jobs.ts";
+import type { Arrival, GatewayJobs } from "./gateway-jobs.ts";
 import { LeaderSearch } from "./leader-search.ts";
 import { type ClientSessionLimits, limits } from "./limits.ts";
 import type { SavedSession } from "./request-id-reserve.ts";
@@ -59,7 +59,7 @@ import { ServerRequestInbox } from "./server-request-inbox.ts";
  * answer. The cluster applies a repeated command only once. The session ends when the application closes it or the
  * cluster ends it; until then the client replaces every lost connection. `LeaderSearch` looks for another leader while
  * the present one is silent. With `renewSession` a new session follows one that the cluster has ended.
- * `ClientWatches` has the application's watches, and `ClientWork` the jobs of a worker.
+ * `ClientWatches` has the application's watches, and `ClientJobs` the jobs of a worker.
  *
  * From version 3 on the client remembers the newest entry of the log that it has seen, and continues its session only in
  * a store that has this entry (see `history.ts`).
@@ -76,7 +76,7 @@ export class ClientSession {
   readonly #route: ClientRoute;
   readonly #search: LeaderSearch;
   readonly #watches: ClientWatches;
-  readonly #work: ClientWork | undefined;
+  readonly #work: ClientJobs | undefined;
   #handshakes: ClientHandshakes;
   #inbox: ServerRequestInbox;
   #state: ClientState = { name: "idle" };
@@ -92,7 +92,7 @@ export class ClientSession {
   #identity: Identity | undefined;
   /** The last log entry before the current connection began, and whether its server sends job notices. */
   #welcome = { index: 0, hasNotices: false };
-  readonly #gatewayWork: GatewayWork | undefined;
+  readonly #gatewayWork: GatewayJobs | undefined;
   /** Whether the current frame delivered a job to a gateway, which must confirm it with a keep-alive. */
   #owesConfirmation = false;
   /** Whether the cluster has granted the present session to this client. */
@@ -121,7 +121,7 @@ export class ClientSession {
     this.#route = new ClientRoute({ ...options, limits: this.#limits }, this.#output);
     this.#search = new LeaderSearch(options, this.#limits, this.#route, this.#output);
     this.#watches = new ClientWatches(this.#output, this.#limits, this.#fit, options.consistentWatches);
-    this.#work = workMax === undefined ? undefined : new ClientWork(workMax, this.#calls, this.#output, this.#limits);
+    this.#work = workMax === undefined ? undefined : new ClientJobs(workMax, this.#calls, this.#output, this.#limits);
     const start = (job: Arrival) => this.#output.add({ type: "startWork", ...job, storeId: this.#storeId });
     this.#gatewayWork = options.gatewayWork?.(start);
     this.#inbox = new ServerRequestInbox(resumed !== undefined, this.#output, this.#limits);
@@ -189,7 +189,7 @@ export class ClientSession {
     switch (event.type) {
       case "connect":
         if (this.#state.name === "idle") this.#dial();
-        else this.#hurry();
+        else this.#shortenBackoff();
         return;
       case "disconnect":
         this.#disconnect();
@@ -206,13 +206,13 @@ export class ClientSession {
       case "taken":
       case "acknowledge":
       case "giveBack":
-        this.#inbox.told(event, this.#now, this.#state.name === "connected");
+        this.#inbox.handle(event, this.#now, this.#state.name === "connected");
         return;
       case "watch":
       case "nextAnswer":
       case "unwatch":
-        this.#watches.told(event, this.#now);
-        if (event.type === "watch") this.#hurry();
+        this.#watches.handle(event, this.#now);
+        if (event.type === "watch") this.#shortenBackoff();
         return;
       case "workEnded":
         this.#work?.ended(event.request, event.outcome);
@@ -248,7 +248,7 @@ export class ClientSession {
         this.#received(event.version, event.message);
         return;
       case "tooLong":
-        if (this.#heard(1)) this.#calls.tooLong(event.answer, event.frame);
+        if (this.#noteContact(1)) this.#calls.tooLong(event.answer, event.frame);
         return;
       case "progressed":
         this.#progressed();
@@ -269,12 +269,12 @@ export class ClientSession {
 
   #submit(calls: readonly Call[]): void {
     for (const call of calls) this.#calls.add(call, this.#now);
-    this.#hurry();
+    this.#shortenBackoff();
     this.#save();
   }
 
   /** Lets a worker start jobs and report outcomes. Its reports need request ids, like commands. */
-  #proceed(work: ClientWork): void {
+  #proceed(work: ClientJobs): void {
     const { size } = this.#calls;
     work.proceed(this.#now, this.#state.name === "connected");
     if (this.#calls.size > size) this.#save();
@@ -282,7 +282,7 @@ export class ClientSession {
   }
 
   /** Shortens a long pause between attempts, because a call now waits. */
-  #hurry(): void {
+  #shortenBackoff(): void {
     const state = this.#state;
     this.#calledAt = this.#now;
     if (state.name === "waiting" && state.soonestAt < state.at) this.#state = { ...state, at: state.soonestAt };
@@ -328,7 +328,8 @@ export class ClientSession {
       return;
     }
     this.#search.stop();
-    for (const message of farewell(state.version, this.#now + this.#options.epochOffsetMs)) this.#output.send(message);
+    for (const message of closeMessages(state.version, this.#now + this.#options.epochOffsetMs))
+      this.#output.send(message);
     this.#state = { name: "closing", at: this.#now + this.#limits.closeTimeoutMs };
   }
 
@@ -349,9 +350,9 @@ export class ClientSession {
       if (message.type === "SessionClosed") this.#finish({ type: "closed" });
     } else if (state.name === "connecting") {
       this.#handshake(state, version, message);
-    } else if (state.name === "connected" && this.#heard(version)) {
+    } else if (state.name === "connected" && this.#noteContact(version)) {
       const messages = message.type === "Batch" ? message.items : [message];
-      for (const each of messages) if (this.#state === state) this.#told(state, each);
+      for (const each of messages) if (this.#state === state) this.#handleMessage(state, each);
       if (this.#owesConfirmation && this.#state === state) {
         this.#output.send({ type: "KeepAlive", timestamp: state.keepAlives.probe(this.#now) });
       }
@@ -363,7 +364,7 @@ export class ClientSession {
    * Notes a frame in this version as a sign of life. Returns false if there is no session on the connection, or if the
    * connection uses another version.
    */
-  #heard(version: ProtocolVersion): boolean {
+  #noteContact(version: ProtocolVersion): boolean {
     const state = this.#state;
     if (state.name !== "connected") return false;
     if (version !== state.version) {
@@ -377,7 +378,7 @@ export class ClientSession {
   }
 
   #progressed(): void {
-    if (this.#state.name === "connected" && this.#heard(this.#state.version)) this.#calls.progressed(this.#now);
+    if (this.#state.name === "connected" && this.#noteContact(this.#state.version)) this.#calls.progressed(this.#now);
   }
 
   /** Switches from a silent member to one that has proven that it leads. */
@@ -392,7 +393,7 @@ export class ClientSession {
     this.#dial();
   }
 
-  #told(state: Connected, message: ServerMessage): void {
+  #handleMessage(state: Connected, message: ServerMessage): void {
     switch (message.type) {
       case "ClientResponse":
       case "QueryResponse":

@@ -101,7 +101,7 @@ export function connected(
  * The messages with which a client ends its session. Deployed servers do not confirm the end in version 1, but answer
  * the next message by saying that there is no session. So a keep-alive follows.
  */
-export function farewell(version: ProtocolVersion, unixMs: number): readonly ClientMessage[] {
+export function closeMessages(version: ProtocolVersion, unixMs: number): readonly ClientMessage[] {
   const close: ClientMessage = { type: "CloseSession", reason: "ClientShutdown" };
   return confirmsEnd(version) ? [close] : [close, { type: "KeepAlive", timestamp: Math.round(unixMs) }];
 }

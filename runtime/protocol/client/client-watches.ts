@@ -28,7 +28,7 @@ interface OpenWatch {
   /** Why the watch gets no answers at present. The next answer clears it. */
   staleness: Staleness | undefined;
   /** The reason for staleness that was last reported to the application since its last answer. */
-  toldReason: string | undefined;
+  reportedReason: string | undefined;
 }
 
 /**
@@ -92,7 +92,7 @@ export class ClientWatches {
   }
 
   /** Handles an event from the application about a watch. */
-  told(event: WatchEvent, now: number): void {
+  handle(event: WatchEvent, now: number): void {
     const watch = this.#open.get(event.watchId);
     if (event.type === "watch") {
       this.#add(event);
@@ -192,7 +192,7 @@ export class ClientWatches {
       arrivedAt: 0,
       isWanted: isSubscription,
       staleness: this.#outage,
-      toldReason: undefined,
+      reportedReason: undefined,
     };
     const error = this.#end ?? tooLargeError(payload);
     if (error !== undefined) {
@@ -287,11 +287,11 @@ export class ClientWatches {
     if (newest !== undefined) {
       this.#output.add({ type: "answerWatch", watchId, result: newest });
       watch.newest = undefined;
-      watch.toldReason = undefined;
+      watch.reportedReason = undefined;
       watch.isWanted = watch.isSubscription;
-    } else if (staleness !== undefined && staleness.reason !== watch.toldReason) {
+    } else if (staleness !== undefined && staleness.reason !== watch.reportedReason) {
       this.#output.add({ type: "staleWatch", watchId, staleness });
-      watch.toldReason = staleness.reason;
+      watch.reportedReason = staleness.reason;
     }
   }
 

@@ -24,7 +24,7 @@ export type IsAttemptOver = (attempt: Pick<WorkRequest, "workId" | "attempt" | "
  *
  * Units: instants are monotonic milliseconds.
  */
-export class GatewayWork {
+export class GatewayJobs {
   readonly #start: (arrival: Arrival) => void;
   readonly #isOver: IsAttemptOver;
   readonly #taken = new Map<WorkId, Taken>();

@@ -96,7 +96,7 @@ export class PendingCalls {
     call.timeoutAt = now + call.timeoutMs;
     this.#payloadBytes += call.payload.length;
     this.#ringOf(call).add(call);
-    this.#look(call, call.timeoutAt);
+    this.#scheduleCheck(call, call.timeoutAt);
   }
 
   /**
@@ -107,7 +107,7 @@ export class PendingCalls {
   send(call: Call, now: number, resendAfterMs: number, payload: Uint8Array = call.payload): ClientMessage {
     call.inDoubt += 1;
     const isFirst = call.sent === 0; // Most calls are sent once, and a power takes long to compute.
-    this.#look(call, now + (isFirst ? resendAfterMs : resendAfterMs * 2 ** call.sent));
+    this.#scheduleCheck(call, now + (isFirst ? resendAfterMs : resendAfterMs * 2 ** call.sent));
     call.sent += 1;
     const { requestId, createdAt, extras } = call;
     const caller = extras?.caller;
@@ -126,12 +126,12 @@ export class PendingCalls {
   refused(call: Call, at: number = call.timeoutAt): void {
     call.inDoubt = Math.max(0, call.inDoubt - 1);
     call.sent = 0;
-    this.#look(call, at);
+    this.#scheduleCheck(call, at);
   }
 
   /** Schedules the next check of the call, by default at its timeout. */
   wait(call: Call, at: number = call.timeoutAt): void {
-    this.#look(call, at);
+    this.#scheduleCheck(call, at);
   }
 
   /** Schedules every call's next check at its timeout, because nothing is sent without a connection. */
@@ -208,7 +208,7 @@ export class PendingCalls {
   }
 
   /** Schedules the next check of a call, at its timeout at the latest. */
-  #look(call: Call, at: number): void {
+  #scheduleCheck(call: Call, at: number): void {
     call.dueAt = Math.min(call.timeoutAt, at);
     if (call.dueAt < this.#dueFrom) this.#dueFrom = call.dueAt;
   }

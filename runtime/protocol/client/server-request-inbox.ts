@@ -89,7 +89,7 @@ export class ServerRequestInbox {
   }
 
   /** Handles an event from the application about a server request. */
-  told(event: InboxEvent, now: number, isConnected: boolean): void {
+  handle(event: InboxEvent, now: number, isConnected: boolean): void {
     if (event.type === "taken") this.#waiting = Math.max(0, this.#waiting - 1);
     else if (event.type === "acknowledge") this.#acknowledge(event.requestId, isConnected);
     else this.#giveBack(event.request, event.attempt, now);

@@ -2,32 +2,32 @@ import { activeVersionOf } from "../replicated/machine-versions.ts";
 import { migratorOf } from "../replicated/migrator.ts";
 import type { ServiceState } from "../replicated/service-state.ts";
 import {
+  type AdminCommand,
+  type AdminCommandDone,
+  AdminCommandError,
   OPERATOR_SESSION,
-  type Order,
-  type OrderDone,
-  OrderError,
-  type RowsOrder,
+  type RowsCommand,
   type SystemPort,
 } from "../replicated/system-port.ts";
 import { lastIdAbove } from "../shared/imported-ids.ts";
 import { UnavailableError } from "./engine-errors.ts";
 import type { GroupCommit } from "./group-commit.ts";
 import type { MemberContext } from "./member-context.ts";
-import type { NoteBoard } from "./member-notes.ts";
+import type { MemberNotes } from "./member-notes.ts";
 import { outcomeOf, type Procedure, until } from "./procedures.ts";
 import { format3Problem } from "./roll-call.ts";
 
 /** Proposes admin commands ("orders" in the code), and the rules of the time zones that the service needs. */
-export class Orders {
+export class AdminCommands {
   readonly #member: MemberContext;
   readonly #commits: GroupCommit;
-  readonly #notes: NoteBoard;
+  readonly #notes: MemberNotes;
   readonly #system: SystemPort | undefined;
   /** The zones whose rules this leader has yet to update. */
   #outdated: string[] = [];
   #isWritingZones = false;
 
-  constructor(member: MemberContext, commits: GroupCommit, notes: NoteBoard) {
+  constructor(member: MemberContext, commits: GroupCommit, notes: MemberNotes) {
     this.#member = member;
     this.#commits = commits;
     this.#notes = notes;
@@ -37,7 +37,7 @@ export class Orders {
   /**
    * Runs an admin command. It gets an entry of its own with no other in flight, so the last outcome is this command's.
    */
-  *give(order: Order, operator: string): Procedure<OrderDone> {
+  *give(order: AdminCommand, operator: string): Procedure<AdminCommandDone> {
     const lastId = order.type === "ChangeRows" ? yield* this.#idsToSkip(order) : undefined;
     return yield* this.#commits.alone(this.#propose(order, operator, lastId));
   }
@@ -80,21 +80,21 @@ export class Orders {
    * The id that `context.id` must be moved above for these rows, if any. Clients' commands continue while the members
    * are asked.
    */
-  *#idsToSkip(order: RowsOrder): Procedure<number | undefined> {
+  *#idsToSkip(order: RowsCommand): Procedure<number | undefined> {
     const member = this.#member;
     const { service } = member.replicated;
     member.assertLeader();
     const version = activeVersionOf(member.replicated, member.options.versions);
-    const system = obeying(this.#system, service, version);
+    const system = requireAdminCommands(this.#system, service, version);
     const lastId = order.lastId ?? lastIdAbove(service.lastId, system.encode(order, version).ids);
     if (lastId <= service.lastId) return undefined;
     const problem = yield* format3Problem({ member, notes: this.#notes, commits: this.#commits });
     if (problem === undefined) return lastId;
     const otherwise = "If the table takes no keys from context.id, import with --last-id 0";
-    throw new OrderError(`context.id must move past the key ${lastId}, but ${problem}. ${otherwise}`, 0);
+    throw new AdminCommandError(`context.id must move past the key ${lastId}, but ${problem}. ${otherwise}`, 0);
   }
 
-  *#propose(order: Order, caller: string, lastId: number | undefined): Procedure<OrderDone> {
+  *#propose(order: AdminCommand, caller: string, lastId: number | undefined): Procedure<AdminCommandDone> {
     const member = this.#member;
     const { replicated } = member;
     member.assertLeader();
@@ -102,30 +102,39 @@ export class Orders {
     if (order.type === "ChangeRows") yield* member.ask({ type: "readBarrier" });
     member.assertLeader();
     if (order.type === "ChangeJobs" && order.action === "Split" && replicated.service.format < 3)
-      throw new OrderError("only format 3 of the log stores the parts of combined jobs: hawser upgrade begins it");
+      throw new AdminCommandError(
+        "only format 3 of the log stores the parts of combined jobs: hawser upgrade begins it",
+      );
     const version = activeVersionOf(replicated, member.options.versions);
-    const { payload, addedCount } = obeying(this.#system, replicated.service, version).encode(order, version);
+    const { payload, addedCount } = requireAdminCommands(this.#system, replicated.service, version).encode(
+      order,
+      version,
+    );
     const payloads = [payload];
     const ids = { sessionId: OPERATOR_SESSION, firstRequestId: 1, lowestPendingRequestId: 1 };
     const skip = lastId === undefined ? undefined : ([{ type: "SkipIds", lastId }] as const);
     const index = yield* this.#commits.commitRecord({ type: "Commands", ...ids, payloads, caller }, skip);
-    const last = replicated.lastOrder;
+    const last = replicated.lastAdminCommand;
     if (last?.index !== index) throw new UnavailableError("the order is in the log, but its outcome is unknown");
     if (!("error" in last))
       return { index, changed: last.changed - addedCount, ...(lastId !== undefined && { lastId }) };
     const { error } = last;
-    if (addedCount === 0 || !(error instanceof OrderError) || error.position === undefined) throw error;
+    if (addedCount === 0 || !(error instanceof AdminCommandError) || error.position === undefined) throw error;
     const position = error.position < addedCount ? undefined : error.position - addedCount;
-    throw new OrderError(error.message, position, { cause: error.cause });
+    throw new AdminCommandError(error.message, position, { cause: error.cause });
   }
 }
 
-/** Throws `OrderError` unless the service accepts admin commands at present. */
-export function obeying(system: SystemPort | undefined, { isRetired }: ServiceState, version: number): SystemPort {
-  if (isRetired) throw new OrderError("the service has moved to another store");
-  if (system === undefined) throw new OrderError("orders need a service whose schema has systemTables");
+/** Throws `AdminCommandError` unless the service accepts admin commands at present. */
+export function requireAdminCommands(
+  system: SystemPort | undefined,
+  { isRetired }: ServiceState,
+  version: number,
+): SystemPort {
+  if (isRetired) throw new AdminCommandError("the service has moved to another store");
+  if (system === undefined) throw new AdminCommandError("orders need a service whose schema has systemTables");
   if (version >= system.since) return system;
-  throw new OrderError(`orders need version ${system.since}, and ${version} is active: run hawser upgrade`);
+  throw new AdminCommandError(`orders need version ${system.since}, and ${version} is active: run hawser upgrade`);
 }
 
 const RETRY_MS = 1_000;

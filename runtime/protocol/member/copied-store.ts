@@ -10,7 +10,7 @@ export type CopyParts = Parameters<typeof format3Problem>[0] & { readonly time: 
  * clients that have seen newer entries are refused anyway. The entry does not count as a restore, so an old copy still
  * does not become the newest state of an archive.
  */
-export function* settleCopy(parts: CopyParts): Procedure {
+export function* adoptCopy(parts: CopyParts): Procedure {
   const { member, commits, time } = parts;
   const { replicated } = member;
   // Another member may have done this already.
@@ -23,5 +23,5 @@ export function* settleCopy(parts: CopyParts): Procedure {
     member.report({ type: "storeCopied", idGap: problem === undefined ? idGap : 0, problem });
   }
   // After a failure the next leader skips ids again, which does no harm.
-  yield* outcomeOf(member.ask({ type: "settleIn" }));
+  yield* outcomeOf(member.ask({ type: "adoptLocation" }));
 }

@@ -36,7 +36,7 @@ export class EntryApplier {
     // An entry that only fires deadlines leaves its outcome check to the next entry, so that a deadline costs one entry
     // and not two.
     if (!isWake(entry)) this.#leadership.applied();
-    if (this.#leadership.isReady) this.#parts.orders.applied();
+    if (this.#leadership.isReady) this.#parts.adminCommands.applied();
     if (entry.service !== undefined) this.#noteRetirement();
     if (isChange(entry)) snapshots.changed(byteLength);
     else if (!isStarting && isRollCall(entry)) notes.post(member.phase !== "serving");

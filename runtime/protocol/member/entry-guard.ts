@@ -5,7 +5,7 @@ import { identityIn } from "../replicated/store-identity.ts";
 import { OPERATOR_SESSION } from "../replicated/system-port.ts";
 import { EngineError } from "./engine-errors.ts";
 import type { MemberContext } from "./member-context.ts";
-import type { NoteBoard } from "./member-notes.ts";
+import type { MemberNotes } from "./member-notes.ts";
 import { assertOwnService } from "./own-service.ts";
 import { outcomeOf, type Pending, type Procedure } from "./procedures.ts";
 import { divergence, inability } from "./release-rules.ts";
@@ -23,14 +23,14 @@ export class EntryGuard {
   /** The first entry whose outcome differs here from that of the leader who answered it. */
   divergedIndex: number | undefined;
   /** Why this member must not lead or store a snapshot: it has diverged, and other members have the right state. */
-  asideError: EngineError | undefined;
+  quarantineError: EngineError | undefined;
   readonly #member: MemberContext;
-  readonly #notes: NoteBoard;
+  readonly #notes: MemberNotes;
   /** Settles when the engine has deleted the snapshots with the diverged state. */
-  #disowned: Pending | undefined;
+  #snapshotsDeleted: Pending | undefined;
   #reportDueAt = Number.NEGATIVE_INFINITY;
 
-  constructor(member: MemberContext, notes: NoteBoard) {
+  constructor(member: MemberContext, notes: MemberNotes) {
     this.#member = member;
     this.#notes = notes;
   }
@@ -60,7 +60,7 @@ export class EntryGuard {
     this.#notes.noteTrouble(index - this.#member.indexBase, this.divergedIndex);
     this.#notes.post(true);
     yield* this.#notes.posted();
-    if (this.#disowned !== undefined) yield* outcomeOf(this.#disowned);
+    if (this.#snapshotsDeleted !== undefined) yield* outcomeOf(this.#snapshotsDeleted);
     this.#member.emit({ type: "refuse", error });
   }
 
@@ -75,8 +75,8 @@ export class EntryGuard {
     const isFirst = this.divergedIndex === undefined;
     this.divergedIndex ??= index;
     if (isFirst && this.#notes.isShared && member.memberIds.length !== 1) {
-      this.asideError = divergedError(index);
-      this.#disowned = member.ask({ type: "standAside", index: index - member.indexBase });
+      this.quarantineError = divergedError(index);
+      this.#snapshotsDeleted = member.ask({ type: "quarantine", index: index - member.indexBase });
     }
     // Limits the rate of reports, because a state machine that is not deterministic diverges in every entry.
     if (member.now >= this.#reportDueAt) {

@@ -9,8 +9,8 @@ import type { ServerEndpoint } from "../server/server-endpoint.ts";
 import type { MemberContext } from "./member-context.ts";
 import type { MemberRequest } from "./member-events.ts";
 import { entryHead } from "./release-rules.ts";
-import { isCommands, ReportRoom, reportsApart } from "./report-reserve.ts";
-import { roomForMigration } from "./version-dry-run.ts";
+import { isCommands, ReportReserve, reportsApart } from "./report-reserve.ts";
+import { limitsForMigration } from "./version-dry-run.ts";
 
 /** Decides what a leader's entry holds besides the records of sessions: its time, format, check, limits, epoch and decisions about jobs. */
 export class EntryMaker {
@@ -20,7 +20,7 @@ export class EntryMaker {
   readonly #member: MemberContext;
   readonly #clock: EntryClock;
   readonly #endpoint: ServerEndpoint | undefined;
-  readonly #reportRoom: ReportRoom;
+  readonly #reportReserve: ReportReserve;
   /** Marks the entries of the present leadership, so that clients can tell them from those of a restored store. */
   #epoch: number;
   /** The inputs of the limit rules at the last entry, if it had only commands and needed no `Limits` record. */
@@ -32,7 +32,7 @@ export class EntryMaker {
     this.#member = member;
     this.#clock = clock;
     this.#endpoint = endpoint;
-    this.#reportRoom = new ReportRoom(replicated, migrator);
+    this.#reportReserve = new ReportReserve(replicated, migrator);
     this.#epoch = newEpoch();
     const grace: LimitRule = (own, { records }) =>
       this.holdsDeadlines(records) ? { ...own, deadlinesPerEntryMax: 0 } : own;
@@ -40,8 +40,8 @@ export class EntryMaker {
     const rules = [
       grace,
       heap?.budget.share,
-      roomForMigration(replicated, migrator),
-      this.#reportRoom.rule,
+      limitsForMigration(replicated, migrator),
+      this.#reportReserve.rule,
       heap?.budget.cap,
     ];
     const naming = { service: serviceNames?.[0], epoch: () => this.#epoch };
@@ -77,7 +77,7 @@ export class EntryMaker {
   /** Divides a batch into entries. */
   divide(records: readonly LogRecord[], isHeld: boolean): readonly (readonly LogRecord[])[] {
     if (isHeld) return reportsApart(records);
-    return this.#reportRoom.entriesOf(records, () => this.limits.of({ records, service: undefined }));
+    return this.#reportReserve.entriesOf(records, () => this.limits.of({ records, service: undefined }));
   }
 
   /** Whether an entry with decisions about jobs is not applied yet. */

@@ -54,7 +54,7 @@ export function upgradesFormat(member: MemberContext, version: number, wanted: 2
 export function rollbackRefusal({ replicated: { jobPort, service } }: MemberContext): EngineError | undefined {
   if (service.format < 3 || jobPort === undefined) return undefined;
   const option = jobPort.optionOfFormat3;
-  if (option === undefined && !jobPort.hasOwnKeys) return undefined;
+  if (option === undefined && !jobPort.hasCustomKeys) return undefined;
   const problem =
     option === undefined
       ? "jobs with own keys are unfinished: let them end or cancel them, and run code that adds no more"

@@ -1,8 +1,8 @@
 import type { MemberNote, ServiceRecord } from "../../../generated/log/messages.ts";
 import type { MemberId } from "../../../generated/protocol/messages.ts";
 import { needsFormat2 } from "../replicated/machine-versions.ts";
-import type { Orders } from "./admin-commands.ts";
-import { type CopyParts, settleCopy } from "./copied-store.ts";
+import type { AdminCommands } from "./admin-commands.ts";
+import { adoptCopy, type CopyParts } from "./copied-store.ts";
 import { EngineError } from "./engine-errors.ts";
 import type { EntryGuard } from "./entry-guard.ts";
 import { beginsFormat3, FORMAT_3, rollBackFormat } from "./format-changes.ts";
@@ -16,7 +16,7 @@ import type { ChangingParts, VersionChanges } from "./version-changes.ts";
 export interface LeadingParts extends ChangingParts, Pick<CopyParts, "time"> {
   readonly guard: EntryGuard;
   readonly changes: VersionChanges;
-  readonly orders: Orders;
+  readonly adminCommands: AdminCommands;
   readonly layouts: LayoutSnapshots;
 }
 
@@ -147,15 +147,15 @@ export class Leadership {
       return;
     }
     term.isReady = true;
-    this.#parts.orders.led();
+    this.#parts.adminCommands.led();
     this.#announce();
   }
 
   *#prepare(term: Term): Procedure {
     const { member, notes, guard, changes, snapshots } = this.#parts;
     const { service } = member.replicated;
-    // Only an engine without `standAside` elects a diverged member.
-    if (guard.asideError !== undefined) throw guard.asideError;
+    // Only an engine without `quarantine` elects a diverged member.
+    if (guard.quarantineError !== undefined) throw guard.quarantineError;
     this.loaded();
     const [from, to] = [service.checks.unchecked[0]?.index, service.checks.unchecked.at(-1)?.index];
     if (from !== undefined && to !== undefined) member.report({ type: "entriesUnchecked", from, to });
@@ -214,7 +214,7 @@ export class Leadership {
       try {
         if (beginsFormat3(member)) yield* this.#parts.commits.commit(FORMAT_3);
         // Ids are skipped first, because a version change calls handlers, which get new ids.
-        if (this.#wasCopy) yield* settleCopy(this.#parts);
+        if (this.#wasCopy) yield* adoptCopy(this.#parts);
         if (changes.lacksVersion) yield* changes.leaveOldVersion();
         if (!term.isOver()) yield* this.#endSessionsIfOwed();
         if (!term.isOver() && this.#exceedsFormat) yield* rollBackFormat(this.#parts);
@@ -267,7 +267,7 @@ export class Leadership {
       const read = yield* outcomeOf(this.#parts.notes.read());
       if (term.isOver()) return;
       const notes: Notes = "value" in read ? read.value : new Map();
-      for (const [memberId, note] of notes) member.procedures.run(this.#heal(memberId, note));
+      for (const [memberId, note] of notes) member.procedures.run(this.#repair(memberId, note));
       if ("value" in read && withoutFormat3(notes, member.memberIds).length === 0) term.withholdsTenants = false;
       const wantsFormat2 = this.#isNewStore && replicated.service.format === 1 && logFormatMax > 1;
       const isAsking = wantsFormat2 && (replicated.appliedIndex > 0 || entries.firstFormat === 1);
@@ -281,7 +281,7 @@ export class Leadership {
    * Stores a snapshot for a diverged member. Its next start loads the snapshot, and so gets the state from which
    * clients were answered.
    */
-  *#heal(memberId: MemberId, { divergedIndex: index, index: appliedIndex }: MemberNote): Procedure {
+  *#repair(memberId: MemberId, { divergedIndex: index, index: appliedIndex }: MemberNote): Procedure {
     if (index === undefined || this.#diverged.get(memberId) === index) return;
     this.#diverged.set(memberId, index);
     this.#member.report({ type: "memberDiverged", memberId, index });

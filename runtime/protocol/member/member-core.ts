@@ -1,7 +1,7 @@
 import { ServerEndpoint } from "../server/server-endpoint.ts";
 import type { ServerEvent } from "../server/server-events.ts";
 import { InvalidArgumentError } from "../shared/errors.ts";
-import { Orders } from "./admin-commands.ts";
+import { AdminCommands } from "./admin-commands.ts";
 import { type StoppingParts, shutDownCleanly } from "./clean-shutdown.ts";
 import { UnavailableError } from "./engine-errors.ts";
 import { EntryApplier } from "./entry-applier.ts";
@@ -15,7 +15,7 @@ import { Leadership } from "./leadership.ts";
 import { moveLeadership } from "./leadership-transfer.ts";
 import { MemberContext } from "./member-context.ts";
 import type { Answers, MemberCall, MemberEffect, MemberEvent, MemberOptions, Phase } from "./member-events.ts";
-import { NoteBoard } from "./member-notes.ts";
+import { MemberNotes } from "./member-notes.ts";
 import { outcomeOf, type Procedure, until } from "./procedures.ts";
 import { ServiceTime } from "./service-time.ts";
 import { Snapshots } from "./snapshots.ts";
@@ -35,7 +35,7 @@ type SingleCall = Exclude<MemberCall, { readonly type: "query" }>;
  *
  * The engine chooses the leader, but `Leadership` decides when clients hear of it: only after the log has a version
  * that this code can run, and no sessions from before a restore. `VersionChanges` activates a version when all members
- * can run it and its dry run has passed. `Orders` proposes admin commands. `Snapshots` decides when the state is
+ * can run it and its dry run has passed. `AdminCommands` proposes admin commands. `Snapshots` decides when the state is
  * stored, and `shutDownCleanly` how a member stops. `moveLeadership` transfers the leadership, and `FollowerQueries`
  * answers queries on a follower.
  *
@@ -73,7 +73,7 @@ export class MemberCore {
         logsTenants: (): boolean => leadership.logsTenants,
         proposalQueueBytesMax: options.limits.proposalQueueBytesMax,
       });
-    const notes = new NoteBoard(member);
+    const notes = new MemberNotes(member);
     const guard = new EntryGuard(member, notes);
     const entries = new EntryMaker(member, time.clock, endpoint);
     const commits = new GroupCommit(member, entries, endpoint);
@@ -83,7 +83,7 @@ export class MemberCore {
       ...basics,
       layouts: new LayoutSnapshots(member, commits, snapshots),
       changes: new VersionChanges(basics),
-      orders: new Orders(member, commits, notes),
+      adminCommands: new AdminCommands(member, commits, notes),
     };
     const leadership = new Leadership(parts);
     this.endpoint = endpoint;
@@ -181,7 +181,7 @@ export class MemberCore {
         snapshots.stateRead(event.byteLength);
         return;
       case "look":
-        time.look(commits);
+        time.check(commits);
         return;
       case "call":
         if (event.call.type === "query") this.#queries.add(event.callId, event.call);
@@ -246,7 +246,7 @@ export class MemberCore {
         return yield* changes.try(call);
       case "order":
         yield* until(() => !this.#parts.leadership.isPreparing || member.isStopping);
-        return yield* this.#parts.orders.give(call.order, call.operator);
+        return yield* this.#parts.adminCommands.give(call.order, call.operator);
       case "backup":
         return yield* this.#backup(call.copyId);
       case "confirm":

@@ -2,11 +2,11 @@ import type { JobDecisions, LogEntry, LogRecord } from "../../../generated/log/m
 import type { MemberId, QueryFailure, SessionId } from "../../../generated/protocol/messages.ts";
 import type { ZoneRules } from "../../../generated/tables/messages.ts";
 import type { MachineVersions } from "../replicated/machine-versions.ts";
-import type { TriedChange, VersionChange, VersionTrial } from "../replicated/migrator.ts";
+import type { DryRunInput, VersionChange, VersionDryRun } from "../replicated/migrator.ts";
 import type { AppliedEntry, ReplicatedState } from "../replicated/replicated-state.ts";
 import type { LogFormat } from "../replicated/service-state.ts";
 import type { StateMachine } from "../replicated/state-machine.ts";
-import type { MigrationStep, Order, OrderDone } from "../replicated/system-port.ts";
+import type { AdminCommand, AdminCommandDone, MigrationStep } from "../replicated/system-port.ts";
 import type { HeapBudget } from "../server/heap-budget.ts";
 import type { Role, ServerEffect, ServerEndpointOptions, ServerEvent } from "../server/server-events.ts";
 import type { MemberLimits } from "./limits.ts";
@@ -129,7 +129,7 @@ export type MemberCall =
   /** Does a dry run of a version, and changes nothing. */
   | { readonly type: "tryVersion"; readonly version: number | undefined; readonly acceptsLoss: boolean }
   /** An admin command. `operator` is stored with it. */
-  | { readonly type: "order"; readonly order: Order; readonly operator: string }
+  | { readonly type: "order"; readonly order: AdminCommand; readonly operator: string }
   /** `copyId` comes back in the request `copyState`. */
   | { readonly type: "backup"; readonly copyId: number }
   /** Succeeds if the member still leads. A log in format 2 has an identity afterwards. */
@@ -160,7 +160,7 @@ export interface Answers {
   readonly upgrade: Upgraded;
   readonly changeVersion: Upgraded;
   readonly tryVersion: Upgraded;
-  readonly order: OrderDone;
+  readonly order: AdminCommandDone;
   readonly backup: { readonly index: number };
   readonly confirm: undefined;
   readonly moveLeadership: { readonly leader: MemberId };
@@ -202,14 +202,14 @@ export type MemberRequest =
   | { readonly type: "copyState"; readonly copyId: number }
   | { readonly type: "postNote"; readonly note: Uint8Array }
   | { readonly type: "readNotes" }
-  | { readonly type: "standAside"; readonly index: number }
+  | { readonly type: "quarantine"; readonly index: number }
   | { readonly type: "handOver"; readonly timeoutMs: number }
   | { readonly type: "invite"; readonly memberId: MemberId; readonly timeoutMs: number }
   | { readonly type: "closeListener" }
   | { readonly type: "isCopy" }
-  | { readonly type: "settleIn" }
-  | { readonly type: "beginTrial"; readonly change: TriedChange }
-  | { readonly type: "leftBehind"; readonly version: number };
+  | { readonly type: "adoptLocation" }
+  | { readonly type: "startDryRun"; readonly change: DryRunInput }
+  | { readonly type: "remainingProblems"; readonly version: number };
 
 /** The results of the requests that have one. */
 export interface Results {
@@ -218,8 +218,8 @@ export interface Results {
   readonly isCopy: boolean;
   readonly handOver: MemberId | undefined;
   readonly invite: MemberId | undefined;
-  readonly beginTrial: VersionTrial;
-  readonly leftBehind: readonly string[];
+  readonly startDryRun: VersionDryRun;
+  readonly remainingProblems: readonly string[];
 }
 
 export type ResultOf<Type> = Type extends keyof Results ? Results[Type] : unknown;

@@ -14,7 +14,7 @@ export type Notes = ReadonlyMap<MemberId, MemberNote>;
  * Posts this member's note and reads the others'. A note is a short status record outside the log. An engine may have
  * none.
  */
-export class NoteBoard {
+export class MemberNotes {
   readonly abilities: Abilities;
   /** Whether the engine has other members. */
   readonly isShared: boolean;

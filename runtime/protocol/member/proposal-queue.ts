@@ -20,12 +20,12 @@ export interface Batch {
  * `limits.batchRecordsMax` commands, or a single longer record. Every operation takes constant time for each record.
  */
 export class ProposalQueue {
-  /** Waiting records in the order of their arrival, at most one batch. The list is empty while `#lines` is in use. */
+  /** Waiting records in the order of their arrival, at most one batch. The list is empty while `#sessionQueues` is in use. */
   #arrived: LogRecord[] = [];
   #arrivedAt = 0;
   #arrivedCommands = 0;
   /** Waiting records by session, in the order of the sessions' turns. No session's queue is empty. */
-  readonly #lines = new Map<SessionId, Fifo<Waiting>>();
+  readonly #sessionQueues = new Map<SessionId, Fifo<Waiting>>();
   #byteLength = 0;
   readonly #limits: MemberLimits;
 
@@ -34,7 +34,7 @@ export class ProposalQueue {
   }
 
   get isEmpty(): boolean {
-    return this.#arrived.length === 0 && this.#lines.size === 0;
+    return this.#arrived.length === 0 && this.#sessionQueues.size === 0;
   }
 
   /** Adds a record. Returns false if the queue is full. `now`: monotonic milliseconds. */
@@ -44,7 +44,7 @@ export class ProposalQueue {
     this.#byteLength = byteLength;
     const commands = this.#arrivedCommands + commandCount(record);
     const isFirst = this.#arrived.length === 0;
-    if (this.#lines.size > 0) {
+    if (this.#sessionQueues.size > 0) {
       this.#queue(record, now);
     } else if (isFirst || (byteLength <= this.#limits.batchBytesMax && commands <= this.#limits.batchRecordsMax)) {
       if (isFirst) this.#arrivedAt = now;
@@ -59,7 +59,7 @@ export class ProposalQueue {
 
   /** Takes the next batch. It is empty if no record waits. */
   take(): Batch {
-    if (this.#lines.size > 0) return this.#takeTurns();
+    if (this.#sessionQueues.size > 0) return this.#takeTurns();
     this.#byteLength = 0;
     return { records: this.#takeArrived(), since: this.#arrivedAt };
   }
@@ -67,7 +67,7 @@ export class ProposalQueue {
   /** The sessions that have such a record waiting. */
   sessionsWith(isWanted: (record: LogRecord) => boolean): ReadonlySet<SessionId> {
     const sessionIds = new Set(this.#arrived.filter(isWanted).map(({ sessionId }) => sessionId));
-    for (const [sessionId, line] of this.#lines) {
+    for (const [sessionId, line] of this.#sessionQueues) {
       for (const waiting of line.takeAll()) {
         line.push(waiting);
         if (isWanted(waiting.record)) sessionIds.add(sessionId);
@@ -91,10 +91,10 @@ export class ProposalQueue {
     this.#arrived = this.#arrived.filter(isKept);
     this.#arrivedCommands = this.#arrived.reduce((sum, record) => sum + commandCount(record), 0);
     for (const sessionId of sessionIds) {
-      const line = this.#lines.get(sessionId);
+      const line = this.#sessionQueues.get(sessionId);
       if (line === undefined) continue;
       for (const waiting of line.takeAll()) if (isKept(waiting.record)) line.push(waiting);
-      if (line.size === 0) this.#lines.delete(sessionId);
+      if (line.size === 0) this.#sessionQueues.delete(sessionId);
     }
     return taken;
   }
@@ -102,7 +102,7 @@ export class ProposalQueue {
   /** Drops every waiting record. */
   clear(): void {
     this.#takeArrived();
-    this.#lines.clear();
+    this.#sessionQueues.clear();
     this.#byteLength = 0;
   }
 
@@ -114,9 +114,9 @@ export class ProposalQueue {
   }
 
   #queue(record: LogRecord, now: number): void {
-    const line = this.#lines.get(record.sessionId) ?? new Fifo<Waiting>();
+    const line = this.#sessionQueues.get(record.sessionId) ?? new Fifo<Waiting>();
     line.push({ record, since: now });
-    this.#lines.set(record.sessionId, line);
+    this.#sessionQueues.set(record.sessionId, line);
   }
 
   #takeTurns(): Batch {
@@ -124,7 +124,7 @@ export class ProposalQueue {
     let since = Number.POSITIVE_INFINITY;
     let byteLength = 0;
     let commands = 0;
-    for (const [sessionId, line] of this.#lines) {
+    for (const [sessionId, line] of this.#sessionQueues) {
       const { record, since: recordSince } = line.first as Waiting;
       byteLength += weight(record);
       commands += commandCount(record);
@@ -135,9 +135,9 @@ export class ProposalQueue {
       this.#byteLength -= weight(record);
       // A map is iterated in the order of insertion, including entries added meanwhile. So inserting the session's
       // queue again moves its next turn to the end.
-      this.#lines.delete(sessionId);
+      this.#sessionQueues.delete(sessionId);
       line.shift();
-      if (line.size > 0) this.#lines.set(sessionId, line);
+      if (line.size > 0) this.#sessionQueues.set(sessionId, line);
     }
     return { records, since };
   }

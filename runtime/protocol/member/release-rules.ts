@@ -47,7 +47,7 @@ export function inability(
   entry: AppliedEntry,
   own: MachineVersions,
 ): Objection | undefined {
-  let inForce = replicated.service.version;
+  let activeVersion = replicated.service.version;
   let callsMachine = entry.records.length > 0;
   if (entry.service !== undefined) {
     for (const record of entry.service) {
@@ -55,14 +55,14 @@ export function inability(
       if (record.type === "EndSessions" || record.type === "Wake") callsMachine = true;
       if (record.type !== "Version") continue;
       // A change calls `versionChanged` in the new version, unless it begins the log.
-      callsMachine ||= record.version !== inForce && replicated.appliedIndex > 0;
-      inForce = record.version;
+      callsMachine ||= record.version !== activeVersion && replicated.appliedIndex > 0;
+      activeVersion = record.version;
     }
   }
   // An entry that does not call the state machine is accepted even if its version is too old, like those after the last
   // snapshot.
-  const canRun = inForce <= own.version && (inForce >= own.oldestVersion || !callsMachine);
-  return canRun ? undefined : { type: "version", version: inForce };
+  const canRun = activeVersion <= own.version && (activeVersion >= own.oldestVersion || !callsMachine);
+  return canRun ? undefined : { type: "version", version: activeVersion };
 }
 
 /** Says at which earlier entry this member has diverged from the leader, by the check of `entry`. */

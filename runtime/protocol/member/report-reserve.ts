@@ -10,7 +10,7 @@ import { limits as sharedLimits } from "../shared/limits.ts";
  * repeat its side effect, and a full queue whose jobs each add a follow-up job could never drain. So near a limit,
  * reports get entries of their own, in which that limit is higher. Commands never get this reserve.
  */
-export class ReportRoom {
+export class ReportReserve {
   readonly #replicated: ReplicatedState;
   readonly #migrator: Migrator | undefined;
 

@@ -2,7 +2,7 @@ import type { MemberId } from "../../../generated/protocol/messages.ts";
 import { EngineError, UnavailableError } from "./engine-errors.ts";
 import type { GroupCommit } from "./group-commit.ts";
 import type { MemberContext } from "./member-context.ts";
-import type { Abilities, NoteBoard, Notes } from "./member-notes.ts";
+import type { Abilities, MemberNotes, Notes } from "./member-notes.ts";
 import { type Procedure, until } from "./procedures.ts";
 
 /** The members' answers to a roll call, which asks each member which versions and formats it supports. */
@@ -15,7 +15,7 @@ export interface Roll {
 
 interface RollParts {
   readonly member: MemberContext;
-  readonly notes: NoteBoard;
+  readonly notes: MemberNotes;
   readonly commits: GroupCommit;
 }
 

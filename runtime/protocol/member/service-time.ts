@@ -31,7 +31,7 @@ export class ServiceTime {
    * Checks the clocks, so that an idle member also reports a jump and logs it for the next start. After a failure the
    * next check tries again.
    */
-  look(commits: GroupCommit): void {
+  check(commits: GroupCommit): void {
     const { replicated, isLeader, phase, procedures } = this.#member;
     this.read();
     const { format, isRetired } = replicated.service;

@@ -5,7 +5,7 @@ import {
   migratorOf,
   REWRITE_TIMER,
   type VersionChange,
-  type VersionTrial,
+  type VersionDryRun,
 } from "../replicated/migrator.ts";
 import type { AppliedEntry, StateEffect } from "../replicated/replicated-state.ts";
 import { InvalidArgumentError } from "../shared/errors.ts";
@@ -16,24 +16,24 @@ import { FORMAT_3, formatRefusal, rollBackFormat, rollbackRefusal, upgradesForma
 import type { GroupCommit } from "./group-commit.ts";
 import type { MemberContext } from "./member-context.ts";
 import type { Answers, MemberCall, Upgraded } from "./member-events.ts";
-import type { NoteBoard } from "./member-notes.ts";
+import type { MemberNotes } from "./member-notes.ts";
 import { outcomeOf, type Pending, type Procedure, until } from "./procedures.ts";
 import { ABSENT_AFTER_MS, callRoll, canRun, type Roll, refuseNewer, refuseUnless } from "./roll-call.ts";
 import type { ServiceTime } from "./service-time.ts";
 import type { Snapshots } from "./snapshots.ts";
 import {
+  DRY_RUN_STARTS,
+  dryRunContext,
   pauseAfter,
   type Refusal,
   refusalOfStart,
   refusalOfVersion,
-  TRIAL_BEGINS,
-  trialContext,
 } from "./version-dry-run.ts";
 
 /** The parts of a member that a change of version needs. */
 export interface ChangingParts {
   readonly member: MemberContext;
-  readonly notes: NoteBoard;
+  readonly notes: MemberNotes;
   readonly entries: EntryMaker;
   readonly commits: GroupCommit;
   readonly snapshots: Snapshots;
@@ -105,7 +105,7 @@ export class VersionChanges {
     refuseUnless(isCallOff && this.#modeOf(version) === "Undo" ? { ...roll, silent: [] } : roll, change);
     if (asked === undefined) refuseNewer(yield* notes.read(), member.memberIds, version);
     const before = upgradesFormat(member, version, logFormat, roll) ? [FORMAT_3] : [];
-    const upgraded = yield* this.#putInForce({ to: version, acceptsLoss }, roll, before);
+    const upgraded = yield* this.#activate({ to: version, acceptsLoss }, roll, before);
     const thrown = this.#thrown?.index === upgraded.index ? this.#thrown : undefined;
     const problems = thrown ? [`versionChanged has thrown: ${textOfThrown(thrown.error)}`] : yield* this.#outcome();
     if (problems.length === 0 && logFormat === 2) yield* rollBackFormat(this.#parts);
@@ -120,7 +120,7 @@ export class VersionChanges {
     if (this.#migrator === undefined) throw new InvalidArgumentError("only the changes of a service can be tried");
     yield* this.#earlierChange(to);
     const change = { to, acceptsLoss: call.acceptsLoss, mode: this.#modeOf(to) };
-    return yield* this.#parts.commits.alone(this.#afterTrial(change, yield* this.#beginTrial(change), undefined));
+    return yield* this.#parts.commits.alone(this.#afterDryRun(change, yield* this.#startDryRun(change), undefined));
   }
 
   /** Activates the oldest version that this code has. */
@@ -132,7 +132,7 @@ export class VersionChanges {
     const mustAnswer = replicated.service.format === 1;
     const roll = yield* callRoll(this.#parts, version, mustAnswer ? limits.rollCallTimeoutMs : ABSENT_AFTER_MS);
     refuseUnless(mustAnswer ? roll : { ...roll, silent: [] }, `version ${version}`);
-    yield* this.#putInForce({ to: version, acceptsLoss: false }, roll);
+    yield* this.#activate({ to: version, acceptsLoss: false }, roll);
     this.#follow();
   }
 
@@ -140,9 +140,9 @@ export class VersionChanges {
   *change({ to, acceptsLoss }: VersionChange, roll?: Roll, before: readonly ServiceRecord[] = []): Procedure<Upgraded> {
     const change = { to, acceptsLoss, mode: this.#modeOf(to, roll) };
     // The dry run checks most rows while the service keeps serving.
-    const trial = yield* this.#beginTrial(change);
+    const dryRun = yield* this.#startDryRun(change);
     const record = { type: "Version", version: to, ...(change.mode && { mode: change.mode }) } as const;
-    const upgraded = yield* this.#parts.commits.alone(this.#afterTrial(change, trial, [...before, record]));
+    const upgraded = yield* this.#parts.commits.alone(this.#afterDryRun(change, dryRun, [...before, record]));
     for (const { name: step, rowsRead, rowsChanged } of upgraded.steps ?? [])
       if (rowsRead > 0 && rowsChanged === 0) this.#member.report({ type: "migrationStepIdle", step, rowsRead });
     return upgraded;
@@ -156,7 +156,7 @@ export class VersionChanges {
     if (version < versions.version)
       this.#member.report({ type: "upgradePending", version, newestVersion: versions.version });
     if (replicated.isRewriting) this.#follow();
-    else this.#member.procedures.start(this.#leftBehind(version));
+    else this.#member.procedures.start(this.#remainingProblems(version));
   }
 
   /** `isPast`: whether the entry is being replayed at a start. */
@@ -200,21 +200,21 @@ export class VersionChanges {
     return isAccepted || mode === "Undo" ? mode : undefined;
   }
 
-  *#beginTrial(change: VersionChange): Procedure<VersionTrial | undefined> {
+  *#startDryRun(change: VersionChange): Procedure<VersionDryRun | undefined> {
     const { member, entries, time } = this.#parts;
     const { replicated } = member;
-    if (!this.#needsTrial(change)) return undefined;
-    const context = trialContext({ replicated, limits: entries.limits }, change.to, time.read());
-    return yield* member.ask({ type: "beginTrial", change: { ...change, from: replicated.service.version, context } });
+    if (!this.#needsDryRun(change)) return undefined;
+    const context = dryRunContext({ replicated, limits: entries.limits }, change.to, time.read());
+    return yield* member.ask({ type: "startDryRun", change: { ...change, from: replicated.service.version, context } });
   }
 
-  #needsTrial({ to }: VersionChange): boolean {
+  #needsDryRun({ to }: VersionChange): boolean {
     const { appliedIndex, service } = this.#member.replicated;
     return this.#migrator !== undefined && appliedIndex > 0 && service.version !== to;
   }
 
   /** `before`: records for the same entry. */
-  *#putInForce(change: VersionChange, roll: Roll, before?: readonly ServiceRecord[]): Procedure<Upgraded> {
+  *#activate(change: VersionChange, roll: Roll, before?: readonly ServiceRecord[]): Procedure<Upgraded> {
     const isBack = change.to < this.#member.replicated.service.version;
     const upgraded = yield* this.change(change, roll, before);
     const { index } = upgraded;
@@ -225,9 +225,9 @@ export class VersionChanges {
   }
 
   /** Finishes the dry run, and proposes the records if there are any. */
-  *#afterTrial(
+  *#afterDryRun(
     change: VersionChange,
-    begun: VersionTrial | undefined,
+    begun: VersionDryRun | undefined,
     records: readonly ServiceRecord[] | undefined,
   ): Procedure<Upgraded> {
     const { member, commits, entries, time } = this.#parts;
@@ -238,14 +238,15 @@ export class VersionChanges {
         "the service has moved, and its final backup must not change: upgrade the new store",
       );
     if (records !== undefined) this.#completion = undefined;
-    const trial = this.#needsTrial(change) ? (begun ?? (yield* this.#beginTrial(change))) : undefined;
-    const announces = trial !== undefined && engine.expectsPauses === true && engine.hasNotes === true;
-    if (announces) yield* commits.commit(...TRIAL_BEGINS);
+    const dryRun = this.#needsDryRun(change) ? (begun ?? (yield* this.#startDryRun(change))) : undefined;
+    const announces = dryRun !== undefined && engine.expectsPauses === true && engine.hasNotes === true;
+    if (announces) yield* commits.commit(...DRY_RUN_STARTS);
     try {
-      const refusal = trial && refusalOfVersion(trial, { replicated, limits: entries.limits }, change.to, time.read());
+      const refusal =
+        dryRun && refusalOfVersion(dryRun, { replicated, limits: entries.limits }, change.to, time.read());
       if (refusal !== undefined) throw errorOf(refusal);
       const index = records === undefined ? replicated.appliedIndex : yield* commits.commit(...records);
-      return { index, version: change.to, ...(trial?.steps.length && { steps: trial.steps }) };
+      return { index, version: change.to, ...(dryRun?.steps.length && { steps: dryRun.steps }) };
     } finally {
       // Any further entry ends the pause.
       if (announces) yield* outcomeOf(commits.commit());
@@ -298,13 +299,14 @@ export class VersionChanges {
     if (this.#member.replicated.service.version !== version) return [];
     // After a rollback in batches older code needs this snapshot, and tools need its catalog.
     if (this.#migrator.system !== undefined) yield* this.#parts.snapshots.saveAnswered();
-    const problems = yield* this.#leftBehind(version);
+    const problems = yield* this.#remainingProblems(version);
     if (problems.length === 0) this.#member.report({ type: "versionComplete", version });
     return problems;
   }
 
-  *#leftBehind(version: number): Procedure<readonly string[]> {
-    const problems = this.#migrator === undefined ? [] : yield* this.#member.ask({ type: "leftBehind", version });
+  *#remainingProblems(version: number): Procedure<readonly string[]> {
+    const problems =
+      this.#migrator === undefined ? [] : yield* this.#member.ask({ type: "remainingProblems", version });
     if (problems.length > 0)
       this.#member.report({ type: "versionIncomplete", version, problem: problems.join(". Also, ") });
     return problems;

@@ -1,5 +1,5 @@
 import type { ServiceRecord } from "../../../generated/log/messages.ts";
-import { type Migrator, REWRITE_TIMER, type VersionTrial } from "../replicated/migrator.ts";
+import { type Migrator, REWRITE_TIMER, type VersionDryRun } from "../replicated/migrator.ts";
 import type { AppliedEntry, ReplicatedState } from "../replicated/replicated-state.ts";
 import type { ApplyContext } from "../replicated/state-machine.ts";
 import { timerBytes } from "../replicated/timer-table.ts";
@@ -12,14 +12,14 @@ export interface Refusal {
   readonly cause?: unknown;
 }
 
-interface TrialParts {
+interface DryRunParts {
   readonly replicated: ReplicatedState;
   readonly limits: LeaderLimits;
 }
 
 /** The context that handlers would get at a change to this version. */
-export function trialContext({ replicated, limits }: TrialParts, version: number, atUnixMs: number): ApplyContext {
-  return replicated.trialContext(
+export function dryRunContext({ replicated, limits }: DryRunParts, version: number, atUnixMs: number): ApplyContext {
+  return replicated.dryRunContext(
     version,
     limits.of({ records: [], service: [{ type: "Version", version }] }),
     atUnixMs,
@@ -31,23 +31,23 @@ export function trialContext({ replicated, limits }: TrialParts, version: number
  * former code can no longer start, so a leader proposes it only after this, and proposes nothing in between.
  */
 export function refusalOfVersion(
-  trial: VersionTrial,
-  parts: TrialParts,
+  dryRun: VersionDryRun,
+  parts: DryRunParts,
   version: number,
   atUnixMs: number,
 ): Refusal | undefined {
   const { replicated } = parts;
   const from = replicated.service.version;
   const start = `version ${version} cannot begin, so version ${from} stays in force`;
-  const context = trialContext(parts, version, atUnixMs);
+  const context = dryRunContext(parts, version, atUnixMs);
   const { tablesBytesMax } = replicated.limits.own;
   try {
     const { isRewriting } = replicated;
-    const problems = trial.finish({
+    const problems = dryRun.finish({
       from,
       isRewriting,
       context,
-      kept: replicated.keptMessages(atUnixMs),
+      kept: replicated.storedMessages(atUnixMs),
       tablesBytesMax,
     });
     return problems.length === 0 ? undefined : { text: `${start}: ${problems.join(". Also, ")}` };
@@ -63,7 +63,7 @@ export function refusalOfStart(
   replicated: ReplicatedState,
   nowUnixMs: number,
 ): Refusal | undefined {
-  const problems = migrator.unreadable(replicated.keptMessages(Math.max(nowUnixMs, replicated.newestUnixMs)));
+  const problems = migrator.unreadable(replicated.storedMessages(Math.max(nowUnixMs, replicated.newestUnixMs)));
   return problems.length === 0 ? undefined : { text: `this code would lose stored data: ${problems.join(". Also, ")}` };
 }
 
@@ -73,7 +73,7 @@ export function refusalOfStart(
  * capacity for its timer. With system tables a batch also calls handlers, and a command waits for two entries, so
  * batches are shorter.
  */
-export function roomForMigration(replicated: ReplicatedState, migrator: Migrator | undefined): LimitRule {
+export function limitsForMigration(replicated: ReplicatedState, migrator: Migrator | undefined): LimitRule {
   return (limits, { service }) => {
     const isChange = replicated.appliedIndex > 0 && service?.some(({ type }) => type === "Version");
     if (migrator === undefined || !(isChange || replicated.isRewriting)) return limits;
@@ -88,7 +88,7 @@ export function roomForMigration(replicated: ReplicatedState, migrator: Migrator
  * Announces a dry run. Its handler may block the leader's heartbeats, and a member that took over would fail in the
  * same way. Members of earlier releases treat the two records as an ordinary roll call.
  */
-export const TRIAL_BEGINS: readonly ServiceRecord[] = [{ type: "RollCall" }, { type: "RollCall" }];
+export const DRY_RUN_STARTS: readonly ServiceRecord[] = [{ type: "RollCall" }, { type: "RollCall" }];
 
 /**
  * For how long after this entry the leader may be silent. `isPaused`: whether the entry before has announced a dry run.
@@ -99,7 +99,7 @@ export function pauseAfter(
   migrator: Migrator,
   isPaused: boolean,
 ): number {
-  const isTrial = service.filter(({ type }) => type === "RollCall").length === TRIAL_BEGINS.length;
+  const isTrial = service.filter(({ type }) => type === "RollCall").length === DRY_RUN_STARTS.length;
   // The change itself takes as long as its dry run, on every member.
   if (!isTrial && !(isPaused && service.some(({ type }) => type === "Version"))) return 0;
   const items = replicated.figures.timers + replicated.figures.keys + replicated.usage.workCount;

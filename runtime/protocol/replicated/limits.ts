@@ -69,22 +69,22 @@ export function tooLargeFor(heapBytes: number): string {
 }
 
 /** The value that this member was configured with. The active limits inherit from the member's own. */
-export function ownLimit(inForce: ReplicatedLimits, name: keyof ReplicatedLimits): number {
-  return Reflect.get(Object.getPrototypeOf(inForce), name);
+export function ownLimit(active: ReplicatedLimits, name: keyof ReplicatedLimits): number {
+  return Reflect.get(Object.getPrototypeOf(active), name);
 }
 
 /** Whether the leader has lowered a limit, as it does when its heap is too small for it. */
-export function isLowered(inForce: ReplicatedLimits, name: keyof ReplicatedLimits): boolean {
-  return inForce[name] < ownLimit(inForce, name);
+export function isLowered(active: ReplicatedLimits, name: keyof ReplicatedLimits): boolean {
+  return active[name] < ownLimit(active, name);
 }
 
 /**
  * Says how to raise a limit that was reached. Members may word this differently, because the reason for a refusal is
  * not part of any digest.
  */
-export function moreRoom(inForce: ReplicatedLimits, name: keyof ReplicatedLimits): string {
-  if (!isLowered(inForce, name)) return `raise limits.${name} (${inForce[name]})`;
-  const cause = `the heap has lowered limits.${name} to ${inForce[name]}, and one log entry gets only a part of its free room`;
+export function howToRaise(active: ReplicatedLimits, name: keyof ReplicatedLimits): string {
+  if (!isLowered(active, name)) return `raise limits.${name} (${active[name]})`;
+  const cause = `the heap has lowered limits.${name} to ${active[name]}, and one log entry gets only a part of its free room`;
   return `add less in one command, or ${RAISE_HEAP}, because ${cause}`;
 }
 

@@ -14,7 +14,7 @@ export type LoggedValues = Readonly<Record<Name, number>>;
  */
 export class LoggedLimits {
   /** The limits for the entry that is being applied. */
-  readonly inForce: ReplicatedLimits;
+  readonly active: ReplicatedLimits;
   readonly #own: ReplicatedLimits;
   /** The values before the first record `Limits`. */
   readonly #first: LoggedValues;
@@ -27,7 +27,7 @@ export class LoggedLimits {
     // at once.
     this.#first = own === processLimits || Object.getPrototypeOf(own) === processLimits ? FIRST_VALUES : own;
     this.#service = service;
-    this.inForce = Object.create(own, Object.fromEntries(NAMES.map((name) => [name, getter(name)])));
+    this.active = Object.create(own, Object.fromEntries(NAMES.map((name) => [name, getter(name)])));
   }
 
   /** The values that this member was configured with. */

@@ -47,7 +47,7 @@ export class MachineCalls {
     this.#system = {
       timerAt: (name) => staged.timerAt(name),
       keepTimer: (name, atUnixMs) => staged.keepTimer(name, atUnixMs),
-      hasRoomForJob: (byteLength) => staged.hasRoomForJob(byteLength),
+      hasCapacityForJob: (byteLength) => staged.hasCapacityForJob(byteLength),
       reserveWorkId: () => staged.reserveWorkId(),
       resume: (job) => staged.resume(job),
       reschedule: (workId, delayMs) => staged.reschedule(workId, delayMs),

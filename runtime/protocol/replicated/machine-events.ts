@@ -1,13 +1,13 @@
 import type { MigrationMode } from "../../../generated/log/messages.ts";
 import type { SessionId } from "../../../generated/protocol/messages.ts";
-import { givenBytes } from "../shared/own-bytes.ts";
+import { copyOut } from "../shared/own-bytes.ts";
 import { legible, refusalOf } from "../shared/refusal.ts";
 import { refusePromise } from "./application-bytes.ts";
-import type { PresentEntry } from "./current-entry.ts";
+import type { CurrentEntry } from "./current-entry.ts";
 import type { Job } from "./jobs/job.ts";
 import type { MachineCalls } from "./machine-calls.ts";
 import type { ApplyContext, SessionEndReason, SessionInfo, StateMachine, WorkContext } from "./state-machine.ts";
-import { isMistake } from "./state-machine-report.ts";
+import { isProgrammingError } from "./state-machine-report.ts";
 import type { ErrorPlace } from "./system-calls.ts";
 
 /**
@@ -18,9 +18,9 @@ import type { ErrorPlace } from "./system-calls.ts";
 export class MachineEvents {
   readonly #machine: StateMachine;
   readonly #calls: MachineCalls;
-  readonly #entry: PresentEntry;
+  readonly #entry: CurrentEntry;
 
-  constructor(machine: StateMachine, calls: MachineCalls, entry: PresentEntry) {
+  constructor(machine: StateMachine, calls: MachineCalls, entry: CurrentEntry) {
     this.#machine = machine;
     this.#calls = calls;
     this.#entry = entry;
@@ -54,11 +54,11 @@ export class MachineEvents {
   workDone(job: Job, result: Uint8Array, session: SessionInfo): string | undefined {
     const context = Object.assign(withJob(this.#calls.beginEvent(), job), { session });
     try {
-      refusePromise(this.#machine.workDone?.(givenBytes(job.payload), result, context), "workDone");
+      refusePromise(this.#machine.workDone?.(copyOut(job.payload), result, context), "workDone");
     } catch (thrown) {
       this.#calls.drop();
       const error = legible(thrown);
-      if (!isMistake(error)) return refusalOf(error);
+      if (!isProgrammingError(error)) return refusalOf(error);
       this.#report({ event: "workDone", workId: job.workId, capability: job.capability }, session.sessionId, error);
       // `workFailed` may store the reason, and the texts of such errors differ between versions of Node.
       return `workDone has failed with a ${(error as Error).constructor.name}, which the server has reported`;
@@ -69,7 +69,7 @@ export class MachineEvents {
 
   workFailed(job: Job, problem: string): void {
     this.#notify({ event: "workFailed", workId: job.workId, capability: job.capability }, undefined, (context) =>
-      this.#machine.workFailed?.(givenBytes(job.payload), problem, withJob(context, job)),
+      this.#machine.workFailed?.(copyOut(job.payload), problem, withJob(context, job)),
     );
   }
 

@@ -20,15 +20,15 @@ export interface Migrator {
   /** Tells the watcher of each later command and query, and returns the flows of the schema. */
   watchCalls(watcher: CallWatcher): readonly { readonly kind: "command" | "query" | "work"; readonly ask: string }[];
   /** Says what this code would lose, because it cannot read it. */
-  unreadable(kept: KeptMessages): readonly string[];
+  unreadable(kept: StoredMessages): readonly string[];
   /** Says which rows are not in this version, although no rewriting is in progress. */
-  leftBehind(version: number): Promise<readonly string[]>;
+  remainingProblems(version: number): Promise<readonly string[]>;
   /** Starts the dry run of a version change. Most rows are checked here, while the service keeps serving. */
-  beginTrial(change: TriedChange): Promise<VersionTrial>;
+  startDryRun(change: DryRunInput): Promise<VersionDryRun>;
   /**
    * How to transcode stored jobs and results for a version change; `undefined` if both versions have the same schema.
    */
-  rewording(from: number, to: number): Rewording | undefined;
+  transcoding(from: number, to: number): Transcoding | undefined;
   /**
    * The answer for a command whose idempotency key was first used with other bytes, if these were the same command in
    * another version of the schema.
@@ -71,45 +71,45 @@ export interface VersionChange {
   readonly mode?: MigrationMode | undefined;
 }
 
-export interface TriedChange extends VersionChange {
+export interface DryRunInput extends VersionChange {
   readonly from: number;
   /** For the functions of `migrations`. Its sends, jobs and timers are dropped. */
   readonly context: ApplyContext;
 }
 
-export interface VersionTrial {
+export interface VersionDryRun {
   readonly steps: readonly MigrationStep[];
   /** Makes the change on a copy of the present state, and returns the problems that it finds. Nothing takes effect. */
-  finish(stage: TrialStage): readonly string[];
+  finish(stage: DryRunStage): readonly string[];
 }
 
 /** What the replicated state gives a dry run. */
-export interface TrialStage {
+export interface DryRunStage {
   readonly from: number;
   /** Whether the previous version change is still rewriting rows. */
   readonly isRewriting: boolean;
   /** Its sends, jobs and timers are dropped. */
   readonly context: ApplyContext;
-  readonly kept: KeptMessages;
+  readonly kept: StoredMessages;
   /** The limit on the size of the tables once the change is complete. */
   readonly tablesBytesMax: number;
 }
 
 /** The data in the replicated state that is encoded in the service's schema. */
-export interface KeptMessages {
+export interface StoredMessages {
   work(): Iterable<{ readonly workId: WorkId; readonly capability: string; readonly payload: Uint8Array }>;
   timerNames(): Iterable<string>;
   /** The keys that have not expired. */
   keys(): Iterable<KeyRecord>;
 }
 
-export interface Rewording {
+export interface Transcoding {
   job(payload: Uint8Array): Uint8Array;
   /** Present only for a rollback. Returns `undefined` for a result that stays as it is. */
-  readonly result: ((result: Uint8Array) => RewordedResult | undefined) | undefined;
+  readonly result: ((result: Uint8Array) => TranscodedResult | undefined) | undefined;
 }
 
-export interface RewordedResult {
+export interface TranscodedResult {
   /** `undefined` if the version cannot represent the result. */
   readonly result: Uint8Array | undefined;
   /** The version of the schema that code needs to compute the bytes of the key's first command; 0 if any code can. */
@@ -120,7 +120,7 @@ export interface RewordedResult {
 export interface FirstCommand {
   /** `undefined` if the command was applied without a result that could be stored. */
   readonly result: Uint8Array | undefined;
-  /** See `RewordedResult`. */
+  /** See `TranscodedResult`. */
   readonly neededVersion: number;
   hadBytes(bytes: Uint8Array): boolean;
 }

@@ -2,14 +2,14 @@ import type { CommandKey, Failure, LogRecord } from "../../../generated/log/mess
 import type { RequestId } from "../../../generated/protocol/messages.ts";
 import { encodeExtensionMessage } from "../../../generated/work-extension/codec.ts";
 import { limits as sharedLimits } from "../shared/limits.ts";
-import { isClosedTable } from "../shared/locked-tables.ts";
+import { isLockedTable } from "../shared/locked-tables.ts";
 import { legible, UnusableResult } from "../shared/refusal.ts";
 import { checkedResult } from "./application-bytes.ts";
-import type { PresentEntry } from "./current-entry.ts";
-import type { WorkAttempts } from "./jobs/job-attempts.ts";
+import type { CurrentEntry } from "./current-entry.ts";
+import type { JobAttempts } from "./jobs/job-attempts.ts";
 import { extensionIn } from "./jobs/job-extensions.ts";
-import type { WorkQueue } from "./jobs/job-queue.ts";
-import type { KeptKeys } from "./keys/idempotency-keys.ts";
+import type { JobQueue } from "./jobs/job-queue.ts";
+import type { IdempotencyKeys } from "./keys/idempotency-keys.ts";
 import type { KeyRecord } from "./keys/key-records.ts";
 import type { MachineCalls } from "./machine-calls.ts";
 import { guardOf, hasSystemTables, migratorOf } from "./migrator.ts";
@@ -27,13 +27,13 @@ type NumberedRecord = LogRecord & { readonly type: "Commands" | "FinishWork" | "
 /** What `NumberedRequests` needs from the replicated state. */
 export interface RequestParts {
   readonly machine: StateMachine;
-  readonly entry: PresentEntry;
+  readonly entry: CurrentEntry;
   readonly calls: MachineCalls;
   readonly digest: OutcomeDigest;
-  readonly keys: KeptKeys;
+  readonly keys: IdempotencyKeys;
   readonly service: ServiceState;
-  readonly work: WorkQueue;
-  readonly attempts: WorkAttempts;
+  readonly work: JobQueue;
+  readonly attempts: JobAttempts;
 }
 
 /** Applies each command, job report and request for jobs once, and repeats the stored answer if it comes again. */
@@ -97,7 +97,7 @@ export class NumberedRequests {
       } else {
         this.#calls.drop();
         this.#digest.refusal();
-        if (answers.canPostpone && isClosedTable(error)) answers.postponed(requestId);
+        if (answers.canPostpone && isLockedTable(error)) answers.postponed(requestId);
         else answers.refused(requestId, error, guardOf(this.#parts.machine) !== undefined);
       }
       return;
@@ -134,7 +134,7 @@ export class NumberedRequests {
       answers.fromKey(requestId, first.result, first.index);
     } else if (first !== undefined) {
       this.#otherBytes(requestId, payload, first, answers);
-    } else if (!keys.makeRoom(owner, atUnixMs, tenant)) {
+    } else if (!keys.freeCapacity(owner, atUnixMs, tenant)) {
       this.#fail(requestId, "KeysFull", answers);
     } else {
       this.#command(session, requestId, payload, answers);
@@ -189,7 +189,7 @@ export class NumberedRequests {
     const countBefore = entry.effects.length;
     attempts.finish(report, session);
     const caused = entry.effects.splice(countBefore);
-    const hasMistake = caused.some(isMistakeInDone);
+    const hasMistake = caused.some(isBugInDone);
     answers.applied(report.requestId, hasMistake ? encodeExtensionMessage({ type: "Mistake" }, 1) : NO_RESULT);
     for (const effect of caused) entry.effects.push(effect);
   }
@@ -216,7 +216,7 @@ export class NumberedRequests {
 }
 
 /** A service with system tables reports every error of `done`, also one that is thrown on purpose or at a limit. */
-function isMistakeInDone(effect: StateEffect): boolean {
+function isBugInDone(effect: StateEffect): boolean {
   return effect.type === "stateMachineError" && effect.event === "workDone" && isBug(effect.error);
 }
 

@@ -1,7 +1,7 @@
 import type { Failure } from "../../../generated/log/messages.ts";
 import type { SessionId } from "../../../generated/protocol/messages.ts";
 import { continuedCrc32 } from "../../wire/index.ts";
-import type { WorkPlan } from "./jobs/job.ts";
+import type { JobPlan } from "./jobs/job.ts";
 import type { AttemptEnded } from "./state-effect.ts";
 import type { WorkId } from "./state-machine.ts";
 
@@ -60,7 +60,7 @@ export class OutcomeDigest {
     this.#addBytes(SENT, payload);
   }
 
-  workAdded(capability: string, payload: Uint8Array, plan: WorkPlan | undefined): void {
+  workAdded(capability: string, payload: Uint8Array, plan: JobPlan | undefined): void {
     this.#addText(WORK_ADDED, capability);
     this.#addBytes(WORK_ADDED, payload);
     if (plan === undefined) return;

@@ -7,17 +7,17 @@ import type {
   SnapshotRecord,
 } from "../../../generated/log/messages.ts";
 import type { History, SessionId } from "../../../generated/protocol/messages.ts";
-import { keptBytes } from "../shared/own-bytes.ts";
+import { copyIn } from "../shared/own-bytes.ts";
 import { legible } from "../shared/refusal.ts";
 import { checkedResult } from "./application-bytes.ts";
-import { PresentEntry } from "./current-entry.ts";
+import { CurrentEntry } from "./current-entry.ts";
 import { EndedSessions } from "./ended-sessions.ts";
 import { ChangeCollector, type EntryChanges } from "./entry-changes.ts";
-import { WorkAttempts } from "./jobs/job-attempts.ts";
+import { JobAttempts } from "./jobs/job-attempts.ts";
 import { beginAttempts } from "./jobs/job-decisions.ts";
 import { type JobPort, jobPortOf } from "./jobs/job-port.ts";
-import { type Restoring, type SendWork, type WorkCounts, WorkQueue } from "./jobs/job-queue.ts";
-import { KeptKeys } from "./keys/idempotency-keys.ts";
+import { JobQueue, type Restoring, type SendJob, type WorkCounts } from "./jobs/job-queue.ts";
+import { IdempotencyKeys } from "./keys/idempotency-keys.ts";
 import { limits, type ReplicatedLimits, withDefaults } from "./limits.ts";
 import { LoggedLimits, type LoggedValues } from "./logged-limits.ts";
 import { MachineCalls } from "./machine-calls.ts";
@@ -26,9 +26,9 @@ import {
   type CallVersions,
   guardOf,
   hasSystemTables,
-  type KeptMessages,
   migratorOf,
   REWRITE_TIMER,
+  type StoredMessages,
 } from "./migrator.ts";
 import { NumberedRequests } from "./numbered-requests.ts";
 import { type Crc32, OutcomeDigest } from "./outcome-digest.ts";
@@ -38,8 +38,8 @@ import type { RunningAttempt, StateEffect } from "./state-effect.ts";
 import type { ApplyContext, Guard, QueryContext, SessionInfo, StateMachine, WorkId } from "./state-machine.ts";
 import { StateView } from "./state-view.ts";
 import { identityRoute, storeIdIn } from "./store-identity.ts";
-import { type KeepingParts, keptMessages, reword } from "./stored-messages.ts";
-import { OPERATOR_SESSION, type OrderDone, type ScheduledState } from "./system-port.ts";
+import { type KeepingParts, reword, storedMessages } from "./stored-messages.ts";
+import { type AdminCommandDone, OPERATOR_SESSION, type ScheduledState } from "./system-port.ts";
 import { TimerTable } from "./timer-table.ts";
 
 export type { StateEffect };
@@ -75,12 +75,12 @@ export class ReplicatedState {
   /** @internal */
   readonly limits: LoggedLimits;
   /** @internal The outcome of the last admin command that this process has applied. */
-  lastOrder: OrderDone | { readonly index: number; readonly error: unknown } | undefined;
+  lastAdminCommand: AdminCommandDone | { readonly index: number; readonly error: unknown } | undefined;
   /** @internal The leader's decisions in the last entry. */
   decisions: JobDecisions | undefined;
   /** @internal */
   readonly endedSessions: EndedSessions = new EndedSessions();
-  readonly #entry = new PresentEntry();
+  readonly #entry = new CurrentEntry();
   readonly #changes = new ChangeCollector();
   readonly #digest: OutcomeDigest;
   readonly #calls: MachineCalls;
@@ -89,9 +89,9 @@ export class ReplicatedState {
   readonly #stateMachine: StateMachine;
   readonly #sessions = new Map<SessionId, Session>();
   readonly #timers = new TimerTable();
-  readonly #keys: KeptKeys;
-  readonly #work: WorkQueue;
-  readonly #attempts: WorkAttempts;
+  readonly #keys: IdempotencyKeys;
+  readonly #work: JobQueue;
+  readonly #attempts: JobAttempts;
   readonly #limits: ReplicatedLimits;
   #newestUnixMs = 0;
   /** Sessions that received server requests from the present record. */
@@ -100,7 +100,7 @@ export class ReplicatedState {
   readonly #views = new Set<StateView>();
   readonly #viewClosed = (view: StateView): void => void this.#views.delete(view);
   /** Stores a server request that the present entry sends. */
-  readonly #send: SendWork = (sessionId, payload) => {
+  readonly #send: SendJob = (sessionId, payload) => {
     const session = this.#sessions.get(sessionId);
     if (session === undefined) return false;
     this.#beforeChange(session);
@@ -122,20 +122,20 @@ export class ReplicatedState {
     hashSeed?: number,
   ) {
     this.limits = new LoggedLimits(withDefaults(givenLimits), this.service);
-    const ownLimits = this.limits.inForce;
+    const ownLimits = this.limits.active;
     this.#stateMachine = stateMachine;
     this.#limits = ownLimits;
     const { service } = this;
     const [machine, entry, sessions] = [stateMachine, this.#entry, this.#sessions];
     const common = { machine, service, entry, sessions, send: this.#send, limits: ownLimits };
     const digest = new OutcomeDigest(crc32);
-    const work = new WorkQueue(common);
+    const work = new JobQueue(common);
     this.#digest = digest;
     this.#work = work;
-    this.#keys = new KeptKeys(ownLimits, crc32, hashSeed);
+    this.#keys = new IdempotencyKeys(ownLimits, crc32, hashSeed);
     this.#calls = new MachineCalls({ ...common, work, digest, timers: this.#timers, changes: this.#changes });
     this.#events = new MachineEvents(machine, this.#calls, entry);
-    this.#attempts = new WorkAttempts({ entry, work, digest, events: this.#events });
+    this.#attempts = new JobAttempts({ entry, work, digest, events: this.#events });
     const [calls, keys, attempts] = [this.#calls, this.#keys, this.#attempts];
     this.#requests = new NumberedRequests({ machine, entry, work, digest, calls, keys, attempts, service });
   }
@@ -183,7 +183,7 @@ export class ReplicatedState {
 
   /** @internal The job queue, for the leader's scheduling decisions. */
   get work(): Pick<
-    WorkQueue,
+    JobQueue,
     "get" | "jobs" | "counts" | "rates" | "moved" | "mayHaveRun" | "givenTo" | "overdue" | "routes"
   > {
     return this.#work;
@@ -237,20 +237,20 @@ export class ReplicatedState {
   }
 
   /** @internal */
-  keptMessages(nowUnixMs: number): KeptMessages {
-    return keptMessages(this.#keeping, nowUnixMs);
+  storedMessages(nowUnixMs: number): StoredMessages {
+    return storedMessages(this.#keeping, nowUnixMs);
   }
 
   /**
    * @internal For a dry run: the context that `versionChanged` would get in the next entry. Nothing that it is asked to
    * do takes effect.
    */
-  trialContext(version: number, limits: LoggedValues, atUnixMs: number): ApplyContext {
+  dryRunContext(version: number, limits: LoggedValues, atUnixMs: number): ApplyContext {
     return new MachineCalls({
       ...this.#keeping,
       machine: this.#stateMachine,
       sessions: this.#sessions,
-      service: this.service.forTrial(version),
+      service: this.service.forDryRun(version),
       entry: { index: this.#entry.index + 1, atUnixMs, effects: [] },
       limits: Object.create(this.#limits, Object.getOwnPropertyDescriptors(limits)),
       digest: new OutcomeDigest(),
@@ -273,7 +273,7 @@ export class ReplicatedState {
       this.#dispatch();
     }
     if (!service.isRetired) {
-      if (entry.records.length > 0 || entry.service?.some(({ type }) => type === "Wake")) this.#passDeadlines();
+      if (entry.records.length > 0 || entry.service?.some(({ type }) => type === "Wake")) this.#fireDeadlines();
       const decisions = service.format > 2 ? entry.decisions : undefined;
       if (decisions !== undefined) for (const end of decisions.ends) this.#attempts.end(end);
       for (const record of entry.records) {
@@ -293,11 +293,11 @@ export class ReplicatedState {
   /** Answers a query of the application. Throws every error that the state machine throws. */
   query(query: Uint8Array, context?: QueryContext): Uint8Array {
     const machine = this.#stateMachine;
-    return keptBytes(checkedResult(context === undefined ? machine.query(query) : machine.query(query, context)));
+    return copyIn(checkedResult(context === undefined ? machine.query(query) : machine.query(query, context)));
   }
 
   /** @internal The idempotency keys, for a leader to read. */
-  get keys(): KeptKeys {
+  get keys(): IdempotencyKeys {
     return this.#keys;
   }
 
@@ -443,7 +443,7 @@ export class ReplicatedState {
     this.#dispatch();
   }
 
-  #passDeadlines(): void {
+  #fireDeadlines(): void {
     const { atUnixMs } = this.#entry;
     const countMax = this.#limits.deadlinesPerEntryMax;
     for (let count = 0; count < countMax; count++) {
@@ -452,7 +452,7 @@ export class ReplicatedState {
       this.#digest.timerFired(timer.name);
       this.#events.timerFired(timer.name, timer.atUnixMs);
     }
-    this.#attempts.passDeadlines(countMax);
+    this.#attempts.fireDeadlines(countMax);
     this.#keys.expire(atUnixMs, countMax);
     this.#dispatch();
   }
@@ -478,8 +478,8 @@ export class ReplicatedState {
         // ids.
         service.owedGap &&= 0;
         this.#events.versionChanged(from, record.mode);
-        const rewording = migratorOf(this.#stateMachine)?.rewording(from, record.version);
-        if (rewording !== undefined) reword(this.#keeping, rewording, this.#entry.atUnixMs);
+        const transcoding = migratorOf(this.#stateMachine)?.transcoding(from, record.version);
+        if (transcoding !== undefined) reword(this.#keeping, transcoding, this.#entry.atUnixMs);
         return;
       }
       case "EndSessions": {
@@ -495,7 +495,7 @@ export class ReplicatedState {
         return;
       }
       case "Limits":
-        service.putLimitsInForce(record.values);
+        service.activateLimits(record.values);
         return;
       case "SkipIds":
         service.skipIds(Math.max(0, record.lastId - service.lastId));
@@ -529,7 +529,7 @@ export class ReplicatedState {
   /** Skips ids, because this store has forked from a history in which they may have been used. */
   #skipIds(count: number): void {
     this.service.skipIds(count);
-    this.#work.distrustJobs();
+    this.#work.markMayHaveRun();
     this.#work.skipIds(count);
   }
 
@@ -540,7 +540,8 @@ export class ReplicatedState {
     }
     const session = this.#sessions.get(record.sessionId);
     if (session === undefined) {
-      if (record.type === "Commands" && record.sessionId === OPERATOR_SESSION) this.#obey(record.payloads);
+      if (record.type === "Commands" && record.sessionId === OPERATOR_SESSION)
+        this.#applyAdminCommands(record.payloads);
       return;
     }
     this.#beforeChange(session);
@@ -572,18 +573,18 @@ export class ReplicatedState {
     }
   }
 
-  #obey(orders: readonly Uint8Array[]): void {
+  #applyAdminCommands(orders: readonly Uint8Array[]): void {
     const { index } = this.#entry;
     const system = migratorOf(this.#stateMachine)?.system;
     if (system === undefined || !this.hasSystemTables) return;
     for (const order of orders) {
       try {
-        this.lastOrder = { index, changed: system.obey(order, this.#calls.beginEvent()) };
+        this.lastAdminCommand = { index, changed: system.applyAdminCommand(order, this.#calls.beginEvent()) };
         this.#calls.commit();
       } catch (error) {
         this.#calls.drop();
         this.#digest.refusal();
-        this.lastOrder = { index, error: legible(error) };
+        this.lastAdminCommand = { index, error: legible(error) };
       }
     }
   }

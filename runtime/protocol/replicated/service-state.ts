@@ -52,7 +52,7 @@ export class ServiceState {
   }
 
   /** @internal Applies a record `Limits`. The identity stays if a leader of an earlier release writes one without it. */
-  putLimitsInForce(values: Readonly<Record<string, number>>): void {
+  activateLimits(values: Readonly<Record<string, number>>): void {
     const named = identityIn(values);
     this.limits = named === undefined && this.#identity ? { ...values, ...identityValues(this.#identity) } : values;
     this.#identity = named ?? this.#identity;
@@ -71,7 +71,7 @@ export class ServiceState {
    * @internal For a dry run: a state in which a call gets the id and the version that it would get at the change to
    * this version.
    */
-  forTrial(version: number): ServiceState {
+  forDryRun(version: number): ServiceState {
     const state = new ServiceState();
     state.#format = this.#format === 1 ? 2 : this.#format;
     state.#lastId = this.#lastId;
@@ -82,7 +82,7 @@ export class ServiceState {
   /** @internal Restores the store's id from a snapshot's separate record, unless the limits already carry one. */
   recoverIdentity(storeId: string): void {
     if (this.#identity === undefined)
-      this.putLimitsInForce({ ...this.limits, ...identityValues({ storeId, service: undefined }) });
+      this.activateLimits({ ...this.limits, ...identityValues({ storeId, service: undefined }) });
   }
 
   /** Begins an entry. */

@@ -1,10 +1,10 @@
 import type { SessionId } from "../../../generated/protocol/messages.ts";
 import { ownError } from "../shared/own-errors.ts";
 import { copyOfPayload } from "./application-bytes.ts";
-import type { PresentEntry } from "./current-entry.ts";
-import { checkStorableCapability, type Job, type WorkPlan } from "./jobs/job.ts";
-import type { SendWork, WorkQueue } from "./jobs/job-queue.ts";
-import { limitError, moreRoom, type ReplicatedLimits } from "./limits.ts";
+import type { CurrentEntry } from "./current-entry.ts";
+import { checkStorableCapability, type Job, type JobPlan } from "./jobs/job.ts";
+import type { JobQueue, SendJob } from "./jobs/job-queue.ts";
+import { howToRaise, limitError, type ReplicatedLimits } from "./limits.ts";
 import type { OutcomeDigest } from "./outcome-digest.ts";
 import type { Session } from "./session.ts";
 import type { WorkId } from "./state-machine.ts";
@@ -14,10 +14,10 @@ import { checkTimerName, firingTime, type TimerTable, timerBytes } from "./timer
 /** The parts of the replicated state that a call of the state machine changes. */
 export interface ChangedParts {
   readonly sessions: ReadonlyMap<SessionId, Session>;
-  readonly entry: PresentEntry;
-  readonly work: WorkQueue;
+  readonly entry: CurrentEntry;
+  readonly work: JobQueue;
   readonly timers: TimerTable;
-  readonly send: SendWork;
+  readonly send: SendJob;
   readonly digest: OutcomeDigest;
   readonly limits: ReplicatedLimits;
 }
@@ -28,7 +28,7 @@ type Change =
       readonly type: "add";
       readonly capability: string;
       readonly payload: Uint8Array;
-      readonly plan: WorkPlan | undefined;
+      readonly plan: JobPlan | undefined;
     }
   | { readonly type: "reserve" }
   | { readonly type: "resume"; readonly job: ResumedJob }
@@ -73,7 +73,7 @@ export class StagedChanges {
     return true;
   }
 
-  add(capability: string, payloadOf: (workId: WorkId) => Uint8Array, plan?: WorkPlan): WorkId | undefined {
+  add(capability: string, payloadOf: (workId: WorkId) => Uint8Array, plan?: JobPlan): WorkId | undefined {
     const { work, limits } = this.#parts;
     checkStorableCapability(capability);
     const taken = this.#idsTaken;
@@ -91,7 +91,7 @@ export class StagedChanges {
     return workId;
   }
 
-  hasRoomForJob(byteLength: number): boolean {
+  hasCapacityForJob(byteLength: number): boolean {
     const { work, limits } = this.#parts;
     return (
       this.#jobCount() < limits.workPendingMax &&
@@ -143,7 +143,7 @@ export class StagedChanges {
     const atUnixMs = firingTime(wantedUnixMs, entry.atUnixMs);
     const isNew = this.timerAt(name) === undefined;
     if (isNew && timers.bytes + this.#timerBytesChange + timerBytes(name) > limits.timersBytesMax) {
-      throw limitError("timersBytesMax", `there is no room for another timer: ${moreRoom(limits, "timersBytesMax")}`);
+      throw limitError("timersBytesMax", `there is no room for another timer: ${howToRaise(limits, "timersBytesMax")}`);
     }
     this.#putTimer(name, atUnixMs, isNew);
   }

@@ -1,5 +1,5 @@
 import type { SessionId } from "../../../generated/protocol/messages.ts";
-import { mistakeDetail } from "../shared/bug-detail.ts";
+import { bugDetail } from "../shared/bug-detail.ts";
 import { refusalOf } from "../shared/refusal.ts";
 import { limitReachedBy } from "./limits.ts";
 
@@ -63,7 +63,7 @@ export function reportOfThrown(
   const request = error instanceof Error ? requests.get(error) : undefined;
   const named = request === undefined ? {} : { request };
   if (limit !== undefined) return { type: "requestRefused", call, sessionId, limit, ...named, error };
-  if (isMistake(error)) return { type: "stateMachineError", call, index, sessionId, ...named, error };
+  if (isProgrammingError(error)) return { type: "stateMachineError", call, index, sessionId, ...named, error };
   // A row or a job that does not fit the schema may have a caller's value, or show a bug of the handler.
   const isUnfit = error instanceof Error && error.name === "WireError";
   return { type: "requestRefused", call, sessionId, ...(isUnfit && named), error };
@@ -76,12 +76,12 @@ export function reportOfThrown(
  */
 export function detailOfThrown(error: unknown, hasRules: boolean): string {
   if (!isBug(error)) return refusalOf(error);
-  return hasRules ? mistakeDetail : refusalOf(`${mistakeDetail}: ${refusalOf(error)}`);
+  return hasRules ? bugDetail : refusalOf(`${bugDetail}: ${refusalOf(error)}`);
 }
 
-/** Like `isMistake`, but false for a limit that is reached, whose error has one of the same classes. */
+/** Like `isProgrammingError`, but false for a limit that is reached, whose error has one of the same classes. */
 export function isBug(error: unknown): boolean {
-  return isMistake(error) && limitReachedBy(error) === undefined;
+  return isProgrammingError(error) && limitReachedBy(error) === undefined;
 }
 
 /**
@@ -89,7 +89,7 @@ export function isBug(error: unknown): boolean {
  * these classes. An application's own subclass has another name and counts as a refusal. Names are compared instead of
  * classes, because each realm has its own classes.
  */
-export function isMistake(error: unknown): boolean {
+export function isProgrammingError(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   const thrown: unknown = Reflect.get(error, "constructor");
   return typeof thrown === "function" && MISTAKES.has(thrown.name);

@@ -13,7 +13,7 @@ export interface SystemCalls {
   timerAt(name: string): number | undefined;
   keepTimer(name: string, atUnixMs: number): void;
   /** Whether `Work.add` would take a payload of this length. */
-  hasRoomForJob(byteLength: number): boolean;
+  hasCapacityForJob(byteLength: number): boolean;
   /** An id for a job that `resume` begins later. */
   reserveWorkId(): WorkId;
   /** Queues a job that already has an id. */

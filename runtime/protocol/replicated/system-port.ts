@@ -6,7 +6,7 @@ import type { ApplyContext, WorkId } from "./state-machine.ts";
 export interface SystemPort {
   /** The first version of the service with system tables. */
   readonly since: number;
-  readonly figures: SystemFigures;
+  readonly figures: SystemMeasurements;
   /** Why the running version change has stalled; `undefined` if it has not. */
   readonly stall: string | undefined;
   /** Whether a migration has locked tables, and makes events and commands wait for them in order. */
@@ -20,15 +20,15 @@ export interface SystemPort {
   readonly wantedZone: string | undefined;
   /** The zones whose rules are from a release of the time zone database before this one. */
   zonesOlderThan(release: string): readonly string[];
-  /** Throws `OrderError` if the admin command does not fit the schema or the version, or is too long. */
-  encode(order: Order, version: number): EncodedOrder;
+  /** Throws `AdminCommandError` if the admin command does not fit the schema or the version, or is too long. */
+  encode(order: AdminCommand, version: number): EncodedAdminCommand;
   /** Checks rows as `encode` does, and says how they relate to the stored ones. It refuses a row that changes a field in `absent`. */
-  check(order: RowsOrder, version: number, absent: readonly string[]): CheckedRows;
+  check(order: RowsCommand, version: number, absent: readonly string[]): CheckedRows;
   /**
    * Applies an admin command from the log, and returns how many rows, jobs or timers it has changed. If it throws, it
    * has changed none.
    */
-  obey(payload: Uint8Array, context: ApplyContext): number;
+  applyAdminCommand(payload: Uint8Array, context: ApplyContext): number;
   /** Stores the events of these entries as failures for the operator, without calling their handlers. */
   refuseEntries(indexes: ReadonlySet<number>): void;
 }
@@ -46,13 +46,13 @@ export type CommandLayouts = "stored" | "missing" | "changed";
 export const OPERATOR_SESSION = "00000000-0000-0000-0000-000000000000";
 
 /** An admin command, from an operator or from the leader itself. Rows and keys are as handlers see them. */
-export type Order =
-  | RowsOrder
+export type AdminCommand =
+  | RowsCommand
   | { readonly type: "ChangeJobs"; readonly action: Action; readonly workIds: readonly WorkId[] }
   | { readonly type: "ChangeTimers"; readonly action: Action; readonly names: readonly string[] }
   | { readonly type: "PutZone"; readonly zone: string; readonly rules: ZoneRules | undefined };
 
-export interface RowsOrder {
+export interface RowsCommand {
   readonly type: "ChangeRows";
   readonly table: string;
   readonly changes: readonly RowOrder[];
@@ -76,7 +76,7 @@ export const VERSION_PROPERTY = "$version";
 /** The version of rows that were exported in the middle of their migration. */
 export const MIXED_VERSION = "mixed";
 
-export interface EncodedOrder {
+export interface EncodedAdminCommand {
   /** For the log. */
   readonly payload: Uint8Array;
   /** The number of deletes that were added before the command's own changes, to free unique values for them. */
@@ -106,7 +106,7 @@ export interface RowFacts {
 }
 
 /** The entry that has applied an admin command, and how many rows, jobs or timers it has changed. */
-export interface OrderDone {
+export interface AdminCommandDone {
   readonly index: number;
   readonly changed: number;
   /** Present if the command has moved `context.id`: later ids are above this one. */
@@ -114,8 +114,8 @@ export interface OrderDone {
 }
 
 /** An admin command was refused, and has changed nothing. */
-export class OrderError extends Error {
-  override readonly name = "OrderError";
+export class AdminCommandError extends Error {
+  override readonly name = "AdminCommandError";
   /**
    * The position of the row, job or timer that was refused, from 0; `undefined` if the command was refused as a whole.
    */
@@ -138,7 +138,7 @@ export interface MigrationStep {
 }
 
 /** The sizes of the system tables. */
-export interface SystemFigures {
+export interface SystemMeasurements {
   /** Timers and events of sessions whose handlers have thrown. */
   readonly failedTimers: number;
   /** Jobs that wait for an operator, or for their handler to stop throwing. */

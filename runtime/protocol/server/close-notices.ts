@@ -12,10 +12,10 @@ import type { ServerOutput } from "./server-output.ts";
  * If it hears nothing, it waits for as long as it takes. So the message waits for the name, and a server that stops
  * without one closes connections of version 1 without a message.
  */
-export class Farewells {
+export class CloseNotices {
   readonly #output: ServerOutput;
   readonly #handshakes: ServerHandshakes;
-  readonly #waiting = new Map<ConnectionId, Farewell>();
+  readonly #waiting = new Map<ConnectionId, CloseNotice>();
   #dueAt: number | undefined;
 
   constructor(output: ServerOutput, handshakes: ServerHandshakes) {
@@ -40,14 +40,14 @@ export class Farewells {
 
   /** Tells every waiting client. */
   tell(leaderId: MemberId | undefined): void {
-    for (const farewell of this.#waiting.values()) this.#tell(farewell, "NotLeaderAnymore", leaderId);
+    for (const closeMessages of this.#waiting.values()) this.#tell(closeMessages, "NotLeaderAnymore", leaderId);
     this.#dueAt = undefined;
   }
 
   /** Tells the clients that look for a leader by themselves. The others wait, at most until `dueAt`. */
   tellWithoutLeader(dueAt: number): void {
-    for (const farewell of this.#waiting.values()) {
-      if (canAskToWait(farewell.recipient.version)) this.#tell(farewell, "NotLeaderAnymore", undefined);
+    for (const closeMessages of this.#waiting.values()) {
+      if (canAskToWait(closeMessages.recipient.version)) this.#tell(closeMessages, "NotLeaderAnymore", undefined);
     }
     if (this.#waiting.size > 0) this.#dueAt ??= dueAt;
   }
@@ -59,22 +59,22 @@ export class Farewells {
 
   /** Ends every waiting connection, because the server stops and knows no leader. */
   close(): void {
-    for (const farewell of this.#waiting.values()) {
-      if (canAskToWait(farewell.recipient.version)) this.#tell(farewell, "Shutdown", undefined);
-      else this.#output.drop(farewell.recipient.connectionId);
+    for (const closeMessages of this.#waiting.values()) {
+      if (canAskToWait(closeMessages.recipient.version)) this.#tell(closeMessages, "Shutdown", undefined);
+      else this.#output.drop(closeMessages.recipient.connectionId);
     }
     this.#waiting.clear();
     this.#dueAt = undefined;
   }
 
-  #tell({ recipient, nonce }: Farewell, reason: SessionCloseReason, leaderId: MemberId | undefined): void {
+  #tell({ recipient, nonce }: CloseNotice, reason: SessionCloseReason, leaderId: MemberId | undefined): void {
     this.#waiting.delete(recipient.connectionId);
     if (nonce === undefined) this.#output.detached(recipient, reason, leaderId);
     else this.#handshakes.reject(recipient, nonce, "NotLeader", { leaderId });
   }
 }
 
-interface Farewell {
+interface CloseNotice {
   readonly recipient: Recipient;
   readonly nonce: Nonce | undefined;
 }

@@ -26,7 +26,7 @@ export class DeadlineAlarm {
   #isOn = false;
   /** The deadline for which the alarm is set. */
   #dueUnixMs: number | undefined;
-  #lookAt: number | undefined;
+  #checkAt: number | undefined;
   /** The service's time when the alarm asked for an entry that has not arrived yet. */
   #askedUnixMs: number | undefined;
   /** Whether a deadline is due but is being held back. */
@@ -41,24 +41,24 @@ export class DeadlineAlarm {
   }
 
   get nextDeadline(): number | undefined {
-    return this.#lookAt;
+    return this.#checkAt;
   }
 
   /** How long the process has stalled, judging by how late the alarm's check is; 0 if it has not. */
   stalledMs(now: number): number {
-    const lateMs = now - (this.#lookAt ?? now);
+    const lateMs = now - (this.#checkAt ?? now);
     return lateMs > LATE_MS ? lateMs : 0;
   }
 
   /** Sets the alarm from the state, because this member has begun to serve. */
   start(now: number): void {
     this.#isOn = true;
-    this.#look(now);
+    this.#check(now);
   }
 
   stop(): void {
     this.#isOn = false;
-    this.#lookAt = undefined;
+    this.#checkAt = undefined;
     this.#askedUnixMs = undefined;
   }
 
@@ -68,38 +68,38 @@ export class DeadlineAlarm {
     const { nextDeadlineUnixMs, newestUnixMs } = this.#replicated;
     const asked = this.#askedUnixMs;
     if (asked === undefined) {
-      if (nextDeadlineUnixMs !== this.#dueUnixMs || this.#isWaiting) this.#look(now);
+      if (nextDeadlineUnixMs !== this.#dueUnixMs || this.#isWaiting) this.#check(now);
       return;
     }
     // An entry from before the request is not the answer to it. If the time was set back, no entry is.
-    if (newestUnixMs >= asked || this.#entryUnixMs() < asked) this.#look(now);
+    if (newestUnixMs >= asked || this.#entryUnixMs() < asked) this.#check(now);
   }
 
   /** Notes that the requested entry may not have reached the log. */
   failed(now: number): void {
     if (this.#askedUnixMs === undefined) return;
     this.#askedUnixMs = undefined;
-    this.#lookAt = now + this.#limits.retryAfterMs;
+    this.#checkAt = now + this.#limits.retryAfterMs;
   }
 
   deadline(now: number): void {
-    if (this.#lookAt !== undefined && this.#lookAt <= now) this.#look(now);
+    if (this.#checkAt !== undefined && this.#checkAt <= now) this.#check(now);
   }
 
-  #look(now: number): void {
+  #check(now: number): void {
     this.#dueUnixMs = this.#replicated.nextDeadlineUnixMs;
-    this.#lookAt = undefined;
+    this.#checkAt = undefined;
     this.#askedUnixMs = undefined;
     this.#isWaiting = false;
     if (this.#dueUnixMs === undefined) return;
     const unixMs = Math.floor(this.#entryUnixMs());
     if (unixMs < this.#dueUnixMs) {
-      this.#lookAt = now + Math.min(this.#dueUnixMs - unixMs, this.#limits.deadlineLookMs);
+      this.#checkAt = now + Math.min(this.#dueUnixMs - unixMs, this.#limits.deadlineLookMs);
       return;
     }
     this.#isWaiting = this.#isDelayed(now);
     if (this.#isWaiting) {
-      this.#lookAt = now + DELAYED_LOOK_MS;
+      this.#checkAt = now + DELAYED_CHECK_MS;
       return;
     }
     this.#askedUnixMs = unixMs;
@@ -108,6 +108,6 @@ export class DeadlineAlarm {
 }
 
 /** How often the alarm checks whether a delay of deadlines has ended. */
-const DELAYED_LOOK_MS = 100;
+const DELAYED_CHECK_MS = 100;
 /** A timer that is later than this shows that the process has stalled. */
 const LATE_MS = 20;

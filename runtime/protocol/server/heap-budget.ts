@@ -80,23 +80,27 @@ export class HeapBudget {
     if (liveBytes === undefined && roomy !== undefined && changedBytes(roomy, sizes) < this.#slack() / 16) return;
     this.#revision += 1;
     this.#parts = partsOf(sizes);
-    const unusedRoom = failureRoom(sizes) - (sizes.tables?.failureHeapBytes ?? 0);
+    const unusedRoom = failureReserve(sizes) - (sizes.tables?.failureHeapBytes ?? 0);
     this.#stateBytes = sizes.keys * KEY_BYTES + Math.max(0, -unusedRoom);
     for (const { heapBytes } of this.#parts) this.#stateBytes += heapBytes;
     if (liveBytes !== undefined)
       this.#otherBytes = [...this.#otherBytes.slice(-1), liveBytes - this.#stateBytes + Math.max(0, unusedRoom)];
-    this.#roomySizes = this.#roomBelow(0.5) > 0 ? { ...sizes, tables: sizes.tables && { ...sizes.tables } } : undefined;
+    this.#roomySizes =
+      this.#freeBytesBelow(0.5) > 0 ? { ...sizes, tables: sizes.tables && { ...sizes.tables } } : undefined;
   }
 
   get load(): HeapLoad {
     const bytesMax = Math.floor(this.#heapBytes * STATE_SHARE);
     // The rest of the process reduces the state's free space only once it has filled the gap between the two rules.
-    return { bytes: Math.ceil(bytesMax - Math.min(this.#sharedRoom(), this.#roomBelow(ENTRY_SHARE))), bytesMax };
+    return {
+      bytes: Math.ceil(bytesMax - Math.min(this.#sharedCapacity(), this.#freeBytesBelow(ENTRY_SHARE))),
+      bytesMax,
+    };
   }
 
   /** The memory limit for watches. They are not part of the state, and end with the process. */
   get watchBytesMax(): number {
-    return Math.max(this.#heapBytes / 16, this.#sharedRoom());
+    return Math.max(this.#heapBytes / 16, this.#sharedCapacity());
   }
 
   /** The limit on the number of sessions. They are stored, so a start needs heap for them too. */
@@ -107,7 +111,7 @@ export class HeapBudget {
 
   /** The first rule. It must run before the rules that raise the limits for an entry. */
   readonly share: LimitRule = (given) => {
-    const free = this.#sharedRoom();
+    const free = this.#sharedCapacity();
     // Idempotency keys are outside the heap, except for a few bytes each. Their limit stays constant, because it
     // decides each owner's quota.
     const limits = { ...given, idempotencyKeysBytesMax: Math.min(given.idempotencyKeysBytesMax, this.#heapBytes) };
@@ -123,7 +127,7 @@ export class HeapBudget {
   /** The second rule. It must run after all other rules. */
   readonly cap: LimitRule = (given, entry) => {
     const limits: Record<keyof LoggedValues, number> = { ...given };
-    let free = Math.max(0, this.#roomBelow(ENTRY_SHARE), this.#roomForReports(entry));
+    let free = Math.max(0, this.#freeBytesBelow(ENTRY_SHARE), this.#reserveForReports(entry));
     for (const [position, part] of this.#parts.entries()) {
       const { limit: name, size, worstRatio } = part;
       const room = free / (this.#parts.length - position) / worstRatio;
@@ -138,10 +142,10 @@ export class HeapBudget {
    * Extra heap for an entry of job reports. A queue must be able to drain when the heap is full, and a job's handler
    * needs memory before the job frees any.
    */
-  #roomForReports({ records }: NextEntry): number {
+  #reserveForReports({ records }: NextEntry): number {
     const has = (type: LogRecord["type"]) => records.some((record) => record.type === type);
     if (!has("FinishWork") || has("Commands")) return 0;
-    return Math.min(this.#heapBytes * (DRAIN_SHARE - ENTRY_SHARE), this.#roomBelow(DRAIN_SHARE));
+    return Math.min(this.#heapBytes * (DRAIN_SHARE - ENTRY_SHARE), this.#freeBytesBelow(DRAIN_SHARE));
   }
 
   /**
@@ -150,14 +154,14 @@ export class HeapBudget {
    */
   #copyLimit({ size, heapBytes, usualRatio }: Part, { service }: NextEntry): number {
     if (usualRatio === undefined || size === 0 || !service?.some(({ type }) => type === "Version")) return 0;
-    return size + Math.floor(this.#roomBelow(ENTRY_SHARE) / Math.max(usualRatio, (2 * heapBytes) / size));
+    return size + Math.floor(this.#freeBytesBelow(ENTRY_SHARE) / Math.max(usualRatio, (2 * heapBytes) / size));
   }
 
-  #sharedRoom(): number {
+  #sharedCapacity(): number {
     return this.#heapBytes * STATE_SHARE - PROCESS_BYTES - this.#stateBytes;
   }
 
-  #roomBelow(share: number): number {
+  #freeBytesBelow(share: number): number {
     const [first = 0, second = first] = this.#otherBytes;
     return this.#heapBytes * share - Math.max(PROCESS_BYTES, Math.min(first, second)) - this.#stateBytes;
   }
@@ -200,7 +204,7 @@ function partsOf(sizes: StateSizes): readonly Part[] {
     {
       limit: "timersBytesMax",
       size: timerBytes,
-      heapBytes: timerHeapBytes + failureRoom(sizes),
+      heapBytes: timerHeapBytes + failureReserve(sizes),
       firstRatio: 1 + extra,
       worstRatio: 2.5 + extra,
     },
@@ -226,7 +230,7 @@ function changedBytes(one: StateSizes, other: StateSizes): number {
  * The heap to reserve for failures. All timers may fail at once, and each then needs a row that cannot be refused. A
  * job that fails frees more than its row takes.
  */
-function failureRoom({ tables, timerBytes }: StateSizes): number {
+function failureReserve({ tables, timerBytes }: StateSizes): number {
   return tables?.failureHeapBytes === undefined ? 0 : timerBytes * FAILED_TIMER_RATIO;
 }
 

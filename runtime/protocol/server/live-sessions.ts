@@ -5,18 +5,18 @@ import { Connections } from "./connections.ts";
 import type { JobLeaders } from "./jobs/job-leaders.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 import { LiveSession } from "./live-session.ts";
-import type { ShareHolders } from "./quotas/quota-accounts.ts";
-import { Shares } from "./quotas/quotas.ts";
+import type { QuotaAccounts } from "./quotas/quota-accounts.ts";
+import { Quotas } from "./quotas/quotas.ts";
 import type { ConnectionId, Recipient } from "./server-events.ts";
 import type { ServerOutput } from "./server-output.ts";
 import type { ServerRequestDelivery } from "./server-request-delivery.ts";
-import { isHarmful, StandstillWatch } from "./stall-detector.ts";
+import { isHarmful, StallDetector } from "./stall-detector.ts";
 import type { Watches } from "./watches/watches.ts";
 
 /** The parts of the endpoint that follow sessions and their connections. */
 export interface LiveSessionParts {
   readonly limits: ServerEndpointLimits;
-  readonly holders: ShareHolders;
+  readonly holders: QuotaAccounts;
   readonly accounts: ClientAccounts;
   readonly delivery: ServerRequestDelivery;
   readonly work: JobLeaders;
@@ -42,18 +42,18 @@ export class LiveSessions {
    * session and not this queue.
    */
   readonly #leases = new Deadlines<SessionId>();
-  readonly #standstill = new StandstillWatch();
+  readonly #stalls = new StallDetector();
   readonly #unclaimed = new Map<Nonce, UnclaimedSession>();
   /** Sessions whose lease has ended and whose end is on its way into the log. */
   readonly #expiring = new Set<SessionId>();
-  readonly #shares: Shares;
+  readonly #quotas: Quotas;
   /** The accounts of the sessions that have one, also of those that are being created. */
   readonly #accountBySession = new Map<SessionId, string>();
 
   readonly #limits: ServerEndpointLimits;
 
   constructor({ holders, accounts, delivery, work, watches, output, limits }: LiveSessionParts) {
-    this.#shares = new Shares(holders);
+    this.#quotas = new Quotas(holders);
     this.#work = work;
     this.#watches = watches;
     this.#limits = limits;
@@ -72,7 +72,7 @@ export class LiveSessions {
    * session.
    */
   get nextDeadline(): number | undefined {
-    const aliveAt = this.#standstill.nextDeadline;
+    const aliveAt = this.#stalls.nextDeadline;
     const leaseAt = this.#expiring.size < this.#limits.expiriesInFlightMax ? this.#leases.next : undefined;
     return leaseAt === undefined || aliveAt === undefined ? aliveAt : Math.min(leaseAt, aliveAt);
   }
@@ -80,10 +80,10 @@ export class LiveSessions {
   /**
    * Checks for a stall before leases can expire. After a time in which clients could not be heard, and while it lasts,
    * every session gets a full lease, as from a new leader. Its client may have to connect first, together with
-   * thousands of others. `isBehind`: see `StandstillWatch`.
+   * thousands of others. `isBehind`: see `StallDetector`.
    */
-  looked(isBehind: boolean, now: number): void {
-    const unheardMs = this.#standstill.looked(isBehind, now);
+  checkStall(isBehind: boolean, now: number): void {
+    const unheardMs = this.#stalls.checkStall(isBehind, now);
     if (unheardMs === 0) return;
     for (const session of this.#sessions.values()) {
       if (isHarmful(unheardMs, session.timeoutMs)) this.renew(session, now);
@@ -95,14 +95,14 @@ export class LiveSessions {
     const session = new LiveSession(sessionId, timeoutMs);
     this.#sessions.set(sessionId, session);
     this.#delivery.begin(session);
-    this.#standstill.guard(timeoutMs, now);
+    this.#stalls.guard(timeoutMs, now);
     this.renew(session, now);
     return session;
   }
 
   /** Whether an account has used up its quota of sessions. `free`: how many more the cluster may have. */
-  isBeyondShare(account: string | undefined, free: number): boolean {
-    return this.#shares.exceeds(account, 1, free);
+  exceedsQuota(account: string | undefined, free: number): boolean {
+    return this.#quotas.exceeds(account, 1, free);
   }
 
   isCounted(sessionId: SessionId): boolean {
@@ -111,8 +111,8 @@ export class LiveSessions {
 
   /** Counts a session against an account's quota, instead of any previous account's. */
   count(sessionId: SessionId, account: string | undefined): void {
-    this.#shares.add(this.#accountBySession.get(sessionId), -1);
-    this.#shares.add(account, 1);
+    this.#quotas.add(this.#accountBySession.get(sessionId), -1);
+    this.#quotas.add(account, 1);
     if (account === undefined) this.#accountBySession.delete(sessionId);
     else this.#accountBySession.set(sessionId, account);
   }
@@ -151,7 +151,7 @@ export class LiveSessions {
     this.#leases.delete(session.sessionId);
     this.#expiring.delete(session.sessionId);
     this.#delivery.end(session.sessionId);
-    if (this.#sessions.size === 0) this.#standstill.clear();
+    if (this.#sessions.size === 0) this.#stalls.clear();
   }
 
   /** The session of a connection. */
@@ -258,10 +258,10 @@ export class LiveSessions {
     this.connections.clear();
     this.#sessions.clear();
     this.#leases.clear();
-    this.#standstill.clear();
+    this.#stalls.clear();
     this.#unclaimed.clear();
     this.#expiring.clear();
-    this.#shares.clear();
+    this.#quotas.clear();
     this.#accountBySession.clear();
   }
 

@@ -10,7 +10,7 @@ export class LoadGuard {
   #loadedBytes = 0;
   #tightCount = 0;
   /** Once the heap is nearly full: how many more bytes of chunks fit into it. */
-  #roomBytes: number | undefined;
+  #freeBytes: number | undefined;
 
   /** `startBytes`: the heap before the first chunk. */
   constructor(limitBytes: number, startBytes: number) {
@@ -20,16 +20,16 @@ export class LoadGuard {
 
   /** Judges the next chunk. `liveBytes`: what a full collection has left, if there was one since the last chunk. */
   next(chunkBytes: number, liveBytes: number | undefined): "load" | "wait" | "refuse" {
-    if (liveBytes !== undefined) this.#roomBytes ??= this.#roomIfTight(liveBytes);
-    if (this.#roomBytes === undefined) {
+    if (liveBytes !== undefined) this.#freeBytes ??= this.#freeBytesIfTight(liveBytes);
+    if (this.#freeBytes === undefined) {
       this.#loadedBytes += chunkBytes;
       return "load";
     }
-    this.#roomBytes -= chunkBytes;
-    return this.#roomBytes < 0 ? "refuse" : "wait";
+    this.#freeBytes -= chunkBytes;
+    return this.#freeBytes < 0 ? "refuse" : "wait";
   }
 
-  #roomIfTight(liveBytes: number): number | undefined {
+  #freeBytesIfTight(liveBytes: number): number | undefined {
     const share = liveBytes / this.#limitBytes;
     this.#tightCount = share > TIGHT_SHARE ? this.#tightCount + 1 : 0;
     if (share <= FULL_SHARE && this.#tightCount <= TIGHT_COLLECTIONS_MAX) return undefined;

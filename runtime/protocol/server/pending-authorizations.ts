@@ -1,7 +1,7 @@
 import type { ContinueSession, CreateSession } from "../../../generated/protocol/messages.ts";
 import type { ClientIdentity } from "./client-identity.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
-import { Shares, type Sharing } from "./quotas/quotas.ts";
+import { type QuotaSwitch, Quotas } from "./quotas/quotas.ts";
 import type { ConnectionId, Recipient } from "./server-events.ts";
 
 /** A handshake that waits for a decision of `authorize`. */
@@ -27,11 +27,11 @@ export class PendingAuthorizations {
   readonly #pending = new Map<number, PendingAuthorization>();
   readonly #byConnection = new Map<ConnectionId, PendingAuthorization>();
   readonly #limits: ServerEndpointLimits;
-  readonly #shares: Shares;
+  readonly #quotas: Quotas;
   #lastId = 0;
 
-  constructor(limits: ServerEndpointLimits, sharing: Sharing) {
-    this.#shares = new Shares(sharing);
+  constructor(limits: ServerEndpointLimits, sharing: QuotaSwitch) {
+    this.#quotas = new Quotas(sharing);
     this.#limits = limits;
   }
 
@@ -46,8 +46,8 @@ export class PendingAuthorizations {
   }
 
   /** Whether another handshake would exceed an account's quota. */
-  isBeyondShare(account: string | undefined): boolean {
-    return this.#shares.exceeds(account, 1, this.#limits.authorizationsPendingMax - this.#pending.size);
+  exceedsQuota(account: string | undefined): boolean {
+    return this.#quotas.exceeds(account, 1, this.#limits.authorizationsPendingMax - this.#pending.size);
   }
 
   /** The waiting handshake of a connection. */
@@ -60,7 +60,7 @@ export class PendingAuthorizations {
     this.#lastId += 1;
     const until = now + this.#limits.authorizationTimeoutMs;
     const pending = { ...asking, authorizationId: this.#lastId, until };
-    this.#shares.add(asking.account, 1);
+    this.#quotas.add(asking.account, 1);
     this.#pending.set(this.#lastId, pending);
     this.#byConnection.set(asking.recipient.connectionId, pending);
     return pending;
@@ -70,7 +70,7 @@ export class PendingAuthorizations {
   take(authorizationId: number): PendingAuthorization | undefined {
     const pending = this.#pending.get(authorizationId);
     if (pending === undefined) return undefined;
-    this.#shares.add(pending.account, -1);
+    this.#quotas.add(pending.account, -1);
     this.#pending.delete(authorizationId);
     this.#byConnection.delete(pending.recipient.connectionId);
     return pending;
@@ -85,7 +85,7 @@ export class PendingAuthorizations {
   /** Removes and returns every waiting handshake. */
   clear(): readonly PendingAuthorization[] {
     const waiting = [...this.#pending.values()];
-    this.#shares.clear();
+    this.#quotas.clear();
     this.#pending.clear();
     this.#byConnection.clear();
     return waiting;

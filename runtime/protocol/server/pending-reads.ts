@@ -1,5 +1,5 @@
 import type { CorrelationId, Nonce, Position, SessionId } from "../../../generated/protocol/messages.ts";
-import { Shares, type Sharing } from "./quotas/quotas.ts";
+import { type QuotaSwitch, Quotas } from "./quotas/quotas.ts";
 import type { Recipient } from "./server-events.ts";
 import type { ServerOutput } from "./server-output.ts";
 import type { Watch } from "./watches/watch.ts";
@@ -37,10 +37,10 @@ export class PendingReads {
   #lastReadId = 0;
   #lastSessionId: SessionId | undefined;
   #hasSeveralReaders = false;
-  readonly #shares: Shares;
+  readonly #quotas: Quotas;
 
-  constructor(output: ServerOutput, sharing: Sharing) {
-    this.#shares = new Shares(sharing);
+  constructor(output: ServerOutput, sharing: QuotaSwitch) {
+    this.#quotas = new Quotas(sharing);
     this.#output = output;
   }
 
@@ -64,13 +64,13 @@ export class PendingReads {
   }
 
   /** Whether another read would exceed an account's quota of `readsMax`. */
-  isBeyondShare(account: string | undefined, readsMax: number): boolean {
-    return this.#shares.exceeds(account, 1, readsMax - this.size);
+  exceedsQuota(account: string | undefined, readsMax: number): boolean {
+    return this.#quotas.exceeds(account, 1, readsMax - this.size);
   }
 
   /** Adds a read, and requests its barrier unless one is in progress. */
   add(read: PendingRead): void {
-    this.#shares.add(accountOf(read), 1);
+    this.#quotas.add(accountOf(read), 1);
     this.#hasSeveralReaders = (this.#lastSessionId ?? read.sessionId) !== read.sessionId;
     this.#lastSessionId = read.sessionId;
     this.#waiting.push(read);
@@ -80,7 +80,7 @@ export class PendingReads {
   /** Lets reads that were taken wait for another barrier, before those that have come since. */
   putBack(reads: readonly PendingRead[]): void {
     if (reads.length === 0) return;
-    for (const read of reads) this.#shares.add(accountOf(read), 1);
+    for (const read of reads) this.#quotas.add(accountOf(read), 1);
     this.#waiting = reads.concat(this.#waiting);
   }
 
@@ -105,7 +105,7 @@ export class PendingReads {
     if (this.#started?.readId !== readId) return [];
     const { reads } = this.#started;
     this.#started = undefined;
-    for (const read of reads) this.#shares.add(accountOf(read), -1);
+    for (const read of reads) this.#quotas.add(accountOf(read), -1);
     return reads;
   }
 
@@ -113,7 +113,7 @@ export class PendingReads {
   clear(): void {
     this.#waiting = [];
     this.#started = undefined;
-    this.#shares.clear();
+    this.#quotas.clear();
   }
 }
 

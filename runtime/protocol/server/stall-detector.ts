@@ -7,7 +7,7 @@
  *
  * Units: instants are monotonic milliseconds.
  */
-export class StandstillWatch {
+export class StallDetector {
   /** The shortest lease of all sessions. */
   #leaseMs = Number.POSITIVE_INFINITY;
   /** The last known moment at which no client's message waited to be read. */
@@ -15,7 +15,7 @@ export class StandstillWatch {
   /** When the next check is due. */
   #dueAt = Number.POSITIVE_INFINITY;
 
-  /** When `looked` must be called next; `undefined` if there is no lease. */
+  /** When `checkStall` must be called next; `undefined` if there is no lease. */
   get nextDeadline(): number | undefined {
     return this.#dueAt === Number.POSITIVE_INFINITY ? undefined : this.#dueAt;
   }
@@ -25,7 +25,7 @@ export class StandstillWatch {
     if (leaseMs >= this.#leaseMs) return;
     if (this.#leaseMs === Number.POSITIVE_INFINITY) this.#heardAllAt = now;
     this.#leaseMs = leaseMs;
-    this.#dueAt = now + leaseMs * PART_BETWEEN_LOOKS;
+    this.#dueAt = now + leaseMs * PART_BETWEEN_CHECKS;
   }
 
   /**
@@ -33,8 +33,8 @@ export class StandstillWatch {
    * moment since the last deadline. Returns for how long, at least, there was no moment without waiting messages.
    * Returns 0 if that is too short to harm a lease, or if it was already reported a moment ago.
    */
-  looked(isBehind: boolean, now: number): number {
-    const intervalMs = this.#leaseMs * PART_BETWEEN_LOOKS;
+  checkStall(isBehind: boolean, now: number): number {
+    const intervalMs = this.#leaseMs * PART_BETWEEN_CHECKS;
     const unheardMs = now - this.#heardAllAt - intervalMs;
     const isEarly = now < this.#dueAt;
     if (!isEarly) this.#dueAt = now + intervalMs;
@@ -62,5 +62,5 @@ export function isHarmful(unheardMs: number, leaseMs: number): boolean {
  * Time between two checks, as a fraction of the shortest lease. An idle server with sessions of 90 s wakes up every 9
  * s.
  */
-const PART_BETWEEN_LOOKS = 0.1;
+const PART_BETWEEN_CHECKS = 0.1;
 const HARMFUL_PART = 0.25;

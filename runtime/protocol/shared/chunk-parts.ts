@@ -19,7 +19,7 @@ export function* partsOf(chunk: Uint8Array): Generator<Uint8Array> {
 }
 
 /** Puts parts together again. Give it all chunks of one snapshot, in their order. */
-export class WholeChunks {
+export class ChunkAssembler {
   readonly #parts: Uint8Array[] = [];
 
   /**

@@ -2,7 +2,7 @@
  * The error of a call that uses a table while a migration has locked it. The call has changed nothing, and may be
  * repeated.
  */
-export function closedTableError(table: string): Error {
+export function lockedTableError(table: string): Error {
   return Object.defineProperty(new Error(`the table ${table}${CLOSED}`), MARK, { value: true });
 }
 
@@ -10,7 +10,7 @@ export function closedTableError(table: string): Error {
  * Also true for an error that a handler has wrapped. It checks a mark and not the message, because a message may end in
  * text from a caller.
  */
-export function isClosedTable(error: unknown): boolean {
+export function isLockedTable(error: unknown): boolean {
   try {
     for (let cause = error, depth = 0; cause instanceof Error && depth < DEPTH_MAX; cause = cause.cause, depth++) {
       if (MARK in cause) return true;
@@ -22,12 +22,12 @@ export function isClosedTable(error: unknown): boolean {
 }
 
 /** Recognizes a locked table by the text of a refusal, which is all that a client gets. */
-export function saysClosedTable(refusal: string): boolean {
+export function reportsLockedTable(refusal: string): boolean {
   return refusal.endsWith(CLOSED);
 }
 
 /** How soon a client should ask again. */
-export const closedRetryMs = 250;
+export const lockedRetryMs = 250;
 
 const CLOSED = " is being migrated: try again later";
 /** Errors are marked by a property name, because a service and its server may come from two copies of the package. */

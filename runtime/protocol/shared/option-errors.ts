@@ -7,11 +7,15 @@ import { InvalidArgumentError } from "./errors.ts";
 import { withoutSecrets } from "./without-secrets.ts";
 
 /** Builds a message. `name` is the name of the wrong option, and `the("tls")` gives "the option tls". */
-export type Wording = (name: string, the: (option: string) => string) => string;
+export type MessageBuilder = (name: string, the: (option: string) => string) => string;
 
 /** Creates the error for a wrong option. A `problem` that is a text follows the option's name: "is 0, it must be …". */
-export function wrongOption(option: string, problem: string | Wording, options?: ErrorOptions): InvalidArgumentError {
-  const wording: Wording = typeof problem === "string" ? (name) => `${name} ${problem}` : problem;
+export function wrongOption(
+  option: string,
+  problem: string | MessageBuilder,
+  options?: ErrorOptions,
+): InvalidArgumentError {
+  const wording: MessageBuilder = typeof problem === "string" ? (name) => `${name} ${problem}` : problem;
   const make = (message: string) => new InvalidArgumentError(message, options);
   // The checks of options also check arguments, which they call "the capability" or the like.
   return option.includes(" ") ? make(wording(option, theOption)) : aboutOption(option, wording, make);
@@ -20,7 +24,7 @@ export function wrongOption(option: string, problem: string | Wording, options?:
 /** Like `wrongOption`, for an error of any class. */
 export function aboutOption<Made extends Error>(
   option: string,
-  wording: Wording,
+  wording: MessageBuilder,
   make: (message: string) => Made,
 ): Made {
   const error = Object.assign(make(wording(option, theOption)), { option });
@@ -29,7 +33,7 @@ export function aboutOption<Made extends Error>(
 }
 
 /** The error's message with other names for options. `nameOf` returns `undefined` for an option that keeps its name. */
-export function reworded(error: Error, option: string, nameOf: (option: string) => string | undefined): string {
+export function withOptionNames(error: Error, option: string, nameOf: (option: string) => string | undefined): string {
   const [wording, name] = [wordings.get(error), nameOf(option)];
   if (wording === undefined) return name === undefined ? error.message : `${name}: ${error.message}`;
   return withoutSecrets(wording(name ?? option, (other) => nameOf(other) ?? theOption(other)));
@@ -39,4 +43,4 @@ export function theOption(option: string): string {
   return `the option ${option}`;
 }
 
-const wordings = new WeakMap<Error, Wording>();
+const wordings = new WeakMap<Error, MessageBuilder>();

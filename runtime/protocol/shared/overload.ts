@@ -1,23 +1,23 @@
 import { marks } from "./caller-context.ts";
 
 /** Why a server has no capacity for a request at present. */
-export interface Shortage {
+export interface Overload {
   /** The name of a limit or a rate. */
   readonly limit: string;
   /** Whether the caller has used up its own quota, while other callers may still be served. */
-  readonly isShare: boolean;
+  readonly isQuota: boolean;
   readonly retryAfterMs: number;
 }
 
 /** The one limit that has its own error code when it is reached. */
 export const keysLimit = "idempotencyKeysBytesMax";
 
-/** The capability by which a gateway says that it can parse `shortageText`. */
+/** The capability by which a gateway says that it can parse `overloadText`. */
 export const refusalsCapability = "hawser-refusals";
 
 /** Describes the cause and the time to wait. Clients parse the time from the end of the text. */
-export function shortageText({ limit, isShare, retryAfterMs }: Shortage): string {
-  const who = isShare ? "this caller has used up its share of" : "all callers together have used up";
+export function overloadText({ limit, isQuota, retryAfterMs }: Overload): string {
+  const who = isQuota ? "this caller has used up its share of" : "all callers together have used up";
   return `${who} ${limit}; try again in ${Math.ceil(retryAfterMs)} ms`;
 }
 
@@ -25,8 +25,8 @@ export function shortageText({ limit, isShare, retryAfterMs }: Shortage): string
  * The detail of a refusal for lack of capacity. The protocol's `Overloaded` is not used, because it has no field for a
  * cause and makes a client repeat the request.
  */
-export function shortageDetail(shortage: Shortage): string {
-  return marks.share + shortageText(shortage);
+export function shortageDetail(shortage: Overload): string {
+  return marks.share + overloadText(shortage);
 }
 
 /** The time to wait in the text of a shortage. */

@@ -16,7 +16,7 @@ export { isBytes } from "../../wire/index.ts";
 export const CHEAP_BYTES_MAX = 64;
 
 /** Copies bytes from the application into memory that no application sees. Throws if their memory was transferred. */
-export function keptBytes(given: Uint8Array): Uint8Array {
+export function copyIn(given: Uint8Array): Uint8Array {
   const { length } = given;
   if (length <= CHEAP_BYTES_MAX) return new Uint8Array(given);
   const slab = reserve(length);
@@ -26,6 +26,6 @@ export function keptBytes(given: Uint8Array): Uint8Array {
 }
 
 /** Copies bytes for the application into memory of their own, so that the application can transfer them. */
-export function givenBytes(kept: Uint8Array): Uint8Array {
+export function copyOut(kept: Uint8Array): Uint8Array {
   return new Uint8Array(kept);
 }

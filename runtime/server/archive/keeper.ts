@@ -51,7 +51,7 @@ export class ArchiveKeeper {
   }
 
   /** Call this regularly while the chain `own` is complete. `chains` are all, newest first. */
-  async look(own: Chain, chains: readonly Chain[]): Promise<void> {
+  async check(own: Chain, chains: readonly Chain[]): Promise<void> {
     const { archive, keepMs } = this.#options;
     this.#beginChecking();
     this.#warnings.keepDamagesOf(new Set(chains.map(({ name }) => name)));

@@ -20,10 +20,10 @@ import { DamagedFileError } from "./sealing.ts";
 /** The last entry that a plan has given. */
 export type Reached = Pick<Point, "index" | "atUnixMs">;
 
-type Say = (line: string) => void;
+type Print = (line: string) => void;
 
 /** Reads and checks every file of the plan. */
-export async function verifyPlan(archive: Archive, plan: RestorePlan, say: Say): Promise<Reached> {
+export async function verifyPlan(archive: Archive, plan: RestorePlan, say: Print): Promise<Reached> {
   let service: Chunk["service"];
   for await (const chunk of chunksOf(archive, plan)) service ??= chunk.service;
   const course = new Course(plan, service, undefined, say);
@@ -39,7 +39,7 @@ export async function restorePlan(
   target: RestoreTarget,
   archive: Archive,
   plan: RestorePlan,
-  say: Say,
+  say: Print,
 ): Promise<Reached> {
   const chunks = chunksOf(archive, plan);
   try {
@@ -79,15 +79,15 @@ class Course {
   reached: Reached;
   readonly #version: number;
   readonly #oldestVersion: number | undefined;
-  readonly #say: Say;
+  readonly #print: Print;
   #limits: Readonly<Record<string, number>> | undefined;
 
-  constructor({ snapshot }: RestorePlan, service: Chunk["service"], oldestVersion: number | undefined, say: Say) {
+  constructor({ snapshot }: RestorePlan, service: Chunk["service"], oldestVersion: number | undefined, say: Print) {
     this.reached = snapshot;
     this.#version = service?.version ?? 1;
     this.#limits = service?.limits;
     this.#oldestVersion = oldestVersion;
-    this.#say = say;
+    this.#print = say;
   }
 
   add({ index, atUnixMs, service = [] }: Reached & Pick<LogEntry, "service">): void {
@@ -100,7 +100,7 @@ class Course {
       // Fails before the store is filled, because a filled store is not restored again, and neither release could start
       // it.
       if (this.#version < (this.#oldestVersion ?? 0)) throw new EngineError("ERR_STATE_MACHINE_VERSION", problem);
-      this.#say(problem);
+      this.#print(problem);
     }
   }
 
@@ -108,7 +108,7 @@ class Course {
   timeAt(wallUnixMs: number): number {
     const report = (found: ClockReport) => {
       if (found.type === "timeSkipped")
-        this.#say(
+        this.#print(
           `By this machine's clock ${roughDuration(found.skippedMs)} have passed since, and the service's time follows it.`,
         );
     };

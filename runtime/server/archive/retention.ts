@@ -1,7 +1,7 @@
 import type { Chain } from "./names.ts";
 
 /** The service's time, as a leader knows it. */
-export interface TimeOfLook {
+export interface TimeOfCheck {
   readonly unixMs: number;
   /** Whether the leader has seen that time pass without a jump, for all of `doubtMs`. */
   readonly isSteady: boolean;
@@ -17,7 +17,7 @@ export interface TimeOfLook {
  */
 export async function expiredChains(
   chains: readonly Chain[],
-  { unixMs, isSteady }: TimeOfLook,
+  { unixMs, isSteady }: TimeOfCheck,
   { keepMs, doubtMs }: { readonly keepMs: number; readonly doubtMs: number },
   hasSnapshot: (chain: Chain) => Promise<boolean>,
 ): Promise<readonly Chain[]> {

@@ -166,7 +166,7 @@ export class ShipperCore {
     if (event.type === "opened") term.open(event.chain, now);
     else if (event.type === "partsStored") term.unmarked = event;
     else if (event.type === "markStored") term.markStored(now);
-    else if (event.type === "looked") term.looked(event.finding, now, this.#limits);
+    else if (event.type === "looked") term.checked(event.finding, now, this.#limits);
     else if (event.type === "failed" && task.type === "open") term.wantsChain = true;
     else if (event.type === "logStored" && task.type === "storeLog") {
       const bytes = task.entries.reduce((sum, entry) => sum + costOf(entry), 0);
@@ -200,7 +200,7 @@ export class ShipperCore {
 
   #choreDueAt(term: Term): number {
     if (term.chores.task !== undefined || (this.#isStopping && term.unmarked === undefined)) return NEVER;
-    const dueAt = term.snapshotBytes === undefined ? 0 : Math.min(this.#chainDueAt(term), term.lookDueAt);
+    const dueAt = term.snapshotBytes === undefined ? 0 : Math.min(this.#chainDueAt(term), term.checkDueAt);
     return Math.max(term.chores.pausesUntil, dueAt);
   }
 
@@ -258,7 +258,7 @@ class Term {
   hasGap = false;
   /** Set while the entries that were shipped are not known to continue a snapshot. */
   unsafeSince: number | undefined;
-  lookDueAt = 0;
+  checkDueAt = 0;
   /** Set from a check that finds another writer, until checks have found none for long enough. */
   #rivalSeenAt: number | undefined;
   #hasLoss = false;
@@ -284,7 +284,7 @@ class Term {
   markStored(now: number): void {
     this.snapshotBytes = this.unmarked?.byteLength;
     this.unmarked = undefined;
-    this.lookDueAt = now;
+    this.checkDueAt = now;
     this.#hasLoss = false;
     if (!this.hasGap) this.unsafeSince = undefined;
   }
@@ -295,9 +295,9 @@ class Term {
   }
 
   /** A new chain replaces lost files, and makes this server's history the newest again. */
-  looked(finding: Finding, now: number, { archiveLookMs }: ServerLimits): void {
-    const turnMs = RIVAL_LOOKS * archiveLookMs;
-    this.lookDueAt = now + archiveLookMs;
+  checked(finding: Finding, now: number, { archiveLookMs }: ServerLimits): void {
+    const turnMs = RIVAL_CHECKS * archiveLookMs;
+    this.checkDueAt = now + archiveLookMs;
     if (finding === "loss") {
       this.#hasLoss = true;
       this.unsafeSince ??= this.openedAt;
@@ -352,4 +352,4 @@ const FILE_COST_BYTES = 16 * 1024;
 const PAUSE_MIN_MS = 250;
 const PAUSE_MAX_MS = 4_000;
 const SNAPSHOT_PAUSE_MAX_MS = 120_000;
-const RIVAL_LOOKS = 2;
+const RIVAL_CHECKS = 2;

@@ -157,7 +157,7 @@ export class Shipper {
         this.#member.report({ type: "backupBegan", chain: task.snapshot.chain.name });
         return { type: "markStored", task };
       case "look":
-        return { type: "looked", task, finding: await this.#look(task.chain) };
+        return { type: "looked", task, finding: await this.#check(task.chain) };
       case "storeLog":
         await this.#storeLog(task.chain, task.entries);
         return { type: "logStored", task };
@@ -227,7 +227,7 @@ export class Shipper {
     this.#written.push(path);
   }
 
-  async #look(own: Chain): Promise<Finding> {
+  async #check(own: Chain): Promise<Finding> {
     const written = this.#written.filter((path) => path.startsWith(own.name));
     const present = await this.#archive.pathsOf(own);
     if (!written.every((path) => present.has(path))) return "loss";
@@ -236,7 +236,7 @@ export class Shipper {
       await this.#member.confirm();
       return "rival";
     }
-    await this.#keeper?.look(own, chains);
+    await this.#keeper?.check(own, chains);
     return undefined;
   }
 }

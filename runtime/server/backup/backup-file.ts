@@ -93,9 +93,9 @@ export async function verifyBackup(backup: BackupBytes): Promise<BackupInfo> {
 export async function* readBackup(backup: BackupBytes): AsyncGenerator<BackupPart, BackupInfo, undefined> {
   const hash = createHash("sha256");
   const contents = new Contents();
-  let isWhole = false;
+  let isComplete = false;
   for await (const frame of framesOf(backup)) {
-    if (isWhole) throw damaged("bytes follow its end");
+    if (isComplete) throw damaged("bytes follow its end");
     const isFirst = contents.info.byteLength === 0;
     const message = messageOf(frame, contents.info.byteLength);
     if (isFirst !== (message.type === "BackupStart")) throw damaged("it does not have exactly one start");
@@ -103,7 +103,7 @@ export async function* readBackup(backup: BackupBytes): AsyncGenerator<BackupPar
     if (message.type === "BackupFailed") throw damaged(`the server could not finish it: ${message.reason}`);
     if (message.type === "BackupEnd") {
       if (!hash.digest().equals(message.digest)) throw damaged("its bytes do not have the SHA-256 that its end names");
-      isWhole = true;
+      isComplete = true;
       continue;
     }
     hash.update(frame);
@@ -111,7 +111,7 @@ export async function* readBackup(backup: BackupBytes): AsyncGenerator<BackupPar
     else yield contents.add(message.chunk);
   }
   if (contents.info.byteLength === 0) throw damaged("it is empty");
-  if (!isWhole) throw damaged(`it is cut off after ${contents.info.byteLength} bytes`);
+  if (!isComplete) throw damaged(`it is cut off after ${contents.info.byteLength} bytes`);
   if (!contents.hasEnded) throw damaged("its snapshot has no end");
   return contents.info;
 }
@@ -181,7 +181,7 @@ async function* framesOf(backup: BackupBytes): AsyncGenerator<Uint8Array> {
       frame.set(part, filled);
       filled += part.length;
       used += part.length;
-      if (filled === HEAD_BYTES) frame = roomForFrame(frame, offset);
+      if (filled === HEAD_BYTES) frame = allocateFrame(frame, offset);
       if (filled < frame.length) continue;
       yield frame;
       offset += filled;
@@ -195,7 +195,7 @@ async function* framesOf(backup: BackupBytes): AsyncGenerator<Uint8Array> {
     : damaged(`it is cut off after ${offset + filled} bytes, or other bytes follow its end`);
 }
 
-function roomForFrame(head: Uint8Array, offset: number): Uint8Array<ArrayBuffer> {
+function allocateFrame(head: Uint8Array, offset: number): Uint8Array<ArrayBuffer> {
   const byteLength = frameLength(head) ?? HEAD_BYTES;
   if (byteLength > FRAME_BYTES_MAX)
     throw offset === 0 ? noBackup() : damaged(`the frame at byte ${offset} is too long`);

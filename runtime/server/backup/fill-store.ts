@@ -58,7 +58,7 @@ export async function fillStore(
         endsAt = performance.now() + limits.restoreLeadTimeoutMs;
       if (performance.now() >= endsAt)
         throw leader ? notEmpty(`the server ${leader} runs on it`) : new NotLeaderError();
-      await (turn % TURNS_PER_LOOK === 0 ? assertStillEmpty() : delay(TURN_MS));
+      await (turn % TICKS_PER_CHECK === 0 ? assertStillEmpty() : delay(TURN_MS));
     }
     await assertStillEmpty();
     // A store that was there before has no marker yet. The snapshot replaces the markers and names its own index, and
@@ -86,4 +86,4 @@ function notEmpty(problem: string): EngineError {
 }
 
 const TURN_MS = 20;
-const TURNS_PER_LOOK = 50;
+const TICKS_PER_CHECK = 50;

@@ -1,16 +1,16 @@
 import type { Capabilities } from "../../../generated/protocol/messages.ts";
-import type { Stays } from "../../access/access-reviews.ts";
+import type { AccessReviews } from "../../access/access-reviews.ts";
 import type { Entrant, Gate } from "../../access/gate.ts";
 import type { IsAttemptOver } from "../../protocol/client/gateway-jobs.ts";
 import type { Member, ServerReport, StateMachine } from "../../protocol/index.ts";
 import type { Answers } from "../../protocol/member/member-events.ts";
 import { guardOf } from "../../protocol/replicated/migrator.ts";
 import type { Charge } from "../../protocol/server/client-accounts.ts";
-import type { Sharing } from "../../protocol/server/quotas/quotas.ts";
+import type { QuotaSwitch } from "../../protocol/server/quotas/quotas.ts";
 import type { Rates } from "../../protocol/server/rates.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { gatewayClient } from "../../protocol/shared/negotiation.ts";
-import type { Shortage } from "../../protocol/shared/overload.ts";
+import type { Overload } from "../../protocol/shared/overload.ts";
 import { createMemoryTransport } from "../../transport/memory.ts";
 import type {
   ClientIdentity,
@@ -38,11 +38,11 @@ export interface GatewayRoute {
   /** @internal */
   readonly gate: Gate;
   /** @internal */
-  readonly stays: Stays;
+  readonly stays: AccessReviews;
   /** @internal Whether the accounts of callers have quotas. */
-  readonly holders: Sharing;
+  readonly holders: QuotaSwitch;
   /** @internal Counts a request against its caller's rates, or says why it must be refused, unless it `overdraws` them. */
-  charge(entrant: Entrant, rates: Rates | undefined, amounts: Charge, overdraws?: boolean): Shortage | undefined;
+  charge(entrant: Entrant, rates: Rates | undefined, amounts: Charge, overdraws?: boolean): Overload | undefined;
   /** @internal The state machine's version as far as this member has applied the log; `undefined` while it starts, or has no entry. */
   activeVersion(): number | undefined;
   /** @internal The type of a job that waits or runs, as far as this member has applied the log. */
@@ -64,7 +64,7 @@ export interface GatewayRoute {
  * those of the other members, which prove the server's own key. A cluster without keys trusts every client that has no
  * identity.
  */
-export class GatewayDoor {
+export class GatewayAccess {
   readonly #options: CheckedServerOptions;
   readonly #members: () => readonly Member[];
   readonly #isRetired: () => boolean;
@@ -211,12 +211,12 @@ export class GatewayDoor {
       lost: (id) => handlers.lost(-id),
       failed: (error) => handlers.failed(error),
     });
-    return new ListenerWithDoor(outer, inner);
+    return new ListenerWithGateway(outer, inner);
   }
 }
 
 /** Connections within the process have negative routing ids. */
-class ListenerWithDoor implements Listener {
+class ListenerWithGateway implements Listener {
   readonly address: string;
   readonly load?: () => ListenerLoad;
   readonly #outer: Listener;

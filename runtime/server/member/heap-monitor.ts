@@ -12,7 +12,7 @@ import { type Collection, heapLimitBytes, heapUsedBytes, lastCollection } from "
  * Tells `HeapBudget` what the state takes, and warns when the heap fills up. Every member warns, because only the leader's
  * heap decides the limits.
  */
-export class HeapWatch {
+export class HeapMonitor {
   readonly budget: HeapBudget;
   /** The server's limits, with lower limits for watches and sessions if the heap is small. */
   readonly endpointLimits: ServerEndpointLimits;

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { decodeClientMessage } from "../../../generated/protocol/codec.ts";
 import type { ClientMessage, Member } from "../../../generated/protocol/messages.ts";
-import { Stays } from "../../access/access-reviews.ts";
+import { AccessReviews } from "../../access/access-reviews.ts";
 import { GatedConnections } from "../../access/connections.ts";
 import { Gate } from "../../access/gate.ts";
 import {
@@ -12,7 +12,7 @@ import {
   UnavailableError,
 } from "../../engine/consensus.ts";
 import { readLogEntry } from "../../engine/log-reading.ts";
-import { lent } from "../../engine/untransferable.ts";
+import { untransferable } from "../../engine/untransferable.ts";
 import { MemberCore } from "../../protocol/member/member-core.ts";
 import type {
   Answers,
@@ -39,14 +39,14 @@ import { ownZones } from "../../shell/zone-rules.ts";
 import { limits as transportLimits } from "../../transport/limits.ts";
 import type { ClientIdentity, Listener, ListenerHandlers, LongFrame, RoutingId } from "../../transport/transport.ts";
 import { WireError } from "../../wire/index.ts";
-import { type Authorize, askHook, kindsOfWork } from "../access.ts";
+import { type Authorize, askHook, jobTypes } from "../access.ts";
 import { newEpoch } from "../archive/names.ts";
 import { Shipper } from "../archive/shipper.ts";
 import { backupFrames } from "../backup/backup-file.ts";
 import { spooled } from "../backup/spool.ts";
 import { limits } from "../limits.ts";
 import { CommitProblems } from "../monitoring/commit-problems.ts";
-import { LoadWatch } from "../monitoring/load-progress.ts";
+import { LoadProgressMonitor } from "../monitoring/load-progress.ts";
 import { isLedByStranger } from "../monitoring/server-status.ts";
 import type { ServerTelemetry } from "../monitoring/server-telemetry.ts";
 import { ServiceMonitor } from "../monitoring/service-status.ts";
@@ -54,22 +54,22 @@ import type { CheckedServerOptions } from "../options.ts";
 import { restoreSnapshot } from "../snapshots/snapshot.ts";
 import { SnapshotReader, type Store } from "../snapshots/snapshot-reader.ts";
 import { FrameEncoder } from "./frame-encoder.ts";
-import { GatewayDoor } from "./gateway-listener.ts";
-import { HeapWatch } from "./heap-monitor.ts";
+import { GatewayAccess } from "./gateway-listener.ts";
+import { HeapMonitor } from "./heap-monitor.ts";
 import { listenAt } from "./listening.ts";
 import { MachineClocks } from "./machine-clocks.ts";
 import { SendBacklogs } from "./send-backlogs.ts";
-import { WatchTurns } from "./watch-scheduler.ts";
+import { WatchScheduler } from "./watch-scheduler.ts";
 
 /** Connects `MemberCore` with listeners, an engine and a timer: it turns what happens into events, and performs effects. */
 export class MemberShell {
   readonly core: MemberCore;
   readonly endpoint: ServerEndpoint;
-  readonly door: GatewayDoor;
+  readonly door: GatewayAccess;
   readonly gate: Gate;
-  readonly stays: Stays;
+  readonly stays: AccessReviews;
   readonly monitor: ServiceMonitor;
-  readonly loading: LoadWatch;
+  readonly loading: LoadProgressMonitor;
   readonly shipper: Shipper | undefined;
   readonly commitProblems: CommitProblems = new CommitProblems();
   keyRefusedAtUnixMs: number | undefined;
@@ -84,9 +84,9 @@ export class MemberShell {
   readonly #options: CheckedServerOptions;
   readonly #state: MemberState;
   readonly #telemetry: ServerTelemetry | undefined;
-  readonly #heap: HeapWatch;
+  readonly #heap: HeapMonitor;
   readonly #reader: SnapshotReader;
-  readonly #watchTurns: WatchTurns;
+  readonly #watchTurns: WatchScheduler;
   readonly #alarm: Alarm;
   /** Whether clients wait to be admitted, and have done so at every moment since the last deadline. */
   readonly #backlog = new Backlog(() => this.listener?.arrivals ?? 0);
@@ -112,14 +112,14 @@ export class MemberShell {
     this.#state = state;
     this.#telemetry = telemetry;
     this.members = options.members;
-    this.door = new GatewayDoor(
+    this.door = new GatewayAccess(
       options,
       () => this.members,
       () => replicated.service.isRetired,
     );
     this.gate = new Gate({
       guard: replicated.guard,
-      kindsOfWork: kindsOfWork(stateMachine),
+      jobTypes: jobTypes(stateMachine),
       claims: options.claims,
       workers: options.workers,
       hasAuthorize: options.authorize !== undefined,
@@ -129,19 +129,19 @@ export class MemberShell {
           : state.versions.version,
       lacksState: () => this.core.lacksState,
     });
-    this.stays = new Stays(this.gate, limits);
+    this.stays = new AccessReviews(this.gate, limits);
     this.#gated = new GatedConnections(this.gate, this.stays, {
       drop: (connectionId) => this.#drop(connectionId),
       step: (event) => this.step(event),
     });
     this.#sendBacklogs = new SendBacklogs((connectionId) => this.listener?.queueOf?.(connectionId), options.onReport);
-    this.#heap = new HeapWatch(replicated, stateMachine, options.limits.endpoint, options.onReport);
+    this.#heap = new HeapMonitor(replicated, stateMachine, options.limits.endpoint, options.onReport);
     this.monitor = new ServiceMonitor(replicated, stateMachine, this.#heap.budget, telemetry !== undefined);
-    this.loading = new LoadWatch(options.onReport);
+    this.loading = new LoadProgressMonitor(options.onReport);
     this.#reader = new SnapshotReader(state, (byteLength) => this.step({ type: "stateRead", byteLength }));
     this.core = this.#newCore();
     this.endpoint = this.core.endpoint as ServerEndpoint;
-    this.#watchTurns = new WatchTurns({
+    this.#watchTurns = new WatchScheduler({
       isDue: () => this.endpoint.hasWatchesToServe,
       serve: () => this.step({ type: "watchTurn" }),
       sentFrames: () => this.traffic.sentFrames,
@@ -330,11 +330,11 @@ export class MemberShell {
   }
 
   #connected(connectionId: RoutingId, client: ClientIdentity): void {
-    const pass = this.#gated.connected(connectionId, client);
+    const derived = this.#gated.connected(connectionId, client);
     if (this.door.mayBeMember(connectionId, client))
       this.listener?.widenQueue?.(connectionId, limits.gatewayQueueBytesMax);
-    else this.#sendBacklogs.add(connectionId, pass?.account ?? accountKey(client));
-    this.step({ type: "connected", connectionId, client, pass });
+    else this.#sendBacklogs.add(connectionId, derived?.account ?? accountKey(client));
+    this.step({ type: "connected", connectionId, client, derived });
   }
 
   #drop(connectionId: RoutingId): void {
@@ -371,7 +371,7 @@ export class MemberShell {
     try {
       const { version, message } = decodeClientMessage(frame);
       // The state machine receives queries as parts of their frames. Commands reach it as parts of log entries.
-      if (holdsQuery(message)) lent(frame);
+      if (holdsQuery(message)) untransferable(frame);
       event = { type: "received", connectionId, version, message, byteLength: frame.length };
     } catch (error) {
       if (!(error instanceof WireError)) throw error;
@@ -569,22 +569,22 @@ export class MemberShell {
         return engine.notes?.post(request.note);
       case "readNotes":
         return engine.notes?.read();
-      case "standAside":
-        return engine.standAside?.(request.index);
+      case "quarantine":
+        return engine.quarantine?.(request.index);
       case "handOver":
         return engine.handOver?.(request.timeoutMs);
       case "invite":
         return engine.invite?.(request.memberId, request.timeoutMs);
       case "isCopy":
         return engine.home?.isCopy();
-      case "settleIn":
-        return engine.home?.settleIn();
+      case "adoptLocation":
+        return engine.home?.adoptLocation();
       case "closeListener":
         return this.#closeListener();
-      case "beginTrial":
-        return migratorOf(this.#state.stateMachine)?.beginTrial(request.change);
-      case "leftBehind":
-        return migratorOf(this.#state.stateMachine)?.leftBehind(request.version);
+      case "startDryRun":
+        return migratorOf(this.#state.stateMachine)?.startDryRun(request.change);
+      case "remainingProblems":
+        return migratorOf(this.#state.stateMachine)?.remainingProblems(request.version);
     }
   }
 

@@ -2,10 +2,10 @@ import { RAISE_HEAP } from "../../protocol/replicated/limits.ts";
 import type { ServerReport } from "../../protocol/server/server-events.ts";
 import { roughDuration } from "../../protocol/shared/rough-duration.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
-import { harmlessly, warn as warnOnStandardError } from "../../shell/call-safely.ts";
+import { callSafely, warn as warnOnStandardError } from "../../shell/call-safely.ts";
 import { keptAdvice, loggedText } from "../../telemetry/logged-text.ts";
 
-type Taker = (report: ServerReport) => void;
+type Receiver = (report: ServerReport) => void;
 
 /**
  * Passes each report to every receiver, the application first. An error in one receiver affects neither the server nor
@@ -13,12 +13,12 @@ type Taker = (report: ServerReport) => void;
  * kind.
  */
 export function deliverReports(
-  onReport: Taker | undefined,
-  log: Taker | undefined,
+  onReport: Receiver | undefined,
+  log: Receiver | undefined,
   warn: (text: string) => void = warnOnStandardError,
-): Taker {
+): Receiver {
   // The application gets a copy, because it may change the report.
-  const giveCopy: Taker | undefined = onReport && ((report) => onReport(copyOf(report)));
+  const giveCopy: Receiver | undefined = onReport && ((report) => onReport(copyOf(report)));
   const takers = [giveCopy, log].filter((taker) => taker !== undefined);
   const warned = new Set<string>();
   const warnOnce = (kind: string, text: string): void => {
@@ -36,7 +36,7 @@ export function deliverReports(
   }
   return (report) => {
     for (const take of takers) {
-      harmlessly(take, report, (error) => {
+      callSafely(take, report, (error) => {
         warnOnce("throws", `onReport threw for the report ${report.type}: ${textOfThrown(error)}`);
       });
     }

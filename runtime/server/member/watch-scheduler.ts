@@ -2,7 +2,7 @@ import { Alarm } from "../../shell/alarm.ts";
 import { atEndOfTurn, inNextTurn } from "../../shell/next-turn.ts";
 import { limits } from "../limits.ts";
 
-/** What `WatchTurns` needs of its server. */
+/** What `WatchScheduler` needs of its server. */
 export interface WatchedServer {
   /** Whether the endpoint has watches to serve. */
   isDue(): boolean;
@@ -17,7 +17,7 @@ export interface WatchedServer {
  * sockets and disks are read. While entries keep coming, each slice is followed by a pause, so commands keep most of
  * the time and watchers skip more results. After the last entry the slices follow each other at once.
  */
-export class WatchTurns {
+export class WatchScheduler {
   readonly #server: WatchedServer;
   readonly #alarm = new Alarm(() => this.#takeOrRest(performance.now()));
   #isScheduled = false;

@@ -1,7 +1,7 @@
 import type { CallOutcome, CallWatcher, Migrator } from "../../protocol/replicated/migrator.ts";
 
 /** The calls of one command or query in this process, with those that it has applied as a follower or at its start. */
-export interface HandlerFigures {
+export interface HandlerMeasurements {
   readonly kind: "command" | "query";
   /** The name of the message in the schema. */
   readonly message: string;
@@ -25,7 +25,7 @@ export class CallMeter implements CallWatcher {
     }
   }
 
-  get figures(): readonly HandlerFigures[] {
+  get figures(): readonly HandlerMeasurements[] {
     return Array.from(this.#tallies.values(), (tally) => ({ ...tally }));
   }
 
@@ -43,4 +43,4 @@ export class CallMeter implements CallWatcher {
   }
 }
 
-type Tally = { -readonly [Name in keyof HandlerFigures]: HandlerFigures[Name] };
+type Tally = { -readonly [Name in keyof HandlerMeasurements]: HandlerMeasurements[Name] };

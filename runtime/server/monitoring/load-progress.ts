@@ -7,9 +7,9 @@ import { limits } from "../limits.ts";
 import type { Loading } from "./server-status.ts";
 
 /** Follows a member while it loads its state, so that probes and operators can tell a long start from a hang. */
-export class LoadWatch {
+export class LoadProgressMonitor {
   readonly #onReport: (report: ServerReport) => void;
-  readonly #alarm = new Alarm(() => this.#look());
+  readonly #alarm = new Alarm(() => this.#check());
   #progress: LoadProgress | undefined;
   #advancedAt = 0;
 
@@ -55,7 +55,7 @@ export class LoadWatch {
     }
   }
 
-  #look(): void {
+  #check(): void {
     const { status } = this;
     if (status === undefined) return;
     if (status.isStalled) this.#onReport({ type: "loadingStalls", step: status.step, idleMs: status.idleMs });

@@ -207,7 +207,7 @@ class ReportCounts {
   #continued = 0;
   #leaderships = 0;
   #connectionsRefused = 0;
-  readonly #refusedShares = new Map<SharedLimit, number>();
+  readonly #quotaRefusals = new Map<SharedLimit, number>();
   readonly #ended: Record<AttributesOf<"hawser.server.sessions.ended">["reason"], number> = {
     ClientShutdown: 0,
     Expired: 0,
@@ -283,7 +283,7 @@ class ReportCounts {
         // Overload alerts are about the whole server, so a caller that only exceeds its own quota is counted
         // separately.
         if (report.account === undefined) this.#overloads[limitOf(report.limit)] += 1;
-        else this.#refusedShare(report.limit);
+        else this.#refusedForQuota(report.limit);
         return;
       case "connectionRefused":
         this.#connectionsRefused += 1;
@@ -299,7 +299,7 @@ class ReportCounts {
         return;
       case "rateLimited":
         this.#rateLimited(report.rate, report.scope);
-        if (report.scope === "client") this.#refusedShare(report.rate);
+        if (report.scope === "client") this.#refusedForQuota(report.rate);
         return;
       case "backupTaken":
         this.#backedUpAt = performance.now();
@@ -337,15 +337,15 @@ class ReportCounts {
       observe("hawser.server.divergences", this.#divergences[subject].count, { subject });
       observe("hawser.server.divergence.entry", this.#divergences[subject].index, { subject });
     }
-    for (const [limit, count] of this.#refusedShares) observe("hawser.server.shares.refused", count, { limit });
+    for (const [limit, count] of this.#quotaRefusals) observe("hawser.server.shares.refused", count, { limit });
     for (const { count, ...attributes } of this.#rateLimits.values()) {
       observe("hawser.server.rate_limits", count, attributes);
     }
   }
 
-  #refusedShare(name: string): void {
+  #refusedForQuota(name: string): void {
     const limit = name as SharedLimit;
-    this.#refusedShares.set(limit, (this.#refusedShares.get(limit) ?? 0) + 1);
+    this.#quotaRefusals.set(limit, (this.#quotaRefusals.get(limit) ?? 0) + 1);
   }
 
   #rateLimited(rate: RateLimit["rate"], scope: RateLimit["scope"]): void {

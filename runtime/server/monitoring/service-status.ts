@@ -2,12 +2,12 @@ import type { WorkCounts } from "../../protocol/replicated/jobs/job-queue.ts";
 import { migratorOf } from "../../protocol/replicated/migrator.ts";
 import type { ReplicatedState } from "../../protocol/replicated/replicated-state.ts";
 import type { StateMachine } from "../../protocol/replicated/state-machine.ts";
-import type { SystemFigures } from "../../protocol/replicated/system-port.ts";
+import type { SystemMeasurements } from "../../protocol/replicated/system-port.ts";
 import type { HeapBudget } from "../../protocol/server/heap-budget.ts";
 import type { ServerReport } from "../../protocol/server/server-events.ts";
 import type { WatchLoad } from "../../protocol/server/server-load.ts";
 import { limits } from "../limits.ts";
-import { CallMeter, type HandlerFigures } from "./call-meter.ts";
+import { CallMeter, type HandlerMeasurements } from "./call-meter.ts";
 
 /** The timers, jobs, idempotency keys and watches of a service, as one member sees them now. */
 export interface ServiceStatus extends WatchLoad {
@@ -23,13 +23,13 @@ export interface ServiceStatus extends WatchLoad {
   /** The memory of the rows, and its limit. Only the state machine of `service()` has tables. */
   readonly tables: { readonly bytes: number; readonly bytesMax: number } | undefined;
   /** @internal Only a service whose schema has `systemTables` has them. */
-  readonly systemTables?: SystemFigures | undefined;
+  readonly systemTables?: SystemMeasurements | undefined;
   /** @internal Whether the last batch of the running migration has thrown. */
   readonly isMigrationStalled?: boolean | undefined;
   /** @internal Each table of a service. `bytes` counts as `limits.tablesBytesMax` does. */
   readonly tableSizes?: readonly { readonly name: string; readonly rows: number; readonly bytes: number }[] | undefined;
   /** @internal Each command and query of a service, if the server has telemetry. */
-  readonly handlers?: readonly HandlerFigures[] | undefined;
+  readonly handlers?: readonly HandlerMeasurements[] | undefined;
   /** @internal How often each rule has refused a caller in this process. Only a service whose schema has `caller` has rules. */
   readonly refusalsByRule?: Readonly<Record<string, number>> | undefined;
   /**

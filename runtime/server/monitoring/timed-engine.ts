@@ -121,8 +121,8 @@ export class TimedEngine implements ConsensusEngine {
     this.#engine.expectPause?.(forMs);
   }
 
-  async standAside(index: number): Promise<void> {
-    await this.#engine.standAside?.(index);
+  async quarantine(index: number): Promise<void> {
+    await this.#engine.quarantine?.(index);
   }
 
   stop(): Promise<void> {

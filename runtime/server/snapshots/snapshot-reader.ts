@@ -23,7 +23,7 @@ export type Store = (chunks: AsyncIterable<Uint8Array>) => Promise<void>;
 export class SnapshotReader {
   readonly #state: MemberState;
   readonly #onRead: (byteLength: number) => void;
-  readonly #alarm = new Alarm(() => this.#lookAtStateMachine());
+  readonly #alarm = new Alarm(() => this.#checkStateMachine());
   #reading: Deferred | undefined;
   #isAbandoned = false;
   /** When the wait for the state machine began, in monotonic milliseconds, and how to end it. */
@@ -127,7 +127,7 @@ export class SnapshotReader {
    * Checks how long the state machine has been silent. The alarm is not set again for each chunk, so it may ring after
    * the chunk has already come.
    */
-  #lookAtStateMachine(): void {
+  #checkStateMachine(): void {
     if (this.#waiting === undefined) return;
     const endsAt = this.#waiting.since + limits.snapshotSilenceMaxMs;
     if (performance.now() < endsAt) this.#alarm.set(endsAt);

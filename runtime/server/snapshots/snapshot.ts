@@ -10,7 +10,7 @@ import type { LogFormat } from "../../protocol/replicated/service-state.ts";
 import type { StateView } from "../../protocol/replicated/state-view.ts";
 import { identityIn } from "../../protocol/replicated/store-identity.ts";
 import { limits as sharedLimits } from "../../protocol/shared/limits.ts";
-import { isBytes, keptBytes } from "../../protocol/shared/own-bytes.ts";
+import { copyIn, isBytes } from "../../protocol/shared/own-bytes.ts";
 import { limits } from "../limits.ts";
 
 /** The replicated state at one moment. */
@@ -116,7 +116,7 @@ function stateRecord(chunk: Uint8Array): SnapshotRecord {
     throw new TypeError(`a chunk of the state is ${what}, it must be at most ${sharedLimits.payloadBytesMax} bytes`);
   }
   // The chunk is copied, because the state machine may reuse its buffer for the next one before both are encoded.
-  return { type: "State", chunk: keptBytes(chunk) };
+  return { type: "State", chunk: copyIn(chunk) };
 }
 
 /** Replaces the whole state by that of a snapshot. Rejects with `ERR_STORE_CORRUPT` if records are missing. */

@@ -156,12 +156,12 @@ function withCodecs<Codec extends StateMachineCodec>(codecs: Codecs, machine: Ty
   checkStateMachine("the state machine", machine);
   const { snapshotView } = machine;
   // The context of a query has no version, so it takes the codec of the last call that had one.
-  let inForce = versionsOf(machine).version;
-  let codec = codecOf(codecs, inForce);
+  let activeVersion = versionsOf(machine).version;
+  let codec = codecOf(codecs, activeVersion);
   const codecIn = (context: SnapshotContext | undefined) => {
-    if (context?.version === undefined || context.version === inForce) return codec;
+    if (context?.version === undefined || context.version === activeVersion) return codec;
     codec = codecOf(codecs, context.version);
-    inForce = context.version;
+    activeVersion = context.version;
     return codec;
   };
   const typedContext = <Context extends ApplyContext>(context: Context) => {

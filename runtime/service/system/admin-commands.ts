@@ -4,15 +4,15 @@ import type { OrderMessage, RowChange } from "../../../generated/tables/messages
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
 import { entryRefusedError } from "../../protocol/replicated/state-machine-report.ts";
 import {
+  type AdminCommand,
+  AdminCommandError,
   type CheckedRows,
-  type EncodedOrder,
-  type Order,
-  OrderError,
+  type EncodedAdminCommand,
   type RowOrder,
-  type RowsOrder,
+  type RowsCommand,
 } from "../../protocol/replicated/system-port.ts";
 import { limits as sharedLimits } from "../../protocol/shared/limits.ts";
-import { closedTableError } from "../../protocol/shared/locked-tables.ts";
+import { lockedTableError } from "../../protocol/shared/locked-tables.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { existsIn, type FamilyCodec } from "../definition.ts";
 import { fieldsLost, firstLost, versionsFrom } from "../lost-fields.ts";
@@ -27,7 +27,7 @@ import { holderOf, idsIn, RowImport } from "./row-imports.ts";
 import type { SystemRules } from "./system-rules.ts";
 
 /** See `SystemPort.encode`. */
-export function encodeOrder(calls: Transactions, order: Order, version: number): EncodedOrder {
+export function encodeAdminCommand(calls: Transactions, order: AdminCommand, version: number): EncodedAdminCommand {
   return refusing(undefined, () => {
     if (order.type !== "ChangeRows") return { payload: payloadOf(order), addedCount: 0, ids: [] };
     const { changes, rows, table, addedCount } = changesOf(calls, order, version);
@@ -41,7 +41,7 @@ export function encodeOrder(calls: Transactions, order: Order, version: number):
 /** See `SystemPort.check`. */
 export function checkRows(
   calls: Transactions,
-  order: RowsOrder,
+  order: RowsCommand,
   version: number,
   absent: readonly string[],
 ): CheckedRows {
@@ -57,8 +57,13 @@ export function checkRows(
   });
 }
 
-/** See `SystemPort.obey`. */
-export function obey(calls: Transactions, system: SystemRules, payload: Uint8Array, context: ApplyContext): number {
+/** See `SystemPort.applyAdminCommand`. */
+export function applyAdminCommand(
+  calls: Transactions,
+  system: SystemRules,
+  payload: Uint8Array,
+  context: ApplyContext,
+): number {
   let changed = 0;
   const each = <Item>(items: readonly Item[], change: (item: Item) => boolean) => {
     for (const [position, item] of items.entries()) if (refusing(position, () => change(item))) changed += 1;
@@ -68,8 +73,10 @@ export function obey(calls: Transactions, system: SystemRules, payload: Uint8Arr
     const order = decodeOrderMessage(payload).message;
     calls.run(context, () => {
       if (order.type === "ChangeRows") each(order.changes, (change) => changeRow(calls, system, change, order.onlyNew));
-      else if (order.type === "ChangeJobs") each(order.workIds, (workId) => system.jobs.obey(order.action, workId));
-      else if (order.type === "ChangeTimers") each(order.names, (name) => system.timers.obey(order.action, name));
+      else if (order.type === "ChangeJobs")
+        each(order.workIds, (workId) => system.jobs.applyAdminCommand(order.action, workId));
+      else if (order.type === "ChangeTimers")
+        each(order.names, (name) => system.timers.applyAdminCommand(order.action, name));
       else system.timers.putZone(order.zone, order.rules);
     });
   });
@@ -79,17 +86,19 @@ export function obey(calls: Transactions, system: SystemRules, payload: Uint8Arr
 function payloadOf(message: OrderMessage): Uint8Array {
   const payload = encodeOrderMessage(message, message.type === "ChangeJobs" && message.action === "Split" ? 3 : 2);
   if (payload.length <= sharedLimits.payloadBytesMax) return payload;
-  throw new OrderError(`the order is ${payload.length} bytes, the limit is ${sharedLimits.payloadBytesMax}: divide it`);
+  throw new AdminCommandError(
+    `the order is ${payload.length} bytes, the limit is ${sharedLimits.payloadBytesMax}: divide it`,
+  );
 }
 
 /** `rows` are those of the puts as they will be stored, because encoding can change a value. */
-function changesOf(calls: Transactions, order: RowsOrder, version: number) {
+function changesOf(calls: Transactions, order: RowsCommand, version: number) {
   const table = calls.database.table(order.table);
   const rowImport = new RowImport(calls, table, version);
   const schemaVersion = versionOfRows(calls, table, version);
   const versions = calls.system?.migrations.rowVersions();
   const encode = (row: object) =>
-    encodeWhole(calls, table, row as Row, versions?.stored(table, row as Row) ?? schemaVersion);
+    encodeLossless(calls, table, row as Row, versions?.stored(table, row as Row) ?? schemaVersion);
   const deletion = (key: readonly unknown[]): RowChange => {
     return { type: "Delete", table: table.definition.tag, key: keyInJson(table.rows.keys, key) };
   };
@@ -119,7 +128,7 @@ function changesOf(calls: Transactions, order: RowsOrder, version: number) {
  * Encodes a row, and throws if that loses a value. The codec drops `ignorable` fields that the version lacks, such as
  * those of an export from before a migration.
  */
-function encodeWhole(
+function encodeLossless(
   { code: { definition } }: Transactions,
   table: StoredTable,
   row: Row,
@@ -152,7 +161,7 @@ function changeRow(calls: Transactions, system: SystemRules, change: RowChange, 
     // A locked table accepts repairs only while its migration has stalled, and not during an undo, which would
     // overwrite them.
     const isUndoing = system.migrations.present?.step.type === "Undo";
-    if (table.isClosed && (!system.isStalled || isUndoing)) throw closedTableError(table.definition.name);
+    if (table.isClosed && (!system.isStalled || isUndoing)) throw lockedTableError(table.definition.name);
     // The handlers `changed` may read what the operator repairs.
     database.opensAll = system.isStalled;
     database.rowVersions = system.migrations.rowVersions();
@@ -196,7 +205,7 @@ function refusing<Result>(position: number | undefined, run: () => Result): Resu
   try {
     return run();
   } catch (cause) {
-    if (cause instanceof OrderError) throw cause;
-    throw new OrderError(cause instanceof Error ? cause.message : textOfThrown(cause), position, { cause });
+    if (cause instanceof AdminCommandError) throw cause;
+    throw new AdminCommandError(cause instanceof Error ? cause.message : textOfThrown(cause), position, { cause });
   }
 }

@@ -1,6 +1,6 @@
 import { existsIn } from "../definition.ts";
 import type { Transactions } from "../transactions.ts";
-import { passesOf, versionsBetween } from "./migration-steps.ts";
+import { migrationStepsOf, versionsBetween } from "./migration-steps.ts";
 import type { SystemRules } from "./system-rules.ts";
 
 /** The problems that block a version change, whatever the rows contain. */
@@ -9,7 +9,10 @@ export function changeProblems({ code, database, system }: Transactions, from: n
     return [`the migration to version ${from} has not ended: let code with oldestVersion: ${from} run until it has`];
   // Old rows of a removed table must be gone first. Commands have changed their copies since, so a deleted row would
   // reappear.
-  const versions = [code.schemaVersionOf(to), ...passesOf(code, from, to).flatMap((pass) => [pass.from, pass.to])];
+  const versions = [
+    code.schemaVersionOf(to),
+    ...migrationStepsOf(code, from, to).flatMap((migrationStep) => [migrationStep.from, migrationStep.to]),
+  ];
   const outdated = database.stored.find(
     ({ definition, bytes }) =>
       bytes > 0 &&

@@ -4,7 +4,7 @@ import type { ApplyContext, SessionInfo } from "../../protocol/replicated/state-
 import { entryRefusedError } from "../../protocol/replicated/state-machine-report.ts";
 import { type ErrorPlace, systemCallsOf } from "../../protocol/replicated/system-calls.ts";
 import { DATE_MS_MAX } from "../../protocol/shared/limits.ts";
-import { isClosedTable } from "../../protocol/shared/locked-tables.ts";
+import { isLockedTable } from "../../protocol/shared/locked-tables.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import type { Context } from "../service-code.ts";
 import type { Transactor } from "../transactor.ts";
@@ -44,10 +44,10 @@ export class Failures {
       this.#calls.run(context, handle);
     } catch (error) {
       if (error instanceof Rejection && where.event === "workDone") throw error;
-      const waits = toWait !== undefined && this.waiting.isAccepting && isClosedTable(error);
+      const waits = toWait !== undefined && this.waiting.isAccepting && isLockedTable(error);
       this.#calls.run(context, () => (waits ? this.waiting.add(...toWait()) : keep(error)));
       // A locked table is not the handler's fault, and is unlocked soon.
-      if (!isClosedTable(error)) systemCallsOf(context).report({ ...where, isKept: true }, error);
+      if (!isLockedTable(error)) systemCallsOf(context).report({ ...where, isKept: true }, error);
     }
   }
 
@@ -59,7 +59,7 @@ export class Failures {
   tryLater(name: string, throws: number, failedCount: number, error: unknown): void {
     const { context } = this.#calls;
     const { problems } = this.#tables;
-    const longestMs = isClosedTable(error) ? CLOSED_PAUSE_MAX_MS : PAUSE_MAX_MS;
+    const longestMs = isLockedTable(error) ? CLOSED_PAUSE_MAX_MS : PAUSE_MAX_MS;
     const grownMs = Math.min(FIRST_PAUSE_MS * 2 ** Math.min(throws - 1, 32), longestMs);
     const pauseMs = Math.max(grownMs, Math.floor(failedCount / TRIES_PER_MS));
     // An operator refuses an entry because its handler crashes the process, which a retry would do too.

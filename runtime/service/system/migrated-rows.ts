@@ -5,11 +5,11 @@ import type { TreeKey } from "../keys.ts";
 import { fieldsLost, firstLost, versionsFrom } from "../lost-fields.ts";
 import { rowName } from "../row-fit.ts";
 import type { Row, StoredTable } from "../stored-table.ts";
-import type { Pass } from "./migration-steps.ts";
+import type { StepDefinition } from "./migration-steps.ts";
 
 /** Where the passes of a change stand. */
-export interface PassPlace {
-  readonly pass: Pass;
+export interface StepPosition {
+  readonly migrationStep: StepDefinition;
   /** The last key that this pass has got. */
   readonly after: TreeKey | undefined;
   /** Whether the pass itself writes, and not `versionChanged`, `changed` or an operator. */
@@ -17,11 +17,17 @@ export interface PassPlace {
 }
 
 /** The next pass that will get the row with this key. */
-export function passAhead({ pass, after }: PassPlace, table: TableDefinition, key: TreeKey): Pass | undefined {
-  return pass.table === table && (after === undefined || key > after) ? pass : laterPass(pass, table);
+export function stepAhead(
+  { migrationStep, after }: StepPosition,
+  table: TableDefinition,
+  key: TreeKey,
+): StepDefinition | undefined {
+  return migrationStep.table === table && (after === undefined || key > after)
+    ? migrationStep
+    : laterStep(migrationStep, table);
 }
 
-export function laterPass({ later }: Pass, table: TableDefinition): Pass | undefined {
+export function laterStep({ later }: StepDefinition, table: TableDefinition): StepDefinition | undefined {
   return later.find((one) => one.table === table);
 }
 
@@ -34,47 +40,54 @@ export function losesFields(definition: ServiceDefinition, table: TableDefinitio
  * The version in force may lack a field or a table that a pass has yet to convert. So until the passes have ended, a row is
  * stored in the nearest version that holds what they need. The rows are all written anew afterwards.
  */
-export function rowVersionsAt(definition: ServiceDefinition, place: PassPlace): RowVersions {
-  const { pass, isWriter } = place;
+export function rowVersionsAt(definition: ServiceDefinition, place: StepPosition): RowVersions {
+  const { migrationStep, isWriter } = place;
   return {
     stored: (table, given) =>
-      isStoredAsUsual(definition, pass, table.definition) ? undefined : storedVersion(definition, place, table, given),
+      isStoredAsUsual(definition, migrationStep, table.definition)
+        ? undefined
+        : storedVersion(definition, place, table, given),
     // The later pass mends the rows that are alike.
-    unique: (table) => (isWriter && laterPass(pass, table.definition) ? pass.to : undefined),
+    unique: (table) => (isWriter && laterStep(migrationStep, table.definition) ? migrationStep.to : undefined),
   };
 }
 
 /** A migration step asks this for each of its rows, so the answers are kept. */
-function isStoredAsUsual(definition: ServiceDefinition, pass: Pass, table: TableDefinition): boolean {
-  let answers = storedAsUsual.get(pass);
+function isStoredAsUsual(
+  definition: ServiceDefinition,
+  migrationStep: StepDefinition,
+  table: TableDefinition,
+): boolean {
+  let answers = storedAsUsual.get(migrationStep);
   if (answers === undefined) {
     const isUsual = (one: TableDefinition) =>
-      existsIn(pass.target, one) && !losesFields(definition, one, pass.from, pass.target);
+      existsIn(migrationStep.target, one) && !losesFields(definition, one, migrationStep.from, migrationStep.target);
     answers = new Set(definition.tables.filter(isUsual));
-    storedAsUsual.set(pass, answers);
+    storedAsUsual.set(migrationStep, answers);
   }
   return answers.has(table);
 }
 
-const storedAsUsual = new WeakMap<Pass, ReadonlySet<TableDefinition>>();
+const storedAsUsual = new WeakMap<StepDefinition, ReadonlySet<TableDefinition>>();
 
 /** Returns `undefined` if the row is to be written as usual, and throws if a pass would miss a value of it. */
 function storedVersion(
   definition: ServiceDefinition,
-  place: PassPlace,
+  place: StepPosition,
   table: StoredTable,
   given: Row,
 ): number | undefined {
-  const { pass, isWriter } = place;
-  const { target } = pass;
+  const { migrationStep, isWriter } = place;
+  const { target } = migrationStep;
   const { name } = table.definition;
   const back = (last: number) => versionsFrom(definition, target, last);
   const inTarget = storedIn(table, given, target);
   const row =
-    inTarget ?? back(pass.from).reduce<Row | undefined>((one, at) => one ?? storedIn(table, given, at), undefined);
+    inTarget ??
+    back(migrationStep.from).reduce<Row | undefined>((one, at) => one ?? storedIn(table, given, at), undefined);
   // The encoder says what is wrong with the row, in a version that has its table.
-  if (row === undefined) return back(pass.from).find((version) => existsIn(version, table.definition));
-  const ahead = passAhead(place, table.definition, table.keyOf(row));
+  if (row === undefined) return back(migrationStep.from).find((version) => existsIn(version, table.definition));
+  const ahead = stepAhead(place, table.definition, table.keyOf(row));
   if (ahead === undefined && inTarget === undefined) {
     if (!isWriter || existsIn(target, table.definition)) return undefined;
     throw new Error(
@@ -87,15 +100,18 @@ function storedVersion(
   };
   const holding = (versions: readonly number[]) => versions.find((version) => !lostIn(version, versions));
   // A pass may drop what its own version removes, unless another pass of that version has yet to get the row.
-  const needed = back(isWriter && ahead?.version !== pass.version ? pass.to : (ahead?.from ?? target));
+  const needed = back(
+    isWriter && ahead?.version !== migrationStep.version ? migrationStep.to : (ahead?.from ?? target),
+  );
   // Passes also read rows that they do not get.
-  const version = (isWriter ? undefined : holding(back(pass.from))) ?? holding(needed);
+  const version = (isWriter ? undefined : holding(back(migrationStep.from))) ?? holding(needed);
   if (version !== undefined) return version;
   // An invalid value also keeps a version from holding the row, and the encoder names it.
   const refusing = needed.find((one) => existsIn(one, table.definition) && isInvalidIn(table, given, one));
   if (refusing !== undefined) return refusing;
   const before = ahead ? ` before ${ahead.name} gets it` : "";
-  const advice = ahead?.version === pass.version ? "set its new fields in that pass, or after it" : STEP_BY_STEP;
+  const advice =
+    ahead?.version === migrationStep.version ? "set its new fields in that pass, or after it" : STEP_BY_STEP;
   throw new Error(
     `${rowName(table, row)} would lose its ${lostIn(target, needed)}${before}, because no version holds all its fields: ${advice}`,
   );

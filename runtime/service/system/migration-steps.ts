@@ -3,41 +3,42 @@ import type { Context, ServiceCode } from "../service-code.ts";
 import type { Row } from "../stored-table.ts";
 
 /** A migration step ("pass"): a function of `migrations` with its table. */
-export interface Pass {
+export interface StepDefinition {
   /** Such as `migrations.2.up.users`. */
   readonly name: string;
   readonly version: number;
   readonly table: TableDefinition;
   /** The version of the service that would be active if the versions were taken one by one. */
-  readonly inForce: number;
+  readonly active: number;
   /** The versions of the schema before and after that step, and after the whole change. */
   readonly from: number;
   readonly to: number;
   readonly target: number;
   /** The steps of the change that follow this one. */
-  readonly later: readonly Pass[];
+  readonly later: readonly StepDefinition[];
   run(row: Row, context: Context): unknown;
 }
 
 /** The migration steps of a change between two versions of the service, in their order. */
-export function passesOf(
+export function migrationStepsOf(
   { handlers, definition, schemaVersionOf }: ServiceCode,
   from: number,
   to: number,
-): readonly Pass[] {
+): readonly StepDefinition[] {
   const way = from < to ? "up" : "down";
   const versions = versionsBetween(handlers.migrations, from, to);
-  const passes = (way === "up" ? versions : versions.toReversed()).flatMap((version) =>
+  const migrationSteps = (way === "up" ? versions : versions.toReversed()).flatMap((version) =>
     Object.entries(handlers.migrations?.[version]?.[way] ?? {}).flatMap(([name, run]) => {
       const table = definition.tables.find((one) => one.name === name);
-      const [before, inForce] = way === "up" ? [version - 1, version] : [version, version - 1];
-      const versions = { version, inForce, from: schemaVersionOf(before), to: schemaVersionOf(inForce) };
+      const [before, active] = way === "up" ? [version - 1, version] : [version, version - 1];
+      const versions = { version, active, from: schemaVersionOf(before), to: schemaVersionOf(active) };
       return table && run ? [{ name: `migrations.${version}.${way}.${name}`, table, run, ...versions }] : [];
     }),
   );
   const target = schemaVersionOf(to);
-  const linked: Pass[] = [];
-  for (const pass of passes.reverse()) linked.unshift({ ...pass, target, later: [...linked] });
+  const linked: StepDefinition[] = [];
+  for (const migrationStep of migrationSteps.reverse())
+    linked.unshift({ ...migrationStep, target, later: [...linked] });
   return linked;
 }
 

@@ -14,10 +14,10 @@ import type { Context } from "../service-code.ts";
 import type { StoredTable } from "../stored-table.ts";
 import type { Transactor } from "../transactor.ts";
 import type { Failures } from "./failures.ts";
-import { losesFields, type PassPlace, passAhead, rowVersionsAt } from "./migrated-rows.ts";
-import { type Pass, passesOf } from "./migration-steps.ts";
-import { runPass } from "./run-step.ts";
-import type { KeptJobs } from "./system-jobs.ts";
+import { losesFields, rowVersionsAt, type StepPosition, stepAhead } from "./migrated-rows.ts";
+import { migrationStepsOf, type StepDefinition } from "./migration-steps.ts";
+import { runStep } from "./run-step.ts";
+import type { SystemJobs } from "./system-jobs.ts";
 import type { SystemRow, SystemTables } from "./system-tables.ts";
 import { UndoLog } from "./undo-log.ts";
 import type { Waiting } from "./waiting-events.ts";
@@ -31,7 +31,7 @@ type Resume = (waiting: Waiting, context: ApplyContext) => void;
 interface TableStep {
   readonly step: Step;
   readonly table: StoredTable;
-  readonly pass?: Pass;
+  readonly migrationStep?: StepDefinition;
 }
 
 /**
@@ -46,11 +46,11 @@ export class Migrations {
   readonly undoLog: UndoLog;
   readonly #calls: Transactor;
   readonly #tables: SystemTables;
-  readonly #jobs: KeptJobs;
+  readonly #jobs: SystemJobs;
   readonly #failures: Failures;
   readonly #resume: Resume;
 
-  constructor(calls: Transactor, tables: SystemTables, jobs: KeptJobs, failures: Failures, resume: Resume) {
+  constructor(calls: Transactor, tables: SystemTables, jobs: SystemJobs, failures: Failures, resume: Resume) {
     this.undoLog = new UndoLog(calls, tables, failures.waiting);
     this.#resume = resume;
     this.#calls = calls;
@@ -84,13 +84,13 @@ export class Migrations {
 
   /** Whether a pass will still get the row with this key. */
   isAhead(table: StoredTable, key: TreeKey): boolean {
-    return this.passAhead(table, key) !== undefined;
+    return this.stepAhead(table, key) !== undefined;
   }
 
   /** The next pass that will get the row with this key. */
-  passAhead(table: StoredTable, key: TreeKey): Pass | undefined {
+  stepAhead(table: StoredTable, key: TreeKey): StepDefinition | undefined {
     const place = this.#placeOf(this.present);
-    return place && passAhead(place, table.definition, key);
+    return place && stepAhead(place, table.definition, key);
   }
 
   /** For the writes of others than a pass; `undefined` if no pass is left. */
@@ -108,12 +108,14 @@ export class Migrations {
     }
     // The migration before this one may have been cut short while it deleted its log.
     this.undoLog.clear(context);
-    const passes = passesOf(code, from, to);
+    const migrationSteps = migrationStepsOf(code, from, to);
     const [before, after] = [code.schemaVersionOf(from), code.schemaVersionOf(to)];
     const isClosed = (table: TableDefinition) =>
       existsIn(before, table) !== existsIn(after, table) ||
       // Any pass may read a field that a command would drop.
-      passes.some((pass) => pass.table === table || losesFields(code.definition, table, before, after));
+      migrationSteps.some(
+        (migrationStep) => migrationStep.table === table || losesFields(code.definition, table, before, after),
+      );
     const closed = database.stored.flatMap(({ definition }) => (isClosed(definition) ? [definition.tag] : []));
     const isOrdered = context.migrationMode === undefined ? undefined : true;
     this.#attempt({ from, to, step: { type: "Begin" }, after: undefined, closed, isOrdered }, context);
@@ -208,20 +210,20 @@ export class Migrations {
       this.#followAndClose(own, close);
       return { ...migration, closed: [...closed] };
     }
-    for (const [at, { step, table, pass }] of steps.entries()) {
-      if (pass === undefined && this.#tables.waiting.size > 0) {
+    for (const [at, { step, table, migrationStep }] of steps.entries()) {
+      if (migrationStep === undefined && this.#tables.waiting.size > 0) {
         database.rowVersions = undefined;
         this.#followAndClose(own, close);
         const resume = { type: "Resume", waitingCount: this.#tables.waiting.size } as const;
         return { ...migration, step: resume, after: undefined, closed: [...closed] };
       }
-      if (pass === undefined) this.#endPasses(own, closed);
+      if (migrationStep === undefined) this.#endSteps(own, closed);
       const { tree } = table.rows;
       const last = at === 0 ? lastKey(migration, table) : undefined;
       for (let pair = tree.nextHigherPair(last); pair !== undefined; pair = tree.nextHigherPair(pair[0])) {
         if (step.type === "Forget") database.deleteAt(table, pair[0]);
-        else if (pass === undefined) this.#rewrite(table, pair[0], pair[1]);
-        else runPass(this.#calls, pass, pair[0], own, close);
+        else if (migrationStep === undefined) this.#rewrite(table, pair[0], pair[1]);
+        else runStep(this.#calls, migrationStep, pair[0], own, close);
         count -= table === this.#tables.undoLog.stored ? ROWS_PER_UNDO_PART : 1;
         if (count <= 0) return { ...migration, step, after: bytesOf(pair[1]), closed: [...closed] };
       }
@@ -236,7 +238,7 @@ export class Migrations {
   }
 
   /** Rows that are only written anew have not changed for the handlers `changed`. A removed table stays closed until it is empty. */
-  #endPasses(own: Context, closed: Set<number>): void {
+  #endSteps(own: Context, closed: Set<number>): void {
     const { database, schemaVersion } = this.#calls;
     database.rowVersions = undefined;
     this.#calls.followChanges(own);
@@ -276,9 +278,16 @@ export class Migrations {
     for (const table of [tables.zones, tables.wantedZones]) for (const { zone } of table.all()) table.delete(zone);
   }
 
-  #placeOf(migration: Migration | undefined): PassPlace | undefined {
+  #placeOf(migration: Migration | undefined): StepPosition | undefined {
     const next = migration && this.#stepsLeft(migration)?.[0];
-    return migration && next?.pass && { pass: next.pass, after: lastKey(migration, next.table), isWriter: false };
+    return (
+      migration &&
+      next?.migrationStep && {
+        migrationStep: next.migrationStep,
+        after: lastKey(migration, next.table),
+        isWriter: false,
+      }
+    );
   }
 
   /** The steps from the migration's own on; `undefined` if this code lacks that one. */
@@ -289,12 +298,12 @@ export class Migrations {
     const hasParts = jobParts.size > 0 || (step.type === "Reword" && step.table === jobParts.stored.definition.tag);
     const isAfterPasses = step.type === "Undo" || step.type === "Resume";
     const steps: readonly TableStep[] = [
-      ...(isAfterPasses ? [] : passesOf(code, from, to)).map((pass): TableStep => {
-        const { tag } = pass.table;
+      ...(isAfterPasses ? [] : migrationStepsOf(code, from, to)).map((migrationStep): TableStep => {
+        const { tag } = migrationStep.table;
         return {
-          step: { type: "Pass", version: pass.version, table: tag },
+          step: { type: "Pass", version: migrationStep.version, table: tag },
           table: database.tableTagged(tag) as StoredTable,
-          pass,
+          migrationStep,
         };
       }),
       ...database.stored.map((table): TableStep => ({ step: { type: "Rewrite", table: table.definition.tag }, table })),

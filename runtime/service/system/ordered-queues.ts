@@ -20,23 +20,23 @@ interface NextHead {
  * Ordered queues ("lines"): jobs that run one after the other. Only the head of a queue is a job of the replicated
  * state, and the rest are rows, so a queue may be very long.
  */
-export class JobLines {
+export class OrderedQueues {
   readonly #calls: Transactor;
   readonly #tables: SystemTables;
-  readonly #checkRoom: (byteLength: number) => void;
+  readonly #checkCapacity: (byteLength: number) => void;
 
   /** `checkRoom` throws if the replicated state has no capacity for another job. */
   constructor(calls: Transactor, tables: SystemTables, checkRoom: (byteLength: number) => void) {
     this.#calls = calls;
     this.#tables = tables;
-    this.#checkRoom = checkRoom;
+    this.#checkCapacity = checkRoom;
   }
 
   add(line: string, capability: string, payload: Uint8Array): WorkId {
     if (typeof line !== "string" || line.length > LINE_LENGTH_MAX || !line.isWellFormed())
       throw ownError(new TypeError(`the name of a line must be a text of at most ${LINE_LENGTH_MAX} characters`));
     const isBusy = this.#tables.heads.get(line) !== undefined;
-    if (!isBusy) this.#checkRoom(payload.length);
+    if (!isBusy) this.#checkCapacity(payload.length);
     const workId = systemCallsOf(this.#calls.context).reserveWorkId();
     if (isBusy) this.#tables.queued.put({ line, workId, piece: payload });
     else this.#begin(line, workId, capability, payload);
@@ -83,7 +83,7 @@ export class JobLines {
     const line = heads.firstInIndex(workId)?.line;
     const first = line === undefined ? undefined : queued.first({ prefix: [line] });
     const next = first && this.#nextHead(first);
-    if (next !== undefined && !freesRoom) this.#checkRoom(next.payload.length);
+    if (next !== undefined && !freesRoom) this.#checkCapacity(next.payload.length);
     jobDetails.delete(workId);
     if (line === undefined) return;
     for (const part of this.partsOf(workId)) {

@@ -2,13 +2,13 @@ import { isDeepStrictEqual } from "node:util";
 import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
 import { MIXED_VERSION, type RowFacts, type RowPut, type StateJson } from "../../protocol/replicated/system-port.ts";
 import { IMPORTED_ID_MAX } from "../../protocol/shared/imported-ids.ts";
-import { closedTableError } from "../../protocol/shared/locked-tables.ts";
+import { lockedTableError } from "../../protocol/shared/locked-tables.ts";
 import { existsIn } from "../definition.ts";
 import { rowName } from "../row-fit.ts";
 import type { Row, StoredTable } from "../stored-table.ts";
 import type { Transactions } from "../transactions.ts";
 import type { UniqueIndex } from "../unique-index.ts";
-import { passesOf } from "./migration-steps.ts";
+import { migrationStepsOf } from "./migration-steps.ts";
 import type { SystemRules } from "./system-rules.ts";
 
 /**
@@ -41,7 +41,7 @@ export class RowImport {
     if (version === undefined) return;
     const [table, row] = [this.#table, put as Row];
     const { migrations, isStalled, tables } = this.#system;
-    if (table.isClosed && !isStalled) throw closedTableError(table.definition.name);
+    if (table.isClosed && !isStalled) throw lockedTableError(table.definition.name);
     const needed = this.#versionAt(row);
     if (version === needed || (typeof version !== "number" && was !== undefined)) return;
     const migration = migrations.isPassing ? migrations.present : undefined;
@@ -107,16 +107,16 @@ export class RowImport {
 
   #versionAt(row: Row): number {
     const { migrations } = this.#system;
-    const pass = migrations.passAhead(this.#table, this.#table.keyOf(row));
-    if (pass === undefined || migrations.present === undefined) return this.#version;
+    const migrationStep = migrations.stepAhead(this.#table, this.#table.keyOf(row));
+    if (migrationStep === undefined || migrations.present === undefined) return this.#version;
     const { from, to } = migrations.present;
-    if (passesOf(this.#calls.code, from, to)[0]?.version === pass.version) return from;
-    return from < to ? pass.version - 1 : pass.version;
+    if (migrationStepsOf(this.#calls.code, from, to)[0]?.version === migrationStep.version) return from;
+    return from < to ? migrationStep.version - 1 : migrationStep.version;
   }
 
   #steps(from: number, to: number): readonly string[] {
-    const passes = passesOf(this.#calls.code, from, to);
-    return passes.flatMap(({ name, table }) => (table === this.#table.definition ? [name] : []));
+    const migrationSteps = migrationStepsOf(this.#calls.code, from, to);
+    return migrationSteps.flatMap(({ name, table }) => (table === this.#table.definition ? [name] : []));
   }
 }
 

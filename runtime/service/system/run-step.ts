@@ -9,41 +9,51 @@ import type { RowText } from "../row-text.ts";
 import type { Context } from "../service-code.ts";
 import type { Row, StoredTable } from "../stored-table.ts";
 import type { Transactor } from "../transactor.ts";
-import { laterPass, rowVersionsAt } from "./migrated-rows.ts";
-import type { Pass } from "./migration-steps.ts";
+import { laterStep, rowVersionsAt } from "./migrated-rows.ts";
+import type { StepDefinition } from "./migration-steps.ts";
 
 /** Hears of each row that a pass is about to write. */
 export type PutListener = (table: StoredTable, key: TreeKey, text: RowText, given: Row) => void;
 
 /** Gives one row to a pass. Throws if the pass does, or if it would lose a row. */
-export function runPass(calls: Transactor, pass: Pass, key: TreeKey, own: Context, onPut: PutListener): void {
+export function runStep(
+  calls: Transactor,
+  migrationStep: StepDefinition,
+  key: TreeKey,
+  own: Context,
+  onPut: PutListener,
+): void {
   const { database, schemaVersion, context } = calls;
   const { definition } = database;
-  const table = database.tableTagged(pass.table.tag) as StoredTable;
+  const table = database.tableTagged(migrationStep.table.tag) as StoredTable;
   const text = table.rows.get(key);
   if (text === undefined) return;
-  const guard = new PassGuard(table, key, text, onPut);
+  const guard = new StepGuard(table, key, text, onPut);
   database.guard = guard;
-  database.rowVersions = rowVersionsAt(definition, { pass, after: key, isWriter: true });
+  database.rowVersions = rowVersionsAt(definition, { migrationStep, after: key, isWriter: true });
   // Jobs and timers of an older version can wait. After a way back, older code must be able to read them.
-  if (pass.to < schemaVersion && definition.versions.includes(pass.to)) calls.schemaVersion = pass.to;
+  if (migrationStep.to < schemaVersion && definition.versions.includes(migrationStep.to))
+    calls.schemaVersion = migrationStep.to;
   try {
     const id = systemCallsOf(context).nextId();
-    refusePromise(pass.run(table.decode(text), { ...own, id, version: pass.inForce }), "a migration");
-    const isLastChance = !existsIn(schemaVersion, pass.table) && laterPass(pass, pass.table) === undefined;
+    refusePromise(migrationStep.run(table.decode(text), { ...own, id, version: migrationStep.active }), "a migration");
+    const isLastChance =
+      !existsIn(schemaVersion, migrationStep.table) && laterStep(migrationStep, migrationStep.table) === undefined;
     if (!guard.hasPut && isLastChance && table.rows.get(key) !== undefined)
       throw new Error("the row would be lost with its table: put a copy into another table, or delete it");
   } catch (cause) {
-    throw new Error(`${pass.name} fails at ${rowName(table, table.decode(text))}: ${textOfThrown(cause)}`, { cause });
+    throw new Error(`${migrationStep.name} fails at ${rowName(table, table.decode(text))}: ${textOfThrown(cause)}`, {
+      cause,
+    });
   } finally {
     database.guard = undefined;
-    database.rowVersions = rowVersionsAt(definition, { pass, after: key, isWriter: false });
+    database.rowVersions = rowVersionsAt(definition, { migrationStep, after: key, isWriter: false });
     calls.schemaVersion = schemaVersion;
   }
 }
 
 /** Follows the call of a pass for one row. */
-class PassGuard implements RowGuard {
+class StepGuard implements RowGuard {
   hasPut = false;
   readonly #table: StoredTable;
   readonly #key: TreeKey;

@@ -2,17 +2,17 @@ import type { MigrationMode } from "../../../generated/log/messages.ts";
 import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
 import type {
+  AdminCommand,
   CheckedRows,
   CommandLayouts,
-  EncodedOrder,
-  Order,
-  RowsOrder,
-  SystemFigures,
+  EncodedAdminCommand,
+  RowsCommand,
+  SystemMeasurements,
   SystemPort,
 } from "../../protocol/replicated/system-port.ts";
 import type { Transactions } from "../transactions.ts";
-import { checkRows, encodeOrder, obey } from "./admin-commands.ts";
-import { passesOf } from "./migration-steps.ts";
+import { applyAdminCommand, checkRows, encodeAdminCommand } from "./admin-commands.ts";
+import { migrationStepsOf } from "./migration-steps.ts";
 import type { SystemRules } from "./system-rules.ts";
 
 /** Gives a member access to a service's system tables, also after a snapshot has replaced the database. */
@@ -25,7 +25,7 @@ export class ServiceSystem implements SystemPort {
     this.since = this.#rules().since;
   }
 
-  get figures(): SystemFigures {
+  get figures(): SystemMeasurements {
     return this.#rules().tables.figures;
   }
 
@@ -46,7 +46,7 @@ export class ServiceSystem implements SystemPort {
 
   modeOf(from: number, to: number): MigrationMode | undefined {
     if (this.#rules().isStalled && this.#rules().migrations.undoesTo === to) return "Undo";
-    return passesOf(this.#calls().code, from, to).length > 0 ? "Ordered" : undefined;
+    return migrationStepsOf(this.#calls().code, from, to).length > 0 ? "Ordered" : undefined;
   }
 
   get commandLayouts(): CommandLayouts {
@@ -76,16 +76,16 @@ export class ServiceSystem implements SystemPort {
     return [...this.#rules().tables.zones.all()].flatMap(({ zone, rules }) => (rules.release < release ? [zone] : []));
   }
 
-  encode(order: Order, version: number): EncodedOrder {
-    return encodeOrder(this.#calls(), order, version);
+  encode(order: AdminCommand, version: number): EncodedAdminCommand {
+    return encodeAdminCommand(this.#calls(), order, version);
   }
 
-  check(order: RowsOrder, version: number, absent: readonly string[]): CheckedRows {
+  check(order: RowsCommand, version: number, absent: readonly string[]): CheckedRows {
     return checkRows(this.#calls(), order, version, absent);
   }
 
-  obey(payload: Uint8Array, context: ApplyContext): number {
-    return obey(this.#calls(), this.#rules(), payload, context);
+  applyAdminCommand(payload: Uint8Array, context: ApplyContext): number {
+    return applyAdminCommand(this.#calls(), this.#rules(), payload, context);
   }
 
   refuseEntries(indexes: ReadonlySet<number>): void {

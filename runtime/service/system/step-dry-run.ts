@@ -1,4 +1,4 @@
-import type { TriedChange } from "../../protocol/replicated/migrator.ts";
+import type { DryRunInput } from "../../protocol/replicated/migrator.ts";
 import type { MigrationStep } from "../../protocol/replicated/system-port.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { nextTurn } from "../../shell/next-turn.ts";
@@ -12,8 +12,8 @@ import type { Context, ServiceCode } from "../service-code.ts";
 import type { StoredTable } from "../stored-table.ts";
 import { Transactions } from "../transactions.ts";
 import { rowVersionsAt } from "./migrated-rows.ts";
-import type { Pass } from "./migration-steps.ts";
-import { type PutListener, runPass } from "./run-step.ts";
+import type { StepDefinition } from "./migration-steps.ts";
+import { type PutListener, runStep } from "./run-step.ts";
 
 /** Does some rows at each step. */
 type Work = Generator<undefined, void, undefined>;
@@ -26,12 +26,12 @@ type Work = Generator<undefined, void, undefined>;
  * tables or `changed` keeps a sum. So a problem counts only when a whole run on one state has found it. For the same reason `finish`
  * repeats the whole run if the rows depend on each other, and are few enough for commands to wait.
  */
-export class PassTrial {
+export class StepDryRun {
   /** The result of the last whole run. */
   steps: readonly MigrationStep[] = [];
   readonly #code: ServiceCode;
-  readonly #passes: readonly Pass[];
-  readonly #change: TriedChange;
+  readonly #steps: readonly StepDefinition[];
+  readonly #change: DryRunInput;
   readonly #target: RowTarget;
   #findings = new Findings();
   /** Whether a whole run has found a problem. */
@@ -45,9 +45,15 @@ export class PassTrial {
   /** By how many bytes the rows of the passed tables grow when they are written anew. */
   #growth = 0;
 
-  constructor(code: ServiceCode, database: Database, passes: readonly Pass[], change: TriedChange, target: RowTarget) {
+  constructor(
+    code: ServiceCode,
+    database: Database,
+    migrationSteps: readonly StepDefinition[],
+    change: DryRunInput,
+    target: RowTarget,
+  ) {
     this.#code = code;
-    this.#passes = passes;
+    this.#steps = migrationSteps;
     this.#change = change;
     this.#target = target;
     this.#seen = database.copy();
@@ -70,9 +76,9 @@ export class PassTrial {
   /** What speaks against the passes, and by how many bytes they let the tables of the new version grow. */
   finish(database: Database): { readonly problems: readonly string[]; readonly growth: number } {
     if (!this.#isRefused && !isSame(database, this.#seen)) {
-      const isWhole = this.#repeatsWholeRun;
-      if (!isWhole) Array.from(this.#untilThrown(this.#catchUp(database)));
-      if (isWhole || !this.#findings.isEmpty) Array.from(this.#wholeRun(database));
+      const isComplete = this.#repeatsWholeRun;
+      if (!isComplete) Array.from(this.#untilThrown(this.#catchUp(database)));
+      if (isComplete || !this.#findings.isEmpty) Array.from(this.#wholeRun(database));
     }
     const bytesOf = ({ stored }: Database) =>
       stored.reduce((sum, { bytes, definition }) => sum + (existsIn(this.#target.version, definition) ? bytes : 0), 0);
@@ -97,33 +103,36 @@ export class PassTrial {
     this.#growth = 0;
     // The jobs and timers of an earlier run would count against the limits.
     this.#change.context.discard();
-    yield* this.#untilThrown(this.#passAll());
+    yield* this.#untilThrown(this.#runAllSteps());
     this.#isRefused = !this.#findings.isEmpty;
   }
 
-  *#passAll(): Work {
+  *#runAllSteps(): Work {
     const { database } = this.#tried;
-    const steps = this.#passes.map((pass) => ({ pass, counts: { name: pass.name, rowsRead: 0, rowsChanged: 0 } }));
+    const steps = this.#steps.map((migrationStep) => ({
+      migrationStep,
+      counts: { name: migrationStep.name, rowsRead: 0, rowsChanged: 0 },
+    }));
     this.steps = steps.map(({ counts }) => counts);
     this.#callVersionChanged();
-    for (const { pass, counts } of steps) {
-      this.#checkOrder(pass, pass.table.name);
-      yield* this.#inBatches(keysOf(tableOf(database, pass).rows.tree), (key, own) => {
+    for (const { migrationStep, counts } of steps) {
+      this.#checkOrder(migrationStep, migrationStep.table.name);
+      yield* this.#inBatches(keysOf(tableOf(database, migrationStep).rows.tree), (key, own) => {
         const { changeCount } = database;
-        this.#pass(pass, key, own);
+        this.#runStep(migrationStep, key, own);
         counts.rowsRead += 1;
         counts.rowsChanged += database.changeCount - changeCount;
       });
     }
     if (!this.#findings.isEmpty) return;
-    for (const table of new Set(this.#passes.map((pass) => tableOf(database, pass))))
+    for (const table of new Set(this.#steps.map((migrationStep) => tableOf(database, migrationStep))))
       yield* this.#inBatches(keysOf(table.rows.tree), (key) => this.#checkFit(table, key));
   }
 
   #callVersionChanged(): void {
     const { handlers, definition } = this.#code;
     const { database } = this.#tried;
-    const place = { pass: this.#passes[0] as Pass, after: undefined, isWriter: false };
+    const place = { migrationStep: this.#steps[0] as StepDefinition, after: undefined, isWriter: false };
     try {
       this.#tried.run(this.#change.context, (own) => {
         database.rowVersions = rowVersionsAt(definition, place);
@@ -138,11 +147,15 @@ export class PassTrial {
   }
 
   /** `versionChanged` runs once, before all passes. So it must keep apart from the passes of the skipped versions. */
-  #checkOrder(pass: Pass, name: string): void {
+  #checkOrder(migrationStep: StepDefinition, name: string): void {
     // A new store has only the rows of that handler.
-    if (pass.inForce === this.#change.to || !this.#usedByHandler.has(name) || this.#seen.sums.bytes === 0) return;
-    const advice = `go to version ${pass.inForce} first, with oldestVersion and hawser upgrade --to ${pass.inForce}`;
-    this.#findings.add("order", () => `versionChanged uses ${name}, and would run before ${pass.name}: ${advice}`);
+    if (migrationStep.active === this.#change.to || !this.#usedByHandler.has(name) || this.#seen.sums.bytes === 0)
+      return;
+    const advice = `go to version ${migrationStep.active} first, with oldestVersion and hawser upgrade --to ${migrationStep.active}`;
+    this.#findings.add(
+      "order",
+      () => `versionChanged uses ${name}, and would run before ${migrationStep.name}: ${advice}`,
+    );
   }
 
   /** Takes back what the passes have made of the old form of each changed row, and gives them the new one. */
@@ -163,24 +176,26 @@ export class PassTrial {
       changed.set(definition.tag, keys);
     }
     for (const [tag, keys] of changed) {
-      const passes = this.#passes.filter(({ table }) => table.tag === tag);
+      const migrationSteps = this.#steps.filter(({ table }) => table.tag === tag);
       yield* this.#inBatches(keys, (key) => {
         reset(tag, key);
-        for (const pass of passes)
-          this.#probe(earlier, pass, key, (table, written) => reset(table.definition.tag, written));
+        for (const migrationStep of migrationSteps)
+          this.#probe(earlier, migrationStep, key, (table, written) => reset(table.definition.tag, written));
       });
     }
-    for (const pass of this.#passes)
-      yield* this.#inBatches(changed.get(pass.table.tag) ?? [], (key, own) => this.#pass(pass, key, own));
-    for (const table of new Set(this.#passes.map((pass) => tableOf(tried, pass))))
+    for (const migrationStep of this.#steps)
+      yield* this.#inBatches(changed.get(migrationStep.table.tag) ?? [], (key, own) =>
+        this.#runStep(migrationStep, key, own),
+      );
+    for (const table of new Set(this.#steps.map((migrationStep) => tableOf(tried, migrationStep))))
       yield* this.#inBatches(changed.get(table.definition.tag) ?? [], (key) => this.#checkFit(table, key));
   }
 
   /** Finds the rows that a pass writes for a row, and changes nothing. */
-  #probe(calls: Transactions, pass: Pass, key: TreeKey, onPut: PutListener): void {
+  #probe(calls: Transactions, migrationStep: StepDefinition, key: TreeKey, onPut: PutListener): void {
     try {
       calls.run(this.#change.context, (own) => {
-        runPass(calls, pass, key, own, onPut);
+        runStep(calls, migrationStep, key, own, onPut);
         throw UNDO;
       });
     } catch {
@@ -188,22 +203,23 @@ export class PassTrial {
     }
   }
 
-  #pass(pass: Pass, key: TreeKey, own: Context): void {
+  #runStep(migrationStep: StepDefinition, key: TreeKey, own: Context): void {
     const { from, version: to, acceptsLoss } = this.#target;
     const check: PutListener = (table, _, text, given) => {
       if (to >= from || acceptsLoss) return;
       // The row may be stored in a version in between. Those of tables with a pass are checked at the end.
-      const isChecked = this.#passes.some((one) => one.table === table.definition);
+      const isChecked = this.#steps.some((one) => one.table === table.definition);
       const fit = isChecked ? 0 : fitOf(table, text, this.#target);
       if (typeof fit === "string") throw new Error(`it writes ${rowName(table, given)}, and ${fit}`);
       const field = lostInPut(this.#code.definition, table, given, text, { from, to });
       if (field) throw new Error(`it writes ${rowName(table, given)}, whose ${field} would be lost; ${ACCEPT_LOSS}`);
     };
     try {
-      const context = this.#usedByHandler.size === 0 ? own : watched(own, (name) => this.#checkOrder(pass, name));
-      runPass(this.#tried, pass, key, context, check);
+      const context =
+        this.#usedByHandler.size === 0 ? own : watched(own, (name) => this.#checkOrder(migrationStep, name));
+      runStep(this.#tried, migrationStep, key, context, check);
     } catch (error) {
-      this.#findings.add(pass.name, () => (error as Error).message);
+      this.#findings.add(migrationStep.name, () => (error as Error).message);
     }
   }
 
@@ -253,7 +269,7 @@ function watched(own: Context, onUse: (table: string) => void): Context {
   return { ...own, tables };
 }
 
-function tableOf(database: Database, { table }: Pass): StoredTable {
+function tableOf(database: Database, { table }: StepDefinition): StoredTable {
   return database.tableTagged(table.tag) as StoredTable;
 }
 

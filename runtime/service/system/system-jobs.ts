@@ -2,7 +2,7 @@ import type { Action, Event, JobEnd, Policy } from "../../../generated/tables/me
 import { copyOfPayload, refusePromise } from "../../protocol/replicated/application-bytes.ts";
 import { pauseAfter, planOf } from "../../protocol/replicated/jobs/job.ts";
 import type { JobKeys } from "../../protocol/replicated/jobs/job-port.ts";
-import { limitError, moreRoom } from "../../protocol/replicated/limits.ts";
+import { howToRaise, limitError } from "../../protocol/replicated/limits.ts";
 import { limitsOf } from "../../protocol/replicated/logged-limits.ts";
 import type { ApplyContext, Asking, WorkContext, WorkId } from "../../protocol/replicated/state-machine.ts";
 import { systemCallsOf, type WithSystemCalls } from "../../protocol/replicated/system-calls.ts";
@@ -14,23 +14,23 @@ import { type Context, ownOption } from "../service-code.ts";
 import { Forbidden, textOfClaims } from "../service-guard.ts";
 import type { Transactor } from "../transactor.ts";
 import { type Failures, Rejection, sessionInfoOf } from "./failures.ts";
-import { JobLines } from "./ordered-queues.ts";
+import { OrderedQueues } from "./ordered-queues.ts";
 import type { SystemRow, SystemTables } from "./system-tables.ts";
 
 type EndedJob = SystemRow<"FailedJob">;
 
 /** Ends the jobs of a service, and stores each one until a handler or an operator has dealt with it. */
-export class KeptJobs {
+export class SystemJobs {
   readonly #calls: Transactor;
   readonly #tables: SystemTables;
   readonly #failures: Failures;
-  readonly #lines: JobLines;
+  readonly #queues: OrderedQueues;
 
   constructor(calls: Transactor, tables: SystemTables, failures: Failures) {
     this.#calls = calls;
     this.#tables = tables;
     this.#failures = failures;
-    this.#lines = new JobLines(calls, tables, (byteLength) => this.#checkRoom(byteLength));
+    this.#queues = new OrderedQueues(calls, tables, (byteLength) => this.#checkCapacity(byteLength));
   }
 
   /**
@@ -41,7 +41,7 @@ export class KeptJobs {
     if (bytes === 0) return;
     const limits = limitsOf(this.#calls.context);
     if (bytes <= limits.workPendingBytesMax) return;
-    const advice = moreRoom(limits, "workPendingBytesMax");
+    const advice = howToRaise(limits, "workPendingBytesMax");
     throw limitError(
       "workPendingBytesMax",
       this.#tables.waiting.size > 0
@@ -54,7 +54,7 @@ export class KeptJobs {
     const { code, schemaVersion } = this.#calls;
     const payload = copyOfPayload(code.messages.codec("work").encode(piece, schemaVersion), "the payload of the work");
     this.checkFailures();
-    return this.#lines.add(line, piece.type, payload);
+    return this.#queues.add(line, piece.type, payload);
   }
 
   setKey(workId: WorkId, key: string): void {
@@ -65,7 +65,7 @@ export class KeptJobs {
     const { jobDetails, jobParts } = this.#tables;
     if (jobDetails.size + jobParts.size === 0) return undefined;
     const key = jobDetails.get(workId)?.key;
-    const parts = this.#lines.partsOf(workId).map(({ workId }) => ({ workId, key: jobDetails.get(workId)?.key }));
+    const parts = this.#queues.partsOf(workId).map(({ workId }) => ({ workId, key: jobDetails.get(workId)?.key }));
     return key === undefined && parts.length === 0 ? undefined : { key, parts: parts.length > 0 ? parts : undefined };
   }
 
@@ -88,7 +88,7 @@ export class KeptJobs {
     const job = isQueued ? ({ state: "queued", attempts: 0, mayHaveRun: false } as const) : replicated(id);
     if (job === undefined) return undefined;
     // The first part of a combined job is its oldest.
-    const oldest = this.#lines.partsOf(workId)[0]?.workId ?? workId;
+    const oldest = this.#queues.partsOf(workId)[0]?.workId ?? workId;
     const mayHaveRun = job.mayHaveRun || system.mayHaveRun(oldest) || jobDetails.get(workId)?.isSplit === true;
     return { ...job, mayHaveRun, ...(partOf && { partOf }) };
   }
@@ -102,10 +102,10 @@ export class KeptJobs {
 
   cancel(workId: WorkId): boolean {
     if (this.#calls.context.work.cancel(workId)) {
-      this.#lines.release(workId, true);
+      this.#queues.release(workId, true);
       return true;
     }
-    return Number.isSafeInteger(workId) && (this.#drop(workId) || this.#lines.remove(workId));
+    return Number.isSafeInteger(workId) && (this.#drop(workId) || this.#queues.remove(workId));
   }
 
   retry(workId: WorkId, options: { readonly delayMs?: number | undefined } = {}): boolean {
@@ -123,16 +123,16 @@ export class KeptJobs {
   }
 
   /** Returns false if the action does not apply to the job. */
-  obey(action: Action, workId: WorkId): boolean {
+  applyAdminCommand(action: Action, workId: WorkId): boolean {
     if (action === "Retry") return this.retry(workId);
     if (action === "Split") {
       const hasFailed = this.#tables.failedJobs.get(workId)?.end.type === "Failed";
-      return hasFailed && this.#lines.split(workId, false) && this.#forget(workId);
+      return hasFailed && this.#queues.split(workId, false) && this.#forget(workId);
     }
     if (action === "Drop") return this.#drop(workId) || this.#tables.handledJobs.delete(workId);
     if (this.cancel(workId)) return true;
     if (!this.#failures.waiting.remove(jobTimer(workId))) return false;
-    this.#lines.release(workId, false);
+    this.#queues.release(workId, false);
     return true;
   }
 
@@ -228,7 +228,7 @@ export class KeptJobs {
     const context = Object.assign(own, { workId, attempt, session, reject, caller, callVersion });
     this.#forget(workId);
     refusePromise(handlers.work?.[piece.type]?.done?.(piece, answer, context), "a handler");
-    this.#lines.release(workId, this.#isLeaving(job));
+    this.#queues.release(workId, this.#isLeaving(job));
   }
 
   /**
@@ -249,7 +249,7 @@ export class KeptJobs {
     const { workId, attempts, failedAt } = job;
     const piece = code.messages.codec("work").decode(job.piece.slice()).message;
     const handler = code.handlers.work?.[piece.type];
-    if (ownOption(handler, "splitOnFailure") === true && this.#lines.split(workId, this.#isLeaving(job))) {
+    if (ownOption(handler, "splitOnFailure") === true && this.#queues.split(workId, this.#isLeaving(job))) {
       this.#forget(workId);
       return;
     }
@@ -260,7 +260,7 @@ export class KeptJobs {
     if (handler?.failed === undefined) return;
     refusePromise(handler.failed(piece, problem, Object.assign(own, { workId, attempt: attempts })), "a handler");
     if (!this.#forget(workId)) return;
-    this.#lines.release(workId, this.#isLeaving(job));
+    this.#queues.release(workId, this.#isLeaving(job));
     if (own.version < (code.definition.systemTablesSince ?? 0)) return;
     this.#tables.handledJobs.put({ workId, piece: kept.piece, attempts, problem, failedAt });
     this.#trimHandled();
@@ -270,7 +270,7 @@ export class KeptJobs {
     const { code, schemaVersion, context } = this.#calls;
     const payload = code.messages.nearest("work", piece, schemaVersion);
     const capability = code.messages.codec("work").decode(payload).message.type;
-    this.#checkRoom(payload.length);
+    this.#checkCapacity(payload.length);
     this.#forget(workId);
     systemCallsOf(context).resume({
       workId,
@@ -284,7 +284,7 @@ export class KeptJobs {
 
   #drop(workId: WorkId): boolean {
     if (this.#tables.failedJobs.get(workId) === undefined) return false;
-    this.#lines.release(workId, false);
+    this.#queues.release(workId, false);
     return this.#forget(workId);
   }
 
@@ -296,11 +296,11 @@ export class KeptJobs {
     return true;
   }
 
-  #checkRoom(byteLength: number): void {
+  #checkCapacity(byteLength: number): void {
     const { context } = this.#calls;
     const system = systemCallsOf(context);
-    if (system.hasRoomForJob(byteLength)) return;
-    throw tooMuchWork(context, system.hasRoomForJob(0) ? "workPendingBytesMax" : "workPendingMax");
+    if (system.hasCapacityForJob(byteLength)) return;
+    throw tooManyJobs(context, system.hasCapacityForJob(0) ? "workPendingBytesMax" : "workPendingMax");
   }
 
   #trimHandled(): void {
@@ -326,8 +326,8 @@ export function jobTimer(workId: WorkId): string {
   return `${JOB_TIMER}${workId}`;
 }
 
-export function tooMuchWork(context: ApplyContext, limit: "workPendingMax" | "workPendingBytesMax"): RangeError {
-  const advice = moreRoom(limitsOf(context), "workPendingMax");
+export function tooManyJobs(context: ApplyContext, limit: "workPendingMax" | "workPendingBytesMax"): RangeError {
+  const advice = howToRaise(limitsOf(context), "workPendingMax");
   return limitError(
     limit,
     `too much work is waiting: start workers, or ${advice}; long jobs need workPendingBytesMax too`,

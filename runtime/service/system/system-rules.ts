@@ -3,9 +3,9 @@ import type { ApplyContext, SessionEndReason } from "../../protocol/replicated/s
 import type { Transactor } from "../transactor.ts";
 import { Failures, sessionInfoOf } from "./failures.ts";
 import { Migrations } from "./migrations.ts";
-import { KeptJobs } from "./system-jobs.ts";
+import { SystemJobs } from "./system-jobs.ts";
 import type { SystemTables } from "./system-tables.ts";
-import { KeptTimers } from "./system-timers.ts";
+import { SystemTimers } from "./system-timers.ts";
 import { type Waiting, WaitingEvents } from "./waiting-events.ts";
 
 /**
@@ -26,8 +26,8 @@ import { type Waiting, WaitingEvents } from "./waiting-events.ts";
 export class SystemRules {
   readonly since: number;
   readonly tables: SystemTables;
-  readonly timers: KeptTimers;
-  readonly jobs: KeptJobs;
+  readonly timers: SystemTimers;
+  readonly jobs: SystemJobs;
   readonly migrations: Migrations;
   readonly waiting: WaitingEvents;
 
@@ -36,8 +36,8 @@ export class SystemRules {
     const failures = new Failures(calls, tables, this.waiting);
     this.since = calls.code.definition.systemTablesSince as number;
     this.tables = tables;
-    this.timers = new KeptTimers(calls, tables, failures);
-    this.jobs = new KeptJobs(calls, tables, failures);
+    this.timers = new SystemTimers(calls, tables, failures);
+    this.jobs = new SystemJobs(calls, tables, failures);
     this.migrations = new Migrations(calls, tables, this.jobs, failures, (waiting, context) =>
       this.#resume(waiting, context),
     );

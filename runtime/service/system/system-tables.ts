@@ -1,6 +1,6 @@
 import { decodeSystemMessage, encodeSystemMessage } from "../../../generated/tables/codec.ts";
 import type { SystemMessage } from "../../../generated/tables/messages.ts";
-import type { SystemFigures } from "../../protocol/replicated/system-port.ts";
+import type { SystemMeasurements } from "../../protocol/replicated/system-port.ts";
 import type { FamilyCodec, KeyField } from "../definition.ts";
 import type { RowOrder } from "../row-order.ts";
 import { RowSums } from "../row-sums.ts";
@@ -90,7 +90,7 @@ export class SystemTables {
     return this.unlimitedSums.heapBytes + this.problemSums.heapBytes;
   }
 
-  get figures(): SystemFigures {
+  get figures(): SystemMeasurements {
     return {
       failedTimers: this.failedTimers.size,
       failedJobs: this.failedJobs.size,

@@ -18,7 +18,7 @@ import type { SystemRow, SystemTables } from "./system-tables.ts";
 type Schedule = SystemRow<"Schedule">;
 
 /** Timers that repeat, and timers and events of sessions whose handlers have thrown. */
-export class KeptTimers {
+export class SystemTimers {
   readonly #calls: Transactor;
   readonly #tables: SystemTables;
   readonly #failures: Failures;
@@ -133,7 +133,7 @@ export class KeptTimers {
   }
 
   /** Returns false if the action does not apply to the timer. */
-  obey(action: Action, name: string): boolean {
+  applyAdminCommand(action: Action, name: string): boolean {
     const { context } = this.#calls;
     const hasFailed = this.#tables.failedTimers.get(name) !== undefined;
     if (action === "Retry") {

@@ -1,10 +1,10 @@
-import type { TriedChange, VersionTrial } from "../../protocol/replicated/migrator.ts";
+import type { DryRunInput, VersionDryRun } from "../../protocol/replicated/migrator.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { nextTurn } from "../../shell/next-turn.ts";
 import { existsIn } from "../definition.ts";
-import { RowTrial } from "../row-dry-run.ts";
+import { RowDryRun } from "../row-dry-run.ts";
 import { ACCEPT_LOSS, type RowTarget } from "../row-fit.ts";
-import { keptProblems } from "../stored-message-checks.ts";
+import { storedMessageProblems } from "../stored-message-checks.ts";
 import type { StoredTable } from "../stored-table.ts";
 import { Transactions } from "../transactions.ts";
 import { rowsLeftIn } from "./change-checks.ts";
@@ -16,9 +16,9 @@ import type { SystemRules } from "./system-rules.ts";
  */
 export async function tryUndo(
   present: () => Transactions,
-  { to, context, acceptsLoss }: TriedChange,
+  { to, context, acceptsLoss }: DryRunInput,
   target: RowTarget,
-): Promise<VersionTrial> {
+): Promise<VersionDryRun> {
   const { code, database } = present();
   const undone = new Transactions(code, database.copy());
   const { undoLog } = (undone.system as SystemRules).migrations;
@@ -37,7 +37,7 @@ export async function tryUndo(
   }
   // These tables have been locked all the time, so only `changed` can have left rows in them.
   const added = code.definition.tables.filter((table) => !existsIn(target.version, table));
-  const rows = new RowTrial(undone.database, target, new Set(added.map(({ name }) => name)));
+  const rows = new RowDryRun(undone.database, target, new Set(added.map(({ name }) => name)));
   await rows.lookAhead();
   return {
     steps: [],
@@ -50,7 +50,7 @@ export async function tryUndo(
       for (const [position, table] of copy.stored.entries())
         if (database.stored[position]?.isClosed) table.copyFrom(undone.database.stored[position] as StoredTable);
       const change = { from: target.from, to: target.version, isRewriting: false };
-      const wayBack = change.to < change.from ? { version: change.to, acceptsLoss, isUndo: true } : undefined;
+      const rollback = change.to < change.from ? { version: change.to, acceptsLoss, isUndo: true } : undefined;
       const cancelledJobs = acceptsLoss ? 0 : (system.migrations.present?.cancelledJobs ?? 0);
       return [
         ...(cancelledJobs > 0
@@ -58,7 +58,7 @@ export async function tryUndo(
           : []),
         ...rows.finish(copy, change, Number.POSITIVE_INFINITY, 0, () => {}),
         ...(to < system.since ? rowsLeftIn(system) : []),
-        ...keptProblems(code, kept, database, { context, wayBack }),
+        ...storedMessageProblems(code, kept, database, { context, rollback }),
       ];
     },
   };

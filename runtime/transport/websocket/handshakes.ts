@@ -2,7 +2,7 @@ import type { Socket } from "node:net";
 import { Alarm } from "../../shell/alarm.ts";
 import { limits } from "../limits.ts";
 
-interface Guest {
+interface Handshake {
   socket: Socket;
   readonly deadline: number;
 }
@@ -20,7 +20,7 @@ function keyOf(socket: Socket): Key {
  * the token. Ends those that take too long, and the oldest one when there are too many.
  */
 export class Handshakes {
-  readonly #guests = new Map<Key, Guest>();
+  readonly #handshakes = new Map<Key, Handshake>();
   readonly #alarm = new Alarm((asOf) => this.#endLate(asOf));
   readonly #late: (socket: Socket) => void;
 
@@ -30,7 +30,7 @@ export class Handshakes {
   }
 
   get count(): number {
-    return this.#guests.size;
+    return this.#handshakes.size;
   }
 
   /**
@@ -39,43 +39,43 @@ export class Handshakes {
    */
   add(socket: Socket): void {
     const name = keyOf(socket);
-    const known = this.#guests.get(name);
+    const known = this.#handshakes.get(name);
     if (known?.socket === socket) return;
     if (known === undefined) {
-      if (this.#guests.size >= limits.handshakesMax) this.#endOldest();
+      if (this.#handshakes.size >= limits.handshakesMax) this.#endOldest();
       const deadline = performance.now() + limits.handshakeTimeoutMs;
-      this.#guests.set(name, { socket, deadline });
+      this.#handshakes.set(name, { socket, deadline });
       this.#alarm.set(deadline);
     } else {
       known.socket = socket;
     }
     socket.once("close", () => {
-      if (this.#guests.get(name)?.socket === socket) this.#guests.delete(name);
+      if (this.#handshakes.get(name)?.socket === socket) this.#handshakes.delete(name);
     });
   }
 
   /** Removes a connection whose handshake is complete. */
   completed(socket: Socket): void {
-    this.#guests.delete(keyOf(socket));
+    this.#handshakes.delete(keyOf(socket));
   }
 
   /** Ends every connection whose handshake is under way. */
   close(): void {
     this.#alarm.clear();
-    for (const { socket } of this.#guests.values()) socket.destroy();
-    this.#guests.clear();
+    for (const { socket } of this.#handshakes.values()) socket.destroy();
+    this.#handshakes.clear();
   }
 
   #endOldest(): void {
-    for (const [name, { socket }] of this.#guests) {
-      this.#guests.delete(name);
+    for (const [name, { socket }] of this.#handshakes) {
+      this.#handshakes.delete(name);
       socket.destroy();
       return;
     }
   }
 
   #endLate(asOf: number): void {
-    for (const { socket, deadline } of this.#guests.values()) {
+    for (const { socket, deadline } of this.#handshakes.values()) {
       if (deadline > asOf) {
         this.#alarm.set(deadline);
         return;

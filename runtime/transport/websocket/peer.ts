@@ -122,7 +122,7 @@ export class Peer {
 
   /** Sends a ping if one is due, and ends the connection of a client that has been silent for too long. */
   beat(asOf: number): void {
-    if (this.#isThrottled) this.#lookAtKernel(asOf);
+    if (this.#isThrottled) this.#checkKernel(asOf);
     const due = this.#heartbeat.take(asOf);
     if (due === "ping") this.#ping();
     else if (due === "lost") this.#socket.terminate();
@@ -253,7 +253,7 @@ export class Peer {
   }
 
   /** While nothing is read from the client, its only visible sign of life is that it reads. */
-  #lookAtKernel(now: number): void {
+  #checkKernel(now: number): void {
     const taken = takenBytes(this.#tcp);
     if (taken !== this.#takenBytes) this.#heartbeat.heard(now);
     this.#takenBytes = taken;

@@ -34,7 +34,7 @@ class ZmtpListener implements Listener {
   readonly #settings: ZmtpSettings;
   readonly #handlers: ListenerHandlers;
   /** Connections whose handshake is under way, oldest first. */
-  readonly #guests = new Set<ZmtpSocket>();
+  readonly #handshaking = new Set<ZmtpSocket>();
   readonly #clients = new Map<RoutingId, ZmtpSocket>();
   readonly #connectionsMax = limits.connectionsMax;
   #newestRoutingId: RoutingId = 0;
@@ -90,7 +90,7 @@ class ZmtpListener implements Listener {
   }
 
   load(): ListenerLoad {
-    return loadOf(this.#clients, this.#guests.size);
+    return loadOf(this.#clients, this.#handshaking.size);
   }
 
   close(): Promise<void> {
@@ -99,12 +99,12 @@ class ZmtpListener implements Listener {
   }
 
   #accept(accepted: Socket): void {
-    if (this.#guests.size + this.#clients.size + this.#finishing.size >= this.#connectionsMax) {
+    if (this.#handshaking.size + this.#clients.size + this.#finishing.size >= this.#connectionsMax) {
       accepted.destroy();
       return;
     }
     const tcp = acceptDirectly(accepted);
-    this.#makeRoom();
+    this.#freeCapacity();
     const routingId = this.#newRoutingId();
     // The socket no longer knows the address after the connection has ended.
     const address = tcp.remoteAddress;
@@ -116,7 +116,7 @@ class ZmtpListener implements Listener {
     const socket: ZmtpSocket = new ZmtpSocket(tcp, this.#settings, {
       ready: () => {
         tcp.off("data", arrived);
-        this.#guests.delete(socket);
+        this.#handshaking.delete(socket);
         this.#clients.set(routingId, socket);
         this.#lastRoutingId = undefined;
         this.#handlers.connected(routingId, { address, publicKey: socket.peerPublicKey });
@@ -128,21 +128,21 @@ class ZmtpListener implements Listener {
       tooLong: this.#handlers.tooLong?.bind(this.#handlers, routingId),
       overflowed: () => this.#handlers.overflowed?.(routingId),
       lost: (reason) => {
-        const wasGuest = this.#guests.delete(socket);
+        const wasGuest = this.#handshaking.delete(socket);
         if (this.#forget(routingId)) this.#handlers.lost(routingId);
         else if (wasGuest && !hasLeftSilently(tcp))
           this.#handlers.refused?.({ address, publicKey: socket.peerPublicKey }, reason);
       },
     });
-    this.#guests.add(socket);
+    this.#handshaking.add(socket);
     tcp.resume();
   }
 
-  #makeRoom(): void {
-    if (this.#guests.size < limits.handshakesMax) return;
-    for (const oldest of this.#guests) {
+  #freeCapacity(): void {
+    if (this.#handshaking.size < limits.handshakesMax) return;
+    for (const oldest of this.#handshaking) {
       oldest.destroy();
-      this.#guests.delete(oldest);
+      this.#handshaking.delete(oldest);
       return;
     }
   }
@@ -186,7 +186,7 @@ class ZmtpListener implements Listener {
   async #close(): Promise<void> {
     this.#unwatchKeys?.();
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
-    for (const guest of this.#guests) guest.destroy();
+    for (const guest of this.#handshaking) guest.destroy();
     for (const routingId of [...this.#clients.keys()]) this.drop(routingId);
     await Promise.all([...this.#finishing, closed]);
   }

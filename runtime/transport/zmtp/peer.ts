@@ -118,7 +118,7 @@ export class Peer {
   }
 
   /** Notes that messages were sent, so that the peer has had a sign of life. */
-  noteSaid(now: number): void {
+  noteSent(now: number): void {
     this.#heartbeat?.said(now);
   }
 
@@ -130,7 +130,7 @@ export class Peer {
   /** Notes that no message waits any more. Commands overtake waiting messages, so only now a PING can follow them. */
   noteAllSent(now: number): void {
     const context = this.#receipts?.take(now);
-    if (context !== undefined) this.#say([encodeCommandMessage({ type: "Ping", ttl: 0, context })]);
+    if (context !== undefined) this.#sendCommands([encodeCommandMessage({ type: "Ping", ttl: 0, context })]);
   }
 
   /** Whether a long message is not known to have arrived. */
@@ -167,7 +167,7 @@ export class Peer {
     this.#progress ??= new FrameProgress();
     if (!this.#progress.continued(now)) return;
     if (this.#knowsPing && this.#settings.socketType === "SERVER") {
-      this.#say([encodeCommandMessage({ type: "Ping", ttl: 0, context: progressContext })]);
+      this.#sendCommands([encodeCommandMessage({ type: "Ping", ttl: 0, context: progressContext })]);
     }
     this.#effects.progressed?.();
   }
@@ -177,7 +177,7 @@ export class Peer {
     if (greeting.isComplete) {
       this.#greeting = undefined;
       this.#knowsPing = greeting.check(this.#mechanism) >= 1;
-      this.#say(this.#mechanism.start());
+      this.#sendCommands(this.#mechanism.start());
     }
     return rest;
   }
@@ -196,7 +196,7 @@ export class Peer {
     // differs between CURVE and NULL.
     const command = this.#isReady || isFailure(body) ? decodeCommand(body) : undefined;
     if (command?.type === "Failure") throw new ZmtpError(`the peer refused: ${refusalText(command.reason)}`);
-    if (this.#isReady) this.#obey(command, now);
+    if (this.#isReady) this.#handleCommand(command, now);
     else this.#shakeHands(this.#mechanism.receive(body), now);
   }
 
@@ -205,7 +205,7 @@ export class Peer {
     if (step.type === "refuse") this.#refuse(step.reason);
     // This check comes before the mechanism's last command, which confirms the handshake.
     if (step.type === "done") this.#checkSocketType(step.properties);
-    this.#say(step.commands);
+    this.#sendCommands(step.commands);
     if (step.type === "continue") return;
     this.#seal = step.seal;
     this.#isReady = true;
@@ -229,16 +229,16 @@ export class Peer {
   }
 
   #refuse(reason: string): never {
-    this.#say([encodeCommandMessage({ type: "Failure", reason })]);
+    this.#sendCommands([encodeCommandMessage({ type: "Failure", reason })]);
     throw new ZmtpError(reason);
   }
 
   /** Handles a command after the handshake. Unknown commands belong to a later version and are ignored. */
-  #obey(command: CommandMessage | undefined, now: number): void {
+  #handleCommand(command: CommandMessage | undefined, now: number): void {
     if (command?.type === "Pong") this.#receipts?.answered(command.context, now);
     if (command?.type !== "Ping") return;
     if (command.ttl > 0) this.#lifetimeEndsAt = now + command.ttl * millisecondsPerTick;
-    this.#say([encodeCommandMessage({ type: "Pong", context: command.context })]);
+    this.#sendCommands([encodeCommandMessage({ type: "Pong", context: command.context })]);
     const isProgress = this.#settings.socketType === "CLIENT" && progressContext.equals(command.context);
     if (isProgress) this.#effects.progressed?.();
   }
@@ -251,7 +251,7 @@ export class Peer {
       throw new ZmtpError(`the peer was silent for ${limits.silentHeartbeatsMax * heartbeatIntervalMs} ms`);
     }
     const ttl = lifetimeTicks(heartbeatIntervalMs);
-    this.#say([encodeCommandMessage({ type: "Ping", ttl, context: new Uint8Array(0) })]);
+    this.#sendCommands([encodeCommandMessage({ type: "Ping", ttl, context: new Uint8Array(0) })]);
   }
 
   #open(seal: Seal, flags: number, body: Uint8Array): { flags: number; body: Uint8Array } {
@@ -264,7 +264,7 @@ export class Peer {
     );
   }
 
-  #say(commands: readonly Uint8Array[]): void {
+  #sendCommands(commands: readonly Uint8Array[]): void {
     for (const command of commands) {
       const seal = this.#seal;
       this.#effects.write(

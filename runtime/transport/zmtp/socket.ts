@@ -264,7 +264,7 @@ export class ZmtpSocket {
     if (this.#phase === "over" || this.#isWriting || this.#socket.writableEnded) return;
     const pieces = this.#outbox.take(slab, this.#isReady, this.#peer.seal);
     const now = performance.now();
-    if (pieces.length > 0) this.#peer.noteSaid(now);
+    if (pieces.length > 0) this.#peer.noteSent(now);
     this.#write(pieces);
     if (this.#socket.writableLength > 0) {
       this.#isWriting = true;

@@ -7,7 +7,7 @@ import { describe, expect, test } from "vitest";
 import { httpAddressOf } from "../../../runtime/run/http-settings.ts";
 import { jwtRulesOf } from "../../../runtime/run/jwt/jwt-settings.ts";
 import { ProviderKeys } from "../../../runtime/run/jwt/key-sources.ts";
-import { logDoors } from "../../../runtime/run/open-listeners.ts";
+import { logEndpoints } from "../../../runtime/run/open-listeners.ts";
 import { DEFAULTS } from "../../../runtime/run/options.ts";
 import { Settings } from "../../../runtime/run/settings.ts";
 import { writeKeyFiles } from "../../../runtime/security/key-file-writing.ts";
@@ -214,7 +214,7 @@ describe("the log says for each door who can do what without proof", () => {
       http: { address, hasUsers: true, hasProxy },
       adminAddress: isExposed ? "http://0.0.0.0:7001" : "http://127.0.0.1:7001",
     };
-    logDoors(endpoints, "a", { debug() {}, info() {}, error() {}, warn: (_, message) => warnings.push(message) });
+    logEndpoints(endpoints, "a", { debug() {}, info() {}, error() {}, warn: (_, message) => warnings.push(message) });
     const exposed = isExposed ? [address, webSocket, endpoints.adminAddress] : [];
     expect(warnings).toEqual(
       exposed.map((one) => expect.stringMatching(`^${one} needs .* tokens arrive in clear text`)),
@@ -258,7 +258,7 @@ describe("the log says for each door who can do what without proof", () => {
       http: { address: "https://192.0.2.1:8080", hasUsers: true, hasProxy: false },
       adminAddress: undefined,
     };
-    logDoors(endpoints, "a", { debug() {}, info() {}, error() {}, warn: (_, message) => warnings.push(message) });
+    logEndpoints(endpoints, "a", { debug() {}, info() {}, error() {}, warn: (_, message) => warnings.push(message) });
     expect(warnings).toEqual([
       "tcp://192.0.2.1:7000 needs no proof: everybody who reaches it can act for any user, because the members have no keys",
     ]);

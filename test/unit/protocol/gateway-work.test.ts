@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { GatewayWork } from "../../../runtime/protocol/client/gateway-jobs.ts";
+import { GatewayJobs } from "../../../runtime/protocol/client/gateway-jobs.ts";
 
 const ATTEMPT = { workId: 1, attempt: 1 };
 
 /** `started` has the log index and the time left of each job that a worker could get. */
 function gateway() {
   const started: (readonly [number, number | undefined])[] = [];
-  const work = new GatewayWork(
+  const work = new GatewayJobs(
     ({ request }) => request.timeout !== 0 && started.push([request.logIndex, request.timeout]),
   );
   const arrive = (logIndex: number, isNew: boolean, keepAlive: number, timeout = 1_000) => {

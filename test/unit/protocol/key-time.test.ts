@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { KeptKeys } from "../../../runtime/protocol/replicated/keys/idempotency-keys.ts";
+import { IdempotencyKeys } from "../../../runtime/protocol/replicated/keys/idempotency-keys.ts";
 import { keptMsOf } from "../../../runtime/protocol/replicated/keys/key-time.ts";
 import { limits } from "../../../runtime/protocol/replicated/limits.ts";
 
@@ -21,7 +21,7 @@ test.each(["hawser-ttl-0s:a", "hawser-ttl-5m:a", "hawser-ttl-5s", "hawser-ttl-1.
 );
 
 test("5,000 keys a second of hawser init's clients fit the share of a user, with answers of 150 bytes", () => {
-  const keys = new KeptKeys(limits);
+  const keys = new IdempotencyKeys(limits);
   const [owner, name] = [`user ${"u".repeat(36)}`, `hawser-ttl-120s:${"k".repeat(26)}`];
   keys.add({ owner, name, fingerprint: 0, index: 1, result: new Uint8Array(150), expiresAt: 1 });
   const bytes = 5 * keptMsOf(name, DAY_MS) * keys.bytes;
@@ -31,7 +31,7 @@ test("5,000 keys a second of hawser init's clients fit the share of a user, with
 test.each(["", "hawser-ttl-3600s:"])(
   "long keys like %j do not hold the memory of short ones between them",
   (prefix) => {
-    const keys = new KeptKeys(limits);
+    const keys = new IdempotencyKeys(limits);
     const add = (name: string) =>
       keys.add({
         owner: "",

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { refusedError } from "../../../runtime/protocol/client/call-errors.ts";
-import { KeptKeys } from "../../../runtime/protocol/replicated/keys/idempotency-keys.ts";
+import { IdempotencyKeys } from "../../../runtime/protocol/replicated/keys/idempotency-keys.ts";
 import { limits } from "../../../runtime/protocol/replicated/limits.ts";
 import { SharedBucket } from "../../../runtime/protocol/server/quotas/shared-bucket.ts";
 import { shortageDetail } from "../../../runtime/protocol/shared/overload.ts";
@@ -10,7 +10,7 @@ test.each([0, 1, 5])("%i greedy accounts leave a modest one its rate, and get th
   const bucket = new SharedBucket({ perSecond: 100, burst: 100 }, 0);
   const served = new Map<string, number>();
   const ask = (account: string, now: number): boolean => {
-    if (bucket.shareWaitMs(account, now) > 0 || bucket.waitMs(now) > 0) return false;
+    if (bucket.quotaWaitMs(account, now) > 0 || bucket.waitMs(now) > 0) return false;
     bucket.take(1, account);
     served.set(account, (served.get(account) ?? 0) + 1);
     return true;
@@ -37,9 +37,9 @@ test("an account has its share of a rate again exactly after the time that it is
         bucket.take(count, account);
       }
       bucket.take(30, "a");
-      const waitMs = bucket.shareWaitMs("a", now);
-      if (waitMs > 2) expect(bucket.shareWaitMs("a", now + waitMs - 2)).toBeGreaterThan(0);
-      expect([bucket.shareWaitMs("a", now + waitMs + 1), bucket.waitMs(now + waitMs + 1)]).toEqual([0, 0]);
+      const waitMs = bucket.quotaWaitMs("a", now);
+      if (waitMs > 2) expect(bucket.quotaWaitMs("a", now + waitMs - 2)).toBeGreaterThan(0);
+      expect([bucket.quotaWaitMs("a", now + waitMs + 1), bucket.waitMs(now + waitMs + 1)]).toEqual([0, 0]);
     }),
   );
 });
@@ -49,21 +49,21 @@ test("an owner has room for a key exactly at the time that is forecast", () => {
   const added = fc.array(fc.tuple(owners, fc.integer({ min: 1, max: 1_000 })), { minLength: 20, maxLength: 60 });
   fc.assert(
     fc.property(added, owners, (added, asking) => {
-      const keys = new KeptKeys({ ...limits, idempotencyKeysBytesMax: 3_000 });
+      const keys = new IdempotencyKeys({ ...limits, idempotencyKeysBytesMax: 3_000 });
       for (const [index, [owner, expiresAt]] of added.entries()) {
         keys.add({ owner, name: `k${index}`, fingerprint: 0, index, result: undefined, expiresAt });
       }
-      const at = keys.roomAt(keys.groupOf(asking), 100);
-      expect(keys.roomAt(keys.groupOf(asking), 1)).toBe(Math.min(...added.map(([, expiresAt]) => expiresAt)));
-      expect([keys.makeRoom(asking, at - 1), keys.makeRoom(asking, at)]).toEqual([false, true]);
+      const at = keys.capacityAt(keys.groupOf(asking), 100);
+      expect(keys.capacityAt(keys.groupOf(asking), 1)).toBe(Math.min(...added.map(([, expiresAt]) => expiresAt)));
+      expect([keys.freeCapacity(asking, at - 1), keys.freeCapacity(asking, at)]).toEqual([false, true]);
     }),
   );
 });
 
 test("a client reads the time to wait from any shortage, and takes any other text after the mark for no wait", () => {
   fc.assert(
-    fc.property(fc.string(), fc.boolean(), fc.maxSafeNat(), (limit, isShare, retryAfterMs) => {
-      const detail = shortageDetail({ limit, isShare, retryAfterMs });
+    fc.property(fc.string(), fc.boolean(), fc.maxSafeNat(), (limit, isQuota, retryAfterMs) => {
+      const detail = shortageDetail({ limit, isQuota, retryAfterMs });
       expect(refusedError("query", { type: "InvalidRequest", detail })).toMatchObject({ retryAfterMs });
       const other = refusedError("command", { type: "Unsupported", detail: `${detail}${limit}.` });
       expect(other).toMatchObject({ code: "ERR_OVERLOADED", retryAfterMs: 0 });

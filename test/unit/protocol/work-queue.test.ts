@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { limits } from "../../../runtime/limits.ts";
-import { PresentEntry } from "../../../runtime/protocol/replicated/current-entry.ts";
+import { CurrentEntry } from "../../../runtime/protocol/replicated/current-entry.ts";
 import type { SessionInfo } from "../../../runtime/protocol/replicated/state-machine.ts";
 import { countWork } from "../../support/counted-work.ts";
 
-const { WorkQueue } = await import("../../../runtime/protocol/replicated/jobs/job-queue.ts");
+const { JobQueue } = await import("../../../runtime/protocol/replicated/jobs/job-queue.ts");
 
 /** A queue with its sessions, and a record of all sent work as `SESSION WORK`. */
 class Site {
@@ -46,12 +46,12 @@ class Site {
     return true;
   };
 
-  readonly queue = new WorkQueue({
+  readonly queue = new JobQueue({
     sessions: this.sessions,
     limits,
     send: this.send,
     service: { format: 1 },
-    entry: new PresentEntry(),
+    entry: new CurrentEntry(),
   });
 
   /** The work sent since the last call. */

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { limits } from "../../../runtime/server/limits.ts";
-import { WatchTurns } from "../../../runtime/server/member/watch-scheduler.ts";
+import { WatchScheduler } from "../../../runtime/server/member/watch-scheduler.ts";
 import { inNextTurn } from "../../../runtime/shell/next-turn.ts";
 
 /** The share of the time that endless work for watches gets. `stepMs` gives the length of each step. */
@@ -18,7 +18,7 @@ async function shareOfWatches(
     servedMs += durationMs;
     vi.advanceTimersByTime(durationMs);
   };
-  const turns = new WatchTurns({ isDue: () => true, serve, sentFrames: () => 0 });
+  const turns = new WatchScheduler({ isDue: () => true, serve, sentFrames: () => 0 });
   turns.schedule(performance.now());
   while (performance.now() < endsAt) {
     if (isBusy(performance.now())) turns.applied(performance.now());

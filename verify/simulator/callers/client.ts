@@ -115,11 +115,11 @@ export class CallerClient extends SessionProcess {
     const { chance, profile, isCalm } = this.world;
     if (isCalm || !this.isUp) return;
     const caller = this.#drawCaller();
-    const stamp = caller && this.world.stamp(caller);
+    const callerContext = caller && this.world.callerContext(caller);
     const choice = chance.below(10);
-    if (choice < 6) for (let count = 1 + chance.below(2); count > 0; count--) this.#submit(caller, stamp);
-    else if (choice < 7) this.#call("query", encodeQueryMessage(this.#drawQuery(), 1), { caller: stamp });
-    else if (this.#watches.size < WATCHES_MAX) this.#watch(caller, stamp);
+    if (choice < 6) for (let count = 1 + chance.below(2); count > 0; count--) this.#submit(caller, callerContext);
+    else if (choice < 7) this.#call("query", encodeQueryMessage(this.#drawQuery(), 1), { caller: callerContext });
+    else if (this.#watches.size < WATCHES_MAX) this.#watch(caller, callerContext);
     if (caller !== undefined) this.#request({ type: "TakeWork", capability: chance.pick(KINDS), count: 1 });
     this.after(chance.around(profile.thinkMs), () => this.#act());
   }
@@ -139,7 +139,7 @@ export class CallerClient extends SessionProcess {
   }
 
   /** Repeats a keyed command of the same user, who may have had other claims and another door then, or makes a new one. */
-  #submit(caller: Caller | undefined, stamp: string | undefined): void {
+  #submit(caller: Caller | undefined, callerContext: string | undefined): void {
     const { chance, truth, keyed } = this.world;
     const earlier = keyed.get(caller?.user ?? this.identity.user ?? "") ?? [];
     const repeated = chance.happens(0.3) ? chance.pickIfAny(earlier) : undefined;
@@ -147,7 +147,7 @@ export class CallerClient extends SessionProcess {
     const hasKey = repeated !== undefined || chance.happens(0.4);
     if (hasKey && repeated === undefined) earlier.push(command);
     this.world.note(() => `${this.name} submits ${JSON.stringify({ ...command, hasKey, caller })}`);
-    const extras = { idempotencyKey: hasKey ? `k${command.serial}` : undefined, caller: stamp };
+    const extras = { idempotencyKey: hasKey ? `k${command.serial}` : undefined, caller: callerContext };
     this.#call("submit", encodeCommandMessage(command, 1), extras, (call) =>
       this.#open.set(call, { command, since: truth.changeCount, caller }),
     );
@@ -176,18 +176,18 @@ export class CallerClient extends SessionProcess {
   }
 
   /** Makes a gateway's request about work, whose answer does not matter. */
-  #request(request: CallExtras["request"], stamp?: string): void {
-    this.#call("submit", new Uint8Array(0), { request, caller: stamp });
+  #request(request: CallExtras["request"], callerContext?: string): void {
+    this.#call("submit", new Uint8Array(0), { request, caller: callerContext });
   }
 
-  #watch(caller: Caller | undefined, stamp: string | undefined): void {
+  #watch(caller: Caller | undefined, callerContext: string | undefined): void {
     const [watchId, query] = [this.world.newId(), this.#drawQuery()];
     this.#watches.set(watchId, { query, caller });
     this.step({
       type: "watch",
       watchId,
       payload: encodeQueryMessage(query, 1),
-      caller: stamp,
+      caller: callerContext,
       isSubscription: this.#subscribes,
     });
     this.#read(watchId);
@@ -209,7 +209,7 @@ export class CallerClient extends SessionProcess {
       if (!this.#running.delete(request)) return;
       const caller = this.#drawCaller();
       if (caller === undefined) this.step({ type: "workEnded", request, outcome });
-      else this.#request({ type: "FinishWork", workId, attempt, outcome }, this.world.stamp(caller));
+      else this.#request({ type: "FinishWork", workId, attempt, outcome }, this.world.callerContext(caller));
     });
   }
 

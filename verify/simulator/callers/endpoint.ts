@@ -1,5 +1,5 @@
 import type { ClientMessage } from "../../../generated/protocol/messages.ts";
-import { Stays } from "../../../runtime/access/access-reviews.ts";
+import { AccessReviews } from "../../../runtime/access/access-reviews.ts";
 import { proofs } from "../../../runtime/access/admission.ts";
 import { GatedConnections } from "../../../runtime/access/connections.ts";
 import { type Finding, Gate } from "../../../runtime/access/gate.ts";
@@ -16,14 +16,14 @@ import type { CallerWorld } from "./world.ts";
 /** The real gate of the vault. */
 export function gateOf(guard: Guard | undefined): Gate {
   const options = { claims: undefined, workers: undefined, hasAuthorize: false };
-  return new Gate({ guard, kindsOfWork: KINDS, ...options, version: () => 1 });
+  return new Gate({ guard, jobTypes: KINDS, ...options, version: () => 1 });
 }
 
 /** A member's transport for users, before the real gate and its reviews. It checks that access which is taken away ends. */
 export class Door implements MemberDoor {
   readonly #world: CallerWorld;
   readonly #member: MemberProcess;
-  readonly #stays: Stays;
+  readonly #stays: AccessReviews;
   readonly #gated: GatedConnections;
   readonly #admitted = new WeakSet<Link>();
   /** For how many seconds a connection has had outdated claims, while its user has not changed again. */
@@ -33,7 +33,7 @@ export class Door implements MemberDoor {
     const gate = gateOf(member.replicated.guard);
     this.#world = world;
     this.#member = member;
-    this.#stays = new Stays(gate, limits, {
+    this.#stays = new AccessReviews(gate, limits, {
       now: () => member.nowMs,
       after(delayMs, run) {
         member.after(delayMs, run);
@@ -61,7 +61,7 @@ export class Door implements MemberDoor {
     if (claims === undefined || directory.isAway) return undefined;
     truth.connected(link, { user, claims });
     proofs.set(client, { claims, source: undefined, again: () => this.#lookUp(user) });
-    return { client, pass: this.#gated.connected(link.id, client) };
+    return { client, derived: this.#gated.connected(link.id, client) };
   }
 
   heard(link: Link, message: ClientMessage): void {

@@ -174,9 +174,9 @@ export class CallerTruth implements SessionTruth {
   };
 
   /** A report that a job has failed never meets the state machine's rules, so only the leader can refuse it. */
-  #reported({ workId, caller: stamp, isGateway }: LogRecord & { readonly type: "FinishWork" }): void {
+  #reported({ workId, caller: callerContext, isGateway }: LogRecord & { readonly type: "FinishWork" }): void {
     const kind = this.replicated.capabilityOf(workId);
-    const caller = isGateway ? this.stamps.get(stamp ?? "") : undefined;
+    const caller = isGateway ? this.stamps.get(callerContext ?? "") : undefined;
     if (kind === undefined || caller === undefined) return;
     check(isAllowed(caller, kind, this.states[0] as Rows), "jobs by role", () => {
       return `the log has a report of ${JSON.stringify(caller)} on a job ${kind}`;

@@ -50,13 +50,13 @@ export class CallerWorld extends World {
   }
 
   /** What a gateway puts into the field `caller`. */
-  stamp(caller: Caller): string {
-    const stamp = this.#gate.enter(
+  callerContext(caller: Caller): string {
+    const callerContext = this.#gate.enter(
       { address: undefined, publicKey: undefined, user: caller.user },
       caller.claims,
     ).caller;
-    this.truth.stamps.set(stamp, caller);
-    return stamp;
+    this.truth.stamps.set(callerContext, caller);
+    return callerContext;
   }
 
   protected startClients(): void {

@@ -1,4 +1,4 @@
-import type { Mutation } from "../mutations.ts";
+import type { Mutation } from "./mutation.ts";
 
 const bugs: readonly Mutation[] = [
   {
@@ -56,7 +56,7 @@ const bugs: readonly Mutation[] = [
     name: "stamp-of-other-token",
     doc: "two connections of one user get the claims of the same token",
     file: "server/client-accounts.ts",
-    original: "account.guest.caller !== pass?.caller",
+    original: "account.newestClient.caller !== derived?.caller",
     mutated: "false",
   },
   {
@@ -77,7 +77,7 @@ const bugs: readonly Mutation[] = [
     name: "worker-of-other-kind",
     doc: "a connection takes jobs of a kind that it may not do",
     file: "../service/service-guard.ts",
-    original: "this.#kindsOfWork.has(name) && this.#allow",
+    original: "this.#jobTypes.has(name) && this.#allow",
     mutated: "false && this.#allow",
   },
   {
@@ -98,14 +98,14 @@ const bugs: readonly Mutation[] = [
   {
     name: "one-review",
     doc: "a connection is reviewed only once",
-    file: "../access/stays.ts",
+    file: "../access/access-reviews.ts",
     original: "      this.#due.set(stay, now + callerReviewMs);\n",
     mutated: "",
   },
   {
     name: "row-waits-for-review",
     doc: "a suspended user stays connected until the next review",
-    file: "../access/stays.ts",
+    file: "../access/access-reviews.ts",
     original: "this.#reads.take(changes)",
     mutated: "[]",
   },

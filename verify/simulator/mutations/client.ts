@@ -1,4 +1,4 @@
-import type { Mutation } from "../mutations.ts";
+import type { Mutation } from "./mutation.ts";
 
 /** Planted bugs in `runtime/protocol/client`. */
 export const clientMutations: readonly Mutation[] = [
@@ -84,7 +84,7 @@ export const clientMutations: readonly Mutation[] = [
     seed: 52,
     doc: "the parts of a long frame do not count as signs of life",
     file: "client/client-session.ts",
-    original: " && this.#heard(this.#state.version)) this.#calls.progressed",
+    original: " && this.#noteContact(this.#state.version)) this.#calls.progressed",
     mutated: ") this.#calls.progressed",
   },
   {

@@ -1,4 +1,4 @@
-import type { Mutation } from "../mutations.ts";
+import type { Mutation } from "./mutation.ts";
 
 const move = { world: "cluster", file: "member/leadership-transfer.ts" } as const;
 const query = { world: "cluster", file: "member/follower-queries.ts" } as const;

@@ -1,4 +1,4 @@
-import type { Mutation } from "../mutations.ts";
+import type { Mutation } from "./mutation.ts";
 
 const dispatcher = "server/jobs/dispatcher.ts";
 const scheduler = "server/jobs/scheduler.ts";
@@ -116,7 +116,7 @@ const bugs: readonly Mutation[] = [
     name: "returned-job-is-fresh",
     doc: "a job counts as not started after another process of its worker has returned it",
     file: queue,
-    original: "job.mayHaveRun ||= mayHaveRun && this.isLed(job);",
+    original: "job.mayHaveRun ||= mayHaveRun && this.isLeaderScheduled(job);",
     mutated: "",
   },
   {

@@ -1,4 +1,4 @@
-import type { Mutation } from "../mutations.ts";
+import type { Mutation } from "./mutation.ts";
 
 /** Planted bugs in `runtime/protocol/member`: group commit, leadership, upgrades, snapshots and the stop. */
 export const memberMutations: readonly Mutation[] = [
@@ -48,14 +48,14 @@ export const memberMutations: readonly Mutation[] = [
     name: "no-healing",
     doc: "the leader stores no snapshot for a member that has diverged",
     file: "member/leadership.ts",
-    original: "member.procedures.run(this.#heal(memberId, note));",
+    original: "member.procedures.run(this.#repair(memberId, note));",
     mutated: "{}",
   },
   {
     name: "start-without-trial",
     doc: "a start puts a version in force although its migration throws",
     file: "member/version-changes.ts",
-    original: "yield* this.#putInForce({ to: version, acceptsLoss: false }, roll);",
+    original: "yield* this.#activate({ to: version, acceptsLoss: false }, roll);",
     mutated: 'yield* this.#parts.commits.commit({ type: "Version", version });',
   },
   {
@@ -69,14 +69,14 @@ export const memberMutations: readonly Mutation[] = [
     name: "diverged-member-saves",
     doc: "a member that has diverged stores its wrong state",
     file: "member/snapshots.ts",
-    original: "this.#guard.asideError !== undefined || ",
+    original: "this.#guard.quarantineError !== undefined || ",
     mutated: "",
   },
   {
     name: "diverged-member-leads",
     doc: "a member that has diverged serves clients",
     file: "member/leadership.ts",
-    original: "if (guard.asideError !== undefined) throw guard.asideError;",
+    original: "if (guard.quarantineError !== undefined) throw guard.quarantineError;",
     mutated: "",
   },
   {

@@ -1,4 +1,4 @@
-import type { Mutation } from "../mutations.ts";
+import type { Mutation } from "./mutation.ts";
 
 const replicated = "replicated/replicated-state.ts";
 const requests = "replicated/numbered-requests.ts";
@@ -116,7 +116,7 @@ export const releaseMutations: readonly Mutation[] = [
     name: "dropped-version-applied",
     doc: "code applies entries of a version that it no longer has",
     file: rules,
-    original: "(inForce >= own.oldestVersion || !callsMachine)",
+    original: "(activeVersion >= own.oldestVersion || !callsMachine)",
     mutated: "true",
   },
   {
@@ -124,8 +124,8 @@ export const releaseMutations: readonly Mutation[] = [
     seed: 22,
     doc: "code replays the change to a version that it no longer has",
     file: rules,
-    original: "record.version !== inForce &&",
-    mutated: "record.version < inForce &&",
+    original: "record.version !== activeVersion &&",
+    mutated: "record.version < activeVersion &&",
   },
   {
     name: "old-note-counts",

@@ -1,4 +1,4 @@
-import type { Mutation } from "../mutations.ts";
+import type { Mutation } from "./mutation.ts";
 
 /** Planted bugs in `runtime/protocol/replicated`. */
 export const replicatedMutations: readonly Mutation[] = [

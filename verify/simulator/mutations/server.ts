@@ -1,4 +1,4 @@
-import type { Mutation } from "../mutations.ts";
+import type { Mutation } from "./mutation.ts";
 
 /** Planted bugs in `runtime/protocol/server`. */
 export const serverMutations: readonly Mutation[] = [
@@ -186,8 +186,8 @@ export const serverMutations: readonly Mutation[] = [
     seed: 177,
     doc: "a leader ends sessions whose messages have arrived but are not processed yet",
     file: "server/server-endpoint.ts",
-    original: "this.#live.looked(event.isBehind ?? false, this.#now);",
-    mutated: "this.#live.looked(false, this.#now);",
+    original: "this.#live.checkStall(event.isBehind ?? false, this.#now);",
+    mutated: "this.#live.checkStall(false, this.#now);",
   },
   {
     name: "time-follows-step",

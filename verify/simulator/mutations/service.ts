@@ -1,4 +1,4 @@
-import type { Mutation } from "../mutations.ts";
+import type { Mutation } from "./mutation.ts";
 
 const replicated = "replicated/replicated-state.ts";
 const attempts = "replicated/jobs/job-attempts.ts";
@@ -102,15 +102,15 @@ const ofTimers: readonly Mutation[] = [
     name: "new-leader-without-alarm",
     doc: "a new leader sets no alarm",
     file: alarm,
-    original: "this.#isOn = true;\n    this.#look(now);",
+    original: "this.#isOn = true;\n    this.#check(now);",
     mutated: "this.#isOn = true;\n    this.#dueUnixMs = undefined;",
   },
   {
     name: "alarm-ticks",
     doc: "a leader writes an entry whenever it looks at the time",
     file: alarm,
-    original: "this.#lookAt <= now) this.#look(now);",
-    mutated: "this.#lookAt <= now) [this.#output.wake(), this.#look(now)];",
+    original: "this.#checkAt <= now) this.#check(now);",
+    mutated: "this.#checkAt <= now) [this.#output.wake(), this.#check(now)];",
   },
 ];
 
@@ -310,7 +310,7 @@ const ofGroups: readonly Mutation[] = [
     name: "round-without-last-pass",
     doc: "a round over several turns ends without a look at what has changed meanwhile",
     file: watches,
-    original: "if (isWhole && watches.length === 0)",
+    original: "if (isComplete && watches.length === 0)",
     mutated: "if (watches.length === 0)",
   },
   {

@@ -1,9 +1,9 @@
-import type { Mutation } from "../mutations.ts";
+import type { Mutation } from "./mutation.ts";
 
 const failures = "../service/system/failures.ts";
-const jobs = "../service/system/kept-jobs.ts";
-const lines = "../service/system/job-lines.ts";
-const timers = "../service/system/kept-timers.ts";
+const jobs = "../service/system/system-jobs.ts";
+const lines = "../service/system/ordered-queues.ts";
+const timers = "../service/system/system-timers.ts";
 const migrations = "../service/system/migrations.ts";
 const database = "../service/database.ts";
 
@@ -58,7 +58,7 @@ const bugs: readonly Mutation[] = [
     name: "cancel-leaves-head",
     doc: "a line stands still after its head is cancelled",
     file: jobs,
-    original: "      this.#lines.release(workId, true);\n",
+    original: "      this.#queues.release(workId, true);\n",
     mutated: "",
   },
   {
@@ -67,7 +67,7 @@ const bugs: readonly Mutation[] = [
     doc: "a line goes on behind a job that has failed",
     file: jobs,
     original: "if (handler?.failed === undefined) return;",
-    mutated: "if (handler?.failed === undefined) return this.#lines.release(workId, true);",
+    mutated: "if (handler?.failed === undefined) return this.#queues.release(workId, true);",
   },
   {
     name: "line-runs-backwards",
@@ -139,7 +139,7 @@ const bugs: readonly Mutation[] = [
     name: "order-replaces-present-row",
     seed: 9,
     doc: "an order for new rows replaces a present one",
-    file: "../service/system/orders.ts",
+    file: "../service/system/admin-commands.ts",
     original: "(onlyNew && stored !== undefined) || ",
     mutated: "",
   },
@@ -191,7 +191,8 @@ const bugs: readonly Mutation[] = [
     doc: "a batch begins with the last row of the one before it",
     file: migrations,
     original: "for (let pair = tree.nextHigherPair(last);",
-    mutated: "for (let pair = last && count > 1 && pass ? tree.getPairOrNextHigher(last) : tree.nextHigherPair(last);",
+    mutated:
+      "for (let pair = last && count > 1 && migrationStep ? tree.getPairOrNextHigher(last) : tree.nextHigherPair(last);",
   },
   {
     name: "field-dropped-before-pass",
@@ -205,8 +206,8 @@ const bugs: readonly Mutation[] = [
     seed: 7,
     doc: "the tables open although timers and results still wait for them",
     file: migrations,
-    original: "if (pass === undefined && this.#tables.waiting.size > 0) {",
-    mutated: 'if (pass === undefined && this.#tables.waiting.size > 0 && migration.step.type !== "Resume") {',
+    original: "if (migrationStep === undefined && this.#tables.waiting.size > 0) {",
+    mutated: 'if (migrationStep === undefined && this.#tables.waiting.size > 0 && migration.step.type !== "Resume") {',
   },
   {
     name: "newest-event-first",

@@ -182,7 +182,7 @@ export class Ledger implements StateMachine {
 }
 
 /** With a migrator, a leader asks for trials. The member answers them, because it knows the flaws of its code. */
-const NOTHING_TO_CARRY: Partial<Migrator> = { rowBytes: 0, unreadable: () => [], rewording: () => undefined };
+const NOTHING_TO_CARRY: Partial<Migrator> = { rowBytes: 0, unreadable: () => [], transcoding: () => undefined };
 
 function works(context: ApplyContext): boolean {
   try {

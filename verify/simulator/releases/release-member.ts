@@ -260,9 +260,9 @@ export class ReleaseMember {
         return () => ({ value: store.notes.set(memberId, request.note) });
       case "readNotes":
         return () => ({ value: new Map(store.notes) });
-      case "standAside":
+      case "quarantine":
         return () => ({ value: this.#world.keep(this, undefined) });
-      case "beginTrial":
+      case "startDryRun":
         return () => ({ value: { finish: () => (code.flaw === "migration" ? ["the migration throws"] : []) } });
       default:
         return () => ({ value: [] });

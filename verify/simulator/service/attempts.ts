@@ -119,7 +119,7 @@ export class Attempts {
     const mayLag =
       entry.ends !== undefined ||
       entry.changesFormat ||
-      this.#replicated.limits.inForce.deadlinesPerEntryMax < this.#progress.size + entry.effects.length;
+      this.#replicated.limits.active.deadlinesPerEntryMax < this.#progress.size + entry.effects.length;
     const isOver =
       (entry.atUnixMs >= running.endsAtUnixMs && !mayLag) || (!running.isTaken && endOf(running, entry) !== undefined);
     check(!isOver, "attempts", () => `work ${workId} runs beyond its time limit or its session`);

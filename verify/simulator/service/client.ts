@@ -7,7 +7,7 @@ import type {
   ClientSessionOptions,
 } from "../../../runtime/protocol/client/client-events.ts";
 import { ClientSession } from "../../../runtime/protocol/client/client-session.ts";
-import { GatewayWork } from "../../../runtime/protocol/client/gateway-jobs.ts";
+import { GatewayJobs } from "../../../runtime/protocol/client/gateway-jobs.ts";
 import { recallNotice } from "../../../runtime/protocol/shared/job-notices.ts";
 import type { SkewedClock } from "../clock.ts";
 import { SessionProcess } from "../session-process.ts";
@@ -115,7 +115,7 @@ export class ServiceClient extends SessionProcess {
       asksForLeader: true,
       workMax: this.#workMax,
       takesNotices: this.role === "gateway",
-      gatewayWork: this.role === "gateway" ? (start) => new GatewayWork(start) : undefined,
+      gatewayWork: this.role === "gateway" ? (start) => new GatewayJobs(start) : undefined,
     });
     this.after(chance.around(20), () => {
       this.step({ type: "connect" });

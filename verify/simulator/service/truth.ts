@@ -125,7 +125,7 @@ export class ServiceTruth implements SessionTruth {
       this.#world.count("timer fired");
       count += 1;
     }
-    const { deadlinesPerEntryMax } = this.replicated.limits.inForce;
+    const { deadlinesPerEntryMax } = this.replicated.limits.active;
     check(count <= deadlinesPerEntryMax, "timers", () => `one entry fires ${count} timers`);
     // The timer that rewrites rows may take one place.
     const isOverdue = (this.#state.firstTimer?.atUnixMs ?? Number.POSITIVE_INFINITY) <= atUnixMs;

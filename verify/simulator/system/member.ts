@@ -124,8 +124,8 @@ export class Member {
 
   async #perform(request: MemberRequest, term: number): Promise<Outcome> {
     const migrator = migratorOf(this.state.stateMachine);
-    if (request.type === "beginTrial") return { value: await migrator?.beginTrial(request.change) };
-    if (request.type === "leftBehind") return { value: await migrator?.leftBehind(request.version) };
+    if (request.type === "startDryRun") return { value: await migrator?.startDryRun(request.change) };
+    if (request.type === "remainingProblems") return { value: await migrator?.remainingProblems(request.version) };
     if (request.type !== "append" && request.type !== "readBarrier") return { value: undefined };
     if (!this.#isLeader || term !== this.#term) return { error: new NotLeaderError() };
     if (request.type === "append") this.#cluster.append(request.entry, request.format);

@@ -1,4 +1,4 @@
-import { isClosedTable } from "../../../runtime/protocol/shared/locked-tables.ts";
+import { isLockedTable } from "../../../runtime/protocol/shared/locked-tables.ts";
 import {
   DuplicateError,
   type Handlers,
@@ -124,7 +124,7 @@ export class Office {
       try {
         handler(...given);
       } catch (error) {
-        if (this.#plan.isOrdered && isClosedTable(error)) this.notes.length = length;
+        if (this.#plan.isOrdered && isLockedTable(error)) this.notes.length = length;
         throw error;
       }
     };

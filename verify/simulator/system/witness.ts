@@ -107,7 +107,7 @@ export class Witness {
   }
 
   #obey(order: OrderMessage, now: number): void {
-    const outcome = this.state.replicated.lastOrder;
+    const outcome = this.state.replicated.lastAdminCommand;
     const changed = outcome !== undefined && "changed" in outcome ? outcome.changed : undefined;
     this.#observer.note(() => `  ${JSON.stringify({ ...order, rules: undefined })} changes ${changed}`);
     this.#observer.count(

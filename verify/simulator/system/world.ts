@@ -3,7 +3,7 @@ import { readLogEntry } from "../../../runtime/engine/log-reading.ts";
 import { encodeEntry } from "../../../runtime/protocol/replicated/entry-format.ts";
 import { limits, type ReplicatedLimits } from "../../../runtime/protocol/replicated/limits.ts";
 import type { LogFormat } from "../../../runtime/protocol/replicated/service-state.ts";
-import type { Order } from "../../../runtime/protocol/replicated/system-port.ts";
+import type { AdminCommand } from "../../../runtime/protocol/replicated/system-port.ts";
 import { viewOf } from "../../../runtime/server/snapshots/snapshot.ts";
 import { snapshotOf, type TestSnapshot } from "../../../runtime/testing/test-member.ts";
 import { Chance } from "../../shared/chance.ts";
@@ -139,7 +139,7 @@ export class SystemWorld implements Cluster {
     else this.#propose({ type: "CreateSession", sessionId: `s${number}`, nonce: BigInt(number), capabilities: {} });
   }
 
-  #drawOrder(): Order {
+  #drawOrder(): AdminCommand {
     const chance = this.#chance;
     const action = chance.oneOf("Retry", "Cancel", "Drop");
     const { jobs } = this.#witness;
@@ -151,14 +151,14 @@ export class SystemWorld implements Cluster {
     const combined = failed.find(({ piece }) => (piece as Mail).letters.length > 1);
     if (combined !== undefined && chance.happens(0.7))
       return { type: "ChangeJobs", action: "Split", workIds: [combined.workId] };
-    return chance.oneOf<Order>(
+    return chance.oneOf<AdminCommand>(
       { type: "ChangeJobs", action, workIds: [workId] },
       { type: "ChangeTimers", action, names: [JSON.stringify(["tick", chance.below(TIMER_KEYS)])] },
       { type: "ChangeRows", table: "items", changes, onlyNew: chance.happens(0.3) },
     );
   }
 
-  #order(order: Order): void {
+  #order(order: AdminCommand): void {
     this.#leader.call({ type: "order", order, operator: "ann" });
   }
 
@@ -199,7 +199,7 @@ export class SystemWorld implements Cluster {
       await this.#pass(round % 8 === 0 ? PAUSE_MAX_MS : 1);
     }
     this.#follower.catchUp();
-    const hasKeys = this.#witness.state.replicated.jobPort?.hasOwnKeys === true;
+    const hasKeys = this.#witness.state.replicated.jobPort?.hasCustomKeys === true;
     check(!hasKeys, "job keys", () => "the key of a job outlives it");
     const [expected, ...states] = await Promise.all(
       [this.#witness, this.#leader, this.#follower].map(async ({ state }) =>

@@ -50,7 +50,7 @@ export interface EndpointStatus {
 }
 
 /**
- * Sends requests to a cluster of etcd. Every request goes to the same member until `rotate` or `turnToBest` chooses
+ * Sends requests to a cluster of etcd. Every request goes to the same member until `rotate` or `preferLeader` chooses
  * another. Calls and watches each have their own current member. No request is retried, except one that was refused
  * because of an outdated token. Once `cluster.id` is set, an answer of another cluster counts as no answer.
  *
@@ -78,7 +78,7 @@ export class EtcdClient {
   rotate(of: "calls" | "watches"): void {
     const { length } = this.#connections;
     const following = this.#connections.map((_, distance) => (this.#current[of] + 1 + distance) % length);
-    const isOwn = (position: number) => !this.cluster.isStranger(this.#connections[position]?.endpoint ?? "");
+    const isOwn = (position: number) => !this.cluster.isForeign(this.#connections[position]?.endpoint ?? "");
     this.#current[of] = following.find(isOwn) ?? following[0] ?? 0;
   }
 
@@ -87,7 +87,7 @@ export class EtcdClient {
    * leader, which costs a further round trip. Only the current member is asked who leads, because a partitioned member
    * names itself. If the current one has failed, the calls go to one that has answered.
    */
-  turnToBest(statuses: readonly EndpointStatus[]): void {
+  preferLeader(statuses: readonly EndpointStatus[]): void {
     const answers = statuses.map(({ status }) => (status instanceof Error ? undefined : status));
     const present = answers[this.#current.calls] ?? answers.find((answer) => answer !== undefined);
     if (present === undefined) return;

@@ -5,7 +5,7 @@ import type { ResponseHeader } from "./etcd-messages.ts";
 /** Is notified of endpoints that answer with another cluster's id. */
 export interface ClusterObserver {
   /** An endpoint has started to answer with another cluster's id. */
-  strange(problem: string): void;
+  onForeign(problem: string): void;
   /** Most endpoints have done so for a while, so the known cluster is gone or was the wrong one. */
   outvoted(endpoints: readonly string[]): void;
 }
@@ -21,15 +21,15 @@ export class KnownCluster {
   readonly #endpointCount: number;
   readonly #observer: ClusterObserver | undefined;
   /** The endpoints whose last answer was of another cluster, and since when, in monotonic milliseconds. */
-  readonly #strangers = new Map<string, number>();
+  readonly #foreignEndpoints = new Map<string, number>();
 
   constructor(endpoints: readonly string[], observer: ClusterObserver | undefined) {
     this.#endpointCount = new Set(endpoints).size;
     this.#observer = observer;
   }
 
-  isStranger(endpoint: string): boolean {
-    return this.#strangers.has(endpoint);
+  isForeign(endpoint: string): boolean {
+    return this.#foreignEndpoints.has(endpoint);
   }
 
   /** The error that replaces an answer from another cluster. A proxy may omit the id from its own answers. */
@@ -37,16 +37,16 @@ export class KnownCluster {
     const clusterId = header?.clusterId ?? 0;
     if (this.id === undefined || clusterId === 0) return undefined;
     if (clusterId === this.id) {
-      this.#strangers.delete(endpoint);
+      this.#foreignEndpoints.delete(endpoint);
       return undefined;
     }
     const message = `etcd at ${endpoint} answers for another cluster than the one that has this member's store`;
     const now = performance.now();
-    if (!this.#strangers.has(endpoint)) {
-      this.#strangers.set(endpoint, now);
-      this.#observer?.strange(message);
+    if (!this.#foreignEndpoints.has(endpoint)) {
+      this.#foreignEndpoints.set(endpoint, now);
+      this.#observer?.onForeign(message);
     }
-    const lasting = [...this.#strangers].filter(([, sinceMs]) => now - sinceMs >= limits.etcdSilenceMaxMs);
+    const lasting = [...this.#foreignEndpoints].filter(([, sinceMs]) => now - sinceMs >= limits.etcdSilenceMaxMs);
     if (2 * lasting.length > this.#endpointCount) this.#observer?.outvoted(lasting.map(([stranger]) => stranger));
     // The other cluster may have applied the request, and may be the one that survives.
     return new EtcdRequestError({ outcome: "unknown", reason: "unavailable", message });

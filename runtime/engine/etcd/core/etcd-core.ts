@@ -1,11 +1,11 @@
-import { aboutOption, type Wording } from "../../../protocol/shared/option-errors.ts";
+import { aboutOption, type MessageBuilder } from "../../../protocol/shared/option-errors.ts";
 import { EngineError, type Entry, type Leadership, NotLeaderError, UnavailableError } from "../../consensus.ts";
 import { limits as engineLimits } from "../../limits.ts";
 import type { KeyValue, Transaction } from "../client/etcd-api.ts";
 import { limits } from "../limits.ts";
 import type { SnapshotFile } from "../store/copy-records.ts";
 import { StoreKeys } from "../store/store-keys.ts";
-import { type Leading, leaderOf, StoreTransactions, type StoreView } from "../store/store-transactions.ts";
+import { type LeaderTerm, leaderOf, StoreTransactions, type StoreView } from "../store/store-transactions.ts";
 import type { DiskEvent, EtcdCoreOptions, EtcdEffect, EtcdEvent } from "./etcd-events.ts";
 import { EtcdOutput } from "./etcd-output.ts";
 import { HandOver } from "./hand-over.ts";
@@ -13,7 +13,7 @@ import { type KnowledgeMark, KnownStore } from "./known-store.ts";
 import { LeaderElection } from "./leader-election.ts";
 import { LogAppender } from "./log-appender.ts";
 import { heldBytesOf, LogFollower } from "./log-follower.ts";
-import { type Lack, LogCutter } from "./log-truncator.ts";
+import { type Lack, LogTruncator } from "./log-truncator.ts";
 import { MemberName } from "./member-name.ts";
 import { ReadBarriers } from "./read-barriers.ts";
 import { ServiceHosts } from "./service-hosts.ts";
@@ -29,7 +29,7 @@ import { SnapshotKeeper } from "./snapshot-keeper.ts";
  * the comparison refuses a deposed writer. Every member follows the log (`LogFollower`) and takes part in elections
  * (`LeaderElection`). The leader also appends entries (`LogAppender`) and answers read barriers (`ReadBarriers`). If
  * members keep snapshots on their own disks, each records its own (`SnapshotKeeper`), and the leader deletes the entries
- * that two members have in theirs (`LogCutter`).
+ * that two members have in theirs (`LogTruncator`).
  *
  * Invariants: (1) entries are delivered in order and once, whatever their source; (2) every delivered entry was
  * committed; (3) a member leads only in a term that etcd has given to it, after it has applied everything before that
@@ -48,7 +48,7 @@ export class EtcdCore {
   readonly #hosts: ServiceHosts;
   readonly #name: MemberName;
   readonly #keeper: SnapshotKeeper | undefined;
-  readonly #cutter: LogCutter | undefined;
+  readonly #cutter: LogTruncator | undefined;
   #handOver: HandOver | undefined;
   #standsAside = false;
   /** Whether an `invite` waits for its answer. */
@@ -70,7 +70,7 @@ export class EtcdCore {
     const files = snapshots && new Map(snapshots.files.map((file): [string, SnapshotFile] => [file.digest, file]));
     if (snapshots !== undefined && files !== undefined) {
       this.#keeper = new SnapshotKeeper({ ...parts, ...snapshots, memberId, files });
-      this.#cutter = new LogCutter({ ...parts, ...snapshots });
+      this.#cutter = new LogTruncator({ ...parts, ...snapshots });
     }
     this.#follower = new LogFollower({
       ...parts,
@@ -122,7 +122,7 @@ export class EtcdCore {
   }
 
   /** The term in which this member leads. Writes of a snapshot depend on it. */
-  get authority(): Leading | undefined {
+  get authority(): LeaderTerm | undefined {
     return this.#election.leading;
   }
 
@@ -155,8 +155,8 @@ export class EtcdCore {
       this.#election.nextDeadline,
       this.#appender.nextDeadline,
       this.#barriers.nextDeadline,
-      this.#mindsName() ? this.#name.nextDeadline : undefined,
-      this.#mindsName() && !this.#name.isTaken ? this.#keeper?.nextDeadline : undefined,
+      this.#checksName() ? this.#name.nextDeadline : undefined,
+      this.#checksName() && !this.#name.isTaken ? this.#keeper?.nextDeadline : undefined,
       this.#cutter?.nextDeadline,
       this.#state === "running" ? this.#handOver?.nextDeadline : undefined,
       namesLeader ? this.#leaderSilentAtMs() : undefined,
@@ -232,7 +232,7 @@ export class EtcdCore {
       case "pauseExpected":
         this.#election.expectPause(event.forMs);
         return;
-      case "standAside":
+      case "quarantine":
         this.#standsAside = true;
         return;
       case "handOver":
@@ -277,16 +277,16 @@ export class EtcdCore {
   #tick(): void {
     if (this.#isOver() || this.#state === "new") return;
     this.#follower.tick();
-    if (this.#mindsName()) this.#name.tick();
+    if (this.#checksName()) this.#name.tick();
     if (this.#name.isTaken && this.#election.leading !== undefined) this.#stepDown();
     this.#election.tick();
     this.#appender.tick(this.#election.leading);
     this.#barriers.tick(this.#election.leading);
-    if (this.#mindsName() && !this.#name.isTaken) this.#keeper?.tick();
+    if (this.#checksName() && !this.#name.isTaken) this.#keeper?.tick();
     this.#cutter?.tick(this.#election.leading);
     if (this.#leadership.role === "follower" && this.#leadership.leader !== this.#leaderHint()) this.#announce();
     if (this.#state === "running" && this.#handOver !== undefined) this.#giveWay(this.#handOver);
-    if (this.#state === "stopping") this.#wind();
+    if (this.#state === "stopping") this.#finishStop();
   }
 
   #propose(proposalId: number, payload: Uint8Array): void {
@@ -331,7 +331,7 @@ export class EtcdCore {
     this.#known.check(view, mark);
     if (view.cut !== undefined && this.#options.snapshots === undefined) {
       const problem = "the members of this service keep snapshots on their own disks, and none are in etcd";
-      const wording: Wording = (_, the) => `${problem}; give this member ${the("snapshots")} as well`;
+      const wording: MessageBuilder = (_, the) => `${problem}; give this member ${the("snapshots")} as well`;
       throw aboutOption("snapshots", wording, (message) => new EngineError("ERR_STORE_VERSION", message));
     }
     const { leader, head = 0, hosts } = view;
@@ -366,11 +366,11 @@ export class EtcdCore {
     if (this.#handOver !== undefined) return false;
     const { committedIndex, appliedIndex } = this.#known;
     const isUpToDate = this.#follower.isLive && appliedIndex === committedIndex;
-    return this.#mindsName() && !this.#name.isTaken && isUpToDate && !this.#appender.isAppending;
+    return this.#checksName() && !this.#name.isTaken && isUpToDate && !this.#appender.isAppending;
   }
 
   /** Whether this member checks that no other process has its name, and objects to one that wants it. */
-  #mindsName(): boolean {
+  #checksName(): boolean {
     return this.#state === "running" && this.#follower.hasStarted && this.#follower.isLive;
   }
 
@@ -410,7 +410,7 @@ export class EtcdCore {
   /**
    * Ends the member once every proposal is settled and applied, and the other members know that this one has resigned.
    */
-  #wind(): void {
+  #finishStop(): void {
     const { leading } = this.#election;
     if (leading === undefined) {
       const isBusy = this.#election.isClaiming || this.#appender.isAppending || this.#handOver?.isResigning === true;
@@ -438,7 +438,7 @@ export class EtcdCore {
     return this.#appender.isIdle && this.#barriers.isIdle && appliedIndex >= committedIndex;
   }
 
-  #resignation({ guard }: Leading): Transaction {
+  #resignation({ guard }: LeaderTerm): Transaction {
     return this.#transactions.resign(guard, Math.floor(this.#options.random() * Number.MAX_SAFE_INTEGER));
   }
 

@@ -20,7 +20,7 @@ export type EtcdEvent =
    */
   | { readonly type: "propose"; readonly proposalId: number; readonly payload: Uint8Array }
   /** Never claim the leadership again, because the application's state is wrong. */
-  | { readonly type: "standAside" }
+  | { readonly type: "quarantine" }
   /** The leader may be silent for this long without losing the leadership. 0 cancels that. */
   | { readonly type: "pauseExpected"; readonly forMs: number }
   /** Pass a read barrier. One `settleBarrier` answers it. `mayFollow`: the member need not lead. */

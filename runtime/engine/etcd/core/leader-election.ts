@@ -1,8 +1,8 @@
 import type { TransactionResult } from "../client/etcd-api.ts";
 import { limits } from "../limits.ts";
 import {
-  type ClaimGrounds,
-  type Leading,
+  type ClaimConditions,
+  type LeaderTerm,
   type SeenLeader,
   type StoreTransactions,
   type StoreView,
@@ -55,7 +55,7 @@ export class LeaderElection {
   readonly #known: KnownStore;
   #role: Role = { type: "following" };
   /** A random number for each wait, so that members do not keep claiming at the same time. */
-  #lot: number;
+  #jitter: number;
   /** The earliest instant of the next claim after a failed one. */
   #notBeforeMs = 0;
   /** Until this time the leader is expected to be silent. */
@@ -67,11 +67,11 @@ export class LeaderElection {
     this.#options = options;
     this.#output = options.output;
     this.#known = options.known;
-    this.#lot = options.random();
+    this.#jitter = options.random();
   }
 
   /** The term in which this member leads. */
-  get leading(): Leading | undefined {
+  get leading(): LeaderTerm | undefined {
     return this.#role.type === "leading" ? this.#role : undefined;
   }
 
@@ -115,7 +115,7 @@ export class LeaderElection {
 
   /** Notes that another member has claimed the leadership, or that the leader has resigned. */
   leaderChanged(): void {
-    this.#lot = this.#options.random();
+    this.#jitter = this.#options.random();
     if (this.#role.type === "claiming" && this.#role.retryAtMs !== undefined) this.follow();
   }
 
@@ -139,7 +139,7 @@ export class LeaderElection {
   /** Stops leading or claiming. */
   follow(): void {
     this.#role = { type: "following" };
-    this.#lot = this.#options.random();
+    this.#jitter = this.#options.random();
   }
 
   /** Notes a successful transaction that was conditional on the term and was sent at this time. */
@@ -165,7 +165,7 @@ export class LeaderElection {
     // must be waited for, even if it has this member's name: two processes with the same name, which is a mistake, must
     // not depose each other for ever.
     const isVacant = leader?.memberId === undefined || (leader.memberId === memberId && !hasHeardLeader);
-    const waitMs = isVacant ? (this.#lot * electionTimeoutMs) / 10 : electionTimeoutMs * (1 + this.#lot / 2);
+    const waitMs = isVacant ? (this.#jitter * electionTimeoutMs) / 10 : electionTimeoutMs * (1 + this.#jitter / 2);
     const courtesyMs = this.#options.hosts.isDoubtful(lastLeaderId) ? electionTimeoutMs : 0;
     const silentSinceMs = isVacant ? this.#known.signAtMs : Math.max(this.#known.signAtMs, this.#pauseEndsAtMs);
     return Math.max(silentSinceMs + waitMs + courtesyMs, this.#notBeforeMs);
@@ -215,7 +215,7 @@ export class LeaderElection {
         return;
       }
       this.follow();
-      this.#notBeforeMs = this.#output.now + this.#lot * electionTimeoutMs;
+      this.#notBeforeMs = this.#output.now + this.#jitter * electionTimeoutMs;
     });
   }
 
@@ -290,13 +290,13 @@ interface ClaimingRole {
   readonly type: "claiming";
   /** A random number that identifies this claim of the member. */
   readonly claim: number;
-  readonly grounds: ClaimGrounds;
+  readonly grounds: ClaimConditions;
   readonly sinceMs: number;
   /** When the next attempt is due; `undefined` while an attempt is in flight. */
   retryAtMs: number | undefined;
 }
 
-interface LeadingRole extends Leading {
+interface LeadingRole extends LeaderTerm {
   readonly type: "leading";
   /** When the last transaction that confirmed the term was sent. */
   confirmedAtMs: number;

@@ -3,7 +3,7 @@ import { encodeEntry } from "../../stored-records.ts";
 import type { RequestFailure, Transaction, TransactionResult } from "../client/etcd-api.ts";
 import { limits } from "../limits.ts";
 import {
-  type Leading,
+  type LeaderTerm,
   occupantOf,
   type StoreTransactions,
   type StoreView,
@@ -93,7 +93,7 @@ export class LogAppender {
   }
 
   /** Sends the transaction that is due. `leading`: given only while this member leads. */
-  tick(leading: Leading | undefined): void {
+  tick(leading: LeaderTerm | undefined): void {
     const append = this.#append;
     if (append === undefined) {
       const proposal = leading === undefined ? undefined : this.#queue.shift();
@@ -145,7 +145,7 @@ export class LogAppender {
     else this.#refuse(error);
   }
 
-  #begin({ term, guard }: Leading, proposal: Proposal): void {
+  #begin({ term, guard }: LeaderTerm, proposal: Proposal): void {
     const head = this.#known.committedIndex;
     const entry: Entry = { index: head + 1, term, payload: proposal.payload };
     const record = encodeEntry(entry);
@@ -170,7 +170,7 @@ export class LogAppender {
     const { mark, storeId = "" } = this.#known;
     const { transactions } = this.#options;
     const isLook = append.complaint !== undefined;
-    this.#output.call(isLook ? transactions.lookBehind(storeId, append.head) : append.transaction, (reply) => {
+    this.#output.call(isLook ? transactions.readViewAndEntry(storeId, append.head) : append.transaction, (reply) => {
       if (this.#append !== append) return;
       if (reply.type === "failed") {
         this.#failed(append, reply.failure);

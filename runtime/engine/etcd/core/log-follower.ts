@@ -17,7 +17,7 @@ import type { KnowledgeMark, KnownStore } from "./known-store.ts";
 import { LogWatch } from "./log-watch.ts";
 import type { ServiceHosts } from "./service-hosts.ts";
 import { type FoundWay, SnapshotFinder } from "./snapshot-finder.ts";
-import { type Need, StartPatience } from "./start-timeouts.ts";
+import { type Need, StartTimeouts } from "./start-timeouts.ts";
 
 /** Options of `LogFollower`. */
 export interface LogFollowerOptions {
@@ -67,7 +67,7 @@ export class LogFollower {
   readonly #finder: SnapshotFinder | undefined;
   #state: State = { type: "new" };
   /** Time limits of a start; `undefined` once the start has ended. */
-  #patience: StartPatience | undefined = new StartPatience();
+  #patience: StartTimeouts | undefined = new StartTimeouts();
   /** Length of the log at the start. */
   #startIndex: number | undefined;
   /** Bytes of each entry that was delivered and is not applied, by index, and their sum. */
@@ -88,7 +88,7 @@ export class LogFollower {
       written: (keyValues) => this.#written(keyValues),
       gone: (reason) => {
         this.#unmet("watch", reason);
-        this.#pause(() => this.#look());
+        this.#pause(() => this.#readView());
       },
       unanswered: ({ message }) => this.#unmet("answers", message),
     });
@@ -197,7 +197,7 @@ export class LogFollower {
     // A damaged file is reported separately. It fails the start only if every fetched file is damaged too.
     if (isOwnDisk) this.#missing(failure, true);
     else this.#patience?.lacksSnapshot(failure, true, this.#output.now);
-    this.#pause(() => this.#look(), isOwnDisk ? limits.etcdCopyRetryMs : limits.etcdRetryPauseMs);
+    this.#pause(() => this.#readView(), isOwnDisk ? limits.etcdCopyRetryMs : limits.etcdRetryPauseMs);
   }
 
   /**
@@ -207,7 +207,7 @@ export class LogFollower {
   restoreFailed(failure: RequestFailure | undefined): void {
     if (this.#state.type !== "restoring") return;
     if (failure !== undefined) this.#unmet("snapshot", failure.message, limits.etcdPatienceMs);
-    this.#pause(() => this.#look());
+    this.#pause(() => this.#readView());
   }
 
   watched(watchId: number, events: readonly KeyValue[]): void {
@@ -247,7 +247,7 @@ export class LogFollower {
       case "watching":
         this.#watch.tick();
         if (this.#waitingBytes + this.#watch.heldBytes > engineLimits.proposalBytesMax) this.#reload();
-        else this.#sayStarted();
+        else this.#reportStarted();
         return;
       default:
     }
@@ -260,7 +260,7 @@ export class LogFollower {
     const { mark } = this.#known;
     this.#offeredIds.add(storeId);
     this.#ask(
-      mustExist ? transactions.look(storeId) : transactions.create(storeId, ownHosts),
+      mustExist ? transactions.readView(storeId) : transactions.create(storeId, ownHosts),
       () => this.#open(),
       (result) => {
         const foundId = result.succeeded ? storeId : viewOf(result).storeId;
@@ -279,19 +279,19 @@ export class LogFollower {
   }
 
   /** Reads the current state of the store, then loads the entries up to it. */
-  #look(): void {
+  #readView(): void {
     const { mark } = this.#known;
-    const look = this.#options.transactions.look(this.#known.storeId ?? "");
+    const look = this.#options.transactions.readView(this.#known.storeId ?? "");
     this.#ask(
       look,
-      () => this.#look(),
+      () => this.#readView(),
       (result) => this.#located(result, mark),
     );
   }
 
   #reload(): void {
     this.#watch.end();
-    this.#look();
+    this.#readView();
   }
 
   #located(result: TransactionResult, mark: KnowledgeMark): void {
@@ -316,7 +316,7 @@ export class LogFollower {
       this.#state = { type: "restoring", snapshot, goal, isAsked: false };
     } else {
       // The snapshots are on the members' disks, but this member keeps none. The next view of the store makes it fail.
-      this.#look();
+      this.#readView();
     }
   }
 
@@ -365,7 +365,7 @@ export class LogFollower {
     if (!result.succeeded) {
       // The answer comes from another store, or from a member that does not know this store yet. The next read is
       // never stale, and decides.
-      this.#look();
+      this.#readView();
       return;
     }
     const view = viewOf(result);
@@ -438,7 +438,7 @@ export class LogFollower {
     return index === undefined || index <= this.#known.committedIndex ? [] : [entryOf(keyValue, index)];
   }
 
-  #sayStarted(): void {
+  #reportStarted(): void {
     if (this.#patience === undefined || !this.#watch.isVerified) return;
     this.#patience.met("answers");
     this.#patience.met("watch");

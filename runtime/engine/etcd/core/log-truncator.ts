@@ -3,7 +3,7 @@ import { limits } from "../limits.ts";
 import {
   copiesOf,
   goneIndexOf,
-  type Leading,
+  type LeaderTerm,
   pageOf,
   type SeenCopy,
   type StoreTransactions,
@@ -14,7 +14,7 @@ import type { EtcdOutput } from "./etcd-output.ts";
 import type { KnowledgeMark, KnownStore } from "./known-store.ts";
 import { type HeldCopy, usableCopies } from "./snapshot-search.ts";
 
-/** Options of `LogCutter`. */
+/** Options of `LogTruncator`. */
 export interface LogCutterOptions {
   readonly output: EtcdOutput;
   readonly known: KnownStore;
@@ -33,14 +33,14 @@ export interface LogCutterOptions {
  * treat these entries as deleted.
  * The log retains the entries between the last two snapshots, for members that were briefly down.
  */
-export class LogCutter {
+export class LogTruncator {
   readonly #options: LogCutterOptions;
   /** The term in which this member truncates the log; 0 while it does not lead. */
   #term = 0;
   #isBusy = false;
   #lack: Lack | undefined;
   /** The number of consecutive checks that found too few copies while a member failed to confirm its own. */
-  #unconfirmedLooks = 0;
+  #unconfirmedChecks = 0;
   #dueMs = 0;
   /** Whether entries that an earlier leader has left may still be there. */
   #mayBeLeft = true;
@@ -61,27 +61,27 @@ export class LogCutter {
   }
 
   /** `leading`: given only while this member leads. */
-  tick(leading: Leading | undefined): void {
+  tick(leading: LeaderTerm | undefined): void {
     const { output, inEtcd } = this.#options;
     if ((leading?.term ?? 0) !== this.#term) {
       this.#term = leading?.term ?? 0;
       this.#mayBeLeft = true;
       this.#lack = undefined;
-      this.#unconfirmedLooks = 0;
+      this.#unconfirmedChecks = 0;
       this.#dueMs = output.now;
     }
     if (leading === undefined || this.#isBusy || output.now < this.#dueMs) return;
-    this.#look(leading, (view, copies) => {
+    this.#readView(leading, (view, copies) => {
       // While snapshots are in etcd, they decide what is deleted, and `SnapshotWriter` does it.
       if (view.cut === undefined ? inEtcd !== false : inEtcd === true) this.#lack = undefined;
       else this.#choose({ leading, view, copies, failures: new Map() });
     });
   }
 
-  #look(leading: Leading, then: (view: StoreView, copies: readonly SeenCopy[]) => void): void {
+  #readView(leading: LeaderTerm, then: (view: StoreView, copies: readonly SeenCopy[]) => void): void {
     const { known, transactions, viewed } = this.#options;
     const { mark } = known;
-    this.#ask(transactions.lookAtCopies(leading.storeId), (result) => {
+    this.#ask(transactions.readViewAndCopies(leading.storeId), (result) => {
       const view = viewOf(result);
       viewed(view, mark);
       then(view, copiesOf(result, transactions.keys));
@@ -139,8 +139,8 @@ export class LogCutter {
    * Reads the records again, because reading a large file takes time. In a busy service a holder may have promised a
    * newer snapshot meanwhile, which it has just written and flushed.
    */
-  #cutIfPromised(leading: Leading, confirmed: readonly HeldCopy[], index: number): void {
-    this.#look(leading, (view, copies) => {
+  #cutIfPromised(leading: LeaderTerm, confirmed: readonly HeldCopy[], index: number): void {
+    this.#readView(leading, (view, copies) => {
       const relied = usableCopies(copies, index).filter(({ memberId }) =>
         confirmed.some((copy) => copy.memberId === memberId),
       );
@@ -148,25 +148,25 @@ export class LogCutter {
     });
   }
 
-  #cut(leading: Leading, view: StoreView, relied: readonly HeldCopy[], index: number): void {
+  #cut(leading: LeaderTerm, view: StoreView, relied: readonly HeldCopy[], index: number): void {
     const formerRevision = view.snapshot?.revision ?? view.cut?.revision ?? 0;
     // The answer may be lost although the log was truncated.
     this.#mayBeLeft = true;
-    this.#ask(this.#options.transactions.cutLog(leading.guard, formerRevision, relied, index), ({ succeeded }) => {
+    this.#ask(this.#options.transactions.truncateLog(leading.guard, formerRevision, relied, index), ({ succeeded }) => {
       if (succeeded) this.#forget(leading, index, formerRevision);
     });
   }
 
   /** Deletes what an earlier truncation may have left. */
-  #tidy(leading: Leading, goneIndex: number): void {
+  #tidy(leading: LeaderTerm, goneIndex: number): void {
     if (this.#mayBeLeft) this.#forget(leading, goneIndex, 0);
   }
 
   /** Reports the holders that prevent truncation, once they have failed for longer than a restart takes. */
   #noteLack(lack: Lack | undefined, failures: ReadonlyMap<string, string>): void {
     this.#lack = lack;
-    this.#unconfirmedLooks = lack !== undefined && failures.size > 0 ? this.#unconfirmedLooks + 1 : 0;
-    if (this.#unconfirmedLooks !== REPORTED_LOOKS) return;
+    this.#unconfirmedChecks = lack !== undefined && failures.size > 0 ? this.#unconfirmedChecks + 1 : 0;
+    if (this.#unconfirmedChecks !== REPORTED_CHECKS) return;
     const holders = [...failures].map(([memberId, failure]) => `${memberId} (${failure})`).join(", ");
     const problem = `the log in etcd grows, because these members do not confirm their snapshots: ${holders}`;
     this.#options.output.push({ type: "engineProblem", problem });
@@ -183,7 +183,7 @@ export class LogCutter {
   }
 
   /** Deletes the entries up to `index` and all snapshots in etcd, then the history before the previous truncation. */
-  #forget(leading: Leading, index: number, formerRevision: number): void {
+  #forget(leading: LeaderTerm, index: number, formerRevision: number): void {
     const { transactions, output } = this.#options;
     const { guard, storeId } = leading;
     const forgetFrom = (from: number): void => {
@@ -228,7 +228,7 @@ export type Lack = "all" | "some";
 
 /** One check of the snapshot copies, and its results so far. */
 interface Round {
-  readonly leading: Leading;
+  readonly leading: LeaderTerm;
   readonly view: StoreView;
   readonly copies: readonly SeenCopy[];
   /** The members that have not confirmed their copies, with the reason. */
@@ -238,4 +238,4 @@ interface Round {
 /** Number of members whose disks must have what the log no longer has. */
 const COPIES = 2;
 /** Number of checks after which members that do not confirm their copies are reported. */
-const REPORTED_LOOKS = 3;
+const REPORTED_CHECKS = 3;

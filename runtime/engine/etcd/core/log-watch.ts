@@ -161,7 +161,7 @@ export class LogWatch {
     const { mark } = known;
     const watchId = this.#watchId;
     this.#resumeAtMs = undefined;
-    this.#output.call(transactions.look(known.storeId ?? ""), (reply) => {
+    this.#output.call(transactions.readView(known.storeId ?? ""), (reply) => {
       if (watchId !== this.#watchId || this.#state !== "verifying") return;
       if (reply.type === "failed") {
         this.#resumeAtMs = this.#output.now + limits.etcdRetryPauseMs;

@@ -3,7 +3,7 @@ import type { RequestFailure, TransactionResult } from "../client/etcd-api.ts";
 import { limits } from "../limits.ts";
 import {
   barrierHeadOf,
-  type Leading,
+  type LeaderTerm,
   type StoreTransactions,
   type StoreView,
   viewOf,
@@ -67,7 +67,7 @@ export class ReadBarriers {
   }
 
   /** Sends a request if barriers wait. `leading`: given only while this member leads. */
-  tick(leading: Leading | undefined): void {
+  tick(leading: LeaderTerm | undefined): void {
     if (this.#retryAtMs !== undefined && this.#output.now >= this.#retryAtMs) this.#retryAtMs = undefined;
     if (this.#retryAtMs !== undefined) return;
     if (this.#asked !== undefined || this.#waiting.length === 0) return;

@@ -43,17 +43,17 @@ export class ServiceHosts {
   }
 
   /**
-   * Handles the contents of the key. Throws if the first contents belong to another service. `isLed`: whether that
+   * Handles the contents of the key. Throws if the first contents belong to another service. `isLeaderScheduled`: whether that
    * service has a leader.
    */
-  seen({ value, modRevision }: KeyValue, isLed: boolean): void {
+  seen({ value, modRevision }: KeyValue, isLeaderScheduled: boolean): void {
     if (modRevision <= this.#revision) return;
     this.#revision = modRevision;
     this.#stored = value;
     const own = this.#own();
     if (this.#isOwnService || own.length === 0) return;
     const found = decode(value);
-    if (found.length > 0 && !isSameService(own, found, isLed)) throw this.#refusal(found);
+    if (found.length > 0 && !isSameService(own, found, isLeaderScheduled)) throw this.#refusal(found);
     this.#isOwnService = true;
   }
 
@@ -81,9 +81,9 @@ export class ServiceHosts {
  * the same name and address shows that the service is the same. After a stop a service may start again with new
  * addresses for all members.
  */
-function isSameService(own: readonly Member[], found: readonly Member[], isLed: boolean): boolean {
+function isSameService(own: readonly Member[], found: readonly Member[], isLeaderScheduled: boolean): boolean {
   return own.some(({ memberId, address }) =>
-    found.some((other) => other.memberId === memberId && (other.address === address || !isLed)),
+    found.some((other) => other.memberId === memberId && (other.address === address || !isLeaderScheduled)),
   );
 }
 

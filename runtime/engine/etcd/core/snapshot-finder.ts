@@ -4,7 +4,7 @@ import type { SnapshotFile } from "../store/copy-records.ts";
 import { copiesOf, type StoreTransactions, type StoreView, viewOf } from "../store/store-transactions.ts";
 import type { EtcdOutput, Reply } from "./etcd-output.ts";
 import type { KnowledgeMark, KnownStore } from "./known-store.ts";
-import { type Way, wayToState } from "./snapshot-search.ts";
+import { nextRecoveryStep, type RecoveryStep } from "./snapshot-search.ts";
 
 /** Options of `SnapshotFinder`. */
 export interface SnapshotFinderOptions {
@@ -29,7 +29,7 @@ export interface SnapshotFinderOptions {
 }
 
 /** A step that ends the search. */
-export type FoundWay = Exclude<Way, { readonly type: "fetch" | "announce" | "correct" | "none" }>;
+export type FoundWay = Exclude<RecoveryStep, { readonly type: "fetch" | "announce" | "correct" | "none" }>;
 
 /**
  * Finds the snapshot that precedes the remaining log, on a member that keeps snapshots on its own disk. The snapshot is
@@ -57,7 +57,7 @@ export class SnapshotFinder {
     const { output, known, transactions } = this.#options;
     const { mark, storeId = "" } = known;
     this.#state = "asking";
-    output.call(transactions.lookAtCopies(storeId), (reply) =>
+    output.call(transactions.readViewAndCopies(storeId), (reply) =>
       this.#whenAnswered(reply, (result) => this.#choose(result, mark)),
     );
   }
@@ -95,7 +95,7 @@ export class SnapshotFinder {
     const copies = copiesOf(result, transactions.keys);
     const { committedIndex, storeId = "" } = known;
     const grounds = { view, copies, memberId, files: files.values(), committedIndex, avoided: this.#avoided };
-    const way = wayToState({ ...grounds, refusedIndex: this.#options.refusedIndex });
+    const way = nextRecoveryStep({ ...grounds, refusedIndex: this.#options.refusedIndex });
     switch (way.type) {
       case "announce":
       case "correct": {

@@ -128,7 +128,7 @@ export class SnapshotKeeper {
   #withdraw(): void {
     const { known, transactions, memberId, files } = this.#options;
     const { mark, storeId = "" } = known;
-    this.#ask(transactions.lookAtCopies(storeId), (result) => {
+    this.#ask(transactions.readViewAndCopies(storeId), (result) => {
       const correction = correctionOf(this.#read(result, mark), [...files.values()]);
       // The record stays in doubt until the next read shows the correction.
       if (correction === undefined) this.#isDoubted = false;

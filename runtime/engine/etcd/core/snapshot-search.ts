@@ -2,7 +2,7 @@ import type { SnapshotCopy, SnapshotFile } from "../store/copy-records.ts";
 import { goneIndexOf, type SeenCopy, type SeenSnapshot, type StoreView } from "../store/store-transactions.ts";
 
 /** What a member knows when it looks for the snapshot that precedes the remaining log. */
-export interface SearchGrounds {
+export interface SearchInputs {
   readonly view: StoreView;
   readonly copies: readonly SeenCopy[];
   readonly memberId: string;
@@ -22,7 +22,7 @@ export interface HeldCopy extends SeenCopy {
 }
 
 /** The next step towards the current state. */
-export type Way =
+export type RecoveryStep =
   /** Every entry after the last received one is in the log. */
   | { readonly type: "log" }
   | { readonly type: "etcd"; readonly snapshot: SeenSnapshot }
@@ -41,7 +41,7 @@ export type Way =
  * Chooses the next step. A file counts only if etcd has a record with its digest. So the file of another store, or of a
  * log that was replaced by an older backup, is never loaded. A copy of any member's file counts, too.
  */
-export function wayToState(grounds: SearchGrounds): Way {
+export function nextRecoveryStep(grounds: SearchInputs): RecoveryStep {
   const { view, copies, memberId, committedIndex } = grounds;
   const goneIndex = Math.max(goneIndexOf(view), skippedIndex(grounds));
   const files = [...grounds.files];
@@ -68,12 +68,12 @@ export function wayToState(grounds: SearchGrounds): Way {
  * At startup, the log up to the refused entry counts as deleted, as long as a member may still provide a snapshot that
  * contains it. Otherwise the log is replayed as usual, because the code may have been fixed.
  */
-function skippedIndex({ copies, committedIndex, refusedIndex, avoided }: SearchGrounds): number {
+function skippedIndex({ copies, committedIndex, refusedIndex, avoided }: SearchInputs): number {
   const isOffered = usableCopies(copies, refusedIndex).some(({ memberId }) => !avoided.has(memberId));
   return committedIndex === 0 && isOffered ? refusedIndex : 0;
 }
 
-function wayToOthers(grounds: SearchGrounds, goneIndex: number, own: SeenCopy | undefined): Way {
+function wayToOthers(grounds: SearchInputs, goneIndex: number, own: SeenCopy | undefined): RecoveryStep {
   const { view, copies, memberId, avoided } = grounds;
   const holders = usableCopies(copies, goneIndex).filter((copy) => copy.memberId !== memberId);
   const begunIndex = copies.find((copy) => copy.memberId === memberId && copy.isBeside && copy.record.type === "fetch")
@@ -109,7 +109,7 @@ export function ownRecord(copies: readonly SeenCopy[], memberId: string): SeenCo
 export function correctionOf(
   own: SeenCopy | undefined,
   files: readonly SnapshotFile[],
-): (Way & { readonly type: "correct" }) | undefined {
+): (RecoveryStep & { readonly type: "correct" }) | undefined {
   if (own?.record.type === "copy" && !own.record.isLost && !files.some(({ digest }) => isCopyOf(own, digest))) {
     return { type: "correct", revision: own.revision, record: { ...own.record, isLost: true } };
   }

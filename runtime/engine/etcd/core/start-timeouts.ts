@@ -10,7 +10,7 @@ export type Need = "answers" | "watch" | "snapshot";
  * The search for a snapshot on the members' disks has a timeout too, which only progress resets. It is checked when an
  * attempt has failed, so it never ends a working transfer.
  */
-export class StartPatience {
+export class StartTimeouts {
   readonly #unmet = new Map<Need, { readonly sinceMs: number; readonly message: string }>();
   /** When the search for a snapshot began, or last made progress. */
   #advancedAtMs: number | undefined;

@@ -127,7 +127,7 @@ export class OwnSnapshots {
   async fetch({ copy, promised = "" }: EtcdEffect & { readonly type: "fetch" }): Promise<void> {
     const owner = this.#owner;
     try {
-      await this.#files.makeRoom(promised);
+      await this.#files.freeSpace(promised);
       const file = await fetchSnapshot(copy, this.#files, owner.signal, (doneBytes) => {
         if (this.#advance("fetching", doneBytes, copy)) owner.step({ type: "fetching" });
       });

@@ -8,7 +8,7 @@ import { limits } from "../limits.ts";
  * Sends snapshot requests to etcd, with retries, which are allowed because these requests are not part of the log's
  * protocol. The member chooses the endpoint, since it soon notices when one does not answer.
  */
-export class PatientRequests {
+export class RetryingRequests {
   readonly #client: EtcdClient;
   readonly #signal: AbortSignal;
 

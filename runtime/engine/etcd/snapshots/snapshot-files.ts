@@ -96,7 +96,7 @@ export class SnapshotFiles {
   /** Writes and flushes a snapshot. First deletes those before the promised one, to free space. */
   async write(storeId: string, index: number, chunks: AsyncIterable<Uint8Array>): Promise<SnapshotFile> {
     const path = this.#path(`${randomUUID()}.unfinished`);
-    await this.makeRoom(this.#promised);
+    await this.freeSpace(this.#promised);
     const parts: Part[] = [];
     try {
       await withFile(path, "w", async (handle) => {
@@ -116,7 +116,7 @@ export class SnapshotFiles {
   }
 
   /** Deletes the snapshots of a store that are older than this one. */
-  async makeRoom(digest: string): Promise<void> {
+  async freeSpace(digest: string): Promise<void> {
     const kept = this.#stored.get(digest);
     this.#drop(({ storeId, file }) => storeId === kept?.storeId && file.index < kept.file.index);
     await this.#discard();
@@ -154,7 +154,8 @@ export class SnapshotFiles {
    */
   async check(digest: string, isThorough: boolean, progressed?: Progressed): Promise<boolean> {
     const stored = this.#stored.get(digest);
-    const isUnchanged = !isThorough && stored?.stamp !== undefined && stored.stamp === (await this.#stampOf(digest));
+    const isUnchanged =
+      !isThorough && stored?.fingerprint !== undefined && stored.fingerprint === (await this.#fingerprintOf(digest));
     if (isUnchanged) return true;
     const opened = await this.openChecked(digest, progressed);
     await opened?.close();
@@ -170,14 +171,14 @@ export class SnapshotFiles {
     }
     let handle: FileHandle | undefined;
     try {
-      const stamp = await this.#stampOf(digest);
+      const fingerprint = await this.#fingerprintOf(digest);
       const opened = await open(this.partsPath(digest));
       handle = opened;
       const { parts } = decodeManifest(await readFile(this.manifestPath(digest)), digest);
-      const { count } = await wholeParts(opened, parts, progressed);
+      const { count } = await intactParts(opened, parts, progressed);
       if (count < parts.length) throw new DamagedSnapshotError(`part ${count} has another digest`);
-      if (stamp !== stored.stamp) await this.#flush(digest, opened);
-      stored.stamp = stamp;
+      if (fingerprint !== stored.fingerprint) await this.#flush(digest, opened);
+      stored.fingerprint = fingerprint;
       return { chunks: chunksOf(opened, parts, this.partsPath(digest)), close: () => opened.close() };
     } catch (error) {
       await handle?.close();
@@ -229,7 +230,7 @@ export class SnapshotFiles {
       // A file that could not be deleted after a failed flush must not be continued.
       if (this.#leftovers.has(path)) await this.#deleteLeftovers();
       await withFile(path, "a+", async (handle) => {
-        const { count, byteLength } = await wholeParts(handle, parts, progressed);
+        const { count, byteLength } = await intactParts(handle, parts, progressed);
         await handle.truncate(byteLength);
         if (count < parts.length) await appendParts(handle, parts, count, partsFrom(byteLength), progressed);
         await handle.sync();
@@ -264,7 +265,7 @@ export class SnapshotFiles {
       await this.#discard(unfinished, ...(this.has(digest) ? [] : paths));
       throw error;
     }
-    return this.#remember(digest, decodeManifest(manifest, digest), await this.#stampOf(digest));
+    return this.#remember(digest, decodeManifest(manifest, digest), await this.#fingerprintOf(digest));
   }
 
   /** Flushes files that another program has put here, such as the copy of a backup. */
@@ -284,7 +285,7 @@ export class SnapshotFiles {
   }
 
   /** A text that changes when a program writes, replaces or deletes one of the files; `undefined` if there is none. */
-  async #stampOf(digest: string): Promise<string | undefined> {
+  async #fingerprintOf(digest: string): Promise<string | undefined> {
     const stamps = this.#pathsOf(digest).map(async (path) => {
       const { ino, size, ctimeNs } = await stat(path, { bigint: true });
       return `${ino} ${size} ${ctimeNs}`;
@@ -351,9 +352,13 @@ export class SnapshotFiles {
     }
   }
 
-  #remember(digest: string, { storeId, index, parts }: SnapshotManifest, stamp: string | undefined): SnapshotFile {
+  #remember(
+    digest: string,
+    { storeId, index, parts }: SnapshotManifest,
+    fingerprint: string | undefined,
+  ): SnapshotFile {
     const file = { index, digest, byteLength: lengthOf(parts) };
-    this.#stored.set(digest, { storeId, file, stamp });
+    this.#stored.set(digest, { storeId, file, fingerprint });
     return file;
   }
 
@@ -375,7 +380,7 @@ interface StoredFile {
   readonly storeId: string;
   readonly file: SnapshotFile;
   /** The stamp of the files when they were last known to be intact and flushed. */
-  stamp: string | undefined;
+  fingerprint: string | undefined;
 }
 
 /** The bytes do not match their digest. */
@@ -447,7 +452,7 @@ async function* encodedParts(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<
 }
 
 /** Counts the parts at the beginning of a file that are intact. */
-async function wholeParts(
+async function intactParts(
   handle: FileHandle,
   parts: readonly Part[],
   progressed: Progressed | undefined,

@@ -3,7 +3,7 @@ import { type ClusterSnapshot, DamagedRecordError, decodeChunk } from "../../sto
 import type { RequestFailure } from "../client/etcd-api.ts";
 import { EtcdRequestError } from "../client/etcd-failure.ts";
 import { type StoreTransactions, viewOf } from "../store/store-transactions.ts";
-import type { PatientRequests } from "./retrying-requests.ts";
+import type { RetryingRequests } from "./retrying-requests.ts";
 
 /** The outcome of an attempt to read a snapshot. */
 export type ReadSnapshot =
@@ -18,7 +18,7 @@ export type ReadSnapshot =
  * Errors: `EngineError` with `ERR_STORE_CORRUPT` for a missing or damaged chunk.
  */
 export async function readSnapshot(
-  requests: PatientRequests,
+  requests: RetryingRequests,
   transactions: StoreTransactions,
   storeId: string,
   snapshot: ClusterSnapshot,
@@ -45,14 +45,14 @@ export async function readSnapshot(
 }
 
 async function missing(
-  requests: PatientRequests,
+  requests: RetryingRequests,
   transactions: StoreTransactions,
   storeId: string,
   snapshot: ClusterSnapshot,
   position: number,
 ): Promise<ReadSnapshot> {
   // This request never gets a stale answer. A stale one might still show the old snapshot.
-  const present = viewOf(await requests.transact(transactions.look(storeId)));
+  const present = viewOf(await requests.transact(transactions.readView(storeId)));
   if (present.storeId !== storeId || present.snapshot?.number !== snapshot.number) {
     return { type: "gone", failure: undefined };
   }

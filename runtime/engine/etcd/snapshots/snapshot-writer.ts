@@ -8,7 +8,7 @@ import { EtcdRequestError } from "../client/etcd-failure.ts";
 import { limits } from "../limits.ts";
 import { goneIndexOf, pageOf, type StoreTransactions, snapshotOf, viewOf } from "../store/store-transactions.ts";
 import type { HistoryCompaction } from "./history-compaction.ts";
-import type { PatientRequests } from "./retrying-requests.ts";
+import type { RetryingRequests } from "./retrying-requests.ts";
 
 /** The leader's term in which a snapshot is written. Once it has ended, nothing more is written. */
 export interface SnapshotAuthority {
@@ -28,13 +28,13 @@ export interface SnapshotAuthority {
  * Errors: `NotLeaderError`, `EtcdRequestError`.
  */
 export class SnapshotWriter {
-  readonly #requests: PatientRequests;
+  readonly #requests: RetryingRequests;
   readonly #transactions: StoreTransactions;
   readonly #compaction: HistoryCompaction;
   /** The term and revision in which this process last deleted entries. */
   #truncation: { readonly term: number; readonly revision: number } | undefined;
 
-  constructor(requests: PatientRequests, transactions: StoreTransactions, compaction: HistoryCompaction) {
+  constructor(requests: RetryingRequests, transactions: StoreTransactions, compaction: HistoryCompaction) {
     this.#requests = requests;
     this.#transactions = transactions;
     this.#compaction = compaction;
@@ -101,7 +101,7 @@ export class SnapshotWriter {
     const result = await this.#requests.transact(put).catch(async (error: unknown) => {
       if (!(error instanceof EtcdRequestError) || error.failure.reason !== "noSpace") throw error;
       // etcd may return this error although it has written the header.
-      const look = await this.#requests.transact(this.#transactions.look(storeId));
+      const look = await this.#requests.transact(this.#transactions.readView(storeId));
       if (viewOf(look).snapshot?.number !== snapshot.number) throw error;
       return look;
     });

@@ -36,7 +36,7 @@ import {
 import type { StoreKeys } from "./store-keys.ts";
 
 /** A term in which this member leads, with the conditions of its writes. */
-export interface Leading {
+export interface LeaderTerm {
   readonly storeId: string;
   readonly term: number;
   readonly guard: readonly Compare[];
@@ -85,7 +85,7 @@ export interface SeenCopy {
 }
 
 /** The conditions of a claim: no change that the claiming member has not seen. */
-export interface ClaimGrounds {
+export interface ClaimConditions {
   readonly storeId: string;
   readonly term: number;
   readonly heartbeatRevision: number;
@@ -132,7 +132,7 @@ export class StoreTransactions {
   }
 
   /** Reads a view of the store that is never stale. The transaction always takes its failure branch. */
-  look(storeId: string): Transaction {
+  readView(storeId: string): Transaction {
     return {
       // These conditions contradict each other, because a missing key has no value. So the deletion never happens,
       // but etcd cannot know that in advance.
@@ -142,16 +142,16 @@ export class StoreTransactions {
     };
   }
 
-  /** Like `look`, but also returns the entry after entry `head`, as a failed `append` does. */
-  lookBehind(storeId: string, head: number): Transaction {
-    const look = this.look(storeId);
-    return { ...look, failure: [...look.failure, { type: "range", key: this.keys.entry(head + 1) }] };
+  /** Like `readView`, but also returns the entry after entry `head`, as a failed `append` does. */
+  readViewAndEntry(storeId: string, head: number): Transaction {
+    const readView = this.readView(storeId);
+    return { ...readView, failure: [...readView.failure, { type: "range", key: this.keys.entry(head + 1) }] };
   }
 
-  /** Like `look`, but also returns the records about the members' own snapshots. `copiesOf` reads them. */
-  lookAtCopies(storeId: string): Transaction {
-    const look = this.look(storeId);
-    return { ...look, failure: [...look.failure, { type: "range", ...this.keys.copies }] };
+  /** Like `readView`, but also returns the records about the members' own snapshots. `copiesOf` reads them. */
+  readViewAndCopies(storeId: string): Transaction {
+    const readView = this.readView(storeId);
+    return { ...readView, failure: [...readView.failure, { type: "range", ...this.keys.copies }] };
   }
 
   /**
@@ -198,7 +198,12 @@ export class StoreTransactions {
    * Allows the deletion of entries up to `index`, on condition that the copies on which this relies are unchanged.
    * `formerRevision`: the revision of the previous snapshot in etcd or of the previous truncation, or 0.
    */
-  cutLog(guard: readonly Compare[], formerRevision: number, copies: readonly SeenCopy[], index: number): Transaction {
+  truncateLog(
+    guard: readonly Compare[],
+    formerRevision: number,
+    copies: readonly SeenCopy[],
+    index: number,
+  ): Transaction {
     const key = this.keys.snapshot;
     const unchanged = copies.map(({ memberId, revision }) => ({
       key: this.keys.copy(memberId),
@@ -217,7 +222,7 @@ export class StoreTransactions {
   }
 
   /** Begins a term, which is the revision of the successful transaction. `hosts`: written together with the claim. */
-  claim(grounds: ClaimGrounds, claim: LeaderClaim, hosts?: Uint8Array | undefined): Transaction {
+  claim(grounds: ClaimConditions, claim: LeaderClaim, hosts?: Uint8Array | undefined): Transaction {
     const { leader, heartbeat, head } = this.keys;
     return {
       compare: [
@@ -414,7 +419,7 @@ export function goneIndexOf({ snapshot, cut }: Pick<StoreView, "snapshot" | "cut
   return snapshot?.index ?? cut?.index ?? 0;
 }
 
-/** Reads the records in the answer to `lookAtCopies` or to a failed `writeCopy`. */
+/** Reads the records in the answer to `readViewAndCopies` or to a failed `writeCopy`. */
 export function copiesOf({ results }: TransactionResult, keys: StoreKeys): readonly SeenCopy[] {
   const range = results.at(-1);
   if (range?.type !== "range") return [];

@@ -1,20 +1,20 @@
 import type { EndAttempt, EndReason, LogRecord, WorkPolicy } from "../../../../generated/log/messages.ts";
 import type { Extend, ExtensionMessage } from "../../../../generated/work-extension/messages.ts";
 import { askedWorkMax } from "../../shared/negotiation.ts";
-import type { PresentEntry } from "../current-entry.ts";
+import type { CurrentEntry } from "../current-entry.ts";
 import type { MachineEvents } from "../machine-events.ts";
 import type { OutcomeDigest } from "../outcome-digest.ts";
 import type { AttemptEnded } from "../state-effect.ts";
 import type { SessionInfo } from "../state-machine.ts";
 import { isRunning, type Job, pauseAfter } from "./job.ts";
-import type { WorkQueue } from "./job-queue.ts";
+import type { JobQueue } from "./job-queue.ts";
 
 type Report = LogRecord & { readonly type: "FinishWork" };
 
-/** What `WorkAttempts` needs from the replicated state. */
+/** What `JobAttempts` needs from the replicated state. */
 export interface AttemptParts {
-  readonly entry: PresentEntry;
-  readonly work: WorkQueue;
+  readonly entry: CurrentEntry;
+  readonly work: JobQueue;
   readonly events: MachineEvents;
   readonly digest: OutcomeDigest;
 }
@@ -23,7 +23,7 @@ export interface AttemptParts {
  * Ends job attempts: by the worker's report, by the time limit, or with the worker's session. A job that is not
  * cancelled ends in one call of `workDone` that returns, or in one call of `workFailed`.
  */
-export class WorkAttempts {
+export class JobAttempts {
   readonly #parts: AttemptParts;
 
   constructor(parts: AttemptParts) {
@@ -43,7 +43,7 @@ export class WorkAttempts {
     const job = work.get(workId) as Job;
     if (outcome.type === "Returned") {
       // Otherwise the job would come straight back to the worker that does not want it.
-      if (job.stage === "Held" && !work.isLed(job)) work.routes.silence(worker.sessionId);
+      if (job.stage === "Held" && !work.isLeaderScheduled(job)) work.routes.silence(worker.sessionId);
       work.handBack(job, outcome.mayHaveRun);
       return;
     }
@@ -89,7 +89,7 @@ export class WorkAttempts {
   }
 
   /** Ends the delays that have expired, and before format 3 also the attempts that have timed out. */
-  passDeadlines(countMax: number): void {
+  fireDeadlines(countMax: number): void {
     const { work } = this.#parts;
     for (let count = 0; count < countMax; count++) {
       const job = work.takeDue();

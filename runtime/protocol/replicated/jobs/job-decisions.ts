@@ -1,17 +1,17 @@
 import type { BeginAttempts, JobDecisions, JobLimits } from "../../../../generated/log/messages.ts";
 import type { SessionId } from "../../../../generated/protocol/messages.ts";
 import { askedWorkMax } from "../../shared/negotiation.ts";
-import type { PresentEntry } from "../current-entry.ts";
+import type { CurrentEntry } from "../current-entry.ts";
 import type { SessionInfo } from "../state-machine.ts";
 import type { Job } from "./job.ts";
-import type { WorkQueue } from "./job-queue.ts";
+import type { JobQueue } from "./job-queue.ts";
 import type { Worker } from "./workers.ts";
 
 /** What the leader's decisions need from the replicated state. */
 interface DecisionParts {
-  readonly work: WorkQueue;
+  readonly work: JobQueue;
   readonly sessions: ReadonlyMap<SessionId, SessionInfo>;
-  readonly entry: PresentEntry;
+  readonly entry: CurrentEntry;
 }
 
 /** A record whose session exists, and how many more attempts it may begin. */
@@ -56,7 +56,7 @@ export function beginAttempts(parts: DecisionParts, { begins, limits }: JobDecis
 }
 
 /** How many more attempts of a job type may begin. */
-function allowance(work: WorkQueue, limits: JobLimits | undefined, unixMs: number): number {
+function allowance(work: JobQueue, limits: JobLimits | undefined, unixMs: number): number {
   if (limits === undefined) return UNLIMITED;
   const { capability, concurrency = UNLIMITED, perSecond } = limits;
   const free = concurrency - (work.counts.get(capability)?.running ?? 0);

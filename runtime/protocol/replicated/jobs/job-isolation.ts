@@ -11,10 +11,10 @@ import type { Job } from "./job.ts";
  * - `isolated`: two attempts in a row were lost, or one was and the next is the last. It shares a worker with no
  *   suspect.
  */
-export type Line = "uncounted" | "counted" | "suspect" | "isolated";
+export type IsolationLevel = "uncounted" | "counted" | "suspect" | "isolated";
 
 /** The queue in which a job waits, or from which its running attempt came. */
-export function lineOf({ policy, stage, begun, lost }: Job): Line {
+export function isolationOf({ policy, stage, begun, lost }: Job): IsolationLevel {
   if (policy === undefined) return "uncounted";
   if (lost === 0) return "counted";
   const attempt = stage === "Held" || stage === "Taken" ? begun : begun + 1;
@@ -22,8 +22,8 @@ export function lineOf({ policy, stage, begun, lost }: Job): Line {
 }
 
 /** The jobs of one type that wait for a worker. */
-export class WaitingWork {
-  readonly #lines = new Map<Line, Deadlines<WorkId>>();
+export class WaitingQueues {
+  readonly #queues = new Map<IsolationLevel, Deadlines<WorkId>>();
   readonly #jobs = new Map<WorkId, Job>();
 
   get size(): number {
@@ -31,21 +31,21 @@ export class WaitingWork {
   }
 
   add(job: Job): void {
-    const name = lineOf(job);
-    const line = this.#lines.get(name) ?? new Deadlines();
-    this.#lines.set(name, line);
+    const name = isolationOf(job);
+    const line = this.#queues.get(name) ?? new Deadlines();
+    this.#queues.set(name, line);
     line.set(job.workId, job.workId);
     this.#jobs.set(job.workId, job);
   }
 
   delete({ workId }: Job): void {
-    if (this.#jobs.delete(workId)) for (const line of this.#lines.values()) line.delete(workId);
+    if (this.#jobs.delete(workId)) for (const line of this.#queues.values()) line.delete(workId);
   }
 
   /** The oldest job that is not in one of the queues `except`. */
-  oldest(except?: readonly Line[]): Job | undefined {
+  oldest(except?: readonly IsolationLevel[]): Job | undefined {
     let oldest = Number.POSITIVE_INFINITY;
-    for (const [name, line] of this.#lines)
+    for (const [name, line] of this.#queues)
       if (!except?.includes(name)) oldest = Math.min(oldest, line.first ?? oldest);
     return this.#jobs.get(oldest);
   }

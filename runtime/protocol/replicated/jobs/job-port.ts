@@ -24,7 +24,7 @@ export interface JobPort {
   /** The path of an option that needs format 3, such as `work.Charge.priority`, if the code has one. */
   readonly optionOfFormat3: string | undefined;
   /** Whether an unfinished job has a custom idempotency key. This scans every job that has one, or was split. */
-  readonly hasOwnKeys: boolean;
+  readonly hasCustomKeys: boolean;
   schedulingOf(capability: string): JobScheduling;
   /** Returns `undefined` for a job without a custom key and without parts. */
   keysOf(workId: WorkId): JobKeys | undefined;

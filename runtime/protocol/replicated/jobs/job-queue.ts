@@ -2,23 +2,23 @@ import type { SnapshotRecord, WorkStage } from "../../../../generated/log/messag
 import type { SessionId } from "../../../../generated/protocol/messages.ts";
 import { askedWorkMax, leaderOwner } from "../../shared/negotiation.ts";
 import { copyOfPayload } from "../application-bytes.ts";
-import type { PresentEntry } from "../current-entry.ts";
+import type { CurrentEntry } from "../current-entry.ts";
 import { Schedule } from "../schedule.ts";
 import type { RunningAttempt } from "../state-effect.ts";
 import type { SessionInfo, WorkId } from "../state-machine.ts";
 import type { ResumedJob } from "../system-calls.ts";
-import { checkCapability, isRunning, type Job, type WorkPlan } from "./job.ts";
+import { checkCapability, isRunning, type Job, type JobPlan } from "./job.ts";
 import { JobRates } from "./job-rates.ts";
-import { type RouteParts, type RouteRecord, WorkRoutes } from "./job-routes.ts";
+import { JobRoutes, type RouteParts, type RouteRecord } from "./job-routes.ts";
 import type { Worker } from "./workers.ts";
 
 /** Stores a server request for a session. Returns false if the session does not exist or its outbox is full. */
-export type SendWork = (sessionId: SessionId, payload: Uint8Array) => boolean;
+export type SendJob = (sessionId: SessionId, payload: Uint8Array) => boolean;
 
-/** What `WorkQueue` needs from the replicated state. */
+/** What `JobQueue` needs from the replicated state. */
 export interface QueueParts extends RouteParts {
-  readonly entry: PresentEntry;
-  readonly send: SendWork;
+  readonly entry: CurrentEntry;
+  readonly send: SendJob;
 }
 
 /** The numbers of unfinished jobs of one type. */
@@ -31,7 +31,7 @@ export interface WorkCounts {
 }
 
 /** The snapshot records that belong to the queue. */
-type WorkRecord = RouteRecord | (SnapshotRecord & { readonly type: "Work" | "WorkEnd" | "JobRate" });
+type JobRecord = RouteRecord | (SnapshotRecord & { readonly type: "Work" | "WorkEnd" | "JobRate" });
 
 /** Takes the records of a snapshot in their order. The state is complete after `end`. */
 export interface Restoring<Record> {
@@ -40,17 +40,17 @@ export interface Restoring<Record> {
 }
 
 /**
- * The unfinished jobs, with their stages and deadlines. `WorkAttempts` decides what follows an attempt, and `Worker`
+ * The unfinished jobs, with their stages and deadlines. `JobAttempts` decides what follows an attempt, and `Worker`
  * names the ways in which a job reaches its session.
  *
  * In format 3 of the log a job waits until the leader begins an attempt (`beginAttempts`). Its timeout is not scheduled
- * here, because the leader also ends such attempts. `WorkRoutes` chooses the sessions in earlier formats, and for jobs
+ * here, because the leader also ends such attempts. `JobRoutes` chooses the sessions in earlier formats, and for jobs
  * whose attempts are not counted.
  *
  * Everything here is replicated and deterministic.
  */
-export class WorkQueue {
-  readonly routes: WorkRoutes;
+export class JobQueue {
+  readonly routes: JobRoutes;
   readonly rates: JobRates = new JobRates();
   /**
    * The leader-scheduled jobs that changed stage or ended in the current entry, with their types. This is not
@@ -75,7 +75,7 @@ export class WorkQueue {
 
   constructor(parts: QueueParts) {
     this.#parts = parts;
-    this.routes = new WorkRoutes(parts, (job, { load, way }) => this.give(job, load.sessionId, way));
+    this.routes = new JobRoutes(parts, (job, { load, way }) => this.give(job, load.sessionId, way));
   }
 
   /** Number of unfinished jobs. */
@@ -155,7 +155,7 @@ export class WorkQueue {
   }
 
   /** Whether the leader schedules this job's attempts. */
-  isLed({ policy }: Job): boolean {
+  isLeaderScheduled({ policy }: Job): boolean {
     return policy !== undefined && this.#parts.service.format > 2;
   }
 
@@ -166,12 +166,12 @@ export class WorkQueue {
   }
 
   /** Notes that workers may have begun any of the present jobs, in a history that this log lacks. */
-  distrustJobs(): void {
+  markMayHaveRun(): void {
     if (this.#parts.service.format > 2) this.#uncertainUpTo = this.#lastWorkId;
   }
 
   /**
-   * Moves the jobs between `WorkRoutes` and the leader's scheduler, after a change to format 3 or back. Running
+   * Moves the jobs between `JobRoutes` and the leader's scheduler, after a change to format 3 or back. Running
    * attempts continue.
    */
   formatChanged(): void {
@@ -181,14 +181,14 @@ export class WorkQueue {
     this.rates.clear();
     this.#uncertainUpTo = 0;
     // Format 2 does not record why an attempt was not counted.
-    this.distrustJobs();
+    this.markMayHaveRun();
     for (const job of jobs) {
       job.mayHaveRun = false;
       this.#settle(job, job.until);
     }
     const turns = [...this.routes.snapshot()].filter((turn) => turn.type !== "Worker" || turn.wanted === undefined);
     this.routes.restore(turns, this.#routed());
-    // All clients reconnect. Until then `WorkRoutes` gives no session a job, and afterwards it rebuilds the round-robin
+    // All clients reconnect. Until then `JobRoutes` gives no session a job, and afterwards it rebuilds the round-robin
     // order.
     if (jobs.some(({ policy }) => policy !== undefined))
       for (const sessionId of sessions.keys()) this.routes.silence(sessionId);
@@ -222,7 +222,7 @@ export class WorkQueue {
   }
 
   /** Adds a job that `StagedChanges` has checked and copied. */
-  addStaged(capability: string, payload: Uint8Array, plan: WorkPlan | undefined): void {
+  addStaged(capability: string, payload: Uint8Array, plan: JobPlan | undefined): void {
     this.#lastWorkId += 1;
     this.#begin(this.#lastWorkId, capability, payload, plan);
   }
@@ -237,7 +237,7 @@ export class WorkQueue {
     if (job?.stage === "Delayed") this.requeue(job, delayMs);
   }
 
-  #begin(workId: WorkId, capability: string, payload: Uint8Array, plan: WorkPlan | undefined, begun = 0): void {
+  #begin(workId: WorkId, capability: string, payload: Uint8Array, plan: JobPlan | undefined, begun = 0): void {
     const policy = plan?.policy;
     const job: Job = {
       workId,
@@ -273,14 +273,14 @@ export class WorkQueue {
     this.#pendingBytes -= job.payload.length;
     this.#deadlines.delete(workId);
     this.#count(job, -1);
-    if (this.isLed(job)) this.#noteMove(job);
+    if (this.isLeaderScheduled(job)) this.#noteMove(job);
     else this.routes.refill(job, this.routes.withdraw(job));
     return true;
   }
 
   /** Takes a job out of its current stage, and queues it for a worker after a pause. */
   requeue(job: Job, pauseMs: number): void {
-    if (this.isLed(job)) {
+    if (this.isLeaderScheduled(job)) {
       if (job.stage === "Delayed" && pauseMs === 0) this.#released.push(job);
       this.#wait(job, pauseMs);
       return;
@@ -293,7 +293,7 @@ export class WorkQueue {
   /** Ends the running attempt at a job without counting it. */
   handBack(job: Job, mayHaveRun = false): void {
     job.begun -= 1;
-    job.mayHaveRun ||= mayHaveRun && this.isLed(job);
+    job.mayHaveRun ||= mayHaveRun && this.isLeaderScheduled(job);
     this.requeue(job, 0);
   }
 
@@ -380,11 +380,11 @@ export class WorkQueue {
   }
 
   /** Replaces the queue by the records of a snapshot. The sessions must be restored before the end. */
-  restoring(): Restoring<WorkRecord> {
+  restoring(): Restoring<JobRecord> {
     for (const all of [this.routes, this.rates, this.#pending, this.#given, this.#deadlines, this.#counts]) all.clear();
     this.#pendingBytes = this.#lastWorkId = this.#uncertainUpTo = this.failedCount = 0;
     const routes: RouteRecord[] = [];
-    const add = (record: WorkRecord) => {
+    const add = (record: JobRecord) => {
       if (record.type === "Work") this.#restoreJob(record);
       else if (record.type === "JobRate") this.rates.restore(record);
       else if (record.type !== "WorkEnd") routes.push(record);
@@ -398,12 +398,12 @@ export class WorkQueue {
   }
 
   #routed(): readonly Job[] {
-    return [...this.#pending.values()].filter((job) => !this.isLed(job));
+    return [...this.#pending.values()].filter((job) => !this.isLeaderScheduled(job));
   }
 
-  #restoreJob({ workId, capability, payload: lent, holder, attempts }: WorkRecord & { type: "Work" }): void {
+  #restoreJob({ workId, capability, payload: untransferable, holder, attempts }: JobRecord & { type: "Work" }): void {
     const { policy, stage = holder === undefined ? "Waiting" : "Held", begun = 0, lost = 0, until } = attempts ?? {};
-    const [payload, mayHaveRun] = [new Uint8Array(lent), attempts?.mayHaveRun === true];
+    const [payload, mayHaveRun] = [new Uint8Array(untransferable), attempts?.mayHaveRun === true];
     const job = { workId, capability, payload, policy, stage, holder, begun, lost, until, mayHaveRun };
     this.#insert(job);
     this.#settle(job, until);
@@ -417,7 +417,7 @@ export class WorkQueue {
 
   #wait(job: Job, pauseMs: number): void {
     this.#move(job, pauseMs > 0 ? "Delayed" : "Waiting", undefined, pauseMs > 0 ? pauseMs : undefined);
-    if (pauseMs === 0 && !this.isLed(job)) this.routes.enqueue(job);
+    if (pauseMs === 0 && !this.isLeaderScheduled(job)) this.routes.enqueue(job);
   }
 
   /** `lastsMs`: when the stage ends by itself. */
@@ -425,7 +425,7 @@ export class WorkQueue {
     const counts = this.#counts.get(job.capability) as Record<keyof WorkCounts, number>;
     counts[COUNTED_AS[job.stage]] -= 1;
     counts[COUNTED_AS[stage]] += 1;
-    if (this.isLed(job)) this.#noteMove(job);
+    if (this.isLeaderScheduled(job)) this.#noteMove(job);
     job.stage = stage;
     job.holder = holder;
     this.#settle(job, lastsMs === undefined ? undefined : this.#parts.entry.atUnixMs + lastsMs);
@@ -443,7 +443,7 @@ export class WorkQueue {
    */
   #settle(job: Job, atUnixMs: number | undefined): void {
     const { workId, holder } = job;
-    const isGiven = isRunning(job) && this.isLed(job);
+    const isGiven = isRunning(job) && this.isLeaderScheduled(job);
     job.until = atUnixMs;
     if (atUnixMs === undefined || isGiven) this.#deadlines.delete(workId);
     else this.#deadlines.set({ name: workId, atUnixMs, position: 0 });

@@ -1,15 +1,15 @@
 import type { SnapshotRecord } from "../../../../generated/log/messages.ts";
 import type { SessionId } from "../../../../generated/protocol/messages.ts";
-import type { PresentEntry } from "../current-entry.ts";
+import type { CurrentEntry } from "../current-entry.ts";
 import type { ReplicatedLimits } from "../limits.ts";
 import type { ServiceState } from "../service-state.ts";
 import type { SessionInfo, WorkId } from "../state-machine.ts";
 import type { Job } from "./job.ts";
-import { type Line, lineOf, WaitingWork } from "./job-isolation.ts";
-import { WorkTurns } from "./round-robin.ts";
+import { type IsolationLevel, isolationOf, WaitingQueues } from "./job-isolation.ts";
+import { RoundRobin } from "./round-robin.ts";
 import { GatewayWorker, SessionWorker, type Worker, Workload } from "./workers.ts";
 
-/** What `WorkRoutes` needs from the replicated state. */
+/** What `JobRoutes` needs from the replicated state. */
 export interface RouteParts {
   /**
    * Every session, oldest first. A session must be present before `sessionCreated` is called, and absent when
@@ -17,7 +17,7 @@ export interface RouteParts {
    */
   readonly sessions: ReadonlyMap<SessionId, SessionInfo>;
   readonly service: Pick<ServiceState, "format">;
-  readonly entry: Pick<PresentEntry, "index">;
+  readonly entry: Pick<CurrentEntry, "index">;
   readonly limits: ReplicatedLimits;
 }
 
@@ -43,7 +43,7 @@ export type RouteRecord = SnapshotRecord & { readonly type: "Worker" | "Route" |
  *
  * Invariant: while a job waits, no session can take it.
  */
-export class WorkRoutes {
+export class JobRoutes {
   readonly #parts: RouteParts;
   readonly #give: (job: Job, worker: Worker) => boolean;
   readonly #routes = new Map<string, Route>();
@@ -124,9 +124,9 @@ export class WorkRoutes {
   assign(capability: string): void {
     const route = this.#routes.get(capability);
     if (route === undefined) return;
-    let stuck: Line[] | undefined;
+    let stuck: IsolationLevel[] | undefined;
     for (let job = route.waiting.oldest(); job !== undefined; job = route.waiting.oldest(stuck)) {
-      if (!this.#assignJob(route, job)) stuck = [...(stuck ?? []), lineOf(job)];
+      if (!this.#assignJob(route, job)) stuck = [...(stuck ?? []), isolationOf(job)];
     }
     // Drops an unused route, because applications choose the job types and could keep adding new ones.
     if (route.workers.size + route.demands.size + route.waiting.size === 0) this.#routes.delete(capability);
@@ -266,7 +266,7 @@ export class WorkRoutes {
   }
 
   #assignJob(route: Route, job: Job): boolean {
-    const line = lineOf(job);
+    const line = isolationOf(job);
     for (const worker of route.turns) {
       if (!worker.accepts(line) || !this.#give(job, worker)) continue;
       route.waiting.delete(job);
@@ -358,12 +358,12 @@ interface Route {
   /** The gateways that want jobs. */
   readonly demands: Map<SessionId, GatewayWorker>;
   /** The workers and gateways that can take another job. */
-  readonly turns: WorkTurns;
-  readonly waiting: WaitingWork;
+  readonly turns: RoundRobin;
+  readonly waiting: WaitingQueues;
 }
 
 function newRoute(): Route {
-  return { workers: new Map(), demands: new Map(), turns: new WorkTurns(), waiting: new WaitingWork() };
+  return { workers: new Map(), demands: new Map(), turns: new RoundRobin(), waiting: new WaitingQueues() };
 }
 
 function hold(worker: SessionWorker, job: Job): void {

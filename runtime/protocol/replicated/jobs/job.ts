@@ -29,13 +29,13 @@ export function isRunning({ stage }: Job): boolean {
 }
 
 /** The checked options of a new job. */
-export interface WorkPlan {
+export interface JobPlan {
   readonly policy: WorkPolicy;
   readonly delayMs: number;
 }
 
 /** Checks the options of a job, and fills in the defaults. */
-export function planOf(options: WorkOptions): WorkPlan {
+export function planOf(options: WorkOptions): JobPlan {
   if (typeof options !== "object" || options === null)
     throw ownError(new TypeError("the options of work must be an object"));
   for (const name in options) {

@@ -4,7 +4,7 @@ import type { Worker } from "./workers.ts";
  * The workers that can take a job, in round-robin order. This is a linked list because workers leave and return after
  * every few jobs. A `Set` used like that becomes slow, since a search from its front passes the deleted entries.
  */
-export class WorkTurns {
+export class RoundRobin {
   #first: Worker | undefined = undefined;
   #last: Worker | undefined = undefined;
 

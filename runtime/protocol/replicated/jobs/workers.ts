@@ -2,7 +2,7 @@ import type { SessionId } from "../../../../generated/protocol/messages.ts";
 import { askedWorkMax } from "../../shared/negotiation.ts";
 import type { SessionInfo } from "../state-machine.ts";
 import type { Job } from "./job.ts";
-import { type Line, lineOf } from "./job-isolation.ts";
+import { type IsolationLevel, isolationOf } from "./job-isolation.ts";
 
 /**
  * A worker for one job type. Its `way` says how a job reaches it:
@@ -42,7 +42,7 @@ export class Workload {
 class Turn {
   readonly load: Workload;
   readonly capability: string;
-  /** Whether the worker is in the round-robin order, and its neighbours there. Only `WorkTurns` uses these fields. */
+  /** Whether the worker is in the round-robin order, and its neighbours there. Only `RoundRobin` uses these fields. */
   inTurn = false;
   before: Worker | undefined = undefined;
   after: Worker | undefined = undefined;
@@ -59,10 +59,10 @@ export class SessionWorker extends Turn {
   /** Number of jobs of this type that the session holds. */
   heldCount = 0;
 
-  accepts(line: Line): boolean {
+  accepts(line: IsolationLevel): boolean {
     if (line === "uncounted" || line === "counted") return true;
     const [suspect] = this.load.suspects;
-    return suspect === undefined || (line === "suspect" && lineOf(suspect) === "suspect");
+    return suspect === undefined || (line === "suspect" && isolationOf(suspect) === "suspect");
   }
 }
 
@@ -73,7 +73,7 @@ export class GatewayWorker extends Turn {
   wanted = 0;
 
   /** Only a timeout could get a job back from a gateway, so it takes no job without one. */
-  accepts(line: Line): boolean {
+  accepts(line: IsolationLevel): boolean {
     return line !== "uncounted";
   }
 }

@@ -27,7 +27,7 @@ export interface KeyGroup {
  *
  * Source: Choudhury and Hahne 1998, dynamic queue length thresholds.
  */
-export class KeptKeys {
+export class IdempotencyKeys {
   /** Called with each change of an owner's bytes. It has no effect on any outcome. */
   onCount: ((owner: string, change: number) => void) | undefined;
   #records = new KeyRecords();
@@ -109,10 +109,10 @@ export class KeptKeys {
   }
 
   /** Whether an owner may add a key. Its result is not known yet, so the last key can exceed the limit by that much. */
-  makeRoom(owner: string, nowUnixMs: number, tenant?: string): boolean {
+  freeCapacity(owner: string, nowUnixMs: number, tenant?: string): boolean {
     // Each new key removes two old ones, so that expired keys do not pile up however large the entries are.
     this.expire(nowUnixMs, 2);
-    while (!this.#hasRoom(owner, tenant)) if (!this.#dropExpired(nowUnixMs)) return false;
+    while (!this.#hasCapacity(owner, tenant)) if (!this.#dropExpired(nowUnixMs)) return false;
     return true;
   }
 
@@ -120,12 +120,12 @@ export class KeptKeys {
     return this.#bytesByOwner.get(owner) ?? 0;
   }
 
-  /** The keys of one owner, with the quota that `makeRoom` gives it. */
+  /** The keys of one owner, with the quota that `freeCapacity` gives it. */
   groupOf(owner: string): KeyGroup {
     return { bytes: this.bytesOf(owner), factor: factorOf(owner), has: (key) => key.owner === owner && !key.tenant };
   }
 
-  /** The keys of one tenant, with the quota that `makeRoom` gives it. */
+  /** The keys of one tenant, with the quota that `freeCapacity` gives it. */
   groupOfTenant(tenant: string): KeyGroup {
     return { bytes: this.#tenants.bytesOf(tenant), factor: 1, has: (key) => key.tenant === tenant };
   }
@@ -138,7 +138,7 @@ export class KeptKeys {
    * When enough keys will have expired for a group to add another, unless others use the capacity first. If more than
    * `countMax` keys must expire, it is the expiry of the last of those.
    */
-  roomAt({ bytes, factor, has }: KeyGroup, countMax: number): number {
+  capacityAt({ bytes, factor, has }: KeyGroup, countMax: number): number {
     let excess = bytes - this.#freeBytes() * factor;
     let atUnixMs = 0;
     let count = 0;
@@ -196,7 +196,7 @@ export class KeptKeys {
   }
 
   /** Callers who belong to no tenant have nothing in common, so they share no quota. */
-  #hasRoom(owner: string, tenant: string | undefined): boolean {
+  #hasCapacity(owner: string, tenant: string | undefined): boolean {
     if (tenant) return this.#tenants.bytesOf(tenant) < this.#freeBytes();
     return this.bytesOf(owner) < this.#freeBytes() * factorOf(owner);
   }

@@ -9,10 +9,10 @@ import { legible } from "../../shared/refusal.ts";
 import { hasJobKeys } from "../../shared/versions.ts";
 import type { LoggedCommand } from "../commands.ts";
 import type { LiveSession } from "../live-session.ts";
-import { isDismissed, overNotice, type WorkContent, WorkDelivery } from "./job-delivery.ts";
+import { isDismissed, type JobContent, JobDelivery, overNotice } from "./job-delivery.ts";
 import type { JobLeader, JobParts } from "./job-leader.ts";
 import { JobReaders } from "./job-readers.ts";
-import type { Wording } from "./job-transcoding.ts";
+import type { TranscodedJob } from "./job-transcoding.ts";
 import { Lease, Leases } from "./leases.ts";
 import { type Choice, Scheduler } from "./scheduler.ts";
 import { WorkerPool } from "./worker-pool.ts";
@@ -36,7 +36,7 @@ import type { WorkerSlots } from "./worker-slots.ts";
  */
 export class Dispatcher implements JobLeader {
   readonly #parts: JobParts;
-  readonly #delivery: WorkDelivery;
+  readonly #delivery: JobDelivery;
   readonly #leases: Leases;
   readonly #readers: JobReaders;
   readonly #scheduler: Scheduler;
@@ -58,7 +58,7 @@ export class Dispatcher implements JobLeader {
     const { replicated, entryUnixMs, output } = parts;
     this.#parts = parts;
     this.#version = replicated.service.version;
-    this.#delivery = new WorkDelivery(parts);
+    this.#delivery = new JobDelivery(parts);
     this.#leases = new Leases(parts.limits);
     this.#readers = new JobReaders(parts, (capability) => this.#connectedFor(capability));
     this.#scheduler = new Scheduler({
@@ -422,7 +422,7 @@ export class Dispatcher implements JobLeader {
   /**
    * Builds what a worker gets, at the moment of sending. The timeout starts when the job is sent for the first time.
    */
-  #contentOf(worker: WorkerSlots, lease: Lease, now: number): WorkContent | undefined {
+  #contentOf(worker: WorkerSlots, lease: Lease, now: number): JobContent | undefined {
     const { replicated } = this.#parts;
     const { job, attempt } = lease;
     const { workId, capability } = job;
@@ -430,7 +430,7 @@ export class Dispatcher implements JobLeader {
     if (lease.state === "cancelled") return { workId, attempt, capability: cancelNotice, payload: NOTHING, timeout: 0 };
     const isWanted = this.#leases.get(workId) === lease && !this.#ending.has(lease);
     const isBarred = session.ending || isDismissed(replicated, session, capability);
-    const wording = isWanted && !isBarred ? this.#readers.wordingFor(session, job) : undefined;
+    const wording = isWanted && !isBarred ? this.#readers.transcodeFor(session, job) : undefined;
     const isReadable = wording !== undefined && !this.#readers.lacksKeys(worker, job);
     worker.isSilent ||= isBarred;
     if (isWanted && lease.state === "sent" && !isBarred) {
@@ -447,13 +447,13 @@ export class Dispatcher implements JobLeader {
     }
     if (!lease.isRepeated) lease.guess = this.#readers.wording.hasNamed(session, capability) ? undefined : wording;
     const timeout = Math.min(Math.round(lease.workerEndsAt - now), TIMEOUT_MAX_MS);
-    const content = { workId, attempt, capability, payload: (wording as Wording).payload, timeout };
+    const content = { workId, attempt, capability, payload: (wording as TranscodedJob).payload, timeout };
     const keys = replicated.jobPort?.keysOf(workId);
     return keys === undefined ? content : { ...content, ...keys };
   }
 
   /** Builds a recall notice. A worker that has the attempt ignores it, and any other worker returns the attempt. */
-  #recall(lease: Lease, now: number): WorkContent {
+  #recall(lease: Lease, now: number): JobContent {
     if (!lease.isRecalled) this.#leases.holdAfter(lease, 0, now);
     lease.isRecalled = true;
     return { workId: lease.job.workId, attempt: lease.attempt, capability: recallNotice, payload: NOTHING };

@@ -2,7 +2,7 @@ import type { SessionId, WorkRequest } from "../../../../generated/protocol/mess
 import { Deadlines } from "../../collections/deadlines.ts";
 import { Fifo } from "../../collections/fifo.ts";
 import type { ReplicatedState } from "../../replicated/replicated-state.ts";
-import { askingOf } from "../../replicated/session.ts";
+import { parseCallerContext } from "../../replicated/session.ts";
 import { keyBytes } from "../../shared/frame-draft.ts";
 import { storeNotice } from "../../shared/job-notices.ts";
 import { hasServices } from "../../shared/versions.ts";
@@ -21,10 +21,10 @@ export interface DeliveryParts {
 }
 
 /** A `WorkRequest` without what the delivery adds. */
-export type WorkContent = Omit<WorkRequest, "type" | "logIndex">;
+export type JobContent = Omit<WorkRequest, "type" | "logIndex">;
 
 /** Builds a request at the moment of sending; `undefined` if there is nothing to send any more. */
-export type WorkToSend = (now: number) => WorkContent | undefined;
+export type JobToSend = (now: number) => JobContent | undefined;
 
 /**
  * Sends jobs to the connections of workers, in order. An attempt needs no acknowledgement: a connection delivers it or
@@ -33,12 +33,12 @@ export type WorkToSend = (now: number) => WorkContent | undefined;
  * A worker may hold more bytes than can wait on a connection. So long jobs wait here until the frames before them
  * have left.
  */
-export class WorkDelivery {
+export class JobDelivery {
   readonly #parts: DeliveryParts;
-  readonly #lines = new Map<SessionId, Line>();
+  readonly #queues = new Map<SessionId, SendQueue>();
   readonly #paused = new Deadlines<SessionId>();
   /** The queues that have sent in the present step. */
-  readonly #used = new Set<Line>();
+  readonly #used = new Set<SendQueue>();
 
   constructor(parts: DeliveryParts) {
     this.#parts = parts;
@@ -49,18 +49,18 @@ export class WorkDelivery {
   }
 
   /** Returns false if the session has no connection that takes jobs. */
-  add(session: LiveSession, work: WorkToSend, now: number): boolean {
+  add(session: LiveSession, work: JobToSend, now: number): boolean {
     const { sessionId, connection } = session;
     if (connection === undefined || !hasServices(connection.version)) return false;
-    const line = this.#lines.get(sessionId) ?? { session, waiting: new Fifo(), pauseMs: 0, stepBytes: 0 };
-    this.#lines.set(sessionId, line);
+    const line = this.#queues.get(sessionId) ?? { session, waiting: new Fifo(), pauseMs: 0, stepBytes: 0 };
+    this.#queues.set(sessionId, line);
     line.waiting.push({ work, logIndex: this.#parts.replicated.appliedIndex });
     if (line.waiting.size === 1) this.#send(line, now);
     return true;
   }
 
   /** Sends a notice ahead of the jobs that wait, if the session has a connection. */
-  addAtOnce({ connection }: LiveSession, notice: WorkContent): void {
+  addAtOnce({ connection }: LiveSession, notice: JobContent): void {
     const { output, replicated } = this.#parts;
     if (connection !== undefined)
       output.send(connection, { type: "WorkRequest", ...notice, logIndex: replicated.appliedIndex });
@@ -68,12 +68,12 @@ export class WorkDelivery {
 
   /** Stops sending to a session whose connection has ended. */
   end(sessionId: SessionId): void {
-    if (this.#lines.delete(sessionId)) this.#paused.delete(sessionId);
+    if (this.#queues.delete(sessionId)) this.#paused.delete(sessionId);
   }
 
   deadline(now: number): void {
     for (let id = this.#paused.takeDue(now); id !== undefined; id = this.#paused.takeDue(now)) {
-      const line = this.#lines.get(id);
+      const line = this.#queues.get(id);
       if (line !== undefined) this.#send(line, now);
     }
   }
@@ -85,7 +85,7 @@ export class WorkDelivery {
     this.#used.clear();
   }
 
-  #send(line: Line, now: number): void {
+  #send(line: SendQueue, now: number): void {
     const { replicated, output, limits, isSending } = this.#parts;
     const { session, waiting } = line;
     const { connection } = session;
@@ -115,7 +115,7 @@ export class WorkDelivery {
 }
 
 /** Tells a gateway that an attempt is over. It counts the jobs that it has asked for, and would wait for this one for ever. */
-export function overNotice({ workId, attempt, capability }: Omit<WorkContent, "payload">): WorkContent {
+export function overNotice({ workId, attempt, capability }: Omit<JobContent, "payload">): JobContent {
   return { workId, attempt, capability, payload: STORE_NOTICE.payload, timeout: 0 };
 }
 
@@ -125,7 +125,7 @@ export function overNotice({ workId, attempt, capability }: Omit<WorkContent, "p
  */
 export function isDismissed(replicated: ReplicatedState, { caller }: LiveSession, capability: string): boolean {
   try {
-    return caller !== undefined && replicated.guard?.refusal(askingOf(caller), [capability]) !== undefined;
+    return caller !== undefined && replicated.guard?.refusal(parseCallerContext(caller), [capability]) !== undefined;
   } catch {
     // The rule runs again for the worker's report, and the error is reported then.
     return false;
@@ -135,13 +135,13 @@ export function isDismissed(replicated: ReplicatedState, { caller }: LiveSession
 const STORE_NOTICE = { type: "WorkRequest", workId: 0, attempt: 1, payload: new Uint8Array(0), timeout: 0 } as const;
 
 /** The send queue of one connection. */
-interface Line {
+interface SendQueue {
   readonly session: LiveSession;
   /**
    * Each request carries the index of the entry after which it was queued, so a client can tell a duplicate from a new
    * attempt.
    */
-  readonly waiting: Fifo<{ readonly work: WorkToSend; readonly logIndex: number }>;
+  readonly waiting: Fifo<{ readonly work: JobToSend; readonly logIndex: number }>;
   pauseMs: number;
   /** Bytes of the jobs of the present step. The transport does not know of them yet. */
   stepBytes: number;

@@ -1,20 +1,20 @@
 import type { LogRecord } from "../../../../generated/log/messages.ts";
 import type { StateEffect } from "../../replicated/state-effect.ts";
-import { LeaderWork } from "../old-formats/old-dispatcher.ts";
+import { OldDispatcher } from "../old-formats/old-dispatcher.ts";
 import { Dispatcher } from "./dispatcher.ts";
 import type { JobLeader, JobParts } from "./job-leader.ts";
 
 /** Chooses the job dispatcher by the format of the log. No other file imports the one for old formats. */
 export class JobLeaders {
   /** Set unless this member leads in format 3. */
-  old: LeaderWork | undefined;
+  old: OldDispatcher | undefined;
   /** Set while this member leads in format 3. */
   dispatcher: Dispatcher | undefined;
   readonly #parts: JobParts;
 
   constructor(parts: JobParts) {
     this.#parts = parts;
-    this.old = new LeaderWork(parts);
+    this.old = new OldDispatcher(parts);
   }
 
   get present(): JobLeader {
@@ -25,12 +25,12 @@ export class JobLeaders {
   stop(): void {
     this.old?.stop();
     this.dispatcher = undefined;
-    this.old ??= new LeaderWork(this.#parts);
+    this.old ??= new OldDispatcher(this.#parts);
   }
 
   start(now: number): void {
     this.dispatcher = this.#hasFormat3() ? new Dispatcher(this.#parts) : undefined;
-    this.old = this.#hasFormat3() ? undefined : new LeaderWork(this.#parts);
+    this.old = this.#hasFormat3() ? undefined : new OldDispatcher(this.#parts);
     this.present.start(now);
   }
 

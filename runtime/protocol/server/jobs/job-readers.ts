@@ -2,12 +2,12 @@ import type { WorkOutcome as LoggedOutcome } from "../../../../generated/log/mes
 import type { SessionId, WorkId, WorkOutcome } from "../../../../generated/protocol/messages.ts";
 import { Deadlines } from "../../collections/deadlines.ts";
 import type { Job } from "../../replicated/jobs/job.ts";
-import { lineOf } from "../../replicated/jobs/job-isolation.ts";
+import { isolationOf } from "../../replicated/jobs/job-isolation.ts";
 import { recallNotice } from "../../shared/job-notices.ts";
 import { hasJobKeys } from "../../shared/versions.ts";
 import type { LiveSession } from "../live-session.ts";
 import type { JobParts } from "./job-leader.ts";
-import { refusedJobsMin, type Wording, WorkWording } from "./job-transcoding.ts";
+import { JobTranscoder, refusedJobsMin, type TranscodedJob } from "./job-transcoding.ts";
 import type { Lease } from "./leases.ts";
 import type { Reading, WorkerSlots } from "./worker-slots.ts";
 
@@ -20,7 +20,7 @@ import type { Reading, WorkerSlots } from "./worker-slots.ts";
  * identity, so a job that a poll has refused is retried with backoff. None of this is replicated.
  */
 export class JobReaders implements Reading {
-  readonly wording: WorkWording;
+  readonly wording: JobTranscoder;
   /**
    * When a job is next offered to polls that name no versions. Only another try shows whether their workers were
    * replaced.
@@ -28,7 +28,7 @@ export class JobReaders implements Reading {
   readonly retries: Deadlines<WorkId> = new Deadlines();
   readonly #parts: JobParts;
   readonly #workersOf: (capability: string) => readonly WorkerSlots[];
-  readonly #troubles = new Map<WorkId, Trouble>();
+  readonly #troubles = new Map<WorkId, JobProblems>();
   readonly #unnamedPolls = new Map<string, UnnamedPolls>();
   readonly #warned = new Set<WorkId>();
 
@@ -36,12 +36,12 @@ export class JobReaders implements Reading {
   constructor(parts: JobParts, workersOf: (capability: string) => readonly WorkerSlots[]) {
     this.#parts = parts;
     this.#workersOf = workersOf;
-    this.wording = new WorkWording(parts.replicated, parts.options.stateMachine);
+    this.wording = new JobTranscoder(parts.replicated, parts.options.stateMachine);
   }
 
   reads(worker: WorkerSlots, job: Job): boolean {
     if (this.lacksKeys(worker, job)) return false;
-    return worker.way === "request" || this.wordingFor(worker.session, job) !== undefined;
+    return worker.way === "request" || this.transcodeFor(worker.session, job) !== undefined;
   }
 
   readsNew(worker: WorkerSlots, capability: string): boolean {
@@ -62,7 +62,7 @@ export class JobReaders implements Reading {
   /**
    * The job as a session gets it; `undefined` if it reads no version that can represent the job, or cannot answer it.
    */
-  wordingFor(session: LiveSession, job: Job): Wording | undefined {
+  transcodeFor(session: LiveSession, job: Job): TranscodedJob | undefined {
     const trouble = this.#troubles.get(job.workId);
     if (this.#unansweredBy(trouble).includes(session.sessionId)) return undefined;
     return this.wording.for(session, job, trouble?.tries ? trouble.unnamedRead : this.#assumedRead(job.capability));
@@ -72,7 +72,7 @@ export class JobReaders implements Reading {
   groupOf(job: Job): string {
     const trouble = this.#troubles.get(job.workId);
     const own = trouble && [trouble.tries > 0, trouble.unnamedRead, this.#unansweredBy(trouble), trouble.refusedAs];
-    return JSON.stringify([lineOf(job), this.#hasOwnKeys(job), this.wording.versionsOf(job), own]);
+    return JSON.stringify([isolationOf(job), this.#hasOwnKeys(job), this.wording.versionsOf(job), own]);
   }
 
   /** Reports once that no connected worker can take a job. */
@@ -141,7 +141,7 @@ export class JobReaders implements Reading {
     const { wording } = this;
     // An earlier leader has probably sent what this one would.
     const isInherited = lease.workerEndsAt === Number.NEGATIVE_INFINITY && !wording.hasNamed(session, job.capability);
-    const guess = isInherited ? this.wordingFor(session, job) : lease.guess;
+    const guess = isInherited ? this.transcodeFor(session, job) : lease.guess;
     if (guess === undefined) return false;
     const before = isGateway ? this.#troubles.get(job.workId)?.unnamedRead : wording.knownVersions(session, job);
     let read = cause === "Version" ? wording.readWithout(guess, before) : wording.readAfter(problem, guess, before);
@@ -157,7 +157,7 @@ export class JobReaders implements Reading {
    * Returns false if polls keep refusing this job while they complete others of its version. An old worker beside a new
    * one explains that for a while. In the end the job itself is the cause, and its attempts must count.
    */
-  #pollRefused(job: Job, { version }: Wording, read: readonly number[], now: number): boolean {
+  #pollRefused(job: Job, { version }: TranscodedJob, read: readonly number[], now: number): boolean {
     const [trouble, polls] = [this.#troubleOf(job), this.#pollsOf(job)];
     const doneCount = polls.doneCounts.get(version) ?? 0;
     if (doneCount !== (trouble.doneCount ?? doneCount)) trouble.overtakenCount += 1;
@@ -202,7 +202,7 @@ export class JobReaders implements Reading {
     return polls !== undefined && polls.refused.size >= refusedJobsMin && !polls.isMixed ? polls.read : undefined;
   }
 
-  #unansweredBy(trouble: Trouble | undefined): readonly SessionId[] {
+  #unansweredBy(trouble: JobProblems | undefined): readonly SessionId[] {
     return trouble?.unanswered?.version === this.#parts.replicated.service.version ? trouble.unanswered.by : NOBODY;
   }
 
@@ -211,7 +211,7 @@ export class JobReaders implements Reading {
     return keys !== undefined && (keys.key !== undefined || keys.parts?.some(({ key }) => key !== undefined) === true);
   }
 
-  #troubleOf({ workId }: Job): Trouble {
+  #troubleOf({ workId }: Job): JobProblems {
     const trouble = this.#troubles.get(workId) ?? { tries: 0, otherPolls: 0, overtakenCount: 0, isAskedAgain: false };
     this.#troubles.set(workId, trouble);
     return trouble;
@@ -226,7 +226,7 @@ export class JobReaders implements Reading {
 }
 
 /** What the leader remembers about a job that a worker could not read or answer. */
-interface Trouble {
+interface JobProblems {
   /** How often polls that name no versions have refused the job, and which versions the last one reads. */
   tries: number;
   unnamedRead?: readonly number[] | undefined;

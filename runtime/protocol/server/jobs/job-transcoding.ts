@@ -7,7 +7,7 @@ import { askedWorkVersions } from "../../shared/negotiation.ts";
 import type { LiveSession } from "../live-session.ts";
 
 /** A job, transcoded for a worker. `version`: that of the schema; `undefined` if the state machine has none. */
-export interface Wording {
+export interface TranscodedJob {
   readonly payload: Uint8Array;
   readonly version: number | undefined;
 }
@@ -28,7 +28,7 @@ interface Schema {
   };
   schemaVersionOf(version: number): number;
   isVersionedField(capability: string, field: string): boolean;
-  reworded(family: "work" | "workResult", frame: Uint8Array, version: number): Uint8Array | undefined;
+  transcoded(family: "work" | "workResult", frame: Uint8Array, version: number): Uint8Array | undefined;
 }
 
 /**
@@ -40,7 +40,7 @@ interface Schema {
  * come from a caller or another service, so it counts for its own job only, until several jobs have failed in the same
  * way.
  */
-export class WorkWording {
+export class JobTranscoder {
   readonly #replicated: ReplicatedState;
   readonly #service: Schema | undefined;
   /** The service, if it has a choice of versions. */
@@ -60,7 +60,7 @@ export class WorkWording {
 
   constructor(replicated: ReplicatedState, machine: (StateMachine & Partial<Schema>) | undefined) {
     this.#replicated = replicated;
-    this.#service = typeof machine?.reworded === "function" ? (machine as Schema) : undefined;
+    this.#service = typeof machine?.transcoded === "function" ? (machine as Schema) : undefined;
     // With version 1 alone there is no choice, and no worker can be older.
     this.#schema = this.#service?.definition.versions.at(-1) === 1 ? undefined : this.#service;
   }
@@ -69,23 +69,23 @@ export class WorkWording {
    * The job for this session; `undefined` if it reads no version that can represent the job. `unnamedRead`: the
    * versions that are known to be read by the workers that got this job from a gateway and named no versions.
    */
-  for(session: LiveSession, attempt: Worded, unnamedRead: readonly number[] | undefined): Wording | undefined {
+  for(session: LiveSession, attempt: Worded, unnamedRead: readonly number[] | undefined): TranscodedJob | undefined {
     if (this.#schema === undefined) return { payload: attempt.payload, version: undefined };
-    const inForce = this.#inForce;
+    const active = this.#activeVersions;
     const known = this.knownVersions(session, attempt);
-    const named = inForce.filter((version) => known?.includes(version)).reverse();
-    if (!session.isGateway) return this.#first(attempt, known === undefined ? inForce : named);
+    const named = active.filter((version) => known?.includes(version)).reverse();
+    if (!session.isGateway) return this.#first(attempt, known === undefined ? active : named);
     // JSON has one version, so a worker that is ahead reads no other. Its result is transcoded back.
     named.push(
-      ...this.#schema.definition.versions.filter((version) => !inForce.includes(version) && known?.includes(version)),
+      ...this.#schema.definition.versions.filter((version) => !active.includes(version) && known?.includes(version)),
     );
     if (this.#polls.get(session.sessionId)?.get(attempt.capability)?.hasUnnamed === false) {
       return this.#first(attempt, named);
     }
     // Workers over HTTP answer in the version of their job. A new one must not get a version that lacks a part of its answer.
     const flow = this.#schema.definition.flows.find(({ ask }) => ask === attempt.capability);
-    const since = Math.min(flow?.answersSince ?? Number.POSITIVE_INFINITY, inForce.at(-1) ?? 1);
-    const read = inForce.filter((version) => unnamedRead?.includes(version) ?? true);
+    const since = Math.min(flow?.answersSince ?? Number.POSITIVE_INFINITY, active.at(-1) ?? 1);
+    const read = active.filter((version) => unnamedRead?.includes(version) ?? true);
     const older = read.filter((version) => version < since).reverse();
     return this.#first(attempt, [...read.filter((version) => version >= since), ...older, ...named]);
   }
@@ -112,14 +112,18 @@ export class WorkWording {
 
   /** The versions up to the active one that can represent a job without loss. */
   versionsOf({ payload }: Worded): readonly number[] {
-    return this.#inForce.filter((version) => this.#says(payload, version));
+    return this.#activeVersions.filter((version) => this.#canRepresent(payload, version));
   }
 
   /**
    * If a failure means that the worker could not decode its job, the versions that it may still read; `undefined` for
    * other failures. Workers of earlier releases can say so only through the error texts of their generated decoders.
    */
-  readAfter(problem: string, { payload, version }: Wording, before?: readonly number[]): readonly number[] | undefined {
+  readAfter(
+    problem: string,
+    { payload, version }: TranscodedJob,
+    before?: readonly number[],
+  ): readonly number[] | undefined {
     if (this.#schema === undefined || version === undefined) return undefined;
     const { versions } = this.#schema.definition;
     const [, found, list = ""] = WRONG_VERSION.exec(problem) ?? [];
@@ -148,12 +152,12 @@ export class WorkWording {
   result(bytes: Uint8Array): Uint8Array | undefined {
     const codec = this.#service?.definition.codecs.workResult;
     if (this.#service === undefined || codec === undefined) return bytes;
-    const inForce = this.#service.schemaVersionOf(this.#replicated.service.version);
+    const active = this.#service.schemaVersionOf(this.#replicated.service.version);
     let isNewer = false;
     try {
       const { version, message } = codec.decode(bytes);
-      isNewer = version > inForce;
-      return isNewer ? codec.encode(message, inForce) : bytes;
+      isNewer = version > active;
+      return isNewer ? codec.encode(message, active) : bytes;
     } catch (error) {
       const [, found, expected = ""] = WRONG_VERSION.exec(String(error)) ?? [];
       const ahead = Number(found) - Math.max(...expected.split(", ").map(Number));
@@ -168,7 +172,7 @@ export class WorkWording {
   }
 
   /** The versions that are left for a worker which has said that it lacks this one; `undefined` if there is no choice. */
-  readWithout({ version }: Wording, before: readonly number[] | undefined): readonly number[] | undefined {
+  readWithout({ version }: TranscodedJob, before: readonly number[] | undefined): readonly number[] | undefined {
     if (this.#schema === undefined || version === undefined) return undefined;
     return (before ?? this.#schema.definition.versions).filter((other) => other !== version);
   }
@@ -178,7 +182,7 @@ export class WorkWording {
     if (this.#schema === undefined) return true;
     if (session.isGateway && !this.hasNamed(session, capability)) return true;
     const known = this.knownVersions(session, { workId: 0, capability });
-    return known?.includes(this.#inForce.at(-1) ?? 1) ?? true;
+    return known?.includes(this.#activeVersions.at(-1) ?? 1) ?? true;
   }
 
   /** Notes that a worker reads at most these versions of a job. Returns false if its results have shown that it reads `sent`. */
@@ -210,7 +214,7 @@ export class WorkWording {
   }
 
   /** The versions up to the active one, oldest first. */
-  get #inForce(): readonly number[] {
+  get #activeVersions(): readonly number[] {
     const newest = this.#schema?.schemaVersionOf(this.#replicated.service.version) ?? 0;
     return this.#schema?.definition.versions.filter((version) => version <= newest) ?? [];
   }
@@ -225,17 +229,17 @@ export class WorkWording {
     return learned;
   }
 
-  #says(payload: Uint8Array, version: number): boolean {
+  #canRepresent(payload: Uint8Array, version: number): boolean {
     const tried = this.#tried.get(payload) ?? [];
     this.#tried.set(payload, tried);
-    tried[version] ??= this.#schema?.reworded("work", payload, version) !== undefined;
+    tried[version] ??= this.#schema?.transcoded("work", payload, version) !== undefined;
     return tried[version];
   }
 
-  #first(attempt: Worded, versions: readonly number[]): Wording | undefined {
+  #first(attempt: Worded, versions: readonly number[]): TranscodedJob | undefined {
     for (const version of versions) {
       if (this.#tried.get(attempt.payload)?.[version] === false) continue;
-      const payload = this.#schema?.reworded("work", attempt.payload, version);
+      const payload = this.#schema?.transcoded("work", attempt.payload, version);
       if (payload !== undefined) return { payload, version };
     }
     // No worker would ever get a job that the service itself cannot read, so its attempts must count.

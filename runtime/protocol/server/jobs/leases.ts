@@ -3,7 +3,7 @@ import { Deadlines } from "../../collections/deadlines.ts";
 import type { Job } from "../../replicated/jobs/job.ts";
 import type { ServerEndpointLimits } from "../limits.ts";
 import type { LiveSession } from "../live-session.ts";
-import type { Wording } from "./job-transcoding.ts";
+import type { TranscodedJob } from "./job-transcoding.ts";
 import type { WorkerSlots } from "./worker-slots.ts";
 
 /** What the leader knows about a running attempt. Instants are monotonic milliseconds. */
@@ -24,7 +24,7 @@ export class Lease {
   /** When the worker stops its handler and forgets the job. It is long past if an earlier leader has begun the attempt. */
   workerEndsAt: number = Number.NEGATIVE_INFINITY;
   /** The longest outage that has postponed `endsAt`. */
-  excusedMs = 0;
+  graceMs = 0;
   /**
    * Whether the attempt was sent over another connection before. A worker that returns it may then not be the process
    * that received it.
@@ -34,7 +34,7 @@ export class Lease {
   isRecalled = false;
   isReported = false;
   /** The job as it was sent to a worker that has named no versions. */
-  guess: Wording | undefined;
+  guess: TranscodedJob | undefined;
   /** The last report or request to extend the timeout. */
   request: { readonly session: LiveSession; readonly requestId: RequestId } | undefined;
 
@@ -131,8 +131,8 @@ export class Leases {
     const { at, lengthMs, waitsUntil } = this.#outage;
     for (let workId = this.#ends.takeDue(now); workId !== undefined; workId = this.#ends.takeDue(now)) {
       const lease = this.#all.get(workId) as Lease;
-      if (now >= waitsUntil || lease.beganAt >= at || lengthMs <= lease.excusedMs) return lease;
-      lease.excusedMs = lengthMs;
+      if (now >= waitsUntil || lease.beganAt >= at || lengthMs <= lease.graceMs) return lease;
+      lease.graceMs = lengthMs;
       this.hold(lease, waitsUntil);
     }
     return undefined;

@@ -8,7 +8,7 @@ import type { ReplicatedState } from "../../replicated/replicated-state.ts";
 import { type WaitingJob, WaitingJobs } from "./waiting-jobs.ts";
 
 /** Slots for jobs that one or more job types of a session share. */
-export interface Taker {
+export interface SlotGroup {
   readonly sessionId: SessionId;
   readonly isGateway: boolean;
   /**
@@ -48,14 +48,14 @@ export interface SchedulerParts {
 export class Scheduler {
   readonly #parts: SchedulerParts;
   readonly #types = new Map<string, JobType>();
-  readonly #slots = new Map<Taker, Slots>();
+  readonly #slots = new Map<SlotGroup, Slots>();
   /** The types for which a choice may be possible. */
-  readonly #stirred = new Set<JobType>();
+  readonly #ready = new Set<JobType>();
   /**
    * Until when each type gets offers. An offer lets a job start in the entry that adds it. It costs bytes in every
    * entry, so only types that are in use get one.
    */
-  readonly #lively = new Map<JobType, number>();
+  readonly #offeredUntil = new Map<JobType, number>();
   /** When each type that has used up its rate may start jobs again. */
   readonly #slowed = new Deadlines<JobType>();
   /** The slots and types that the present choice has touched. */
@@ -75,11 +75,11 @@ export class Scheduler {
     return this.#types.has(capability);
   }
 
-  takersOf(capability: string): readonly Taker[] {
+  takersOf(capability: string): readonly SlotGroup[] {
     return Array.from(this.#types.get(capability)?.seats ?? [], ({ slots }) => slots.taker);
   }
 
-  join(taker: Taker, capabilities: readonly string[]): void {
+  join(taker: SlotGroup, capabilities: readonly string[]): void {
     const slots: Slots = { taker, seats: [], chosen: [], freed: 0, choiceCount: 0 };
     this.#slots.set(taker, slots);
     for (const capability of capabilities) {
@@ -96,7 +96,7 @@ export class Scheduler {
   }
 
   /** Removes a taker. Its `room` must allow no jobs from now on. */
-  leave(taker: Taker): void {
+  leave(taker: SlotGroup): void {
     const { seats = [], choiceCount = 0 } = this.#slots.get(taker) ?? {};
     if (seats[0] !== undefined) seats[0].type.leftChoices += choiceCount % FAIR_EVERY;
     for (const seat of seats) {
@@ -111,11 +111,11 @@ export class Scheduler {
   }
 
   /** Notes that a taker may have more free slots, or may accept more jobs. */
-  wake(taker: Taker): void {
+  wake(taker: SlotGroup): void {
     for (const seat of this.#slots.get(taker)?.seats ?? []) {
       if (!seat.hasTurn) seat.type.turns.push(seat);
       seat.hasTurn = true;
-      this.#stir(seat.type);
+      this.#markReady(seat.type);
     }
   }
 
@@ -126,7 +126,7 @@ export class Scheduler {
     if (type === undefined) return;
     type.waiting.delete(workId);
     if (job?.stage === "Waiting") type.waiting.add(job, this.#priorityOf(type, job));
-    this.#stir(type);
+    this.#markReady(type);
     this.#forgetIfUnused(type);
   }
 
@@ -134,33 +134,34 @@ export class Scheduler {
    * Lets the next jobs of a type begin in the entry that adds them. `taker` has just got one, and moves to the end of
    * the round-robin queue.
    */
-  expectJobs(capability: string, now: number, taker?: Taker): void {
+  expectJobs(capability: string, now: number, taker?: SlotGroup): void {
     const type = this.#types.get(capability);
     if (type === undefined) return;
-    this.#lively.set(type, now + LIVELY_MS);
+    this.#offeredUntil.set(type, now + LIVELY_MS);
     if (type.offered !== taker || type.turns.first?.slots.taker !== taker || taker === undefined) return;
     type.offered = undefined;
     type.lastTurn = ++this.#lastTurn;
-    type.turns.push(type.turns.shift() as Seat);
+    type.turns.push(type.turns.shift() as TypeSlots);
   }
 
   deadline(now: number): void {
-    for (let type = this.#slowed.takeDue(now); type !== undefined; type = this.#slowed.takeDue(now)) this.#stir(type);
+    for (let type = this.#slowed.takeDue(now); type !== undefined; type = this.#slowed.takeDue(now))
+      this.#markReady(type);
   }
 
   /** Whether `choose` would give a job to a worker. */
   hasChoice(now: number): boolean {
-    for (const type of this.#stirred) if (this.#nextSeat(type, now) !== undefined) return true;
+    for (const type of this.#ready) if (this.#nextSeat(type, now) !== undefined) return true;
     return false;
   }
 
   /** Tells the next `choose` that its entry ends an attempt. */
-  ending(capability: string, taker: Taker | undefined): void {
+  ending(capability: string, taker: SlotGroup | undefined): void {
     const [type, slots] = [this.#types.get(capability), taker && this.#slots.get(taker)];
     if (type !== undefined) {
       type.freed += 1;
       this.#touched.add(type);
-      this.#stir(type);
+      this.#markReady(type);
     }
     if (slots === undefined) return;
     slots.freed += 1;
@@ -170,7 +171,7 @@ export class Scheduler {
 
   /** Chooses for the next entry. When that is applied or has failed, `follow` each chosen job and `wake` each taker. */
   choose(now: number): Choice {
-    if (this.#stirred.size + this.#lively.size + this.#touched.size === 0) return NO_CHOICE;
+    if (this.#ready.size + this.#offeredUntil.size + this.#touched.size === 0) return NO_CHOICE;
     const records = new Map<Slots, BeginAttempts & { readonly offers: string[] }>();
     const limited = new Set<JobType>();
     const jobs: Job[] = [];
@@ -188,11 +189,11 @@ export class Scheduler {
       if (type.limits !== undefined) limited.add(type);
       return record;
     };
-    for (const stirred of this.#stirred) {
+    for (const stirred of this.#ready) {
       while (jobs.length < CHOICES_MAX) {
         const seat = this.#nextSeat(stirred, now);
         if (seat === undefined) break;
-        stirred.turns.push(stirred.turns.shift() as Seat);
+        stirred.turns.push(stirred.turns.shift() as TypeSlots);
         const job = this.#take(seat.slots, now);
         (recordOf(seat.slots, this.#typeOf(job.capability)).workIds as WorkId[]).push(job.workId);
         jobs.push(job);
@@ -212,18 +213,18 @@ export class Scheduler {
 
   /**
    * The next seat in round-robin order that can get a job of its type. If there is none, the type is skipped until
-   * `#stir` marks it again.
+   * `#markReady` marks it again.
    */
-  #nextSeat(type: JobType, now: number): Seat | undefined {
+  #nextSeat(type: JobType, now: number): TypeSlots | undefined {
     const { turns } = type;
     for (let left = this.#mayBegin(type, now) ? turns.size : 0; left > 0; left--) {
-      const seat = turns.first as Seat;
-      seat.hasTurn = roomOf(seat.slots) > 0;
+      const seat = turns.first as TypeSlots;
+      seat.hasTurn = freeSlotsOf(seat.slots) > 0;
       if (seat.hasTurn && this.#firstFor(seat) !== undefined) return seat;
       turns.shift();
       if (seat.hasTurn) turns.push(seat);
     }
-    this.#stirred.delete(type);
+    this.#ready.delete(type);
     return undefined;
   }
 
@@ -249,7 +250,7 @@ export class Scheduler {
     return item.job;
   }
 
-  #firstFor({ slots: { taker, chosen }, type }: Seat): WaitingJob | undefined {
+  #firstFor({ slots: { taker, chosen }, type }: TypeSlots): WaitingJob | undefined {
     return type.waiting.first((job) => taker.accepts(job, chosen), this.#parts.groupOf);
   }
 
@@ -270,14 +271,14 @@ export class Scheduler {
   }
 
   /** For each type that is in use and has no waiting job, the next seat with a free slot. */
-  #offers(now: number): readonly Seat[] {
-    const seats: Seat[] = [];
-    for (const [type, until] of this.#lively) {
-      if (until < now) this.#lively.delete(type);
+  #offers(now: number): readonly TypeSlots[] {
+    const seats: TypeSlots[] = [];
+    for (const [type, until] of this.#offeredUntil) {
+      if (until < now) this.#offeredUntil.delete(type);
       const { turns, waiting, name } = type;
       for (let left = waiting.size === 0 ? turns.size : 0; left > 0; left--) {
-        const seat = turns.first as Seat;
-        seat.hasTurn = roomOf(seat.slots) > 0;
+        const seat = turns.first as TypeSlots;
+        seat.hasTurn = freeSlotsOf(seat.slots) > 0;
         if (seat.hasTurn && seat.slots.taker.acceptsNew(name)) seats.push(seat);
         // A worker that takes no offers keeps its turn, and gets the next job in an entry of its own.
         if (seat.hasTurn) break;
@@ -305,8 +306,8 @@ export class Scheduler {
     }
   }
 
-  #stir(type: JobType): void {
-    if (type.waiting.size > 0) this.#stirred.add(type);
+  #markReady(type: JobType): void {
+    if (type.waiting.size > 0) this.#ready.add(type);
   }
 
   #typeOf(capability: string): JobType {
@@ -322,14 +323,14 @@ export class Scheduler {
   #forgetIfUnused(type: JobType): void {
     if (type.seats.size + type.waiting.size > 0) return;
     this.#types.delete(type.name);
-    this.#lively.delete(type);
+    this.#offeredUntil.delete(type);
   }
 }
 
 /** The decisions that begin attempts, with the jobs and the takers that they name. */
 export interface Choice extends Omit<JobDecisions, "ends"> {
   readonly jobs: readonly Job[];
-  readonly takers: readonly Taker[];
+  readonly takers: readonly SlotGroup[];
 }
 
 class JobType {
@@ -339,9 +340,9 @@ class JobType {
   readonly priority: number;
   readonly limits: JobLimits | undefined;
   readonly waiting: WaitingJobs = new WaitingJobs();
-  readonly seats: Set<Seat> = new Set();
+  readonly seats: Set<TypeSlots> = new Set();
   /** The seats that may have a free slot, in round-robin order. */
-  readonly turns: Fifo<Seat> = new Fifo();
+  readonly turns: Fifo<TypeSlots> = new Fifo();
   /** A sequence number that shows when this type last got a slot. */
   lastTurn = 0;
   /**
@@ -350,7 +351,7 @@ class JobType {
    */
   leftChoices = 0;
   /** The worker that got the last offer of this type. It loses its turn if a job begins by that offer. */
-  offered: Taker | undefined;
+  offered: SlotGroup | undefined;
   /** The attempts that the present choice begins, and the number of those that its entry ends. */
   chosen: Job[] = [];
   freed = 0;
@@ -366,21 +367,21 @@ class JobType {
 
 /** What the scheduler knows of a taker. `chosen` and `freed` are like those of a type. */
 interface Slots {
-  readonly taker: Taker;
-  readonly seats: Seat[];
+  readonly taker: SlotGroup;
+  readonly seats: TypeSlots[];
   chosen: Job[];
   freed: number;
   choiceCount: number;
 }
 
 /** A taker's place in one job type. */
-interface Seat {
+interface TypeSlots {
   readonly slots: Slots;
   readonly type: JobType;
   hasTurn: boolean;
 }
 
-function roomOf({ taker, freed, chosen }: Slots): number {
+function freeSlotsOf({ taker, freed, chosen }: Slots): number {
   return taker.room + freed - chosen.length;
 }
 

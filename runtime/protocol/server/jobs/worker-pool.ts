@@ -38,7 +38,7 @@ export class WorkerPool {
     if (known !== undefined) return known;
     const { capabilities, workMax } = this.#offerOf(session);
     if (workMax !== undefined) return this.#add(session, "pushed", workMax, capabilities);
-    return this.#add(session, "request", this.#parts.replicated.limits.inForce.workHeldMax, [capability]);
+    return this.#add(session, "request", this.#parts.replicated.limits.active.workHeldMax, [capability]);
   }
 
   /** The slots for what a gateway wants of a job type. */

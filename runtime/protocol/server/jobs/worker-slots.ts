@@ -1,11 +1,11 @@
 import type { SessionId } from "../../../../generated/protocol/messages.ts";
 import type { Job } from "../../replicated/jobs/job.ts";
-import { lineOf } from "../../replicated/jobs/job-isolation.ts";
+import { isolationOf } from "../../replicated/jobs/job-isolation.ts";
 import type { Worker } from "../../replicated/jobs/workers.ts";
 import type { ReplicatedState } from "../../replicated/replicated-state.ts";
 import { hasServices } from "../../shared/versions.ts";
 import type { LiveSession } from "../live-session.ts";
-import type { Taker } from "./scheduler.ts";
+import type { SlotGroup } from "./scheduler.ts";
 
 /** What the slots ask about the jobs that a session can read. */
 export interface Reading {
@@ -14,7 +14,7 @@ export interface Reading {
 }
 
 /** A worker's slots for all its job types. A gateway, and a client that gets jobs as server requests, have such slots for each type. */
-export class WorkerSlots implements Taker {
+export class WorkerSlots implements SlotGroup {
   readonly session: LiveSession;
   readonly way: Worker["way"];
   /** How many jobs the worker takes at once, or how many more the gateway wants. */
@@ -44,13 +44,13 @@ export class WorkerSlots implements Taker {
 
   get room(): number {
     const { connection, ending } = this.session;
-    if (connection === undefined || ending || this.isSilent || this.limit === 0) return NO_ROOM;
+    if (connection === undefined || ending || this.isSilent || this.limit === 0) return NO_CAPACITY;
     if (this.way === "request") {
       const { sessions, limits } = this.#replicated;
       const unacknowledged = sessions.get(this.sessionId)?.outbox.length ?? 0;
-      return Math.min(this.limit - this.jobs.size, limits.inForce.serverRequestsPendingMax - unacknowledged);
+      return Math.min(this.limit - this.jobs.size, limits.active.serverRequestsPendingMax - unacknowledged);
     }
-    if (!hasServices(connection.version)) return NO_ROOM;
+    if (!hasServices(connection.version)) return NO_CAPACITY;
     return this.way === "pulled" ? this.limit : this.limit - this.jobs.size;
   }
 
@@ -71,8 +71,8 @@ export class WorkerSlots implements Taker {
       suspect = held;
       break;
     }
-    return suspect === undefined || (lineOf(job) === "suspect" && lineOf(suspect) === "suspect");
+    return suspect === undefined || (isolationOf(job) === "suspect" && isolationOf(suspect) === "suspect");
   }
 }
 
-const NO_ROOM = Number.NEGATIVE_INFINITY;
+const NO_CAPACITY = Number.NEGATIVE_INFINITY;

@@ -13,7 +13,7 @@ import type { ServerEndpointLimits } from "../limits.ts";
  *
  * Units: `now` is monotonic milliseconds, `unixMs` the time of entries.
  */
-export class WorkGrace {
+export class GracePeriods {
   readonly #replicated: ReplicatedState;
   readonly #limits: ServerEndpointLimits;
   /** When this member began to lead. */
@@ -71,7 +71,7 @@ export class WorkGrace {
   applied(): void {
     if (this.#waitingSince === undefined) return;
     const { nextDeadlineUnixMs = Number.POSITIVE_INFINITY, newestUnixMs, limits } = this.#replicated;
-    if (nextDeadlineUnixMs > newestUnixMs || limits.inForce.deadlinesPerEntryMax > 0) this.#waitingSince = undefined;
+    if (nextDeadlineUnixMs > newestUnixMs || limits.active.deadlinesPerEntryMax > 0) this.#waitingSince = undefined;
   }
 }
 

@@ -2,17 +2,17 @@ import type { LogRecord } from "../../../../generated/log/messages.ts";
 import type { FinishWork, SessionId, TakeWork, WorkId } from "../../../../generated/protocol/messages.ts";
 import type { Job } from "../../replicated/jobs/job.ts";
 import { extensionIn } from "../../replicated/jobs/job-extensions.ts";
-import { lineOf } from "../../replicated/jobs/job-isolation.ts";
+import { isolationOf } from "../../replicated/jobs/job-isolation.ts";
 import type { RunningAttempt, StateEffect } from "../../replicated/state-effect.ts";
 import { cancelNotice, readsIn, recallNotice } from "../../shared/job-notices.ts";
 import { askedWorkVersions, leaderOwner, takesNotices } from "../../shared/negotiation.ts";
-import { isDismissed, overNotice, type WorkContent, WorkDelivery } from "../jobs/job-delivery.ts";
+import { isDismissed, type JobContent, JobDelivery, overNotice } from "../jobs/job-delivery.ts";
 import type { JobLeader, JobParts } from "../jobs/job-leader.ts";
-import { refusedJobsMin, type Wording, WorkWording } from "../jobs/job-transcoding.ts";
+import { JobTranscoder, refusedJobsMin, type TranscodedJob } from "../jobs/job-transcoding.ts";
 import type { LiveSession } from "../live-session.ts";
-import { WorkGrace } from "./grace-periods.ts";
+import { GracePeriods } from "./grace-periods.ts";
 import { LeaderSession } from "./leader-session.ts";
-import { type ParkedGroup, ParkedWork, type Unanswered } from "./parked-jobs.ts";
+import { type ParkedGroup, ParkedJobs, type Unanswered } from "./parked-jobs.ts";
 
 /**
  * The leader's job dispatcher for formats 1 and 2 of the log. It delivers attempts to their workers, and ensures that
@@ -25,29 +25,29 @@ import { type ParkedGroup, ParkedWork, type Unanswered } from "./parked-jobs.ts"
  * - A worker is asked to return an attempt that it cannot read, that has lost much of its time on the way, or whose
  *   slot the handler of a cancelled job still occupies (`recallNotice`).
  * - The leader itself returns the attempts that a gateway was assigned but never received (`LeaderSession`).
- * - A job that came back unread is taken out of the queue until a worker can read it (`ParkedWork`). So is one whose
+ * - A job that came back unread is taken out of the queue until a worker can read it (`ParkedJobs`). So is one whose
  *   result has a version that the service cannot read. The jobs behind it are taken in growing numbers (`Backlog`),
  *   because each one that passes the worker costs two entries.
  * - No timeout fires while one of these records is on its way, or while a worker may be returning from an outage
- *   (`WorkGrace`), unless a command meets a due timer.
+ *   (`GracePeriods`), unless a command meets a due timer.
  *
  * None of this is replicated. A new leader assumes that every running attempt may have reached its worker.
  */
-export class LeaderWork implements JobLeader {
+export class OldDispatcher implements JobLeader {
   readonly #parts: JobParts;
-  readonly #delivery: WorkDelivery;
-  readonly #grace: WorkGrace;
-  readonly #wording: WorkWording;
+  readonly #delivery: JobDelivery;
+  readonly #grace: GracePeriods;
+  readonly #transcoder: JobTranscoder;
   readonly #own: LeaderSession;
-  readonly #parked = new ParkedWork();
-  readonly #attempts = new Map<WorkId, Followed>();
-  readonly #troubles = new Map<WorkId, Trouble>();
+  readonly #parked = new ParkedJobs();
+  readonly #attempts = new Map<WorkId, TrackedAttempt>();
+  readonly #troubles = new Map<WorkId, JobProblems>();
   /** The attempts that each gateway was assigned, and may not have received. */
-  readonly #unconfirmed = new Map<SessionId, Set<Followed>>();
+  readonly #unconfirmed = new Map<SessionId, Set<TrackedAttempt>>();
   /** The cancelled attempts of workers without a connection. */
-  readonly #untold = new Map<SessionId, WorkContent[]>();
+  readonly #untold = new Map<SessionId, JobContent[]>();
   /** The cancelled attempts whose handlers may still run, with their time limits, for each worker. */
-  readonly #lingering = new Map<SessionId, Map<WorkId, number>>();
+  readonly #cancelledRunning = new Map<SessionId, Map<WorkId, number>>();
   /** How many jobs of each type have come back unread, and are not asked for yet. */
   readonly #unread = new Map<string, number>();
   readonly #backlogs = new Map<string, Backlog>();
@@ -61,9 +61,9 @@ export class LeaderWork implements JobLeader {
   constructor(parts: JobParts) {
     const { replicated, output, limits, options } = parts;
     this.#parts = parts;
-    this.#delivery = new WorkDelivery(parts);
-    this.#grace = new WorkGrace(replicated, limits);
-    this.#wording = new WorkWording(replicated, options.stateMachine);
+    this.#delivery = new JobDelivery(parts);
+    this.#grace = new GracePeriods(replicated, limits);
+    this.#transcoder = new JobTranscoder(replicated, options.stateMachine);
     this.#own = new LeaderSession(replicated, output, options.newSessionId);
   }
 
@@ -240,10 +240,10 @@ export class LeaderWork implements JobLeader {
   #unpark(now: number): void {
     if (this.#parked.size === 0 || !this.#own.isSettled) return;
     for (const group of this.#parked.groups) {
-      let room = this.#roomFor(group);
+      let room = this.#capacityFor(group);
       for (const workId of group.workIds) {
         if (room-- <= 0) break;
-        this.#handBack(this.#attempts.get(workId) as Followed, now);
+        this.#handBack(this.#attempts.get(workId) as TrackedAttempt, now);
       }
     }
   }
@@ -269,8 +269,8 @@ export class LeaderWork implements JobLeader {
   /** Stops sending to a session whose connection has ended. */
   disconnected(sessionId: SessionId): void {
     this.#delivery.end(sessionId);
-    this.#lingering.delete(sessionId);
-    this.#wording.forget(sessionId);
+    this.#cancelledRunning.delete(sessionId);
+    this.#transcoder.forget(sessionId);
   }
 
   /** Hands back the attempts that a gateway has not received when its session ends. */
@@ -297,14 +297,14 @@ export class LeaderWork implements JobLeader {
   }
 
   hasNewerResult(report: FinishWork): boolean {
-    return this.#wording.hasNewerResult(report);
+    return this.#transcoder.hasNewerResult(report);
   }
 
   /** Returns the request to write to the log for a client's request about jobs. */
   requested(session: LiveSession, request: FinishWork | TakeWork, now: number): FinishWork | TakeWork {
     const logged = request.type === "FinishWork" ? this.#reported(session, request, now) : request;
     const reads = request.type === "TakeWork" ? readsIn(request.capability) : undefined;
-    if (reads !== undefined) this.#wording.declare(session.sessionId, reads.capability, reads);
+    if (reads !== undefined) this.#transcoder.declare(session.sessionId, reads.capability, reads);
     // After any other record the worker gets jobs again, and the unread jobs would be first.
     if (logged.type === "TakeWork" || logged.outcome.type !== "Returned") this.#takeUnread(now);
     return logged;
@@ -319,7 +319,7 @@ export class LeaderWork implements JobLeader {
   // ---------------------------------------------------------------- details
 
   /** Whether a record that ends an overdue attempt is on its way, or is about to be. */
-  #isExcused(followed: Followed, now: number, unixMs: number): boolean {
+  #isExcused(followed: TrackedAttempt, now: number, unixMs: number): boolean {
     const { attempt, sessionId, state, excusedUntil } = followed;
     if (state === "parked" || this.#isUnconfirmed(followed)) return true;
     // The leader knows whether its own record still waits, and other records may overtake it in a long queue.
@@ -330,7 +330,7 @@ export class LeaderWork implements JobLeader {
     return isQueued && unixMs < attempt.endsAtUnixMs + this.#parts.limits.workGraceMinMs;
   }
 
-  #isUnconfirmed(followed: Followed): boolean {
+  #isUnconfirmed(followed: TrackedAttempt): boolean {
     return this.#unconfirmed.get(followed.sessionId)?.has(followed) === true;
   }
 
@@ -341,14 +341,14 @@ export class LeaderWork implements JobLeader {
       if (this.#parts.replicated.hasSystemTables) this.#heardOf(session, extension, now);
       return report;
     }
-    this.#lingering.get(session.sessionId)?.delete(workId);
+    this.#cancelledRunning.get(session.sessionId)?.delete(workId);
     const followed = this.#heardOf(session, report, now);
     if (followed === undefined) return report;
     const { attempt } = followed;
     followed.isReported = true;
     if (outcome.type === "Done") {
       this.#noteDone(session, followed);
-      const result = this.#wording.result(outcome.result);
+      const result = this.#transcoder.result(outcome.result);
       if (result === outcome.result) return report;
       if (result !== undefined) return { ...report, outcome: { type: "Done", result } };
       this.#couldNotAnswer(session, followed);
@@ -357,7 +357,7 @@ export class LeaderWork implements JobLeader {
       // An earlier leader may have sent the notice. Without one, or from a worker that knows it, the text may come from
       // a caller.
       const mayBeRecalled = followed.isRecalled === true || followed.state === "inherited";
-      const knowsNotice = session.isGateway || this.#wording.hasNamed(session, attempt.capability);
+      const knowsNotice = session.isGateway || this.#transcoder.hasNamed(session, attempt.capability);
       const isRecall = mayBeRecalled && !knowsNotice && outcome.problem.endsWith(recallNotice);
       if (!isRecall && !this.#couldNotDecode(session, followed, outcome.problem)) return report;
       followed.isRecalled = true;
@@ -370,7 +370,11 @@ export class LeaderWork implements JobLeader {
    * Holds an attempt's timeout while its worker's record is committed. Returns `undefined` if the session has no such
    * attempt.
    */
-  #heardOf(session: LiveSession, named: Pick<FinishWork, "workId" | "attempt">, now: number): Followed | undefined {
+  #heardOf(
+    session: LiveSession,
+    named: Pick<FinishWork, "workId" | "attempt">,
+    now: number,
+  ): TrackedAttempt | undefined {
     const { replicated, limits } = this.#parts;
     const attempt = replicated.attempt(named.workId);
     const job = replicated.work.get(named.workId);
@@ -383,7 +387,7 @@ export class LeaderWork implements JobLeader {
   }
 
   /** Notes a result in a version that the service cannot read. The worker must not run the job over and over. */
-  #couldNotAnswer({ sessionId }: LiveSession, followed: Followed): void {
+  #couldNotAnswer({ sessionId }: LiveSession, followed: TrackedAttempt): void {
     const { sessions, service } = this.#parts.replicated;
     const trouble = this.#troubleOf(followed.attempt.workId);
     followed.isRecalled = true;
@@ -404,27 +408,27 @@ export class LeaderWork implements JobLeader {
   }
 
   /** Learns from a failure what its worker reads. Returns false if the worker has decoded the job. */
-  #couldNotDecode(session: LiveSession, followed: Followed, problem: string): boolean {
+  #couldNotDecode(session: LiveSession, followed: TrackedAttempt, problem: string): boolean {
     const { attempt } = followed;
-    const wording = followed.wording ?? this.#wordingFor(session, attempt);
+    const wording = followed.wording ?? this.#transcodeFor(session, attempt);
     const { isGateway, sessionId } = session;
     // A worker that names its versions has got one of them, so its handler has failed to decode something else.
-    if (wording === undefined || (followed.isNamed ?? this.#wording.hasNamed(session, attempt.capability)))
+    if (wording === undefined || (followed.isNamed ?? this.#transcoder.hasNamed(session, attempt.capability)))
       return false;
     const before = isGateway
       ? this.#troubles.get(attempt.workId)?.unnamedRead
-      : this.#wording.knownVersions(session, attempt);
-    const refusesJson = isGateway && this.#wording.refusesJson(problem, attempt.capability);
-    const read = refusesJson ? [] : this.#wording.readAfter(problem, wording, before);
+      : this.#transcoder.knownVersions(session, attempt);
+    const refusesJson = isGateway && this.#transcoder.refusesJson(problem, attempt.capability);
+    const read = refusesJson ? [] : this.#transcoder.readAfter(problem, wording, before);
     if (read === undefined) return false;
     const trouble = this.#troubleOf(attempt.workId);
     const isBelieved = isGateway
       ? !this.#isOftenOvertaken(trouble, attempt.capability, wording)
-      : this.#wording.refused(sessionId, attempt.workId, wording.version, read);
+      : this.#transcoder.refused(sessionId, attempt.workId, wording.version, read);
     if (!isBelieved) return false;
     if (isGateway) trouble.unnamedRead = read;
     else trouble.isRefused = true;
-    trouble.isUnread = !this.#wording.versionsOf(attempt).some((version) => read.includes(version));
+    trouble.isUnread = !this.#transcoder.versionsOf(attempt).some((version) => read.includes(version));
     if (trouble.isUnread && session.isGateway && trouble.otherPolls < this.#idlePolls(attempt.capability)) {
       // The next poll may be that of a newer worker.
       trouble.otherPolls += 1;
@@ -439,7 +443,7 @@ export class LeaderWork implements JobLeader {
    * worker beside a new one explains that for a while. In the end the job itself is the cause, and its attempts must
    * count.
    */
-  #isOftenOvertaken(trouble: Trouble, capability: string, { version }: Wording): boolean {
+  #isOftenOvertaken(trouble: JobProblems, capability: string, { version }: TranscodedJob): boolean {
     const doneCount = this.#doneByUnnamed.get(`${version} ${capability}`) ?? 0;
     const { count = 0, doneCount: before = doneCount } = trouble.overtaken ?? {};
     trouble.overtaken = { count: doneCount === before ? count : count + 1, doneCount };
@@ -455,7 +459,7 @@ export class LeaderWork implements JobLeader {
   }
 
   /** What a session gets for an attempt. `isNew`: the attempt has not waited for a connection. */
-  #contentOf(session: LiveSession, followed: Followed, isNew: boolean, now: number): WorkContent | undefined {
+  #contentOf(session: LiveSession, followed: TrackedAttempt, isNew: boolean, now: number): JobContent | undefined {
     const { replicated, entryUnixMs, limits } = this.#parts;
     const { attempt, state } = followed;
     const { workId, capability } = attempt;
@@ -467,7 +471,7 @@ export class LeaderWork implements JobLeader {
     const isTaken = replicated.work.get(workId)?.stage === "Taken";
     const hasNotices = isTaken && takesNotices(replicated.sessions.get(session.sessionId)?.capabilities ?? {});
     const timeout = Math.min(Math.max(0, Math.floor(followed.endsAtUnixMs - entryUnixMs())), TIMEOUT_MAX_MS);
-    const wording = this.#wordingFor(session, attempt);
+    const wording = this.#transcodeFor(session, attempt);
     if (wording === undefined) this.#troubleOf(workId).isUnread = true;
     const isFull = state === "unsent" && this.#isFull(session);
     if (wording !== undefined && !isFull && !this.#isLate(followed, timeout, isNew, now)) {
@@ -475,7 +479,7 @@ export class LeaderWork implements JobLeader {
       if (trouble !== undefined) trouble.isUnread = false;
       followed.wording = wording;
       // A resent attempt goes to no other poll.
-      followed.isNamed ??= state === "unsent" ? this.#wording.hasNamed(session, capability) : undefined;
+      followed.isNamed ??= state === "unsent" ? this.#transcoder.hasNamed(session, capability) : undefined;
       if (state === "unsent") followed.state = hasNotices ? "unconfirmed" : "sent";
       if (followed.state === "sent") this.#stopAwaiting(followed);
       return { workId, attempt: attempt.attempt, capability, payload: wording.payload, timeout };
@@ -498,14 +502,14 @@ export class LeaderWork implements JobLeader {
     };
   }
 
-  #lingers({ sessionId, attempt, endsAtUnixMs }: Followed): void {
-    const all = this.#lingering.get(sessionId) ?? new Map<WorkId, number>();
-    this.#lingering.set(sessionId, all.set(attempt.workId, endsAtUnixMs));
+  #lingers({ sessionId, attempt, endsAtUnixMs }: TrackedAttempt): void {
+    const all = this.#cancelledRunning.get(sessionId) ?? new Map<WorkId, number>();
+    this.#cancelledRunning.set(sessionId, all.set(attempt.workId, endsAtUnixMs));
   }
 
   /** Whether the handlers of cancelled jobs leave a worker no slot for another job. */
   #isFull({ sessionId }: LiveSession): boolean {
-    const lingering = this.#lingering.get(sessionId);
+    const lingering = this.#cancelledRunning.get(sessionId);
     if (lingering === undefined || lingering.size === 0) return false;
     const { replicated, entryUnixMs } = this.#parts;
     const unixMs = entryUnixMs();
@@ -517,7 +521,7 @@ export class LeaderWork implements JobLeader {
   }
 
   /** Whether an attempt has lost so much of its time that a worker who has not begun it should return it. */
-  #isLate({ attempt, state }: Followed, restMs: number, isNew: boolean, now: number): boolean {
+  #isLate({ attempt, state }: TrackedAttempt, restMs: number, isNew: boolean, now: number): boolean {
     const timeoutMs = this.#parts.replicated.work.get(attempt.workId)?.policy?.timeoutMs ?? 0;
     if (restMs > 0 && timeoutMs - restMs <= Math.max(timeoutMs * LATE_PART, LATE_MIN_MS)) return false;
     // A job that crashes its worker must time out, although the worker continues its session each time.
@@ -535,13 +539,13 @@ export class LeaderWork implements JobLeader {
     return replicated.sessions.get(sessionId)?.sessionIndex === replicated.appliedIndex;
   }
 
-  #wordingFor(session: LiveSession, attempt: RunningAttempt): Wording | undefined {
+  #transcodeFor(session: LiveSession, attempt: RunningAttempt): TranscodedJob | undefined {
     const trouble = this.#troubles.get(attempt.workId);
     if (this.#cannotAnswer(session.sessionId, trouble?.unanswered)) return undefined;
-    return this.#wording.for(session, attempt, trouble?.unnamedRead);
+    return this.#transcoder.for(session, attempt, trouble?.unnamedRead);
   }
 
-  #tellCancelled(session: LiveSession, notice: WorkContent, now: number): void {
+  #tellCancelled(session: LiveSession, notice: JobContent, now: number): void {
     if (this.#delivery.add(session, () => notice, now)) return;
     const untold = this.#untold.get(session.sessionId) ?? [];
     untold.push(notice);
@@ -560,13 +564,13 @@ export class LeaderWork implements JobLeader {
   }
 
   /** Notes a result, which shows what its worker reads. From a gateway it may show that only some workers are old. */
-  #noteDone({ sessionId, isGateway }: LiveSession, { attempt, wording, isNamed }: Followed): void {
+  #noteDone({ sessionId, isGateway }: LiveSession, { attempt, wording, isNamed }: TrackedAttempt): void {
     const backlog = isGateway ? this.#backlogs.get(attempt.capability) : undefined;
     if (backlog?.unnamedRead !== undefined) backlog.isMixed ||= this.#wouldComeBack(attempt, backlog.unnamedRead);
     if (isNamed !== false || wording?.version === undefined) return;
     const key = `${wording.version} ${attempt.capability}`;
     if (isGateway) this.#doneByUnnamed.set(key, (this.#doneByUnnamed.get(key) ?? 0) + 1);
-    else this.#wording.did(sessionId, wording.version);
+    else this.#transcoder.did(sessionId, wording.version);
   }
 
   /** Whether a job that the leader has taken has come back unread, or would. */
@@ -585,14 +589,14 @@ export class LeaderWork implements JobLeader {
     const session = backlog && this.#parts.sessionOf(backlog.sessionId);
     if (session?.connection === undefined) return false;
     if (this.#cannotAnswer(session.sessionId, this.#troubles.get(attempt.workId)?.unanswered)) return true;
-    return this.#wording.for(session, attempt, unnamedRead) === undefined;
+    return this.#transcoder.for(session, attempt, unnamedRead) === undefined;
   }
 
   /** Requeues the parked jobs that are due, and takes back those that the same worker would only return again. */
   #releaseDue(now: number): void {
     let again: Map<string, number> | undefined;
     for (let workId = this.#parked.takeDue(now); workId !== undefined; workId = this.#parked.takeDue(now)) {
-      const followed = this.#attempts.get(workId) as Followed;
+      const followed = this.#attempts.get(workId) as TrackedAttempt;
       const { capability } = followed.attempt;
       // Workers that name no versions may have been replaced by newer ones.
       this.#troubleOf(workId).unnamedRead = undefined;
@@ -620,11 +624,11 @@ export class LeaderWork implements JobLeader {
     this.#usedOwn(now);
   }
 
-  #park(followed: Followed, trouble: Trouble, now: number): void {
+  #park(followed: TrackedAttempt, trouble: JobProblems, now: number): void {
     const { output, entryUnixMs, limits } = this.#parts;
     const { attempt } = followed;
     const { workId, capability, endsAtUnixMs } = attempt;
-    const versions = this.#wording.versionsOf(attempt);
+    const versions = this.#transcoder.versionsOf(attempt);
     const { unanswered } = trouble;
     if (trouble.parkings === 0) {
       output.report({ type: "workUnreadable", workId, capability, versions: unanswered ? [] : versions });
@@ -652,16 +656,16 @@ export class LeaderWork implements JobLeader {
   }
 
   /** How many of these jobs would reach a worker that reads them. */
-  #roomFor({ capability, versions, unanswered, workIds }: ParkedGroup): number {
+  #capacityFor({ capability, versions, unanswered, workIds }: ParkedGroup): number {
     const { replicated, sessionOf } = this.#parts;
     const [workId = 0] = workIds;
-    const line = lineOf(replicated.work.get(workId) as Job);
+    const line = isolationOf(replicated.work.get(workId) as Job);
     let room = 0;
     for (const worker of replicated.work.routes.takersOf(capability)) {
       const { sessionId, heldMax, held } = worker.load;
       const session = sessionOf(sessionId);
       if (session?.connection === undefined || !worker.accepts(line)) continue;
-      const known = this.#wording.knownVersions(session, { workId, capability });
+      const known = this.#transcoder.knownVersions(session, { workId, capability });
       if (this.#cannotAnswer(sessionId, unanswered)) continue;
       const reads =
         versions.length === 0 || (known?.some((version) => versions.includes(version)) ?? !session.isGateway);
@@ -671,7 +675,7 @@ export class LeaderWork implements JobLeader {
     return room;
   }
 
-  #handBack(followed: Followed, now: number): void {
+  #handBack(followed: TrackedAttempt, now: number): void {
     const gateway = followed.state === "unconfirmed" ? this.#parts.sessionOf(followed.sessionId) : undefined;
     // The gateway may only be slow. It reads this notice before the answer to its keep-alive, and drops the job.
     if (gateway !== undefined) this.#delivery.addAtOnce(gateway, overNotice(followed.attempt));
@@ -696,14 +700,14 @@ export class LeaderWork implements JobLeader {
     }
   }
 
-  #follow(attempt: RunningAttempt, sessionId: SessionId, state: Followed["state"]): Followed {
+  #follow(attempt: RunningAttempt, sessionId: SessionId, state: TrackedAttempt["state"]): TrackedAttempt {
     const { endsAtUnixMs } = attempt;
     const followed = { attempt, endsAtUnixMs, sessionId, state, excusedUntil: undefined, wording: undefined };
     this.#attempts.set(attempt.workId, followed);
     return followed;
   }
 
-  #unfollow(followed: Followed, now: number): void {
+  #unfollow(followed: TrackedAttempt, now: number): void {
     const { workId } = followed.attempt;
     this.#attempts.delete(workId);
     this.#stopAwaiting(followed);
@@ -711,17 +715,17 @@ export class LeaderWork implements JobLeader {
     if (followed.state === "parked") this.#usedOwn(now);
   }
 
-  #awaitConfirmation(followed: Followed): void {
+  #awaitConfirmation(followed: TrackedAttempt): void {
     const { sessionId } = followed;
     this.#unconfirmed.set(sessionId, (this.#unconfirmed.get(sessionId) ?? new Set()).add(followed));
   }
 
-  #stopAwaiting(followed: Followed): void {
+  #stopAwaiting(followed: TrackedAttempt): void {
     const all = this.#unconfirmed.get(followed.sessionId);
     if (all?.delete(followed) === true && all.size === 0) this.#unconfirmed.delete(followed.sessionId);
   }
 
-  #troubleOf(workId: WorkId): Trouble {
+  #troubleOf(workId: WorkId): JobProblems {
     const trouble = this.#troubles.get(workId) ?? { isUnread: false, parkings: 0, otherPolls: 0 };
     this.#troubles.set(workId, trouble);
     return trouble;
@@ -729,7 +733,7 @@ export class LeaderWork implements JobLeader {
 }
 
 /** What the leader knows about a running attempt. */
-interface Followed {
+interface TrackedAttempt {
   /** The attempt as the leader first saw it. */
   readonly attempt: RunningAttempt;
   /** The time limit, with all extensions. */
@@ -743,7 +747,7 @@ interface Followed {
   /** Until then a record that ends or extends the attempt may be on its way, in monotonic milliseconds. */
   excusedUntil: number | undefined;
   /** The job as it was sent. */
-  wording: Wording | undefined;
+  wording: TranscodedJob | undefined;
   /** Whether its worker, or each poll of its gateway, had named its versions when this leader first sent the job. */
   isNamed?: boolean | undefined;
   isRecalled?: boolean;
@@ -752,7 +756,7 @@ interface Followed {
 }
 
 /** What the leader remembers about a job that has come back without an attempt. */
-interface Trouble {
+interface JobProblems {
   /** Whether its last worker can read no version that can represent it. */
   isUnread: boolean;
   parkings: number;

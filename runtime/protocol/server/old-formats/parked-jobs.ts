@@ -21,7 +21,7 @@ export interface Unanswered {
  * The jobs that the leader's own session holds, because the workers could not read them. In the queue such a job would
  * be the oldest, so it would go to the same workers again and again, and none behind it would get its turn.
  */
-export class ParkedWork {
+export class ParkedJobs {
   readonly #groups = new Map<string, ParkedGroup>();
   readonly #groupOf = new Map<WorkId, string>();
   readonly #releases = new Deadlines<WorkId>();

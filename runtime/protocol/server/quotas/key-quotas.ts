@@ -1,9 +1,9 @@
-import type { KeptKeys, KeyGroup } from "../../replicated/keys/idempotency-keys.ts";
+import type { IdempotencyKeys, KeyGroup } from "../../replicated/keys/idempotency-keys.ts";
 import type { KeyRecord } from "../../replicated/keys/key-records.ts";
 import type { ReplicatedState } from "../../replicated/replicated-state.ts";
 import type { ServerEndpointLimits } from "../limits.ts";
 import type { HeldCommand } from "../live-session.ts";
-import { Shares } from "./quotas.ts";
+import { Quotas } from "./quotas.ts";
 
 /**
  * Computes how long a caller must wait until its quota allows another idempotency key.
@@ -16,16 +16,16 @@ import { Shares } from "./quotas.ts";
  * of them, or if it has added little under this leader. That small allowance is necessary, because a greedy group with
  * new owners cannot be told from a modest one.
  */
-export class KeyShares {
+export class KeyQuotas {
   readonly #replicated: ReplicatedState;
-  readonly #keys: KeptKeys;
+  readonly #keys: IdempotencyKeys;
   readonly #limits: ServerEndpointLimits;
-  readonly #groups = new Shares({ isShared: true });
+  readonly #groups = new Quotas({ isShared: true });
   readonly #groupByOwner = new Map<string, string>();
   /** The bytes of the owners in `#groupByOwner`. */
   #knownBytes = 0;
   /** What each group has added while there were keys of unknown groups. */
-  readonly #gains = new Shares({ isShared: true });
+  readonly #gains = new Quotas({ isShared: true });
   /**
    * When each group that is over its quota can add a key again. Keys never expire early, so each instant is computed
    * only once.
@@ -105,7 +105,7 @@ export class KeyShares {
     // Expired keys are removed only when entries are applied, so a forecast in the past stays valid until the next
     // entry.
     if (forecast === undefined || (forecast.atUnixMs <= nowUnixMs && forecast.index !== index)) {
-      forecast = { atUnixMs: this.#keys.roomAt(group, this.#limits.keysForecastMax), index };
+      forecast = { atUnixMs: this.#keys.capacityAt(group, this.#limits.keysForecastMax), index };
       if (this.#forecasts.size >= FORECASTS_MAX) this.#forecasts.clear();
       this.#forecasts.set(name, forecast);
     }

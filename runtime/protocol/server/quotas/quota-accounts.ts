@@ -1,8 +1,8 @@
 import { RecentMap } from "../../collections/recent-map.ts";
-import { askingOf, userOf } from "../../replicated/session.ts";
+import { parseCallerContext, userOf } from "../../replicated/session.ts";
 import type { Guard } from "../../replicated/state-machine.ts";
 import { callerParts } from "../../shared/caller-context.ts";
-import type { Sharing } from "./quotas.ts";
+import type { QuotaSwitch } from "./quotas.ts";
 
 /**
  * Decides whose quota a caller uses.
@@ -11,7 +11,7 @@ import type { Sharing } from "./quotas.ts";
  * In other services only users have quotas, and only after this member has seen two different users. So a program with
  * one user, with keys or without authentication can use the whole of each limit.
  */
-export class ShareHolders implements Sharing {
+export class QuotaAccounts implements QuotaSwitch {
   readonly #guard: Guard | undefined;
   /** The accounts of recent callers, because `shareOf` has to decode their claims. */
   readonly #accounts = new Map<string, string>();
@@ -40,7 +40,7 @@ export class ShareHolders implements Sharing {
   /** `undefined` if the service has no tenants. Throws what its `tenantOf` throws. */
   tenantOf(caller: string = ""): string | undefined {
     if (this.#guard?.tenantOf === undefined) return undefined;
-    const tenant = this.#tenants.get(caller) ?? this.#guard.tenantOf(askingOf(caller));
+    const tenant = this.#tenants.get(caller) ?? this.#guard.tenantOf(parseCallerContext(caller));
     this.#tenants.set(caller, tenant);
     return tenant;
   }

@@ -8,12 +8,12 @@
  *
  * Source: Choudhury and Hahne 1998, dynamic queue length thresholds.
  */
-export class Shares {
-  readonly #sharing: Sharing;
+export class Quotas {
+  readonly #quotaSwitch: QuotaSwitch;
   readonly #held = new Map<string, number>();
 
-  constructor(sharing: Sharing) {
-    this.#sharing = sharing;
+  constructor(sharing: QuotaSwitch) {
+    this.#quotaSwitch = sharing;
   }
 
   heldBy(account: string): number {
@@ -25,7 +25,7 @@ export class Shares {
    * passes.
    */
   exceeds(account: string | undefined, amount: number, free: number): boolean {
-    if (account === undefined || !this.#sharing.isShared) return false;
+    if (account === undefined || !this.#quotaSwitch.isShared) return false;
     const held = this.heldBy(account);
     return held > 0 && held + amount > free;
   }
@@ -44,6 +44,6 @@ export class Shares {
 }
 
 /** Whether quotas are enforced. Until then their use is only counted. */
-export interface Sharing {
+export interface QuotaSwitch {
   readonly isShared: boolean;
 }

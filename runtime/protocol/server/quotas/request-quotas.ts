@@ -2,22 +2,22 @@ import type { ClientRequest, Query, RequestId, Watch } from "../../../../generat
 import type { ReplicatedState } from "../../replicated/replicated-state.ts";
 import { userOf } from "../../replicated/session.ts";
 import { callerParts } from "../../shared/caller-context.ts";
-import { keysLimit, type Shortage } from "../../shared/overload.ts";
+import { keysLimit, type Overload } from "../../shared/overload.ts";
 import { type ClientAccounts, shortageOf } from "../client-accounts.ts";
 import type { ServerEndpointLimits } from "../limits.ts";
 import type { HeldCommand, LiveSession } from "../live-session.ts";
 import type { PendingReads } from "../pending-reads.ts";
 import type { ServerEndpointOptions } from "../server-events.ts";
 import type { ServerOutput } from "../server-output.ts";
-import { KeyShares } from "./key-quotas.ts";
-import type { ShareHolders } from "./quota-accounts.ts";
-import { Shares } from "./quotas.ts";
+import { KeyQuotas } from "./key-quotas.ts";
+import type { QuotaAccounts } from "./quota-accounts.ts";
+import { Quotas } from "./quotas.ts";
 
 /** The parts of the endpoint that decide whether a request is within the limits and quotas. */
-export interface RequestShareParts {
+export interface RequestQuotaParts {
   readonly limits: ServerEndpointLimits;
   readonly options: ServerEndpointOptions;
-  readonly holders: ShareHolders;
+  readonly holders: QuotaAccounts;
   readonly accounts: ClientAccounts;
   readonly reads: PendingReads;
   readonly output: ServerOutput;
@@ -29,19 +29,19 @@ export interface RequestShareParts {
  * not. The decisions are the leader's own, and a refused request never reaches the log. Job reports are always
  * admitted, because they free capacity.
  */
-export class RequestShares {
-  readonly #parts: RequestShareParts;
+export class RequestQuotas {
+  readonly #parts: RequestQuotaParts;
   readonly #replicated: ReplicatedState;
-  readonly #keys: KeyShares;
-  readonly #commands: Shares;
+  readonly #keys: KeyQuotas;
+  readonly #commands: Quotas;
   /** What the commands of all accounts count against `proposalQueueBytesMax`. */
   #commandBytes = 0;
 
-  constructor(parts: RequestShareParts) {
+  constructor(parts: RequestQuotaParts) {
     this.#parts = parts;
     this.#replicated = parts.options.table;
-    this.#keys = new KeyShares(this.#replicated, parts.limits);
-    this.#commands = new Shares(parts.holders);
+    this.#keys = new KeyQuotas(this.#replicated, parts.limits);
+    this.#commands = new Quotas(parts.holders);
   }
 
   /** The account of a request. A gateway's own request has none. */
@@ -50,10 +50,10 @@ export class RequestShares {
   }
 
   /** Why a query or a watch cannot wait for a read barrier; `undefined` if it can. */
-  admitRead(session: LiveSession, read: Query | Watch, account: string | undefined, now: number): Shortage | undefined {
+  admitRead(session: LiveSession, read: Query | Watch, account: string | undefined, now: number): Overload | undefined {
     const { reads, limits } = this.#parts;
     if (reads.size >= limits.queriesPendingMax) return this.#short("queriesPendingMax", undefined);
-    if (reads.isBeyondShare(account, limits.queriesPendingMax)) return this.#short("queriesPendingMax", account);
+    if (reads.exceedsQuota(account, limits.queriesPendingMax)) return this.#short("queriesPendingMax", account);
     return this.#charge(session, read, account, now);
   }
 
@@ -70,7 +70,7 @@ export class RequestShares {
     command: ClientRequest,
     keyTenant: string | undefined,
     now: number,
-  ): Shortage | undefined {
+  ): Overload | undefined {
     // A gateway of an earlier release would make all its callers wait for this one.
     if (!session.takesRefusals && session.account === undefined) return undefined;
     const { requestId, payload, idempotencyKey, caller = session.caller } = command;
@@ -105,7 +105,7 @@ export class RequestShares {
    * Reports that the replicated state has refused an idempotency key, and returns the cause if the session takes
    * refusals. In that case earlier commands in the same entry have used the last capacity.
    */
-  keysFull(session: LiveSession, requestId: RequestId): Shortage | undefined {
+  keysFull(session: LiveSession, requestId: RequestId): Overload | undefined {
     const held = session.held?.get(requestId);
     const { keyOwner, account } = held ?? {};
     if (held === undefined || keyOwner === undefined || !session.takesRefusals) {
@@ -127,7 +127,7 @@ export class RequestShares {
   }
 
   /** A repeated key needs no capacity. Sessions that take no refusals get the replicated state's answer. */
-  #lacksKey(session: LiveSession, { idempotencyKey = "" }: ClientRequest, held: HeldCommand): Shortage | undefined {
+  #lacksKey(session: LiveSession, { idempotencyKey = "" }: ClientRequest, held: HeldCommand): Overload | undefined {
     const { keyOwner, keyTenant, account } = held;
     if (keyOwner === undefined || !session.takesRefusals) return undefined;
     const nowUnixMs = this.#parts.entryUnixMs();
@@ -143,7 +143,7 @@ export class RequestShares {
     { payload, caller }: ClientRequest | Query | Watch,
     account: string | undefined,
     now: number,
-  ): Shortage | undefined {
+  ): Overload | undefined {
     const { accounts, output } = this.#parts;
     if (!session.isChargedByRequest || !accounts.limitsFrames) return undefined;
     const excess = accounts.chargeTotal(account, { requestsPerSecond: 1, bytesPerSecond: payload.length }, now);
@@ -162,9 +162,9 @@ export class RequestShares {
     this.#commandBytes += sign * byteLength;
   }
 
-  #short(limit: string, account: string | undefined, retryAfterMs = this.#parts.limits.retryAfterMs): Shortage {
+  #short(limit: string, account: string | undefined, retryAfterMs = this.#parts.limits.retryAfterMs): Overload {
     this.#parts.output.overloaded(limit, account);
-    return { limit, isShare: account !== undefined, retryAfterMs };
+    return { limit, isQuota: account !== undefined, retryAfterMs };
   }
 }
 

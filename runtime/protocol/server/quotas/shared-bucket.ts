@@ -23,7 +23,7 @@ export class SharedBucket extends TokenBucket {
    * Time until the account has taken fewer tokens than are free, in whole milliseconds; 0 if that is already so, or if
    * it has taken less than one.
    */
-  shareWaitMs(account: string, now: number): number {
+  quotaWaitMs(account: string, now: number): number {
     this.#giveBack(now);
     const held = (this.#units.get(account) ?? 0) * this.#scale;
     if (held < 1) return 0;

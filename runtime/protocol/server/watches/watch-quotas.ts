@@ -1,37 +1,37 @@
-import { Shares, type Sharing } from "../quotas/quotas.ts";
+import { type QuotaSwitch, Quotas } from "../quotas/quotas.ts";
 import { type Answer, WATCH_BYTES, type Watch } from "./watch.ts";
 
 /**
  * Per-account quotas of the memory for watches. Each watch counts with its query, and each answer once. An answer that
  * several accounts watch counts for each of them, because any of them alone would keep it in memory.
  */
-export class WatchShares {
-  readonly #shares: Shares;
+export class WatchQuotas {
+  readonly #quotas: Quotas;
   readonly #holdings = new Map<string, Map<Answer, Holding>>();
 
-  constructor(sharing: Sharing) {
-    this.#shares = new Shares(sharing);
+  constructor(sharing: QuotaSwitch) {
+    this.#quotas = new Quotas(sharing);
   }
 
   /** Whether an account would exceed its quota with another watch of a query of this length. */
   isFull(account: string | undefined, queryLength: number, freeBytes: number): boolean {
-    return this.#shares.exceeds(account, WATCH_BYTES + queryLength, freeBytes);
+    return this.#quotas.exceeds(account, WATCH_BYTES + queryLength, freeBytes);
   }
 
   /** Whether an account is over its quota. */
   isOverdrawn(account: string | undefined, freeBytes: number): boolean {
-    return this.#shares.exceeds(account, 0, freeBytes);
+    return this.#quotas.exceeds(account, 0, freeBytes);
   }
 
   began({ account, query }: Watch): void {
-    this.#shares.add(account, WATCH_BYTES + query.text.length);
+    this.#quotas.add(account, WATCH_BYTES + query.text.length);
   }
 
   /** Counts the present size of a watch's answer. Returns whether the account now holds more than before. */
   answered(watch: Watch, answer: Answer): boolean {
     const { account, counted } = watch;
     if (account === undefined) return false;
-    const before = this.#shares.heldBy(account);
+    const before = this.#quotas.heldBy(account);
     if (counted !== answer) this.leave(watch);
     const holdings = this.#holdings.get(account) ?? new Map<Answer, Holding>();
     const holding = holdings.get(answer) ?? { watchCount: 0, byteLength: 0 };
@@ -40,16 +40,16 @@ export class WatchShares {
       holding.watchCount += 1;
       watch.counted = answer;
     }
-    this.#shares.add(account, answer.byteLength - holding.byteLength);
+    this.#quotas.add(account, answer.byteLength - holding.byteLength);
     holding.byteLength = answer.byteLength;
-    return this.#shares.heldBy(account) > before;
+    return this.#quotas.heldBy(account) > before;
   }
 
   ended(watch: Watch): void {
     const { account, query } = watch;
     if (account === undefined) return;
     this.leave(watch);
-    this.#shares.add(account, -WATCH_BYTES - query.text.length);
+    this.#quotas.add(account, -WATCH_BYTES - query.text.length);
   }
 
   /** Stops counting a watch's answer. */
@@ -62,7 +62,7 @@ export class WatchShares {
     watch.counted = undefined;
     holding.watchCount -= 1;
     if (holding.watchCount > 0) return;
-    this.#shares.add(account, -holding.byteLength);
+    this.#quotas.add(account, -holding.byteLength);
     holdings.delete(counted);
     if (holdings.size === 0) this.#holdings.delete(account);
   }

@@ -1,0 +1,13 @@
+import type { Edit } from "../../shared/mutated-copy.ts";
+import type { singleWorlds } from "../run-world.ts";
+
+/** A bug that is planted in a copy of the sources, to test whether the simulator finds it. `file` starts at `runtime/protocol`. */
+export interface Mutation extends Edit {
+  readonly name: string;
+  /** Describes the bug for the table in verify/README.md. */
+  readonly doc: string;
+  /** A world that has shown this bug. It is tried first, which saves the search while it still does. */
+  readonly seed?: number;
+  /** The only world that can show the bug, so that the others are skipped. */
+  readonly world?: keyof typeof singleWorlds;
+}
