@@ -155,8 +155,8 @@ export const serverMutations: readonly Mutation[] = [
     seed: 64,
     doc: "a client's use of its rate is forgotten with its last connection",
     file: "server/client-accounts.ts",
-    original: "if (guest.account.connections === 0) this.#rest(guest.account, now);",
-    mutated: "if (guest.account.connections === 0) this.#accounts.delete(guest.account.key);",
+    original: "if (client.account.connections === 0) this.#rest(client.account, now);",
+    mutated: "if (client.account.connections === 0) this.#accounts.delete(client.account.key);",
   },
   {
     name: "rates-begin-anew-with-a-decision",
