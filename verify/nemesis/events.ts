@@ -3,19 +3,14 @@ import type { TcpProxy } from "../../test/support/proxy.ts";
 import type { Chance } from "../shared/chance.ts";
 import type { Arena } from "./arena.ts";
 import type { EtcdCluster } from "./etcd-cluster.ts";
+import type { EventKind } from "./history.ts";
 import type { Server } from "./server.ts";
 import type { World } from "./world.ts";
 
 /** Something that happens to the service. The nemesis starts the servers that it leaves down. */
 export interface Event {
   readonly name: string;
-  /**
-   * - `fault`: may come together with another fault, and during a dry run or a migration.
-   * - `gentle`: may come during a migration, and no call of hawser's client may fail.
-   * - `operation`: an operator's task, which may come during a migration.
-   * - `migration`: has another event in its middle.
-   */
-  readonly kind: "fault" | "gentle" | "operation" | "migration";
+  readonly kind: EventKind;
   /** How often it comes in one round of all events. Default: once. */
   readonly times?: number;
   /** Default: both. */

@@ -1,4 +1,3 @@
-import type { Event } from "./events.ts";
 import type { CommandMessage, Done, Entry, Refused } from "./generated/new/messages.ts";
 
 /** What all features share of a run. Times of the nemesis come from `now`; `atUnixMs` is the service's time. */
@@ -41,7 +40,7 @@ export interface Failure {
 
 export interface EventSpan {
   readonly name: string;
-  readonly kind: Event["kind"];
+  readonly kind: EventKind;
   from: number;
   to: number;
   /** Whether no other event ran at the same time, so that its effect can be measured. */
@@ -143,3 +142,11 @@ export function groupBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) =>
 export function pairs<Item>(items: readonly Item[]): readonly (readonly [before: Item, after: Item])[] {
   return items.slice(1).map((item, at) => [items[at]!, item]);
 }
+
+/**
+ * - `fault`: may come together with another fault, and during a dry run or a migration.
+ * - `gentle`: may come during a migration, and no call of hawser's client may fail.
+ * - `operation`: an operator's task, which may come during a migration.
+ * - `migration`: has another event in its middle.
+ */
+export type EventKind = "fault" | "gentle" | "operation" | "migration";

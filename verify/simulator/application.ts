@@ -5,8 +5,8 @@ import type {
   SessionInfo,
   StateMachine,
 } from "../../runtime/protocol/replicated/state-machine.ts";
+import type { SimulatedApplication } from "./member-process.ts";
 import { check } from "./violation.ts";
-import type { SimulatedApplication } from "./world.ts";
 
 /**
  * The application of the simulated cluster: registers by key, and sessions that watch them. Every command has a unique

@@ -1,23 +1,35 @@
 import type { ServerMessage } from "../../generated/protocol/messages.ts";
 import { limits } from "../../runtime/limits.ts";
+import type { Call } from "../../runtime/protocol/client/call.ts";
 import type { RequestError, SessionError } from "../../runtime/protocol/shared/errors.ts";
 import { checkRegister, type RegisterOperation } from "../shared/linearizability.ts";
-import type { ClientProcess, OpenCall } from "./client-process.ts";
-import type { MemberProcess } from "./member-process.ts";
-import type { Link } from "./network.ts";
-import type { RegisterWorld } from "./register-world.ts";
+import type { RegisterCommand } from "./application.ts";
+import type { MemberChecks, MemberProcess } from "./member-process.ts";
+import type { ConnectionEnd, Link } from "./network.ts";
+import type { Truth } from "./truth.ts";
 import { check } from "./violation.ts";
-import type { MemberChecks } from "./world.ts";
+import type { World } from "./world.ts";
+
+/** A pending call. */
+export interface OpenCall extends RegisterCommand {
+  readonly calledAt: number;
+  /** The call as given to the core. */
+  readonly asked: Call;
+}
+
+interface CheckedWorld extends World {
+  readonly truth: Truth;
+}
 
 /** Checks all events of a world against the guarantees. */
 export class Checks implements MemberChecks {
-  readonly #world: RegisterWorld;
+  readonly #world: CheckedWorld;
   /** The operations on each register as callers saw them. */
   readonly #histories = new Map<number, RegisterOperation[]>();
   /** Commands that were reported as not applied. */
   readonly #notApplied = new Set<number>();
 
-  constructor(world: RegisterWorld) {
+  constructor(world: CheckedWorld) {
     this.#world = world;
   }
 
@@ -65,14 +77,14 @@ export class Checks implements MemberChecks {
   }
 
   /** A client was told that its session has ended. */
-  expired({ name }: ClientProcess, sessionId: string | undefined): void {
+  expired({ name }: ConnectionEnd, sessionId: string | undefined): void {
     check(sessionId === undefined || !this.#world.truth.isLiving(sessionId), "session kept", () => {
       return `${name} is told that ${sessionId} has expired, and the log does not say so`;
     });
   }
 
   /** Checks a server's message to a client, such as a refusal of its session. */
-  heard({ name, link }: ClientProcess, message: ServerMessage): void {
+  heard({ name, link }: ConnectionEnd, message: ServerMessage): void {
     if (message.type !== "SessionRejected" || message.reason !== "Unauthorized") return;
     check(link?.isAllowed === false, "session kept", () => `${name} is refused its session, and nobody has decided so`);
     this.#world.count("session refused");

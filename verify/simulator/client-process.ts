@@ -13,21 +13,24 @@ import type { ClientIdentity } from "../../runtime/protocol/server/client-identi
 import type { RequestError, SessionError } from "../../runtime/protocol/shared/errors.ts";
 import { copyIn, copyOut } from "../../runtime/protocol/shared/own-bytes.ts";
 import { type RegisterCommand, readNumber, writeCommand } from "./application.ts";
+import type { Checks, OpenCall } from "./checks.ts";
 import type { SkewedClock } from "./clock.ts";
 import { Patience } from "./patience.ts";
 import { Promptness } from "./promptness.ts";
-import type { RegisterWorld } from "./register-world.ts";
 import { SessionProcess } from "./session-process.ts";
+import type { Truth } from "./truth.ts";
 import { check } from "./violation.ts";
+import type { World } from "./world.ts";
 
 /** The state with which a restarted process continues. */
 type SavedSession = NonNullable<ClientSessionOptions["resumed"]>;
 
-/** A pending call. */
-export interface OpenCall extends RegisterCommand {
-  readonly calledAt: number;
-  /** The call as given to the core. */
-  readonly asked: Call;
+/** What the clients of registers need from their world. */
+export interface RegisterClientWorld extends World {
+  readonly checks: Checks;
+  readonly truth: Truth;
+  acknowledged(sessionId: string): number;
+  acknowledge(sessionId: string, requestId: number): void;
 }
 
 /**
@@ -35,7 +38,7 @@ export interface OpenCall extends RegisterCommand {
  * requests. The process can crash and restart, with its stored session or with a new one.
  */
 export class ClientProcess extends SessionProcess {
-  declare readonly world: RegisterWorld;
+  declare readonly world: RegisterClientWorld;
   /** The handshake that requested the newest session. */
   creation: CreateSession | undefined;
   readonly open: Map<number, OpenCall> = new Map();
@@ -61,7 +64,7 @@ export class ClientProcess extends SessionProcess {
   readonly #buffer = new Uint8Array(6);
 
   constructor(
-    world: RegisterWorld,
+    world: RegisterClientWorld,
     name: string,
     versionMax: ProtocolVersion,
     identity: ClientIdentity,

@@ -3,9 +3,9 @@ import { AmbiguousCommitError, NotLeaderError, UnavailableError } from "../../ru
 import type { Outcome } from "../../runtime/protocol/member/procedures.ts";
 import { encodeEntry } from "../../runtime/protocol/replicated/entry-format.ts";
 import type { LogFormat } from "../../runtime/protocol/replicated/service-state.ts";
-import type { MemberProcess } from "./member-process.ts";
+import type { SimulatedProcess } from "./process.ts";
+import type { SessionTruth, Simulation } from "./simulation.ts";
 import { check } from "./violation.ts";
-import type { World } from "./world.ts";
 
 /** One committed entry of the simulated log. */
 export interface CommittedEntry {
@@ -16,8 +16,8 @@ export interface CommittedEntry {
 }
 
 /** An entry that a leader has proposed. */
-export interface Proposal {
-  readonly member: MemberProcess;
+export interface Proposal<Member> {
+  readonly member: Member;
   readonly incarnation: number;
   /** The term in which it was proposed. */
   readonly term: number;
@@ -30,24 +30,39 @@ export interface Proposal {
   state: "open" | "limbo" | "settled";
 }
 
+/** What the log needs from a member. `MemberProcess` explains each method. */
+interface Voter extends SimulatedProcess {
+  readonly memberId: string;
+  elected(term: number, index: number): void;
+  follow(term: number, leader: string | undefined): void;
+  fence(): void;
+  learn(index: number): void;
+}
+
+interface ConsensusWorld<Member> extends Simulation {
+  readonly members: readonly Member[];
+  readonly truth: SessionTruth;
+  committed(index: number, proposal: Proposal<Member>): void;
+}
+
 /**
  * A replicated log without a consensus protocol: one list that all members share, and an oracle that chooses the
  * leader. It keeps the rules of `runtime/engine/consensus.ts`, and uses every freedom that they leave. Proposals can
  * fail, or fail and be committed later. A new leader takes over some of its predecessor's open proposals. A former
  * leader learns late that it was replaced.
  */
-export class Consensus {
+export class Consensus<Member extends Voter> {
   readonly log: CommittedEntry[] = [];
   readonly notes: Map<string, Uint8Array> = new Map();
   term = 0;
   newestUnixMs = 0;
   /** The real leader; undefined until the next election. */
-  leader: MemberProcess | undefined;
-  readonly #world: World;
-  #open: Proposal[] = [];
+  leader: Member | undefined;
+  readonly #world: ConsensusWorld<Member>;
+  #open: Proposal<Member>[] = [];
   #electionDue = false;
 
-  constructor(world: World) {
+  constructor(world: ConsensusWorld<Member>) {
     this.#world = world;
   }
 
@@ -56,7 +71,7 @@ export class Consensus {
   }
 
   /** Whether a member that believes to lead in this term really does. */
-  isLed(member: MemberProcess, term: number): boolean {
+  isLed(member: Member, term: number): boolean {
     return this.leader === member && this.term === term;
   }
 
@@ -67,7 +82,7 @@ export class Consensus {
     this.#world.truth.committed(1, 0, []);
   }
 
-  propose(proposal: Proposal): void {
+  propose(proposal: Proposal<Member>): void {
     const { chance, profile } = this.#world;
     if (proposal.term < this.term) {
       // The proposal comes from a former leader, so its quorum refuses it.
@@ -81,7 +96,7 @@ export class Consensus {
   }
 
   /** A member has crashed. After a while another one leads. */
-  crashed(member: MemberProcess): void {
+  crashed(member: Member): void {
     if (this.leader !== member) return;
     this.leader = undefined;
     this.electSoon();
@@ -97,7 +112,7 @@ export class Consensus {
   }
 
   /** Makes another member the leader, or any member if there is none. */
-  elect({ isFormerToldLate }: { readonly isFormerToldLate: boolean }, invited?: MemberProcess): boolean {
+  elect({ isFormerToldLate }: { readonly isFormerToldLate: boolean }, invited?: Member): boolean {
     const { members, chance } = this.#world;
     const able = members.filter(({ isUp }) => isUp);
     const next = invited ?? chance.pickIfAny(able.filter((member) => member !== this.leader));
@@ -122,7 +137,7 @@ export class Consensus {
   }
 
   /** Lets another member lead in place of one that stops, and returns its name. */
-  handOver(member: MemberProcess): string | undefined {
+  handOver(member: Member): string | undefined {
     return this.leader === member && this.elect({ isFormerToldLate: false }) ? this.leader.memberId : undefined;
   }
 
@@ -136,12 +151,12 @@ export class Consensus {
     }
   }
 
-  #decideLater(proposal: Proposal): void {
+  #decideLater(proposal: Proposal<Member>): void {
     const { chance, profile } = this.#world;
     this.#world.after(chance.around(profile.commitMs), () => this.#decide(proposal));
   }
 
-  #decide(proposal: Proposal): void {
+  #decide(proposal: Proposal<Member>): void {
     const { member, incarnation } = proposal;
     if (proposal.state !== "open" || this.leader !== member || member.incarnation !== incarnation) return;
     // Earlier proposals are decided first.
@@ -164,7 +179,7 @@ export class Consensus {
     }
   }
 
-  #settleLimbo(proposal: Proposal): void {
+  #settleLimbo(proposal: Proposal<Member>): void {
     if (proposal.state !== "limbo") return;
     const isCommitted = this.leader === proposal.member && this.#world.chance.happens(0.5);
     this.#world.count(isCommitted ? "ambiguous, committed" : "ambiguous, lost");
@@ -173,7 +188,7 @@ export class Consensus {
   }
 
   /** Decides whether a new leader finds a proposal of its predecessor in enough logs. */
-  #inherit(proposal: Proposal): void {
+  #inherit(proposal: Proposal<Member>): void {
     const { state } = proposal;
     const { chance } = this.#world;
     const isCommitted = chance.happens(0.5);
@@ -191,7 +206,7 @@ export class Consensus {
     return chance.oneOf<Error>(new AmbiguousCommitError(0), new UnavailableError(), new NotLeaderError(leader));
   }
 
-  #commit(proposal: Proposal): void {
+  #commit(proposal: Proposal<Member>): void {
     this.#settle(proposal);
     const { entry, format, member, proposedAfter } = proposal;
     const { proposedAt } = entry;
@@ -207,7 +222,7 @@ export class Consensus {
     }
   }
 
-  #settle(proposal: Proposal): void {
+  #settle(proposal: Proposal<Member>): void {
     proposal.state = "settled";
     const at = this.#open.indexOf(proposal);
     if (at >= 0) this.#open.splice(at, 1);

@@ -1,6 +1,6 @@
 import type { AuthorizationRequest } from "../../runtime/protocol/server/authorization.ts";
-import type { MemberProcess } from "./member-process.ts";
 import type { Link } from "./network.ts";
+import type { SimulatedProcess } from "./process.ts";
 import { check } from "./violation.ts";
 
 /** The result of a decision. */
@@ -13,7 +13,7 @@ export type Answer =
  * protect other clients' sessions. At the end of a world every client is allowed.
  */
 export function decide(
-  member: MemberProcess,
+  member: SimulatedProcess & { readonly memberId: string },
   link: Link,
   request: AuthorizationRequest,
   answer: (answer: Answer) => void,

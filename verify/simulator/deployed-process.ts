@@ -3,12 +3,12 @@ import { Call } from "../../runtime/protocol/client/call.ts";
 import type { ClientIdentity } from "../../runtime/protocol/server/client-identity.ts";
 import { type ClientKind, DeployedClient, type PeerEvent, RECONNECT_MS } from "../../test/support/deployed-client.ts";
 import { type RegisterCommand, readNumber, writeCommand } from "./application.ts";
-import type { OpenCall } from "./client-process.ts";
+import type { OpenCall } from "./checks.ts";
+import type { RegisterClientWorld } from "./client-process.ts";
 import type { SkewedClock } from "./clock.ts";
 import { describe } from "./describe.ts";
 import type { ConnectionEnd, Link } from "./network.ts";
 import { SimulatedProcess } from "./process.ts";
-import type { RegisterWorld } from "./register-world.ts";
 import { check } from "./violation.ts";
 
 /**
@@ -16,7 +16,7 @@ import { check } from "./violation.ts";
  * no member may send it a message that makes it stop for good.
  */
 export class DeployedProcess extends SimulatedProcess implements ConnectionEnd {
-  declare readonly world: RegisterWorld;
+  declare readonly world: RegisterClientWorld;
   readonly name: string;
   readonly versionMax: ProtocolVersion = 1;
   readonly identity: ClientIdentity;
@@ -30,7 +30,7 @@ export class DeployedProcess extends SimulatedProcess implements ConnectionEnd {
   #sessionId: string | undefined;
   #isDone = false;
 
-  constructor(world: RegisterWorld, name: string, kind: ClientKind, clock: SkewedClock) {
+  constructor(world: RegisterClientWorld, name: string, kind: ClientKind, clock: SkewedClock) {
     super(world, clock);
     this.name = name;
     this.#kind = kind;

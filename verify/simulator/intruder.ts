@@ -1,9 +1,8 @@
 import { decodeServerMessage, encodeClientMessage } from "../../generated/protocol/codec.ts";
 import type { ContinueSession, CreateSession } from "../../generated/protocol/messages.ts";
 import type { ClientIdentity } from "../../runtime/protocol/server/client-identity.ts";
-import type { ClientProcess } from "./client-process.ts";
+import type { ClientProcess, RegisterClientWorld } from "./client-process.ts";
 import type { ConnectionEnd, Link } from "./network.ts";
-import type { RegisterWorld } from "./register-world.ts";
 import { check } from "./violation.ts";
 
 /**
@@ -15,10 +14,10 @@ export class Intruder implements ConnectionEnd {
   readonly versionMax = 3;
   readonly identity: ClientIdentity;
   link: Link | undefined;
-  readonly #world: RegisterWorld;
+  readonly #world: RegisterClientWorld;
   readonly #victim: ClientIdentity;
 
-  constructor(world: RegisterWorld, victim: ClientProcess) {
+  constructor(world: RegisterClientWorld, victim: ClientProcess) {
     const { chance } = world;
     this.#world = world;
     this.#victim = victim.identity;

@@ -1,15 +1,26 @@
 import type { LogRecord } from "../../generated/log/messages.ts";
 import type { ClientMessage, ServerMessage } from "../../generated/protocol/messages.ts";
-import type { MemberProcess } from "./member-process.ts";
+import type { ReplicatedState } from "../../runtime/protocol/replicated/replicated-state.ts";
 import type { Link } from "./network.ts";
+import type { SimulatedProcess } from "./process.ts";
+import type { SessionTruth, Simulation } from "./simulation.ts";
 import { check } from "./violation.ts";
+
+/** The member whose leases are observed. */
+interface LeaseHolder extends SimulatedProcess {
+  readonly world: Simulation & { readonly truth: SessionTruth };
+  readonly memberId: string;
+  readonly replicated: ReplicatedState;
+  readonly leadsInTerm: number | undefined;
+  readonly isRealLeader: boolean;
+}
 
 /**
  * Observes a member's handling of sessions from outside: which connection has each session, and when the member last
  * heard from it. Checks that the member never ends a session within its lease.
  */
 export class Leases {
-  readonly #member: MemberProcess;
+  readonly #member: LeaseHolder;
   readonly #attached = new Map<string, Link>();
   readonly #sessions = new Map<Link, string>();
   /** The time of each session's last contact, by the member's clock. */
@@ -22,7 +33,7 @@ export class Leases {
   readonly #dismissed = new Set<string>();
   #sinceMs = 0;
 
-  constructor(member: MemberProcess) {
+  constructor(member: LeaseHolder) {
     this.#member = member;
   }
 
@@ -118,8 +129,8 @@ export class Leases {
 
   /** A leader must not continue a session whose end is in the log. */
   #continued(sessionId: string): void {
-    const { leadsInTerm, world, memberId } = this.#member;
-    if (leadsInTerm === undefined || !world.consensus.isLed(this.#member, leadsInTerm)) return;
+    const { isRealLeader, world, memberId } = this.#member;
+    if (!isRealLeader) return;
     this.#continuedAt.set(sessionId, world.newOrder());
     check(world.truth.isLiving(sessionId), "end respected", () => {
       return `${memberId} continues ${sessionId}, whose end is in the log`;

@@ -1,4 +1,4 @@
-import type { MemberProcess } from "./member-process.ts";
+import type { SimulatedProcess } from "./process.ts";
 import { check } from "./violation.ts";
 
 /**
@@ -6,14 +6,14 @@ import { check } from "./violation.ts";
  * times wrong by a day or by years, also at a start. No such error may reach the log.
  */
 export class MemberClock {
-  readonly #member: MemberProcess;
+  readonly #member: SimulatedProcess & { readonly memberId: string };
   #driftMs = 0;
   #errorMs = 0;
   #isLoaded = false;
   /** Whether the member has started with a wrong clock, and no entry has shown it the time since. */
   #isMisled = false;
 
-  constructor(member: MemberProcess) {
+  constructor(member: SimulatedProcess & { readonly memberId: string }) {
     this.#member = member;
   }
 

@@ -1,7 +1,7 @@
 import { decodeSnapshotMessage } from "../../generated/log/codec.ts";
-import type { SnapshotRecord } from "../../generated/log/messages.ts";
+import type { LogEntry, SnapshotRecord } from "../../generated/log/messages.ts";
 import { decodeClientMessage, encodeServerMessage, type ProtocolVersion } from "../../generated/protocol/codec.ts";
-import type { ClientMessage } from "../../generated/protocol/messages.ts";
+import type { ClientMessage, Member, ServerMessage } from "../../generated/protocol/messages.ts";
 import { NotLeaderError, UnavailableError } from "../../runtime/engine/consensus.ts";
 import { limits } from "../../runtime/limits.ts";
 import type { MemberCore } from "../../runtime/protocol/member/member-core.ts";
@@ -17,12 +17,14 @@ import { encodeChunk } from "../../runtime/protocol/replicated/entry-format.ts";
 import { versionsOf } from "../../runtime/protocol/replicated/machine-versions.ts";
 import { type Migrator, migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
 import { ReplicatedState } from "../../runtime/protocol/replicated/replicated-state.ts";
+import type { StateMachine } from "../../runtime/protocol/replicated/state-machine.ts";
 import type { AuthorizationRequest, Decision } from "../../runtime/protocol/server/authorization.ts";
 import type { ClientIdentity, DerivedIdentity } from "../../runtime/protocol/server/client-identity.ts";
 import type { Role, ServerEffect, ServerReport } from "../../runtime/protocol/server/server-events.ts";
 import { DeployedServerManner } from "../../test/support/deployed-server.ts";
 import { RateWatch } from "./access.ts";
 import type { SkewedClock } from "./clock.ts";
+import type { Consensus } from "./consensus.ts";
 import { decide } from "./decide.ts";
 import { describe } from "./describe.ts";
 import { Leases } from "./leases.ts";
@@ -30,8 +32,8 @@ import { MemberClock } from "./member-clock.ts";
 import { MemberShell, type Settle } from "./member-shell.ts";
 import type { Link } from "./network.ts";
 import { SimulatedProcess } from "./process.ts";
+import type { SessionTruth, Simulation } from "./simulation.ts";
 import { check, Violation } from "./violation.ts";
-import type { SimulatedApplication, World } from "./world.ts";
 
 /** The data that a member stores beside the log. */
 export interface StoredSnapshot {
@@ -53,8 +55,45 @@ export interface MemberDoor {
   applied(changes: EntryChanges | undefined): void;
 }
 
+/** The checks of what members do. */
+export interface MemberChecks {
+  /** Checks a member's message to a client. */
+  said(member: MemberProcess, link: Link, message: ServerMessage): void;
+  /** Checks the state of a member after an entry. */
+  applied(member: MemberProcess, index: number): void;
+  /** Checks a snapshot that a member has loaded. */
+  loaded(member: MemberProcess, index: number): void;
+  /** Checks an entry that a member proposes. */
+  appends?(member: MemberProcess, entry: LogEntry): void;
+  /** Sees an effect of a member's core. */
+  did?(member: MemberProcess, effect: MemberEffect): void;
+}
+
+/** The application of one member. */
+export interface SimulatedApplication {
+  readonly machine: StateMachine;
+  /** Equal on members that applied the same entries in the same order. */
+  readonly digest: number | string;
+  /** The chunks of the present state. They are read while later entries are applied. */
+  view(): Iterable<Uint8Array>;
+  load(chunks: readonly Uint8Array[]): Promise<void> | undefined;
+}
+
+/** What a member needs from its world. */
+export interface MemberWorld extends Simulation {
+  readonly addresses: readonly Member[];
+  readonly members: readonly MemberProcess[];
+  readonly consensus: Consensus<MemberProcess>;
+  readonly checks: MemberChecks;
+  readonly truth: SessionTruth;
+  newApplication(): SimulatedApplication;
+  newDoor?(member: MemberProcess): MemberDoor;
+  revive(member: MemberProcess): void;
+}
+
 /** A member of the simulated cluster, with connections, and with an engine that applies entries at its own pace. */
 export class MemberProcess extends SimulatedProcess {
+  declare readonly world: MemberWorld;
   readonly memberId: string;
   readonly versionMax: ProtocolVersion;
   readonly leases: Leases;
@@ -94,7 +133,7 @@ export class MemberProcess extends SimulatedProcess {
   #hasWatchTurn = false;
   #isInviting = false;
 
-  constructor(world: World, memberId: string, versionMax: ProtocolVersion, clock: SkewedClock) {
+  constructor(world: MemberWorld, memberId: string, versionMax: ProtocolVersion, clock: SkewedClock) {
     super(world, clock);
     this.memberId = memberId;
     this.versionMax = versionMax;
@@ -110,6 +149,12 @@ export class MemberProcess extends SimulatedProcess {
   /** The term in which the member believes to lead. */
   get leadsInTerm(): number | undefined {
     return this.#role.role === "leader" ? this.#role.term : undefined;
+  }
+
+  /** Whether the member believes to lead, and no other has been elected since. */
+  get isRealLeader(): boolean {
+    const term = this.leadsInTerm;
+    return term !== undefined && this.world.consensus.isLed(this, term);
   }
 
   /** Whether the member has applied all committed entries, and has no pending work. */

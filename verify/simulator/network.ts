@@ -1,7 +1,6 @@
 import type { ProtocolVersion } from "../../generated/protocol/codec.ts";
 import type { ClientIdentity } from "../../runtime/protocol/server/client-identity.ts";
-import type { MemberProcess } from "./member-process.ts";
-import type { World } from "./world.ts";
+import type { Simulation } from "./simulation.ts";
 
 /** The frames in one direction of a connection, which arrive in order. */
 interface Stream {
@@ -22,6 +21,19 @@ export interface ConnectionEnd {
   lost(link: Link): void;
 }
 
+/** The member's end of a connection. */
+interface ServerEnd {
+  readonly memberId: string;
+  readonly incarnation: number;
+  received(link: Link, frame: Uint8Array): void;
+  lost(link: Link): void;
+}
+
+/** What a client needs from its world. */
+export interface ClientWorld extends Simulation {
+  dial(client: ConnectionEnd, address: string): Link | undefined;
+}
+
 /**
  * A connection, as both transports provide it: an ordered stream of frames in each direction. It can end, become silent
  * or pause, but never repeats or reorders frames. Repeated and late frames come over other connections: after a client
@@ -30,10 +42,10 @@ export interface ConnectionEnd {
 export class Link {
   readonly id: number;
   readonly client: ConnectionEnd;
-  readonly member: MemberProcess;
+  readonly member: ServerEnd;
   /** Number of the member's restart to which the connection belongs. */
   readonly incarnation: number;
-  readonly #world: World;
+  readonly #world: Simulation;
   readonly #up: Stream = { lastAtMs: 0, flying: [] };
   readonly #down: Stream = { lastAtMs: 0, flying: [] };
   /** The versions in which the server has answered on this connection. */
@@ -49,7 +61,7 @@ export class Link {
   #garbageNext = false;
   #stalledUntilMs = 0;
 
-  constructor(world: World, id: number, client: ConnectionEnd, member: MemberProcess) {
+  constructor(world: Simulation, id: number, client: ConnectionEnd, member: ServerEnd) {
     this.#world = world;
     this.id = id;
     this.client = client;

@@ -1,9 +1,9 @@
 import type { SkewedClock } from "./clock.ts";
-import type { World } from "./world.ts";
+import type { Simulation } from "./simulation.ts";
 
 /** A core with its own clock: the common part of simulated clients and members. */
 export abstract class SimulatedProcess {
-  readonly world: World;
+  readonly world: Simulation;
   readonly clock: SkewedClock;
   /** Counts the restarts of the process. Events of earlier runs have no effect. */
   incarnation = 0;
@@ -22,7 +22,7 @@ export abstract class SimulatedProcess {
   /** Identifies the current recovery from a pause. */
   #catchUp = 0;
 
-  constructor(world: World, clock: SkewedClock) {
+  constructor(world: Simulation, clock: SkewedClock) {
     this.world = world;
     this.clock = clock;
   }

@@ -2,8 +2,7 @@ import { decodeServerMessage, encodeClientMessage, type ProtocolVersion } from "
 import type { ServerMessage } from "../../generated/protocol/messages.ts";
 import type { ClientEffect } from "../../runtime/protocol/client/client-events.ts";
 import type { ClientIdentity } from "../../runtime/protocol/server/client-identity.ts";
-import type { ConnectionEnd, Link } from "./network.ts";
-import type { World } from "./world.ts";
+import type { ClientWorld, ConnectionEnd, Link } from "./network.ts";
 
 /** A client's second connection, over which it asks a member who leads. */
 export class Question implements ConnectionEnd {
@@ -14,7 +13,7 @@ export class Question implements ConnectionEnd {
   readonly #ended: (answer: ServerMessage | undefined) => void;
 
   constructor(
-    world: World,
+    world: ClientWorld,
     client: ConnectionEnd,
     { member, message, version }: ClientEffect & { type: "ask" },
     ended: (answer: ServerMessage | undefined) => void,

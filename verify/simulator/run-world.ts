@@ -2,6 +2,7 @@ import { type Limits, limits } from "../../runtime/limits.ts";
 import { Chance } from "../shared/chance.ts";
 import { CallerWorld } from "./callers/world.ts";
 import { ClusterWorld } from "./cluster-world.ts";
+import { scheduleFaults } from "./faults.ts";
 import { JobWorld } from "./jobs/world.ts";
 import { RegisterWorld } from "./register-world.ts";
 import { CopiedStoreWorld } from "./releases/copied-store.ts";
@@ -114,7 +115,7 @@ async function run(
 ): Promise<WorldResult> {
   const restoreLimits = lowerLimits(world.profile.limits);
   const violation = await violationOf(async () => {
-    await world.run();
+    await world.run(scheduleFaults);
     restoreLimits();
     afterwards?.();
   }, trace);

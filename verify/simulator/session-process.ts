@@ -6,13 +6,13 @@ import type { ClientIdentity } from "../../runtime/protocol/server/client-identi
 import { WireError } from "../../runtime/wire/index.ts";
 import type { SkewedClock } from "./clock.ts";
 import { describe } from "./describe.ts";
-import type { ConnectionEnd, Link } from "./network.ts";
+import type { ClientWorld, ConnectionEnd, Link } from "./network.ts";
 import { SimulatedProcess } from "./process.ts";
 import { Question } from "./question.ts";
-import type { World } from "./world.ts";
 
 /** A process with the real core of a client, and its connections. Subclasses are the applications. */
 export abstract class SessionProcess extends SimulatedProcess implements ConnectionEnd {
+  declare readonly world: ClientWorld;
   readonly name: string;
   readonly versionMax: ProtocolVersion;
   readonly identity: ClientIdentity;
@@ -22,7 +22,13 @@ export abstract class SessionProcess extends SimulatedProcess implements Connect
   protected readonly catchUpMs = 0;
   #question: Question | undefined;
 
-  constructor(world: World, name: string, versionMax: ProtocolVersion, identity: ClientIdentity, clock: SkewedClock) {
+  constructor(
+    world: ClientWorld,
+    name: string,
+    versionMax: ProtocolVersion,
+    identity: ClientIdentity,
+    clock: SkewedClock,
+  ) {
     super(world, clock);
     this.name = name;
     this.versionMax = versionMax;

@@ -1,4 +1,3 @@
-import type { Shapes } from "./composites.ts";
 import type { Definition, Draw, Makers } from "./draw.ts";
 import { digitsExample } from "./own-functions.ts";
 import { type Earlier, fieldOf, type Place, type Scalars, type Shape, type Test, use } from "./scalars.ts";
@@ -19,6 +18,18 @@ const checksums = [
 interface Entry extends Earlier {
   readonly shape?: Shape;
   sharesByte?: boolean;
+}
+
+/** Draws the types of fields. A type can be a struct, so `composites.ts` in turn uses `Sequence`. */
+interface Shapes {
+  readonly draw: Draw;
+  readonly scalars: Scalars;
+  any(place: Place): Shape;
+  list(place: Place): Shape;
+  sized(place: Place): Shape;
+  inside(place: Place, isLast: boolean | undefined): Sequence;
+  struct(place: Place): Shape;
+  structOf(sequence: Sequence): Shape;
 }
 
 /** Draws the fields of a message, struct, case, header or trailer. Later fields know the earlier ones, so that most references fit. */

@@ -6,15 +6,27 @@ import { ClientSession } from "../../../runtime/protocol/client/client-session.t
 import { RequestError } from "../../../runtime/protocol/shared/errors.ts";
 import type { SkewedClock } from "../clock.ts";
 import { SessionProcess } from "../session-process.ts";
+import type { World } from "../world.ts";
+import type { Directory } from "./directory.ts";
 import { TENANTS, USERS } from "./directory.ts";
 import { encodeCommandMessage, encodeQueryMessage, encodeWorkResultMessage } from "./generated/codec.ts";
 import type { Act, Action, QueryMessage } from "./generated/messages.ts";
+import type { CallerTruth } from "./truth.ts";
 import { type Caller, isAllowed, KINDS } from "./vault.ts";
-import type { CallerWorld } from "./world.ts";
+
+/** What a client needs from `CallerWorld`, which explains each member. */
+interface ClientWorld extends World {
+  readonly truth: CallerTruth;
+  readonly directory: Directory;
+  readonly hasTenants: boolean;
+  readonly hasSubscriptions: boolean;
+  readonly keyed: ReadonlyMap<string, Act[]>;
+  callerContext(caller: Caller): string;
+}
 
 /** A client of one user, or a gateway for all of them. It tries everything, whatever its claims allow. */
 export class CallerClient extends SessionProcess {
-  declare readonly world: CallerWorld;
+  declare readonly world: ClientWorld;
   /** The open watches. Only those of a gateway have a caller. */
   readonly #watches = new Map<number, { readonly query: QueryMessage; readonly caller: Caller | undefined }>();
   /** Whether each subscription that has been answered shows that it is forbidden. */
@@ -29,7 +41,7 @@ export class CallerClient extends SessionProcess {
   #connectedAs: Caller | undefined;
 
   /** `user`: absent for a gateway. `kind`: the jobs that a user offers to do. */
-  constructor(world: CallerWorld, user: string | undefined, kind: string | undefined, clock: SkewedClock) {
+  constructor(world: ClientWorld, user: string | undefined, kind: string | undefined, clock: SkewedClock) {
     const identity = { address: "10.0.0.1", publicKey: undefined, user };
     super(world, `${user ?? "gateway"}${world.newId()}`, world.hasTenants ? 4 : 3, identity, clock);
     this.#kind = kind;

@@ -10,8 +10,10 @@ import type { AuthorizationRequest, Decision } from "../../../runtime/protocol/s
 import type { MemberDoor, MemberProcess } from "../member-process.ts";
 import type { Link } from "../network.ts";
 import { check } from "../violation.ts";
+import type { World } from "../world.ts";
+import type { Directory } from "./directory.ts";
+import type { CallerTruth } from "./truth.ts";
 import { KINDS } from "./vault.ts";
-import type { CallerWorld } from "./world.ts";
 
 /** The real gate of the vault. */
 export function gateOf(guard: Guard | undefined): Gate {
@@ -19,9 +21,14 @@ export function gateOf(guard: Guard | undefined): Gate {
   return new Gate({ guard, jobTypes: KINDS, ...options, version: () => 1 });
 }
 
+interface EndpointWorld extends World {
+  readonly truth: CallerTruth;
+  readonly directory: Directory;
+}
+
 /** A member's transport for users, before the real gate and its reviews. It checks that access which is taken away ends. */
 export class Door implements MemberDoor {
-  readonly #world: CallerWorld;
+  readonly #world: EndpointWorld;
   readonly #member: MemberProcess;
   readonly #stays: AccessReviews;
   readonly #gated: GatedConnections;
@@ -29,7 +36,7 @@ export class Door implements MemberDoor {
   /** For how many seconds a connection has had outdated claims, while its user has not changed again. */
   readonly #outdated = new WeakMap<Link, { readonly seconds: number; readonly edition: number }>();
 
-  constructor(world: CallerWorld, member: MemberProcess) {
+  constructor(world: EndpointWorld, member: MemberProcess) {
     const gate = gateOf(member.replicated.guard);
     this.#world = world;
     this.#member = member;

@@ -5,8 +5,9 @@ import { ReplicatedState } from "../../../runtime/protocol/replicated/replicated
 import type { RequestError } from "../../../runtime/protocol/shared/errors.ts";
 import type { MemberProcess } from "../member-process.ts";
 import type { Link } from "../network.ts";
+import type { SessionTruth } from "../simulation.ts";
 import { check } from "../violation.ts";
-import type { SessionTruth, World } from "../world.ts";
+import type { World } from "../world.ts";
 import { decodeCommandMessage, decodeQueryMessage, decodeQueryResultMessage } from "./generated/codec.ts";
 import type { Act, QueryMessage } from "./generated/messages.ts";
 import { type Caller, isAllowed, KINDS, type Rows, rowsAfter, vault } from "./vault.ts";

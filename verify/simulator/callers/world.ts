@@ -1,10 +1,10 @@
 import type { Gate } from "../../../runtime/access/gate.ts";
 import { Chance } from "../../shared/chance.ts";
-import type { MemberProcess } from "../member-process.ts";
+import type { MemberChecks, MemberProcess, SimulatedApplication } from "../member-process.ts";
 import type { Profile } from "../profile.ts";
 import { ServiceApplication } from "../service/application.ts";
 import { drawServiceProfile } from "../service/profile.ts";
-import { type MemberChecks, type SimulatedApplication, World } from "../world.ts";
+import { World } from "../world.ts";
 import { CallerClient } from "./client.ts";
 import { Directory, USERS } from "./directory.ts";
 import { Door, gateOf } from "./endpoint.ts";

@@ -2,7 +2,7 @@ import type { MachineVersions } from "../../../runtime/protocol/replicated/machi
 import { MIGRATOR, type Migrator } from "../../../runtime/protocol/replicated/migrator.ts";
 import type { ApplyContext, CommandContext, StateMachine } from "../../../runtime/protocol/replicated/state-machine.ts";
 import { check, Violation } from "../violation.ts";
-import type { Facts } from "./store.ts";
+import type { Facts, LedgerState } from "./store.ts";
 
 /** One release of the application. */
 export interface Code extends MachineVersions {
@@ -22,14 +22,6 @@ export interface LedgerCommand {
   readonly steps: readonly ("send" | "add" | "cancel" | "use the last context")[];
   readonly recipient: string;
   readonly isRefused: boolean;
-}
-
-export interface LedgerState {
-  readonly total: number;
-  readonly lastId: number;
-  readonly lastWorkId: number;
-  /** The unfinished work, oldest first. */
-  readonly workIds: readonly number[];
 }
 
 /** What the calls of one entry have done, as the application saw it. */

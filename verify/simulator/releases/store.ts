@@ -1,7 +1,14 @@
 import type { LogEntry } from "../../../generated/log/messages.ts";
 import { encodeEntry } from "../../../runtime/protocol/replicated/entry-format.ts";
 import type { LogFormat } from "../../../runtime/protocol/replicated/service-state.ts";
-import type { LedgerState } from "./ledger.ts";
+
+export interface LedgerState {
+  readonly total: number;
+  readonly lastId: number;
+  readonly lastWorkId: number;
+  /** The unfinished work, oldest first. */
+  readonly workIds: readonly number[];
+}
 
 /** What holds at an entry. It is computed from the log alone, without the replicated state. */
 export interface Facts {

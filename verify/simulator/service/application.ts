@@ -1,5 +1,5 @@
 import type { Service, ServiceTypes } from "../../../runtime/service/index.ts";
-import type { SimulatedApplication } from "../world.ts";
+import type { SimulatedApplication } from "../member-process.ts";
 
 /** A real `service()` as a member's application. */
 export class ServiceApplication<Types extends ServiceTypes> implements SimulatedApplication {

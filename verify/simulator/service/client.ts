@@ -1,3 +1,4 @@
+import type { ProtocolVersion } from "../../../generated/protocol/codec.ts";
 import { encodeClientMessage } from "../../../generated/protocol/codec.ts";
 import type { ClientMessage, ServerMessage, WorkOutcome, WorkRequest } from "../../../generated/protocol/messages.ts";
 import { Call, type CallExtras } from "../../../runtime/protocol/client/call.ts";
@@ -12,7 +13,8 @@ import { recallNotice } from "../../../runtime/protocol/shared/job-notices.ts";
 import type { SkewedClock } from "../clock.ts";
 import { SessionProcess } from "../session-process.ts";
 import { check } from "../violation.ts";
-import type { OpenCall } from "./calls.ts";
+import type { World } from "../world.ts";
+import type { CallChecks, OpenCall } from "./calls.ts";
 import {
   decodeWorkMessage,
   encodeCommandMessage,
@@ -20,16 +22,30 @@ import {
   encodeWorkResultMessage,
 } from "./generated/codec.ts";
 import type { Change } from "./generated/messages.ts";
+import type { Requests } from "./requests.ts";
+import type { ServiceTruth } from "./truth.ts";
 import { GroupChecks } from "./watch-group.ts";
 import { Watcher } from "./watcher.ts";
-import type { ServiceWorld } from "./world.ts";
 
 /** Every client makes calls and watches. A worker also has handlers, and a gateway acts for callers and takes work. */
 export type Role = "caller" | "worker" | "gateway";
 
+/** What a client needs from `ServiceWorld`, which explains each member. */
+interface ClientWorld extends World {
+  readonly clients: readonly ServiceClient[];
+  readonly truth: ServiceTruth;
+  readonly calls: CallChecks;
+  readonly requests: Requests;
+  readonly workersSaveSessions?: boolean;
+  readonly groupsWatches?: boolean;
+  started?(workId: number): void;
+  protocolVersion(): ProtocolVersion;
+  kill(worker: ServiceClient): void;
+}
+
 /** A client of the depot: the real core of a session, with a random application. */
 export class ServiceClient extends SessionProcess {
-  declare readonly world: ServiceWorld;
+  declare readonly world: ClientWorld;
   readonly role: Role;
   readonly watchers: Map<number, Watcher> = new Map();
   readonly #open = new Map<Call, OpenCall>();
@@ -42,7 +58,7 @@ export class ServiceClient extends SessionProcess {
   /** The session that the next process continues. */
   #saved: ClientSessionOptions["resumed"];
 
-  constructor(world: ServiceWorld, name: string, role: Role, publicKey: string | undefined, clock: SkewedClock) {
+  constructor(world: ClientWorld, name: string, role: Role, publicKey: string | undefined, clock: SkewedClock) {
     super(world, name, world.protocolVersion(), { address: "10.0.0.1", publicKey }, clock);
     this.role = role;
     this.#renews = world.chance.happens(0.7);

@@ -1,6 +1,6 @@
 import type { ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
 import { type Handlers, service } from "../../../runtime/service/index.ts";
-import type { SimulatedApplication } from "../world.ts";
+import type { SimulatedApplication } from "../member-process.ts";
 import { ServiceApplication } from "./application.ts";
 import { decodeQueryResultMessage, encodeQueryMessage } from "./generated/codec.ts";
 import { definition, type Types } from "./generated/service.ts";

@@ -5,8 +5,9 @@ import {
   ReplicatedState,
   type StateEffect,
 } from "../../../runtime/protocol/replicated/replicated-state.ts";
+import type { SessionTruth } from "../simulation.ts";
 import { check } from "../violation.ts";
-import type { SessionTruth, World } from "../world.ts";
+import type { World } from "../world.ts";
 import { Attempts } from "./attempts.ts";
 import { Chances } from "./chances.ts";
 import { Depot, stateOf } from "./depot.ts";

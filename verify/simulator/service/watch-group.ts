@@ -1,12 +1,13 @@
 import type { ServerMessage } from "../../../generated/protocol/messages.ts";
 import type { ClientEffect, ClientEvent } from "../../../runtime/protocol/client/client-events.ts";
 import { check } from "../violation.ts";
+import type { World } from "../world.ts";
+import type { ServiceTruth } from "./truth.ts";
 import type { Watcher } from "./watcher.ts";
-import type { ServiceWorld } from "./world.ts";
 
 /** Checks what the application of a client with `consistentWatches` sees after each step. */
 export class GroupChecks {
-  readonly #world: ServiceWorld;
+  readonly #world: World & { readonly truth: ServiceTruth };
   readonly #name: string;
   readonly #watchers: ReadonlyMap<number, Watcher>;
   /** The entry of each command's answer, by its request id. */
@@ -16,7 +17,7 @@ export class GroupChecks {
   /** The watches may show no earlier entry. */
   #indexMin = 0;
 
-  constructor(world: ServiceWorld, name: string, watchers: ReadonlyMap<number, Watcher>) {
+  constructor(world: World & { readonly truth: ServiceTruth }, name: string, watchers: ReadonlyMap<number, Watcher>) {
     this.#world = world;
     this.#name = name;
     this.#watchers = watchers;

@@ -2,9 +2,9 @@ import type { ServiceRecord } from "../../../generated/log/messages.ts";
 import type { ProtocolVersion } from "../../../generated/protocol/codec.ts";
 import { decodeTablesMessage } from "../../../generated/tables/codec.ts";
 import { Chance } from "../../shared/chance.ts";
-import type { MemberProcess } from "../member-process.ts";
+import type { MemberChecks, MemberProcess } from "../member-process.ts";
 import { check } from "../violation.ts";
-import { type MemberChecks, World } from "../world.ts";
+import { World } from "../world.ts";
 import { CallChecks } from "./calls.ts";
 import { type Role, ServiceClient } from "./client.ts";
 import { Depot, stateOf } from "./depot.ts";
@@ -35,10 +35,10 @@ export class ServiceWorld extends World {
     super(chance, drawProfile(chance), trace);
   }
 
-  override run(): Promise<void> {
+  override run(scheduleFaults: (world: World) => void): Promise<void> {
     // Code with only version 1 has begun the log.
     this.consensus.begin([...this.firstRecords(), { type: "Version", version: 1 }]);
-    return super.run();
+    return super.run(scheduleFaults);
   }
 
   /** Whether the next process of a worker continues its session. */
