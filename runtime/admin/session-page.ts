@@ -1,7 +1,7 @@
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { limits as replicatedLimits } from "../protocol/replicated/limits.ts";
 import { reservedPrefix } from "../protocol/shared/negotiation.ts";
 import type { ServedSession } from "../server/monitoring/server-status.ts";
+import { TimeSlice } from "../shell/time-slice.ts";
 import type { SessionRow, SessionState, SessionsAnswer, SortKey } from "./answers.ts";
 import { limits } from "./limits.ts";
 
@@ -65,7 +65,7 @@ export async function sessionsPage(
   let total = 0;
   let matching = 0;
   let full = 0;
-  let pauseAt = performance.now() + limits.adminScanBurstMs;
+  const slice = new TimeSlice(limits.adminScanBurstMs);
   for (const session of sessions) {
     total += 1;
     if (isFull(session)) full += 1;
@@ -73,10 +73,9 @@ export async function sessionsPage(
       matching += 1;
       first.add(session);
     }
-    if (performance.now() < pauseAt) continue;
-    await nextTurn();
+    if (!slice.isOver) continue;
+    await slice.next();
     if (!isWanted()) return undefined;
-    pauseAt = performance.now() + limits.adminScanBurstMs;
   }
   return { total, matching, full, offset: question.offset, rows: first.rows() };
 }

@@ -1,5 +1,6 @@
 import { Fifo } from "../protocol/collections/fifo.ts";
-import { inMicrotask, nextTurn } from "../shell/next-turn.ts";
+import { inMicrotask } from "../shell/next-turn.ts";
+import { TimeSlice } from "../shell/time-slice.ts";
 import type { Entry } from "./consensus.ts";
 import { limits } from "./limits.ts";
 
@@ -77,7 +78,7 @@ export class EntryDelivery {
 
   async #run(): Promise<void> {
     try {
-      let burstBegan = performance.now();
+      const slice = new TimeSlice(limits.applyBurstMs);
       for (let entry = this.#waiting.shift(); entry !== undefined; entry = this.#waiting.shift()) {
         this.#deliveredIndex = entry.index;
         const applied = this.#apply(entry);
@@ -85,9 +86,7 @@ export class EntryDelivery {
         if (this.#ended !== undefined) return;
         this.#appliedIndex = entry.index;
         this.#notify();
-        if (performance.now() - burstBegan < limits.applyBurstMs) continue;
-        await nextTurn();
-        burstBegan = performance.now();
+        if (slice.isOver) await slice.next();
       }
     } catch (error) {
       if (this.#ended !== undefined) return;

@@ -1,3 +1,5 @@
+import { backoffMs } from "../shared/doubling.ts";
+
 /** Options of `Backoff`. */
 export interface BackoffOptions {
   /** The first delay, in milliseconds. */
@@ -30,9 +32,9 @@ export class Backoff {
   /** The next delay, in whole milliseconds. */
   next(): number {
     const { minMs, maxMs, repeats } = this.#options;
-    const doublings = Math.min(Math.floor(this.#attempts / repeats), EXPONENT_MAX);
+    const doublings = Math.floor(this.#attempts / repeats);
     this.#attempts += 1;
-    return this.jittered(Math.min(maxMs, minMs * FACTOR ** doublings));
+    return this.jittered(backoffMs(doublings, minMs, maxMs));
   }
 
   /** The shortest delay, in whole milliseconds. It does not count as an attempt. */
@@ -51,7 +53,4 @@ export class Backoff {
   }
 }
 
-const FACTOR = 2;
 const JITTER = 0.25;
-/** This many doublings take any `minMs` past any `maxMs` in use, without an overflow. */
-const EXPONENT_MAX = 30;

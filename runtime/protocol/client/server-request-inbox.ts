@@ -1,4 +1,5 @@
 import type { RequestId, ServerRequest } from "../../../generated/protocol/messages.ts";
+import { backoffMs } from "../shared/doubling.ts";
 import type { ClientEvent } from "./client-events.ts";
 import type { ClientOutput } from "./client-output.ts";
 import type { ClientSessionLimits } from "./limits.ts";
@@ -108,7 +109,7 @@ export class ServerRequestInbox {
   #giveBack(request: ServerRequest, attempt: number, now: number): void {
     if (request.requestId <= this.#acknowledgedId) return;
     const { backoffMinMs, backoffMaxMs } = this.#limits;
-    const delayMs = Math.min(backoffMaxMs, backoffMinMs * 2 ** (attempt - 1));
+    const delayMs = backoffMs(attempt - 1, backoffMinMs, backoffMaxMs);
     const returned = { request, attempt: attempt + 1, at: now + delayMs };
     const later = this.#returned.findIndex(({ at }) => at > returned.at);
     this.#returned.splice(later === -1 ? this.#returned.length : later, 0, returned);

@@ -34,6 +34,12 @@ export class RecentMap<Key, Value> {
     this.#newerSize += added;
   }
 
+  clear(): void {
+    this.#newer.clear();
+    this.#older.clear();
+    this.#newerSize = 0;
+  }
+
   delete(key: Key): void {
     if (this.#newer.delete(key)) this.#newerSize -= this.#sizeOf(key);
     this.#older.delete(key);

@@ -1,3 +1,4 @@
+import { nextBackoffMs } from "../shared/doubling.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 
 /**
@@ -5,5 +6,5 @@ import type { ServerEndpointLimits } from "./limits.ts";
  * they are done. The pauses begin short, so a fast link loses little time, and grow, so a slow one costs little work.
  */
 export function nextPauseMs(lastPauseMs: number, { linkPauseMaxMs }: ServerEndpointLimits): number {
-  return Math.min(Math.max(1, 2 * lastPauseMs), linkPauseMaxMs);
+  return nextBackoffMs(lastPauseMs, 1, linkPauseMaxMs);
 }

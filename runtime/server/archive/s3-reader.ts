@@ -1,5 +1,6 @@
 import type { Readable } from "node:stream";
 import { setTimeout as delay } from "node:timers/promises";
+import { nextBackoffMs } from "../../protocol/shared/doubling.ts";
 import { limits } from "../limits.ts";
 import type { OnRetry } from "./place.ts";
 import { type Attempt, type S3Connection, S3Error, type Sdk } from "./s3-connection.ts";
@@ -101,7 +102,7 @@ export class S3Reader {
         if (this.#onRetry === undefined || !isPassing || performance.now() - failingSince > patienceMs) throw error;
         this.#onRetry(`${what}: ${error.message}`);
         await delay(pauseMs, undefined, { signal: this.#connection.closed });
-        pauseMs = Math.min(PAUSE_MAX_MS, 2 * pauseMs || PAUSE_MIN_MS);
+        pauseMs = nextBackoffMs(pauseMs, PAUSE_MIN_MS, PAUSE_MAX_MS);
       }
     }
   }

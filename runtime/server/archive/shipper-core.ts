@@ -1,3 +1,4 @@
+import { nextBackoffMs } from "../../protocol/shared/doubling.ts";
 import type { ServerLimits } from "../limits.ts";
 import type { Chain, Point, SnapshotFile } from "./names.ts";
 import type { BackupWarning } from "./warnings.ts";
@@ -331,7 +332,7 @@ class Lane {
   end(problem: string | undefined, now: number, pauseMaxMs: number): void {
     this.task = undefined;
     this.problem = problem;
-    this.#pauseMs = problem === undefined ? 0 : Math.min(pauseMaxMs, 2 * this.#pauseMs || PAUSE_MIN_MS);
+    this.#pauseMs = problem === undefined ? 0 : nextBackoffMs(this.#pauseMs, PAUSE_MIN_MS, pauseMaxMs);
     this.pausesUntil = now + this.#pauseMs;
   }
 }

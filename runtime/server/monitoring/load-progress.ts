@@ -2,7 +2,7 @@ import type { LoadProgress, SnapshotRef } from "../../engine/consensus.ts";
 import { limits as engineLimits } from "../../engine/limits.ts";
 import type { ServerReport } from "../../protocol/server/server-events.ts";
 import { Alarm } from "../../shell/alarm.ts";
-import { nextTurn } from "../../shell/next-turn.ts";
+import { TimeSlice } from "../../shell/time-slice.ts";
 import { limits } from "../limits.ts";
 import type { Loading } from "./server-status.ts";
 
@@ -44,14 +44,12 @@ export class LoadProgressMonitor {
 
   async *#counted(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     let doneBytes = 0;
-    let burstBegan = performance.now();
+    const slice = new TimeSlice(engineLimits.applyBurstMs);
     for await (const chunk of chunks) {
       doneBytes += chunk.length;
       if (this.#progress !== undefined) this.advanced({ step: "restoring", doneBytes });
       yield chunk;
-      if (performance.now() - burstBegan < engineLimits.applyBurstMs) continue;
-      await nextTurn();
-      burstBegan = performance.now();
+      if (slice.isOver) await slice.next();
     }
   }
 

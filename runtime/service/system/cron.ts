@@ -1,5 +1,6 @@
 import { Cron, CronPattern } from "croner";
 import type { Period } from "../../../generated/tables/messages.ts";
+import { RecentMap } from "../../protocol/collections/recent-map.ts";
 import { ownError } from "../../protocol/shared/own-errors.ts";
 import { shown } from "../findings.ts";
 
@@ -54,12 +55,11 @@ function parsed(expression: string): Parsed {
       "the value of cron is no cron expression",
     );
   }
-  if (cache.size >= CACHED_MAX) cache.clear();
   cache.set(expression, made);
   return made;
 }
 
-const cache = new Map<string, Parsed>();
 /** The cache is small, because each parsed expression has a list of 10,000 years. */
 const CACHED_MAX = 64;
+const cache = new RecentMap<string, Parsed>(CACHED_MAX);
 const UTC: readonly Period[] = [{ from: 0, offsetSeconds: 0 }];

@@ -3,6 +3,7 @@ import { userOf } from "../../protocol/replicated/session.ts";
 import type { ApplyContext, SessionInfo } from "../../protocol/replicated/state-machine.ts";
 import { entryRefusedError } from "../../protocol/replicated/state-machine-report.ts";
 import { type ErrorPlace, systemCallsOf } from "../../protocol/replicated/system-calls.ts";
+import { backoffMs } from "../../protocol/shared/doubling.ts";
 import { DATE_MS_MAX } from "../../protocol/shared/limits.ts";
 import { isLockedTable } from "../../protocol/shared/locked-tables.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
@@ -60,7 +61,7 @@ export class Failures {
     const { context } = this.#calls;
     const { problems } = this.#tables;
     const longestMs = isLockedTable(error) ? CLOSED_PAUSE_MAX_MS : PAUSE_MAX_MS;
-    const grownMs = Math.min(FIRST_PAUSE_MS * 2 ** Math.min(throws - 1, 32), longestMs);
+    const grownMs = backoffMs(throws - 1, FIRST_PAUSE_MS, longestMs);
     const pauseMs = Math.max(grownMs, Math.floor(failedCount / TRIES_PER_MS));
     // An operator refuses an entry because its handler crashes the process, which a retry would do too.
     systemCallsOf(context).keepTimer(name, this.#isRefused(context) ? NEVER : context.atUnixMs + pauseMs);

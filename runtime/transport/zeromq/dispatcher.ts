@@ -1,3 +1,4 @@
+import { nextBackoffMs } from "../../protocol/shared/doubling.ts";
 import { inNextTurn, nextTurn } from "../../shell/next-turn.ts";
 import type { Linger } from "./linger.ts";
 import type { Outbox } from "./outbox.ts";
@@ -157,6 +158,6 @@ export class Dispatcher {
     if (this.#retryTimer !== undefined) return;
     this.#retryTimer = setTimeout(() => this.#retryPatient(), this.#retryMs);
     // The pause doubles here, and returns to the shortest one when an attempt succeeds.
-    this.#retryMs = Math.min(this.#retryMs * 2, retryMaxMs);
+    this.#retryMs = nextBackoffMs(this.#retryMs, retryMinMs, retryMaxMs);
   }
 }

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
+import { nextBackoffMs } from "../../protocol/shared/doubling.ts";
 import { nextTurn } from "../../shell/next-turn.ts";
 import type { RoutingId } from "../transport.ts";
 import type { Doorbell } from "./doorbell.ts";
@@ -183,7 +184,7 @@ export class FrameSocket {
         await nextTurn();
       } else {
         await delay(pauseMs);
-        pauseMs = Math.min(pauseMs * 2, pollPauseMaxMs);
+        pauseMs = nextBackoffMs(pauseMs, 1, pollPauseMaxMs);
       }
     }
   }

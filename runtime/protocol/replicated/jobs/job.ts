@@ -1,5 +1,6 @@
 import type { WorkPolicy, WorkStage } from "../../../../generated/log/messages.ts";
 import type { SessionId } from "../../../../generated/protocol/messages.ts";
+import { backoffMs } from "../../shared/doubling.ts";
 import { limits as sharedLimits } from "../../shared/limits.ts";
 import { ownError } from "../../shared/own-errors.ts";
 import type { WorkId, WorkOptions } from "../state-machine.ts";
@@ -56,7 +57,7 @@ export function planOf(options: WorkOptions): JobPlan {
 
 /** The pause after a failed attempt. */
 export function pauseAfter(attempt: number, { retryAfterMs, retryAfterMaxMs }: WorkPolicy): number {
-  return Math.min(retryAfterMs * 2 ** Math.min(attempt - 1, 32), retryAfterMaxMs);
+  return backoffMs(attempt - 1, retryAfterMs, retryAfterMaxMs);
 }
 
 /** Refuses a capability whose name is longer than any session's can be. A snapshot could not store such a name. */

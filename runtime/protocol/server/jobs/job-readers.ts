@@ -3,6 +3,7 @@ import type { SessionId, WorkId, WorkOutcome } from "../../../../generated/proto
 import { Deadlines } from "../../collections/deadlines.ts";
 import type { Job } from "../../replicated/jobs/job.ts";
 import { isolationOf } from "../../replicated/jobs/job-isolation.ts";
+import { backoffMs } from "../../shared/doubling.ts";
 import { recallNotice } from "../../shared/job-notices.ts";
 import { hasJobKeys } from "../../shared/versions.ts";
 import type { LiveSession } from "../live-session.ts";
@@ -169,7 +170,7 @@ export class JobReaders implements Reading {
     if (isUnread && trouble.otherPolls++ < Math.min(idleCount, OTHER_POLLS_MAX)) return true;
     trouble.otherPolls = 0;
     trouble.unnamedRead = read;
-    this.retries.set(job.workId, now + Math.min(FIRST_RETRY_MS * 2 ** trouble.tries++, RETRY_MAX_MS));
+    this.retries.set(job.workId, now + backoffMs(trouble.tries++, FIRST_RETRY_MS, RETRY_MAX_MS));
     // A refused JSON field says nothing about other jobs.
     if (read.length > 0) {
       polls.read = read;

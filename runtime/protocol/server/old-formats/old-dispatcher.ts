@@ -4,6 +4,7 @@ import type { Job } from "../../replicated/jobs/job.ts";
 import { extensionIn } from "../../replicated/jobs/job-extensions.ts";
 import { isolationOf } from "../../replicated/jobs/job-isolation.ts";
 import type { RunningAttempt, StateEffect } from "../../replicated/state-effect.ts";
+import { backoffMs } from "../../shared/doubling.ts";
 import { cancelNotice, readsIn, recallNotice } from "../../shared/job-notices.ts";
 import { askedWorkVersions, leaderOwner, takesNotices } from "../../shared/negotiation.ts";
 import { isDismissed, type JobContent, JobDelivery, overNotice } from "../jobs/job-delivery.ts";
@@ -639,7 +640,7 @@ export class OldDispatcher implements JobLeader {
     const retryMs =
       trouble.unnamedRead === undefined
         ? Number.POSITIVE_INFINITY
-        : Math.min(FIRST_RETRY_MS * 2 ** trouble.parkings, RETRY_MAX_MS);
+        : backoffMs(trouble.parkings, FIRST_RETRY_MS, RETRY_MAX_MS);
     const restMs = Math.max((endsAtUnixMs - entryUnixMs()) * PARKED_PART, limits.retryAfterMs);
     trouble.parkings += 1;
     trouble.otherPolls = 0;

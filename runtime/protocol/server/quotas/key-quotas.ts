@@ -1,3 +1,4 @@
+import { RecentMap } from "../../collections/recent-map.ts";
 import type { IdempotencyKeys, KeyGroup } from "../../replicated/keys/idempotency-keys.ts";
 import type { KeyRecord } from "../../replicated/keys/key-records.ts";
 import type { ReplicatedState } from "../../replicated/replicated-state.ts";
@@ -30,7 +31,7 @@ export class KeyQuotas {
    * When each group that is over its quota can add a key again. Keys never expire early, so each instant is computed
    * only once.
    */
-  readonly #forecasts = new Map<string, { readonly atUnixMs: number; readonly index: number }>();
+  readonly #forecasts = new RecentMap<string, { readonly atUnixMs: number; readonly index: number }>(FORECASTS_MAX);
 
   constructor(replicated: ReplicatedState, limits: ServerEndpointLimits) {
     this.#replicated = replicated;
@@ -106,7 +107,6 @@ export class KeyQuotas {
     // entry.
     if (forecast === undefined || (forecast.atUnixMs <= nowUnixMs && forecast.index !== index)) {
       forecast = { atUnixMs: this.#keys.capacityAt(group, this.#limits.keysForecastMax), index };
-      if (this.#forecasts.size >= FORECASTS_MAX) this.#forecasts.clear();
       this.#forecasts.set(name, forecast);
     }
     return Math.max(0, Math.ceil(forecast.atUnixMs - nowUnixMs));

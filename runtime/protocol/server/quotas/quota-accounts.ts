@@ -14,7 +14,7 @@ import type { QuotaSwitch } from "./quotas.ts";
 export class QuotaAccounts implements QuotaSwitch {
   readonly #guard: Guard | undefined;
   /** The accounts of recent callers, because `shareOf` has to decode their claims. */
-  readonly #accounts = new Map<string, string>();
+  readonly #accounts = new RecentMap<string, string>(REMEMBERED_MAX);
   readonly #tenants = new RecentMap<string, string>(REMEMBERED_MAX);
   #firstUser: string | undefined;
   #isShared: boolean;
@@ -53,7 +53,6 @@ export class QuotaAccounts implements QuotaSwitch {
     } catch {
       // The access check hits the same error, and refuses the caller with its text.
     }
-    if (this.#accounts.size >= REMEMBERED_MAX) this.#accounts.clear();
     this.#accounts.set(caller, account);
     return account;
   }
