@@ -1,7 +1,13 @@
-/** `npm run verify` runs all that the gate leaves out, with fixed seeds: every night, and before a release. */
-import { runPlan } from "./steps.ts";
+/**
+ * `npm run verify` runs all that the gate leaves out, with fixed seeds: every night, and before a release.
+ * `npm run verify -- full --resume` skips the steps and files of tests that have passed with the same sources.
+ */
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { StoredProgress, sourcesOf } from "./progress.ts";
+import { type Plan, runPlan } from "./steps.ts";
 
-process.exitCode = await runPlan({
+const plan: Plan = {
   alone: [
     "npm run bench -- packages",
     "npm run site -- --base /hawser/",
@@ -30,4 +36,9 @@ process.exitCode = await runPlan({
     "npx tsc -p bench",
     "npx tsc -p site",
   ],
-});
+};
+
+const { resume = false } = parseArgs({ options: { resume: { type: "boolean" } } }).values;
+const root = join(import.meta.dirname, "../..");
+const file = join(root, "node_modules/.cache/full-run.json");
+process.exitCode = await runPlan(plan, new StoredProgress(file, sourcesOf(root), resume));

@@ -17,6 +17,15 @@ export interface Result {
   readonly seconds: number;
   /** The first lines of a failed step that name a failed test or an error. */
   readonly causes: readonly string[];
+  /** The files of tests that have failed, if vitest has finished and nothing else has failed. */
+  readonly failedFiles: readonly string[];
+}
+
+/** Knows which steps of a run need not be repeated. */
+export interface RunProgress {
+  /** The command for what is left of a step; `undefined` if it has passed. */
+  leftOf(step: Step): Step | undefined;
+  ended(step: Step, result: Result): void;
 }
 
 export interface Plan {
@@ -27,11 +36,18 @@ export interface Plan {
 }
 
 /** Runs all steps, also after one has failed, so that one run shows every failure. Returns the exit code. */
-export async function runPlan({ alone, together }: Plan): Promise<number> {
+export async function runPlan({ alone, together }: Plan, progress?: RunProgress): Promise<number> {
   const results: Result[] = [];
-  for (const step of alone) results.push(await runStep(step, "at once"));
+  const run = async (step: Step, prints: Printing) => {
+    const left = progress === undefined ? step : progress.leftOf(step);
+    if (left === undefined) return console.log(`passed before: ${step}`);
+    const result = await runStep(left, prints);
+    results.push(result);
+    progress?.ended(step, result);
+  };
+  for (const step of alone) await run(step, "at once");
   const queue = [...together];
-  results.push(...(await runTogether(() => queue.shift())));
+  await onEveryProcessor(() => queue.shift(), run);
   console.log(`\n${summary(results)}`);
   return results.every(({ hasPassed }) => hasPassed) ? 0 : 1;
 }
@@ -39,11 +55,18 @@ export async function runPlan({ alone, together }: Plan): Promise<number> {
 /** Keeps every processor busy with a step, until `next` gives none. */
 export async function runTogether(next: () => Step | undefined): Promise<readonly Result[]> {
   const results: Result[] = [];
+  await onEveryProcessor(next, async (step, prints) => void results.push(await runStep(step, prints)));
+  return results;
+}
+
+async function onEveryProcessor(
+  next: () => Step | undefined,
+  run: (step: Step, prints: Printing) => Promise<void>,
+): Promise<void> {
   const work = async () => {
-    for (let step = next(); step !== undefined; step = next()) results.push(await runStep(step, "at its end"));
+    for (let step = next(); step !== undefined; step = next()) await run(step, "at its end");
   };
   await Promise.all(Array.from({ length: availableParallelism() }, work));
-  return results;
 }
 
 export function summary(results: readonly Result[]): string {
@@ -56,7 +79,9 @@ export function summary(results: readonly Result[]): string {
 }
 
 /** Steps that run at the same time print at their end, so that their lines do not mix. */
-async function runStep(step: Step, prints: "at once" | "at its end"): Promise<Result> {
+type Printing = "at once" | "at its end";
+
+async function runStep(step: Step, prints: Printing): Promise<Result> {
   const { command, args, env } = processOf(step);
   const begunAt = performance.now();
   if (prints === "at once") console.log(`\n$ ${step}`);
@@ -72,12 +97,19 @@ async function runStep(step: Step, prints: "at once" | "at its end"): Promise<Re
   const output = Buffer.concat(printed).toString();
   if (prints === "at its end") console.log(`\n$ ${step}\n${output}`);
   const hasPassed = status === 0;
-  return { step, hasPassed, seconds: (performance.now() - begunAt) / 1_000, causes: hasPassed ? [] : causesIn(output) };
+  const text = hasPassed ? "" : stripVTControlCharacters(output);
+  const seconds = (performance.now() - begunAt) / 1_000;
+  return { step, hasPassed, seconds, causes: causesIn(text), failedFiles: failedFilesIn(text) };
+}
+
+function failedFilesIn(text: string): readonly string[] {
+  const files = new Set(Array.from(text.matchAll(/^ *FAIL .*?(\S+\.test\.ts)/gm), ([, file]) => file as string));
+  const counted = [...text.matchAll(/^ *Test Files +(\d+) failed/gm)].at(-1)?.[1];
+  return Number(counted) === files.size && !text.includes("Unhandled Errors") ? [...files] : [];
 }
 
 /** The summary repeats these lines, because a log of CI is long and is often cut to its end. */
-function causesIn(output: string): readonly string[] {
-  const text = stripVTControlCharacters(output);
+function causesIn(text: string): readonly string[] {
   // Passing tests print errors too, and vitest lists the failures after them.
   const failures = text.slice(Math.max(0, text.search(/^ *FAIL |Unhandled Errors/m)));
   const lines = failures.match(/^ *FAIL .*|^\w*Error\b.*|^.*\berror TS\d+.*|^This error originated in .*/gm) ?? [];
