@@ -45,7 +45,7 @@ export function describeStore(
 }
 
 /** Turns an error with a code, whose message is meant for people, into a CommandError. Returns others as they are. */
-export function forPeople(error: unknown): unknown {
+export function asCommandError(error: unknown): unknown {
   return error instanceof Error && "code" in error ? new CommandError(error.message, { cause: error }) : error;
 }
 

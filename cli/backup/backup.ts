@@ -3,7 +3,7 @@ import type { BackupInfo } from "../../runtime/server/backup/backup-file.ts";
 import { findLeader, type Leader, operatorOptions, operatorUsage } from "../cluster/admin-client.ts";
 import { type Command, CommandError, type CommandOutput, parseOptions, usageError } from "../command.ts";
 import { discreet } from "../discreet-command.ts";
-import { describeBackup, describeStore, forPeople, Progress } from "../progress.ts";
+import { asCommandError, describeBackup, describeStore, Progress } from "../progress.ts";
 import { type BackupPlace, dropsOutput, intoPlace, type Write } from "./destination.ts";
 
 export const backupCommand: Command = discreet({
@@ -58,7 +58,7 @@ Example:
       }
     };
     const info = await intoPlace(out, take).catch((error: unknown) => {
-      throw forPeople(error);
+      throw asCommandError(error);
     });
     const print = out === "-" ? output.printError : output.print;
     print(`${leader.memberId} gave a ${describeBackup(info)}`);

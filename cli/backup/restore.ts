@@ -6,7 +6,7 @@ import { roughDuration } from "../../runtime/protocol/shared/rough-duration.ts";
 import { cleaned } from "../../runtime/run/variables.ts";
 import type { BackupInfo } from "../../runtime/server/backup/backup-file.ts";
 import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions, usageError } from "../command.ts";
-import { describeBackup, forPeople, Progress, sizeOf } from "../progress.ts";
+import { asCommandError, describeBackup, Progress, sizeOf } from "../progress.ts";
 import { fileOf, type SelectedStore, selectedStore, storeOptions, storeUsage } from "../store/store-options.ts";
 
 export const restoreCommand: Command = {
@@ -52,7 +52,8 @@ Examples:
     try {
       return await restore(args, output);
     } catch (error) {
-      if (!(error instanceof Error && "code" in error && error.code === "ERR_BACKUP_DAMAGED")) throw forPeople(error);
+      if (!(error instanceof Error && "code" in error && error.code === "ERR_BACKUP_DAMAGED"))
+        throw asCommandError(error);
       output.printError(`hawser: ${error.message}`);
       return 1;
     }

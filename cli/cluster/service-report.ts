@@ -104,7 +104,7 @@ function problemsOfMember(asked: Asked): readonly Problem[] {
   if (readiness.problem) problems.push({ code: "impaired", text: `${member.memberId}: ${readiness.problem}` });
   for (const warning of warnings) problems.push({ code: "warning", text: `${member.memberId}: ${warning}` });
   const { storage } = member;
-  if (storage !== undefined && storage.bytes >= STORAGE_SHARE_MAX * storage.quotaBytes) {
+  if (storage !== undefined && storage.bytes >= STORAGE_FRACTION_MAX * storage.quotaBytes) {
     const room = sizeOf(Math.max(0, storage.quotaBytes - storage.bytes));
     const text = `${member.memberId}: the disk or the quota of its store is nearly full, with room for ${room}. Free some space before a restart`;
     problems.push({ code: "warning", text });
@@ -147,6 +147,6 @@ function isOtherStore({ member: one }: StatusAnswer, { member: other }: StatusAn
   return areOtherStores({ ...one, ...one.identity }, { ...other, ...other.identity });
 }
 
-const STORAGE_SHARE_MAX = 0.8;
+const STORAGE_FRACTION_MAX = 0.8;
 const BACKUP_AGE_MAX_MS = 60_000;
 const KEYS_FULL_SHOWN_MS = 600_000;

@@ -15,7 +15,7 @@ import { LoopCore, type LoopEffect, type LoopEvent, type ProgramId } from "./loo
 import { type Program, storedProgram } from "./program.ts";
 import { Reporter } from "./reporter.ts";
 import { seedFiles, seedStore } from "./seed.ts";
-import type { ServerNews, ServerRequest, Serving } from "./server-messages.ts";
+import type { ServerNotice, ServerRequest, Serving } from "./server-messages.ts";
 
 export interface LoopOptions {
   /** The module that calls `runService`, and its flags. */
@@ -198,7 +198,7 @@ class Loop {
     const child = this.#spare ?? this.#fork();
     this.#spare = undefined;
     this.#processes.set(id, child);
-    child.on("message", (news: ServerNews) => this.#hear(id, news));
+    child.on("message", (news: ServerNotice) => this.#hear(id, news));
     child.once("exit", (code, signal) => {
       this.#processes.delete(id);
       this.#reporter.ended(code);
@@ -210,7 +210,7 @@ class Loop {
     else this.#tell(id, { type: "load", program, args, token: this.#token, inspect });
   }
 
-  #hear(process: number, news: ServerNews): void {
+  #hear(process: number, news: ServerNotice): void {
     this.#reporter.hear(news);
     const { type } = news;
     if (type === "serving") this.#serving = news;

@@ -3,7 +3,7 @@ import type { CommandOutput } from "../command.ts";
 import { devFolder } from "./dev-folder.ts";
 import type { Ready } from "./dev-store.ts";
 import { CRASHES_MAX, type News, SILENCE_MAX_MS } from "./loop-core.ts";
-import type { ServerNews, Serving } from "./server-messages.ts";
+import type { ServerNotice, Serving } from "./server-messages.ts";
 
 /** Words what happens in the loop. It says each lasting fact once. */
 export class Reporter {
@@ -35,7 +35,7 @@ export class Reporter {
     this.#output.printError(TEXTS[news].replace("{code}", code));
   }
 
-  hear(news: ServerNews): void {
+  hear(news: ServerNotice): void {
     const { printError } = this.#output;
     if (news.type === "loaded" && news.ignored.length > 0) this.#once(`hawser dev ignores ${news.ignored.join(", ")}.`);
     else if (news.type === "refusesEntry")

@@ -19,7 +19,7 @@ export interface LoadRequest {
 }
 
 /** What such a process answers. */
-export type ServerNews =
+export type ServerNotice =
   /** `ignored`: the flags and variables that name another store. */
   | { readonly type: "loaded"; readonly ignored: readonly string[] }
   | Preparation

@@ -21,10 +21,10 @@ import { devFolder } from "./dev-folder.ts";
 import { keepStore, lastChangeInStore, prepareStore, undoCarry } from "./dev-store.ts";
 import { loaderOf, siblingModule } from "./load-program.ts";
 import { SILENCE_MAX_MS } from "./loop-core.ts";
-import type { LoadRequest, ServerNews, ServerRequest } from "./server-messages.ts";
+import type { LoadRequest, ServerNotice, ServerRequest } from "./server-messages.ts";
 
 const orders = on(process, "message");
-const tell = (news: ServerNews): unknown => process.connected && process.send?.(news, undefined, {}, () => {});
+const tell = (news: ServerNotice): unknown => process.connected && process.send?.(news, undefined, {}, () => {});
 let stage: "waiting" | "serving" | "stopping" = "waiting";
 let changes: readonly string[] = [];
 

@@ -9,8 +9,8 @@ import { type Finding, type Outcome, problem, warning } from "./finding.ts";
 import { type ServerLink, shakeHands } from "./handshake.ts";
 import { openSocket, resolveName } from "./network.ts";
 import { recheck } from "./recheck.ts";
+import { SessionCheck } from "./session-check.ts";
 import { type CreatedSession, type Redirection, sessionOutcome } from "./session-problem.ts";
-import { SessionVisit } from "./session-visit.ts";
 import { StepTime } from "./step-time.ts";
 
 /** Options of `examine`. */
@@ -68,7 +68,7 @@ export async function examine(options: ExaminationOptions): Promise<Examination>
   let address: string | undefined = options.endpoint;
   while (address !== undefined) {
     visited.add(address);
-    const visit = new MemberVisit(address, options, steps, findings);
+    const visit = new MemberCheck(address, options, steps, findings);
     const leader: Redirection | undefined = await visit.run(visited);
     address = leader?.leader.address;
   }
@@ -81,7 +81,7 @@ export async function examine(options: ExaminationOptions): Promise<Examination>
 }
 
 /** The steps at one member. */
-class MemberVisit {
+class MemberCheck {
   readonly #address: string;
   readonly #options: ExaminationOptions;
   readonly #steps: Step[];
@@ -130,7 +130,7 @@ class MemberVisit {
     const { signal, timeoutMs, unixMs } = this.#options;
     const address = this.#address;
     signal.throwIfAborted();
-    const visit = new SessionVisit(link, { address, timeoutMs, unixMs });
+    const visit = new SessionCheck(link, { address, timeoutMs, unixMs });
     const answer = await this.#take<CreatedSession | Redirection>("session", async () => {
       const said = await visit.open(signal);
       if (signal.aborted && said.type === "created") await visit.close();
@@ -190,7 +190,7 @@ function withoutCircles(
   );
 }
 
-async function closeSession(visit: SessionVisit, { message, version }: CreatedSession): Promise<Outcome<void>> {
+async function closeSession(visit: SessionCheck, { message, version }: CreatedSession): Promise<Outcome<void>> {
   if (await visit.close()) return { value: undefined, detail: "the session is closed" };
   const after = version === 1 ? "its session timeout" : `${message.sessionTimeout} ms`;
   const finding = warning(

@@ -4,7 +4,7 @@ import { newestVersion } from "../../runtime/protocol/shared/negotiation.ts";
 import { visibleText } from "../../runtime/protocol/shared/visible-text.ts";
 import { printable } from "../../runtime/transport/zmtp/zmtp-error.ts";
 import { type Finding, type Outcome, problem, warning } from "./finding.ts";
-import type { SessionAnswer } from "./session-visit.ts";
+import type { SessionAnswer } from "./session-check.ts";
 
 /** The answer of a server that has created a session. */
 export type CreatedSession = Extract<SessionAnswer, { readonly type: "created" }>;
@@ -87,7 +87,7 @@ function rejectedOutcome(
     case "InvalidCapabilities":
     case "Other":
     case "SessionExpired":
-      return problem("refused", refusedText(reason, version), refusedCure);
+      return problem("refused", refusedText(reason, version), refusedRemedy);
   }
 }
 
@@ -96,7 +96,7 @@ function refusedText(reason: string, version: number): string {
   return `The server refused the session: ${reason}.${silence}`;
 }
 
-const refusedCure =
+const refusedRemedy =
   "The server's reports give the reason. With version 1, Other can mean that the server is full, or that it does not admit this client.";
 
 /**

@@ -53,7 +53,7 @@ async function watchSchema(task: GenerateTask, output: CommandOutput, end: Abort
       try {
         if (await watcher.hasChanged()) report(await generateFiles(task, output), task, output);
       } catch (error) {
-        showTrouble(error, output);
+        showProblem(error, output);
       }
     }
     return 0;
@@ -70,7 +70,7 @@ function report(exitCode: ExitCode, { schema, out }: GenerateTask, output: Comma
   else output.printError(`${out} stays as it is until ${schema} is put right`);
 }
 
-function showTrouble(error: unknown, output: CommandOutput): void {
+function showProblem(error: unknown, output: CommandOutput): void {
   if (!(error instanceof CommandError) && !(error instanceof OutputError)) throw error;
   output.printError(`hawser: ${error.message}`);
 }

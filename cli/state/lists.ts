@@ -3,7 +3,7 @@ import type { ListName } from "../../runtime/admin/state-lists.ts";
 import type { TableSummary } from "../../runtime/protocol/replicated/system-port.ts";
 import { findLeader, type Leader, UnknownPath } from "../cluster/admin-client.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
-import { forPeople } from "../progress.ts";
+import { asCommandError } from "../progress.ts";
 import { escaped } from "../store/log-lines.ts";
 import type { Source, StateValues } from "./source.ts";
 
@@ -54,7 +54,7 @@ export async function reading(
   try {
     await read(await stored(source.path, values, output));
   } catch (error) {
-    throw forPeople(error);
+    throw asCommandError(error);
   }
 }
 

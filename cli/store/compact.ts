@@ -1,6 +1,6 @@
 import type { Finding } from "../../runtime/engine/compaction/index.ts";
 import { type Command, parseOptions, usageError } from "../command.ts";
-import { forPeople } from "../progress.ts";
+import { asCommandError } from "../progress.ts";
 import { countText } from "../schema/schema-file.ts";
 import { escaped } from "./log-lines.ts";
 import { selectedStore, storeOptions, storeUsage } from "./store-options.ts";
@@ -48,7 +48,7 @@ Example:
     try {
       for await (const finding of compactDirectory(directory, { texts, member })) findings.push(finding);
     } catch (error) {
-      throw forPeople(error);
+      throw asCommandError(error);
     }
     output.print(`${directory} is compacted.`);
     for (const finding of findings) output.print(lineOf(finding, member !== undefined));

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import type { EtcdEngineOptions } from "../../runtime/engine/etcd/options.ts";
 import { secretOf } from "../../runtime/run/settings.ts";
 import { CommandError } from "../command.ts";
-import { forPeople } from "../progress.ts";
+import { asCommandError } from "../progress.ts";
 
 /** The options of the command line that select a store, for `parseOptions`. */
 export const storeOptions = {
@@ -86,6 +86,6 @@ export function secretOfServer(name: Parameters<typeof secretOf>[0]): string | u
   try {
     return secretOf(name, process.env);
   } catch (error) {
-    throw forPeople(error);
+    throw asCommandError(error);
   }
 }

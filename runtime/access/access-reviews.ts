@@ -3,12 +3,12 @@ import { RuleReads } from "../protocol/server/rule-reads.ts";
 import { nextTurn } from "../shell/next-turn.ts";
 import { withTimeout } from "../shell/with-timeout.ts";
 import type { Proof } from "./admission.ts";
-import type { Ending, Entrant, Finding, Gate } from "./gate.ts";
+import type { Ending, Finding, Gate, IdentifiedClient } from "./gate.ts";
 import type { FindUser } from "./visitor.ts";
 
 /** Something that stays open after its access check: a connection, a watch over HTTP, or a poll. */
-export interface Stay {
-  readonly entrant: Entrant;
+export interface Reviewable {
+  readonly identified: IdentifiedClient;
   /** `undefined` for a client with a key, whose connection its transport closes if necessary. */
   readonly proof: Proof | undefined;
   /** The job types that it runs; `undefined` until a connection has had a handshake. */
@@ -17,19 +17,19 @@ export interface Stay {
 }
 
 /** The server's limits that concern stays. */
-export interface StayLimits {
+export interface ReviewLimits {
   readonly callerReviewMs: number;
   readonly callersReviewedAtOnce: number;
 }
 
 /** The time of a server, or of the simulator, in monotonic milliseconds. */
-export interface StayClock {
+export interface ReviewClock {
   now(): number;
   /** Returns a function that stops the wait. */
   after(delayMs: number, run: () => void): () => void;
 }
 
-const machineClock: StayClock = {
+const machineClock: ReviewClock = {
   now: () => performance.now(),
   after(delayMs, run) {
     const timer = setTimeout(run, delayMs).unref();
@@ -44,22 +44,22 @@ const machineClock: StayClock = {
  */
 export class AccessReviews {
   readonly #gate: Gate;
-  readonly #limits: StayLimits;
-  readonly #clock: StayClock;
-  readonly #all = new Set<Stay>();
+  readonly #limits: ReviewLimits;
+  readonly #clock: ReviewClock;
+  readonly #all = new Set<Reviewable>();
   /** When the next check of a stay is due, earliest first, in monotonic milliseconds. */
-  readonly #due = new Map<Stay, number>();
+  readonly #due = new Map<Reviewable, number>();
   /** Since when a stay waits for the check of its token. */
-  readonly #asking = new Map<Stay, number>();
+  readonly #asking = new Map<Reviewable, number>();
   /** The stays whose rules have hit a table that a migration has locked. */
-  readonly #migrating = new Set<Stay>();
-  readonly #reads = new RuleReads<Stay>();
+  readonly #migrating = new Set<Reviewable>();
+  readonly #reads = new RuleReads<Reviewable>();
   readonly #repeatable = new Set<FindUser | undefined>();
   #stopTimer: (() => void) | undefined;
   #isStopped = false;
   #reviewCount = 0;
 
-  constructor(gate: Gate, limits: StayLimits, clock: StayClock = machineClock) {
+  constructor(gate: Gate, limits: ReviewLimits, clock: ReviewClock = machineClock) {
     this.#clock = clock;
     this.#gate = gate;
     this.#limits = limits;
@@ -79,7 +79,7 @@ export class AccessReviews {
   }
 
   /** Checks a stay again and again, until it is ended or has left. */
-  keep(stay: Stay): void {
+  keep(stay: Reviewable): void {
     if (this.#isStopped) return;
     this.#all.add(stay);
     if (!this.#gate.hasRules && !this.#rechecks(stay.proof)) return;
@@ -88,7 +88,7 @@ export class AccessReviews {
     if (stay.work !== undefined) this.judge(stay);
   }
 
-  leave(stay: Stay): void {
+  leave(stay: Reviewable): void {
     this.#all.delete(stay);
     this.#due.delete(stay);
     this.#asking.delete(stay);
@@ -97,9 +97,9 @@ export class AccessReviews {
   }
 
   /** Asks the gate about a stay now, and ends it if the gate says so. */
-  judge(stay: Stay, found?: Finding): void {
+  judge(stay: Reviewable, found?: Finding): void {
     if (!this.#all.has(stay)) return;
-    const ending = this.#reads.note(stay, (reader) => this.#gate.ending(stay.entrant, stay.work, found, reader));
+    const ending = this.#reads.note(stay, (reader) => this.#gate.ending(stay.identified, stay.work, found, reader));
     if (ending === "migrating") this.#migrating.add(stay);
     else this.#migrating.delete(stay);
     if (ending === undefined || ending === "migrating") return;
@@ -163,7 +163,7 @@ export class AccessReviews {
     this.#stopTimer = nextAt === undefined ? undefined : this.#clock.after(pauseMs, this.#checkDue);
   };
 
-  async #ask(stay: Stay, proof: Proof): Promise<void> {
+  async #ask(stay: Reviewable, proof: Proof): Promise<void> {
     this.#asking.set(stay, this.#clock.now());
     const found = await proof.again();
     this.#asking.delete(stay);

@@ -1,7 +1,7 @@
 import type { AuthorizationRequest, Decision } from "../protocol/server/authorization.ts";
 import type { ClientIdentity, DerivedIdentity } from "../protocol/server/client-identity.ts";
 import type { ConnectionId, ServerEvent } from "../protocol/server/server-events.ts";
-import type { AccessReviews, Stay } from "./access-reviews.ts";
+import type { AccessReviews, Reviewable } from "./access-reviews.ts";
 import { proofs } from "./admission.ts";
 import type { Ending, Gate } from "./gate.ts";
 
@@ -18,13 +18,13 @@ export interface ConnectionHolder {
  */
 export class GatedConnections {
   readonly #gate: Gate;
-  readonly #stays: AccessReviews;
+  readonly #accessReviews: AccessReviews;
   readonly #holder: ConnectionHolder;
-  readonly #open = new Map<ConnectionId, Stay>();
+  readonly #open = new Map<ConnectionId, Reviewable>();
 
-  constructor(gate: Gate, stays: AccessReviews, holder: ConnectionHolder) {
+  constructor(gate: Gate, accessReviews: AccessReviews, holder: ConnectionHolder) {
     this.#gate = gate;
-    this.#stays = stays;
+    this.#accessReviews = accessReviews;
     this.#holder = holder;
   }
 
@@ -33,22 +33,22 @@ export class GatedConnections {
     const proof = proofs.get(client);
     const { hasRules } = this.#gate;
     if (!hasRules && proof === undefined) return undefined;
-    const stay: Stay = {
-      entrant: this.#gate.enter(client, proof?.claims),
+    const stay: Reviewable = {
+      identified: this.#gate.enter(client, proof?.claims),
       proof,
       work: undefined,
       end: (ending) => this.#shutOut(connectionId, ending),
     };
     this.#open.set(connectionId, stay);
-    this.#stays.keep(stay);
-    return hasRules ? stay.entrant : undefined;
+    this.#accessReviews.keep(stay);
+    return hasRules ? stay.identified : undefined;
   }
 
   /** Call this when a connection has ended, or has turned out to be a gateway's. */
   forget(connectionId: ConnectionId): void {
     const stay = this.#open.get(connectionId);
     if (stay === undefined) return;
-    this.#stays.leave(stay);
+    this.#accessReviews.leave(stay);
     this.#open.delete(connectionId);
   }
 
@@ -57,13 +57,13 @@ export class GatedConnections {
     const gate = this.#gate;
     const stay = this.#open.get(connectionId);
     const work = gate.workIn(Object.keys(request.capabilities));
-    const denial = gate.refusal(stay?.entrant ?? gate.enter(request, undefined), work);
+    const denial = gate.refusal(stay?.identified ?? gate.enter(request, undefined), work);
     if (denial?.type === "undecided") throw denial.error;
     if (denial !== undefined) return { allow: false, reason: denial.reason };
     if (stay === undefined) return undefined;
     // The job types of an earlier handshake still count, because this one may yet fail.
     stay.work = [...new Set([...(stay.work ?? []), ...work])];
-    this.#stays.judge(stay);
+    this.#accessReviews.judge(stay);
     return undefined;
   }
 

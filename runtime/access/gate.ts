@@ -25,7 +25,7 @@ export interface GateParts {
 }
 
 /** A client, and what the gate has derived from its claims. */
-export interface Entrant extends DerivedIdentity {
+export interface IdentifiedClient extends DerivedIdentity {
   readonly client: ClientIdentity;
   /** The claims that came with its token. */
   readonly proven: unknown;
@@ -111,7 +111,7 @@ export class Gate {
   }
 
   /** `proven`: the claims of the client's token. Without them the server's option `claims` is asked. Never throws. */
-  enter(client: ClientIdentity, proven: unknown, version: number = this.#parts.version()): Entrant {
+  enter(client: ClientIdentity, proven: unknown, version: number = this.#parts.version()): IdentifiedClient {
     const { guard } = this.#parts;
     const owner = ownerOf(client);
     const plain = { client, proven, caller: owner ?? "", account: accountKey(client) };
@@ -146,13 +146,15 @@ export class Gate {
    * Why a client is not admitted with these capabilities; `undefined` if it is. `workers`: what `addApi` has returned.
    */
   refusal(
-    entrant: Entrant,
+    identified: IdentifiedClient,
     capabilities: readonly string[],
     workers: readonly string[] | undefined = this.#workers,
   ): Denial | undefined {
     if (this.hasRules)
-      return this.#parts.lacksState?.() ? WITHOUT_STATE : (entrant.denial ?? this.#byRules(entrant, capabilities));
-    const { user } = entrant.client;
+      return this.#parts.lacksState?.()
+        ? WITHOUT_STATE
+        : (identified.denial ?? this.#byRules(identified, capabilities));
+    const { user } = identified.client;
     if (user === undefined || workers === undefined || workers.includes(user)) return undefined;
     if (this.workIn(capabilities).length === 0) return undefined;
     return { type: "forbidden", reason: "this user is not among the workers that the server names" };
@@ -167,7 +169,7 @@ export class Gate {
    * again. `reader` learns which rows the rules have read.
    */
   ending(
-    entrant: Entrant,
+    identified: IdentifiedClient,
     work: readonly string[] | undefined,
     found?: Finding,
     reader?: RuleReader,
@@ -175,22 +177,22 @@ export class Gate {
     const user = found !== undefined && "name" in found ? found : undefined;
     if (found !== undefined && "cause" in found && found.cause !== "undecided")
       return { type: found.cause === "ended" ? "outdated" : "unproven" };
-    if (user !== undefined && user.name !== entrant.client.user) return { type: "unproven" };
+    if (user !== undefined && user.name !== identified.client.user) return { type: "unproven" };
     if (!this.hasRules || this.#parts.lacksState?.()) return undefined;
-    const fresh = this.enter(entrant.client, user === undefined ? entrant.proven : user.claims);
-    if (isOtherTenant(entrant.tenant, fresh.tenant)) return { type: "unproven" };
-    const present = fresh.denial?.type === "undecided" ? entrant : fresh;
+    const fresh = this.enter(identified.client, user === undefined ? identified.proven : user.claims);
+    if (isOtherTenant(identified.tenant, fresh.tenant)) return { type: "unproven" };
+    const present = fresh.denial?.type === "undecided" ? identified : fresh;
     const denial = work && (present.denial ?? this.#byRules(present, work, reader));
     if (denial?.type === "forbidden") return denial;
     // A rule that throws denies access. The error is reported to the operator at the client's next attempt.
     const hasFailed = denial !== undefined && !isLockedTable(denial.error);
-    const hasChanged = present.caller !== entrant.caller || present.denial?.type !== entrant.denial?.type;
+    const hasChanged = present.caller !== identified.caller || present.denial?.type !== identified.denial?.type;
     if (hasFailed) return { type: "outdated", failure: denial };
-    const isOfVersion = entrant.version !== undefined && entrant.version !== this.#parts.version();
+    const isOfVersion = identified.version !== undefined && identified.version !== this.#parts.version();
     // The client could not reconnect before the table is unlocked, so until then it keeps claims that differ only by
     // version.
     const isSame = () =>
-      isOfVersion && this.enter(entrant.client, fresh.proven, entrant.version).caller === entrant.caller;
+      isOfVersion && this.enter(identified.client, fresh.proven, identified.version).caller === identified.caller;
     if (denial !== undefined && (!hasChanged || isSame())) return "migrating";
     if (!hasChanged) return undefined;
     return isOfVersion ? { type: "outdated", isOfVersion } : { type: "outdated" };
@@ -210,7 +212,7 @@ export class Gate {
     return unfit(`take ${length} bytes with its name, the limit is ${callerBytesMax}`);
   }
 
-  #byRules({ caller }: Entrant, capabilities: readonly string[], reader?: RuleReader): Denial | undefined {
+  #byRules({ caller }: IdentifiedClient, capabilities: readonly string[], reader?: RuleReader): Denial | undefined {
     try {
       const reason = this.#parts.guard?.refusal(parseCallerContext(caller), capabilities, reader);
       return reason === undefined ? undefined : { type: "forbidden", reason };

@@ -23,12 +23,12 @@ export class ForwardedRequests {
       const effect = this.#refuses
         ? "it is refused"
         : "whoever reaches the proxy can read session ids and users' names";
-      const message = `a proxy has forwarded a request to the admin endpoint, which has no token, so ${effect}: ${CURE}`;
+      const message = `a proxy has forwarded a request to the admin endpoint, which has no token, so ${effect}: ${REMEDY}`;
       if (this.#logger === undefined) warn(message);
       else this.#logger.warn({ event: "adminForwarded" }, message);
     }
     return this.#refuses
-      ? refusal(403, `the request comes by a proxy, and the endpoint has no token: ${CURE}`)
+      ? refusal(403, `the request comes by a proxy, and the endpoint has no token: ${REMEDY}`)
       : undefined;
   }
 }
@@ -40,4 +40,4 @@ function isForwarded({ headers, httpVersion }: IncomingMessage): boolean {
   return problem !== undefined || httpVersion === "1.0";
 }
 
-const CURE = "set HAWSER_ADMIN_TOKEN, or the option token of startAdminEndpoint";
+const REMEDY = "set HAWSER_ADMIN_TOKEN, or the option token of startAdminEndpoint";

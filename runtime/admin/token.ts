@@ -12,18 +12,18 @@ export class Token {
   /** Throws `InvalidArgumentError` for an invalid token. The message does not contain the token. */
   constructor(given: unknown, name = "token") {
     if (typeof given !== "string") {
-      throw wrongOption(name, `is a value of type ${typeof given}, it must be a string: ${CURE}`);
+      throw wrongOption(name, `is a value of type ${typeof given}, it must be a string: ${REMEDY}`);
     }
     // A token from a file usually ends with a line break.
     const token = given.trim();
     const { adminTokenCharactersMin: min, adminTokenCharactersMax: max } = limits;
     if (token.length < min || token.length > max) {
       const problem = `has ${token.length} characters, it must have ${min} to ${max} that nobody can guess`;
-      throw wrongOption(name, `${problem}: ${CURE}`);
+      throw wrongOption(name, `${problem}: ${REMEDY}`);
     }
     if (!CHARACTERS.test(token)) {
       const allowed = "letters, digits and - . _ ~ + / = can be sent";
-      throw wrongOption(name, `has a character that a header of HTTP cannot carry, ${allowed}: ${CURE}`);
+      throw wrongOption(name, `has a character that a header of HTTP cannot carry, ${allowed}: ${REMEDY}`);
     }
     this.#digest = digestOf(token);
   }
@@ -42,4 +42,4 @@ function digestOf(token: string): Buffer {
 /** The characters that RFC 6750 allows. */
 const CHARACTERS = /^[\w.~+/-]+=*$/;
 
-const CURE = "make one with openssl rand -hex 32";
+const REMEDY = "make one with openssl rand -hex 32";

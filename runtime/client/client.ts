@@ -402,8 +402,8 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   #connectTimeout(): SessionError {
     const { connectTimeoutMs, members } = this.#options;
     const where = members.map(({ memberId, address }) => `${memberId} at ${address}`).join(", ");
-    const { trouble } = this.#observers;
-    const last = trouble === undefined ? "" : `; last: ${trouble}`;
+    const { problem } = this.#observers;
+    const last = problem === undefined ? "" : `; last: ${problem}`;
     const [first] = members.filter(({ address }) => address.startsWith("tcp://"));
     const isLost = this.#session.sessionId === undefined && first !== undefined;
     const help = isLost ? `; "npx hawser doctor ${first.address}" finds out why` : "";

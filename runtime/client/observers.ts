@@ -12,7 +12,7 @@ export class Observers {
   #lastMembers: ClientStatus | undefined;
   /** The status `watchesPostponed`, while it holds. */
   #postponed: ClientStatus | undefined;
-  #trouble: string | undefined;
+  #problem: string | undefined;
   #isOver = false;
 
   /** The present status; `undefined` before the first attempt. */
@@ -21,8 +21,8 @@ export class Observers {
   }
 
   /** Description of the most recent failure. */
-  get trouble(): string | undefined {
-    return this.#trouble;
+  get problem(): string | undefined {
+    return this.#problem;
   }
 
   /** Whether anybody reads events. */
@@ -62,8 +62,8 @@ export class Observers {
 
   /** Passes a change of the client's state to the readers of statuses and to the watchers. */
   report(status: ClientStatus): void {
-    if (status.type === "sessionNotSaved") this.#trouble = `the session could not be stored: ${status.reason}`;
-    else if (status.type === "disconnected") this.#trouble = status.reason;
+    if (status.type === "sessionNotSaved") this.#problem = `the session could not be stored: ${status.reason}`;
+    else if (status.type === "disconnected") this.#problem = status.reason;
     if (status.type === "members") this.#lastMembers = status;
     else if (status.type === "watchesPostponed") this.#postponed = status;
     else if (status.type === "watchesResumed") this.#postponed = undefined;

@@ -16,11 +16,11 @@ import { SingleMemberEngine } from "./single-member-engine.ts";
  * ```
  */
 export function memoryEngine(): ConsensusEngine {
-  return new SingleMemberEngine(new ForgetfulStore());
+  return new SingleMemberEngine(new DiscardingStore());
 }
 
 /** A store that keeps nothing. */
-class ForgetfulStore implements LogStore {
+class DiscardingStore implements LogStore {
   #appends = 0;
 
   async open(): Promise<StoredLog> {

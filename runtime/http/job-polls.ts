@@ -3,14 +3,14 @@ import type { CallOptions } from "../client/options.ts";
 import { readsIn, readsNotice } from "../protocol/shared/job-notices.ts";
 import { inNextTurn } from "../shell/next-turn.ts";
 import type { ClusterLink } from "./cluster-link.ts";
-import type { Lasting } from "./lasting.ts";
 import { limits } from "./limits.ts";
+import type { RequestLifetime } from "./request-lifetime.ts";
 
 /** Writes a job in the best of these versions of the schema; `undefined` if none says it without loss. */
 export type Transcode = (frame: Uint8Array, versions: readonly number[]) => Uint8Array | undefined;
 
 /** What a worker asks for. */
-export interface Wish {
+export interface PollRequest {
   /** The versions of the schema that the worker has named. */
   readonly versions: readonly number[] | undefined;
   /** The most jobs that it takes. */
@@ -18,7 +18,7 @@ export interface Wish {
   readonly waitMs: number;
 }
 
-interface Poll extends Pick<Wish, "versions"> {
+interface Poll extends Pick<PollRequest, "versions"> {
   /** Starts the poll's own time. Until the cluster knows of a poll, "no work" would not be true. */
   known(): void;
   give(job: TakenJob): void;
@@ -64,10 +64,10 @@ export class JobPolls {
    * Resolves with the first jobs that arrive together, and with none after `waitMs` without work or when `lasting` ends. Rejects
    * if the cluster cannot be asked.
    */
-  take({ versions, count, waitMs }: Wish, lasting: Lasting): Promise<readonly TakenJob[]> {
+  take({ versions, count, waitMs }: PollRequest, lifetime: RequestLifetime): Promise<readonly TakenJob[]> {
     return new Promise((resolve, reject) => {
       const jobs: TakenJob[] = [];
-      if (lasting.isOver) return resolve(jobs);
+      if (lifetime.isOver) return resolve(jobs);
       let byteLength = 0;
       let extraCount = 0;
       let timer: NodeJS.Timeout | undefined;
@@ -104,7 +104,7 @@ export class JobPolls {
           end();
         },
       };
-      lasting.whenOver(end);
+      lifetime.whenOver(end);
       this.#polls.add(poll);
       if (versions !== undefined) this.#named.add(poll);
       this.#wanted += count;

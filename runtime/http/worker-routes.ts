@@ -24,10 +24,10 @@ import {
 } from "./job-parameters.ts";
 import { JobPolls, type Transcode } from "./job-polls.ts";
 import type { JobTypes } from "./job-types.ts";
-import type { Lasting } from "./lasting.ts";
 import { limits } from "./limits.ts";
 import type { Messages } from "./messages.ts";
 import { invalidToken, noLeader, Problem } from "./problem.ts";
+import type { RequestLifetime } from "./request-lifetime.ts";
 import { Reservations } from "./reservations.ts";
 import type { Attempt } from "./routes.ts";
 
@@ -48,7 +48,7 @@ export interface Polling {
 }
 
 /** The polls and reservations of one kind of work. */
-interface Desk {
+interface JobTypeQueue {
   readonly polls: JobPolls;
   readonly reservations: Reservations;
 }
@@ -56,7 +56,7 @@ interface Desk {
 /** Gives jobs to workers that poll, and takes their reports. */
 export class WorkerRoutes {
   readonly #parts: WorkerRouteParts;
-  readonly #desks = new Map<string, Desk>();
+  readonly #queues = new Map<string, JobTypeQueue>();
   readonly #transcode: Transcode;
   /** The attempts that went to workers which have named their versions, and so can read them. The leader knows only that some polls have. */
   readonly #named = new RecentMap<number, number>(limits.httpBegunJobsMax);
@@ -78,12 +78,12 @@ export class WorkerRoutes {
     this.#parts = parts;
   }
 
-  async take(kind: string, polling: Polling, format: Format, lasting: Lasting): Promise<Reply> {
+  async take(kind: string, polling: Polling, format: Format, lifetime: RequestLifetime): Promise<Reply> {
     const [job] = await this.#poll(
       kind,
       polling,
       { count: 1, waitMs: waitOfPoll(polling.incoming.target), format },
-      lasting,
+      lifetime,
     );
     if (job === undefined) return NO_CONTENT;
     const { workId, workKey, attempt, timeout } = job;
@@ -98,19 +98,19 @@ export class WorkerRoutes {
   }
 
   /** Each job that is asked for counts as a request that waits, and so does each that is reserved. */
-  async reserve(kind: string, polling: Polling, lasting: Lasting): Promise<Reply> {
+  async reserve(kind: string, polling: Polling, lifetime: RequestLifetime): Promise<Reply> {
     const { account } = polling.caller;
     const { allowances } = this.#parts;
     const { count, waitMs, format } = parametersOfReservation(polling.incoming.target);
-    const { polls, reservations } = this.#deskOf(kind);
+    const { polls, reservations } = this.#queueOf(kind);
     let reservedCount = 0;
     allowances.requests.take(account, count);
     try {
-      const polled = await this.#poll(kind, polling, { count, waitMs, format }, lasting);
+      const polled = await this.#poll(kind, polling, { count, waitMs, format }, lifetime);
       // The cluster may have taken a job back and sent it again while the poll was filled.
       const jobs = [...new Map(polled.map((job) => [job.workId, job])).values()];
       if (jobs.length === 0) return NO_CONTENT;
-      if (lasting.isOver) {
+      if (lifetime.isOver) {
         void polls.handBack(jobs);
         return NO_CONTENT;
       }
@@ -150,7 +150,7 @@ export class WorkerRoutes {
       // A load balancer may choose a member only once for each connection.
       throw new Problem(421, "ERR_OTHER_MEMBER", detail, { headers: { connection: "close" } });
     }
-    const { reservations } = this.#deskOf(kind);
+    const { reservations } = this.#queueOf(kind);
     return (workId) => {
       const leftMs = reservations.begin(reservation, workId);
       if (leftMs !== undefined) return { status: 200, headers: { "work-timeout-ms": `${leftMs}` } };
@@ -211,14 +211,14 @@ export class WorkerRoutes {
   }
 
   arrived(job: TakenJob): void {
-    this.#desks.get(job.capability)?.polls.arrived(job);
+    this.#queues.get(job.capability)?.polls.arrived(job);
   }
 
   /** Hands back the jobs that no worker has begun. After the end of the session, a leader that stops too could not. */
   async stop(): Promise<void> {
     const gateway = this.#parts.link.connected;
     if (gateway === undefined) return;
-    const stopping = [...this.#desks.values()].map(({ polls, reservations }) => {
+    const stopping = [...this.#queues.values()].map(({ polls, reservations }) => {
       reservations.stop();
       return polls.stop(gateway);
     });
@@ -226,20 +226,20 @@ export class WorkerRoutes {
   }
 
   reconnected(): void {
-    for (const { polls } of this.#desks.values()) polls.reconnected();
+    for (const { polls } of this.#queues.values()) polls.reconnected();
   }
 
   async #poll(
     kind: string,
     { incoming: { headers }, caller: { user }, messages }: Polling,
     { count, waitMs, format }: ReservationParameters,
-    lasting: Lasting,
+    lifetime: RequestLifetime,
   ): Promise<readonly TakenJob[]> {
     const named = workVersionsOf(headers);
     const versions = this.#versionsOf(format === "json" && messages.version !== undefined ? [messages.version] : named);
     try {
-      const { polls } = this.#deskOf(kind);
-      const jobs = await polls.take({ versions, count, waitMs }, lasting);
+      const { polls } = this.#queueOf(kind);
+      const jobs = await polls.take({ versions, count, waitMs }, lifetime);
       for (const { workId, attempt } of jobs) {
         if (versions === undefined) this.#named.delete(workId);
         else this.#named.set(workId, attempt);
@@ -264,12 +264,12 @@ export class WorkerRoutes {
     const gateway = link.connected ?? (await link.gateway());
     if (!(await gateway.finishWork(attempt, outcome, { caller, timeoutMs: link.timeoutMs, signal })))
       throw attemptOver();
-    this.#desks.get(ask)?.reservations.reported(attempt);
+    this.#queues.get(ask)?.reservations.reported(attempt);
     return NO_CONTENT;
   }
 
-  #deskOf(kind: string): Desk {
-    const known = this.#desks.get(kind);
+  #queueOf(kind: string): JobTypeQueue {
+    const known = this.#queues.get(kind);
     if (known !== undefined) return known;
     const { link, allowances } = this.#parts;
     const polls = new JobPolls(kind, link, this.#transcode);
@@ -277,7 +277,7 @@ export class WorkerRoutes {
       handBack: (jobs) => void polls.handBack(jobs),
       released: (account, count) => allowances.requests.giveBack(account, count),
     });
-    this.#desks.set(kind, { polls, reservations });
+    this.#queues.set(kind, { polls, reservations });
     return { polls, reservations };
   }
 

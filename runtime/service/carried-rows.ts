@@ -134,7 +134,7 @@ export class CarriedRows {
       if (row !== undefined) see(row);
       return row;
     };
-    const { range, page } = seeing({ range: plain.range, page: plain.page }, see);
+    const { range, page } = trackingReads({ range: plain.range, page: plain.page }, see);
     const edits = {
       page,
       insert: (row: Row) => this.#put(use, row, plain.insert),
@@ -148,7 +148,9 @@ export class CarriedRows {
     return {
       ...edits,
       count: plain.count,
-      ...Object.fromEntries([...table.indexes.keys()].map((name) => [name, seeing(Reflect.get(plain, name), see)])),
+      ...Object.fromEntries(
+        [...table.indexes.keys()].map((name) => [name, trackingReads(Reflect.get(plain, name), see)]),
+      ),
       range,
       get,
       has: (...key) => get(...key) !== undefined,
@@ -186,7 +188,7 @@ type AnyIndex = Index<Row, unknown[]> & Pages<Row, unknown[]> & { get?(...fields
  * Wraps an index to track reads. A row of a range counts as read when the handler first takes it from the array, so an
  * error can name the row that the handler was at.
  */
-function seeing(index: AnyIndex, see: (row: Row) => void): AnyIndex {
+function trackingReads(index: AnyIndex, see: (row: Row) => void): AnyIndex {
   const { range, page, get } = index;
   const getSeen = (...fields: unknown[]) => {
     const row = get?.(...fields);

@@ -26,7 +26,7 @@ export class DryRunMemory {
     // A change of version gets twice the usual limit, unless the heap is too small for that.
     if (limits.tablesBytesMax >= 2 * ownLimit(limits, "tablesBytesMax")) return;
     const extraBytes = this.#replacedBytes + bytes;
-    if (extraBytes <= Math.max(HARMLESS_BYTES, limits.tablesBytesMax - this.#sums.bytes)) return;
+    if (extraBytes <= Math.max(NEGLIGIBLE_BYTES, limits.tablesBytesMax - this.#sums.bytes)) return;
     this.#error = new RangeError(
       `the heap cannot hold the rows that the trial reads and replaces beside the present ones: ${RAISE_HEAP}`,
     );
@@ -48,4 +48,4 @@ export class DryRunMemory {
 }
 
 /** This much is always allowed, so that a full heap does not keep a version from fixing a few rows. */
-const HARMLESS_BYTES = 1024 * 1024;
+const NEGLIGIBLE_BYTES = 1024 * 1024;

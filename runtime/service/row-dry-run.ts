@@ -18,7 +18,7 @@ interface SeenTable {
 }
 
 /**
- * Tries a change of version on copies of the tables, in two steps. `lookAhead` takes time in proportion to all rows, and
+ * Tries a change of version on copies of the tables, in two steps. `prepare` takes time in proportion to all rows, and
  * commands go on meanwhile. No entry may come between `finish` and the change, so it looks only at the rows that differ
  * from those of the first step. The tables that passes get are left to `StepDryRun`.
  */
@@ -35,7 +35,7 @@ export class RowDryRun {
     this.#seen = database.copy().stored.map((table) => ({ table, misfits: new Set() }));
   }
 
-  async lookAhead(): Promise<void> {
+  async prepare(): Promise<void> {
     for (const { table, misfits } of this.#seen) {
       if (!this.#isChecked(table)) continue;
       await visitRows(table, (text, key) => {

@@ -106,10 +106,10 @@ export class ServiceMigrator implements Migrator {
     if (obstacles.length > 0) return { steps: [], finish: () => obstacles };
     const migrationSteps = migrationStepsOf(code, tried.from, to);
     const rows = new RowDryRun(this.#database, target, new Set(migrationSteps.map(({ table }) => table.name)));
-    await rows.lookAhead();
+    await rows.prepare();
     const passTrial =
       migrationSteps.length === 0 ? undefined : new StepDryRun(code, this.#database, migrationSteps, tried, target);
-    await passTrial?.lookAhead(() => this.#database);
+    await passTrial?.prepare(() => this.#database);
     return {
       get steps() {
         return passTrial?.steps ?? [];

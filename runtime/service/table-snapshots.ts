@@ -55,7 +55,7 @@ export async function restored(
     const chunk = whole === undefined ? part : whole.add(part);
     if (chunk === undefined) continue;
     const takenBytes = LEAST_PROCESS_BYTES + database.heapBytes;
-    if (takenBytes < limitBytes * SAFE_SHARE) {
+    if (takenBytes < limitBytes * SAFE_FRACTION) {
       load(chunk);
       continue;
     }
@@ -246,7 +246,7 @@ function decodedRow(
 
 /** The least heap that a server needs for its code. */
 const LEAST_PROCESS_BYTES = 8 * 2 ** 20;
-const SAFE_SHARE = 0.6;
+const SAFE_FRACTION = 0.6;
 
 /** A chunk takes well under a millisecond to write, so commands go on between chunks. */
 const CHUNK_BYTES = 64 * 1024;

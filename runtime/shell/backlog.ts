@@ -7,7 +7,7 @@ import { inNextTurn, type Turn } from "./next-turn.ts";
  */
 export class Backlog {
   readonly #arrivals: () => number;
-  #looking: Turn | undefined;
+  #checking: Turn | undefined;
   #arrivalsBefore = 0;
 
   /** `arrivals`: returns a counter that grows with everything that is read. */
@@ -20,23 +20,23 @@ export class Backlog {
    * `Alarm`.
    */
   take(): boolean {
-    if (this.#looking !== undefined) return true;
+    if (this.#checking !== undefined) return true;
     this.#check();
     return false;
   }
 
   stop(): void {
-    if (this.#looking !== undefined) this.#looking.run = undefined;
-    this.#looking = undefined;
+    if (this.#checking !== undefined) this.#checking.run = undefined;
+    this.#checking = undefined;
   }
 
   #check(): void {
     this.#arrivalsBefore = this.#arrivals();
-    this.#looking = inNextTurn(this.#haveRead);
+    this.#checking = inNextTurn(this.#haveRead);
   }
 
   readonly #haveRead = (): void => {
-    this.#looking = undefined;
+    this.#checking = undefined;
     if (this.#arrivals() !== this.#arrivalsBefore) this.#check();
   };
 }

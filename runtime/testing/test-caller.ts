@@ -1,4 +1,4 @@
-import { type Entrant, Gate } from "../access/gate.ts";
+import { Gate, type IdentifiedClient } from "../access/gate.ts";
 import { activeVersionOf } from "../protocol/replicated/machine-versions.ts";
 import { userOf } from "../protocol/replicated/session.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
@@ -8,7 +8,7 @@ import type { TestLog } from "./test-log.ts";
 /** The client behind a session of a test, as a server's gate sees it. */
 export class TestCaller {
   readonly #gate: Gate;
-  readonly #enter: () => Entrant;
+  readonly #enter: () => IdentifiedClient;
   readonly #hasClaims: boolean;
 
   /** Throws `InvalidArgumentError` for claims that a server would not take. */
@@ -28,9 +28,9 @@ export class TestCaller {
     if (this.#hasClaims && !this.#gate.hasRules)
       throw new InvalidArgumentError("claims are given, but the schema has no `caller`");
     this.#enter = () => {
-      const entrant = this.#gate.enter(client, claims);
-      const { denial } = entrant;
-      if (denial === undefined) return entrant;
+      const identified = this.#gate.enter(client, claims);
+      const { denial } = identified;
+      if (denial === undefined) return identified;
       throw denial.type === "forbidden" ? new InvalidArgumentError(denial.reason) : denial.error;
     };
     this.#enter();

@@ -85,7 +85,7 @@ export class TestJobs {
       }
     }
     for (const { workId, capability } of this.#choice?.jobs ?? []) this.#follow(workId, capability);
-    for (const taker of this.#choice?.takers ?? []) this.#scheduler.wake(taker);
+    for (const taker of this.#choice?.slotGroups ?? []) this.#scheduler.wake(taker);
     this.#choice = undefined;
     for (const [workId, capability] of work.moved) this.#follow(workId, capability);
     for (const all of this.#clients.values()) for (const slots of all.values()) this.#scheduler.wake(slots);

@@ -1,15 +1,15 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { Stream } from "../../runtime/client/stream.ts";
-import { Lasting } from "../../runtime/http/lasting.ts";
 import { limits } from "../../runtime/http/limits.ts";
 import { noLeader, problemOf } from "../../runtime/http/problem.ts";
+import { RequestLifetime } from "../../runtime/http/request-lifetime.ts";
 import { replyWithEvents } from "../../runtime/http/watch-events.ts";
 
 test("a stream's time without answers counts from the first notice, and begins anew after each answer", async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const answers = new Stream<Uint8Array>({ itemsMax: 1 });
-  const lasting = new Lasting();
+  const lifetime = new RequestLifetime();
   let stall = (): void => {};
   answers.push(new Uint8Array());
   const { body } = await replyWithEvents({
@@ -17,7 +17,7 @@ test("a stream's time without answers counts from the first notice, and begins a
       stall = () => onStale({ cause: "disconnected", reason: "lost" });
       return answers;
     },
-    lasting,
+    lifetime,
     firstTimeoutMs: 1,
     unanswered: () => noLeader(),
     problemOf,
@@ -31,7 +31,7 @@ test("a stream's time without answers counts from the first notice, and begins a
     await vi.advanceTimersByTimeAsync(0);
     stall();
     await vi.advanceTimersByTimeAsync(stalledMs);
-    return lasting.isOver;
+    return lifetime.isOver;
   };
   expect(await isOverAfter(limits.httpLeaderWaitMs - 1)).toBe(false);
   answers.push(new Uint8Array());

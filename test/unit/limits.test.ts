@@ -9,7 +9,7 @@ import { expect, onTestFinished, test } from "vitest";
 const runtime = join(import.meta.dirname, "../../runtime");
 // The limits of codecs are options of each call, and captures are read only by commands.
 const files = readdirSync(runtime, { recursive: true, encoding: "utf8" }).filter(
-  (file) => /(^|[/-])limits\.ts$/.test(file) && !/^(limits\.ts$|wire|capture)/.test(file),
+  (file) => /(^|\/)limits\.ts$/.test(file) && !/^(limits\.ts$|wire|capture)/.test(file),
 );
 const parts: readonly (readonly [string, Record<string, number>])[] = await Promise.all(
   files.map(async (file) => {

@@ -43,7 +43,7 @@ export interface StoredSnapshot {
 }
 
 /** Finds the users behind the connections of one member's process, and brings them before the gate. */
-export interface MemberDoor {
+export interface MemberEndpoint {
   /** Returns `undefined` if the transport refuses the connection. */
   connected(
     link: Link,
@@ -87,7 +87,7 @@ export interface MemberWorld extends Simulation {
   readonly checks: MemberChecks;
   readonly truth: SessionTruth;
   newApplication(): SimulatedApplication;
-  newDoor?(member: MemberProcess): MemberDoor;
+  newEndpoint?(member: MemberProcess): MemberEndpoint;
   revive(member: MemberProcess): void;
 }
 
@@ -104,7 +104,7 @@ export class MemberProcess extends SimulatedProcess {
   application!: SimulatedApplication;
   replicated!: ReplicatedState;
   #shell!: MemberShell;
-  #door: MemberDoor | undefined;
+  #endpoint: MemberEndpoint | undefined;
   #rates: RateWatch | undefined;
   /** Set if the member behaves like a deployed server. */
   #manner: DeployedServerManner | undefined;
@@ -221,7 +221,7 @@ export class MemberProcess extends SimulatedProcess {
     this.replicated = new ReplicatedState(this.application.machine);
     this.#rates = profile.access === undefined ? undefined : new RateWatch(profile.access);
     this.#manner = profile.hasDeployedMembers ? new DeployedServerManner() : undefined;
-    this.#door = this.world.newDoor?.(this);
+    this.#endpoint = this.world.newEndpoint?.(this);
     this.#startIndex = consensus.committedIndex;
     this.wallClock.booted(consensus.newestUnixMs > 0);
     const host = {
@@ -256,7 +256,7 @@ export class MemberProcess extends SimulatedProcess {
         sessionTimeoutMaxMs: limits.sessionTimeoutMaxMs,
         resendAfterMs: profile.resendAfterMs,
         admission: profile.access?.admission,
-        authorizes: profile.access?.authorizes ?? this.#door !== undefined,
+        authorizes: profile.access?.authorizes ?? this.#endpoint !== undefined,
         unixMs: () => this.wallClock.unixMs,
         idempotencyKeptMs: profile.idempotencyKeptMs,
         isSending: () => !this.world.isCalm && chance.happens(profile.sendingShare ?? 0),
@@ -307,7 +307,7 @@ export class MemberProcess extends SimulatedProcess {
         return;
       }
       this.leases.heard(link, message);
-      this.#door?.heard(link, message);
+      this.#endpoint?.heard(link, message);
       this.#limited = [];
       this.#hasRedirected = false;
       this.step({ type: "received", connectionId: link.id, version, message, byteLength: frame.length });
@@ -317,7 +317,7 @@ export class MemberProcess extends SimulatedProcess {
   }
 
   #connected(link: Link): void {
-    const found = this.#door === undefined ? { client: link.client.identity } : this.#door.connected(link);
+    const found = this.#endpoint === undefined ? { client: link.client.identity } : this.#endpoint.connected(link);
     if (found === undefined) {
       link.closeFromServer();
       return;
@@ -333,7 +333,7 @@ export class MemberProcess extends SimulatedProcess {
       if (!this.links.delete(link.id)) return;
       this.leases.left(link);
       this.#manner?.lost(link.id);
-      this.#door?.lost(link.id);
+      this.#endpoint?.lost(link.id);
       this.step({ type: "connectionLost", connectionId: link.id });
     });
   }
@@ -427,7 +427,7 @@ export class MemberProcess extends SimulatedProcess {
       this.world.checks.applied(this, index);
       this.wallClock.applied();
     });
-    this.#door?.applied(this.replicated.changes);
+    this.#endpoint?.applied(this.replicated.changes);
     const ready = this.#barriers.filter((barrier) => barrier.index <= index);
     if (ready.length > 0) this.#barriers = this.#barriers.filter((barrier) => barrier.index > index);
     for (const { settle } of ready) settle(DONE);
@@ -471,7 +471,7 @@ export class MemberProcess extends SimulatedProcess {
     this.world.afterPromise(this.application.load(application), () => {
       this.world.checks.loaded(this, index);
       this.step({ type: "restored", engineIndex: index });
-      this.#door?.applied(undefined);
+      this.#endpoint?.applied(undefined);
       then?.();
     });
   }
@@ -541,7 +541,7 @@ export class MemberProcess extends SimulatedProcess {
         const link = this.links.get(effect.connectionId);
         if (link === undefined) return;
         this.leases.left(link);
-        this.#door?.lost(link.id);
+        this.#endpoint?.lost(link.id);
         if (this.#manner !== undefined) {
           this.#manner.dropped(link.id);
           return;
@@ -590,7 +590,7 @@ export class MemberProcess extends SimulatedProcess {
   #decide({ authorizationId, connectionId, request }: ServerEffect & { type: "authorize" }): void {
     const link = this.links.get(connectionId);
     if (link === undefined) return;
-    const door = this.#door;
+    const door = this.#endpoint;
     if (door === undefined) decide(this, link, request, (answer) => this.step({ ...answer, authorizationId }));
     else this.after(0, () => this.step({ type: "authorized", authorizationId, decision: door.decide(link, request) }));
   }

@@ -14,7 +14,7 @@ export abstract class SimulatedProcess {
   #pausedUntilMs = 0;
   #wakeAtMs = Number.POSITIVE_INFINITY;
   /** Periods in which the process could not hear everything, by its own clock. */
-  readonly #standstills: { readonly beganAtMs: number; readonly endedAtMs: number }[] = [];
+  readonly #stalls: { readonly beganAtMs: number; readonly endedAtMs: number }[] = [];
   /** Data that has arrived at the sockets and the store during a pause, oldest first. */
   readonly #unread: (() => void)[] = [];
   /** Timers that became due during a pause. */
@@ -81,7 +81,7 @@ export abstract class SimulatedProcess {
   awakeSinceMs(unheardMs: number, sinceMs: number): number | undefined {
     const isLong = (beganAtMs: number, endedAtMs: number) => endedAtMs - Math.max(beganAtMs, sinceMs) >= unheardMs;
     if (this.#behindSinceMs !== undefined && isLong(this.#behindSinceMs, this.nowMs)) return this.nowMs;
-    return this.#standstills.findLast(({ beganAtMs, endedAtMs }) => isLong(beganAtMs, endedAtMs))?.endedAtMs;
+    return this.#stalls.findLast(({ beganAtMs, endedAtMs }) => isLong(beganAtMs, endedAtMs))?.endedAtMs;
   }
 
   /**
@@ -128,7 +128,7 @@ export abstract class SimulatedProcess {
 
   #haveCaughtUp(): void {
     if (this.#behindSinceMs === undefined) return;
-    this.#standstills.push({ beganAtMs: this.#behindSinceMs, endedAtMs: this.nowMs });
+    this.#stalls.push({ beganAtMs: this.#behindSinceMs, endedAtMs: this.nowMs });
     this.#behindSinceMs = undefined;
   }
 

@@ -3,7 +3,7 @@ import type { Chance } from "../shared/chance.ts";
 import { Consensus, type Proposal } from "./consensus.ts";
 import {
   type MemberChecks,
-  type MemberDoor,
+  type MemberEndpoint,
   MemberProcess,
   type MemberWorld,
   type SimulatedApplication,
@@ -65,7 +65,7 @@ export abstract class World extends Simulation implements MemberWorld, ClientWor
   abstract newApplication(): SimulatedApplication;
 
   /** Only a world with users has doors. */
-  newDoor?(member: MemberProcess): MemberDoor;
+  newEndpoint?(member: MemberProcess): MemberEndpoint;
 
   protected abstract startClients(): void;
 

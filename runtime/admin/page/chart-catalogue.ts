@@ -15,7 +15,7 @@ export interface ChartGroup {
 }
 
 /** The charts to look at first when something is wrong. */
-export const troubleCharts: readonly ChartSpecification[] = [
+export const problemCharts: readonly ChartSpecification[] = [
   {
     title: "Faults",
     unit: "perSecond",

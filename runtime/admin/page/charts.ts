@@ -1,6 +1,6 @@
 import type { SamplesAnswer } from "../answers.ts";
 import type { SeriesId } from "../series.ts";
-import { type ChartSpecification, chartGroups, troubleCharts } from "./chart-catalogue.ts";
+import { type ChartSpecification, chartGroups, problemCharts } from "./chart-catalogue.ts";
 import { element, setText } from "./element.ts";
 import { explained, meaningOf } from "./explanation.ts";
 import { formatDuration, formatTime } from "./format.ts";
@@ -33,7 +33,7 @@ export class Charts {
     const label = element("label", { for: "moment" }, "Moment");
     container.append(
       element("div", { class: "moment" }, label, this.#slider, this.#moment, this.#live),
-      this.#gridOf(troubleCharts),
+      this.#gridOf(problemCharts),
       ...chartGroups.map(({ heading, charts }) => {
         const summary = element("summary", {}, element("h2", {}, heading));
         return element("details", { class: "group", open: !isNarrow() }, summary, this.#gridOf(charts));

@@ -4,10 +4,10 @@ import { Connection, TokenNeeded } from "./connection.ts";
 import { element, found } from "./element.ts";
 import { formatDuration, formatTime } from "./format.ts";
 import { MemberHead } from "./member-head.ts";
+import { ProblemList, problemsOf } from "./problem-list.ts";
 import { ServiceSection } from "./service-section.ts";
 import { SessionsTable } from "./sessions-table.ts";
 import { offerThemes } from "./theme.ts";
-import { problemsOf, TroubleList } from "./trouble-list.ts";
 
 /** The page. It regularly requests the server's status and shows it, or shows that no answer arrives. */
 class Page {
@@ -24,7 +24,7 @@ class Page {
   readonly #charts = new Charts(this.#chartsContainer);
   readonly #service = new ServiceSection(found("service", HTMLElement));
   readonly #sessions = new SessionsTable(found("sessions", HTMLElement), this.#connection);
-  readonly #trouble = new TroubleList(found("trouble", HTMLElement), this.#charts, () => this.#sessions.showFull());
+  readonly #trouble = new ProblemList(found("trouble", HTMLElement), this.#charts, () => this.#sessions.showFull());
   #instanceId: string | undefined;
   #readiness: Readiness = { ready: true, reason: null };
   #serviceProblems: readonly string[] = [];

@@ -61,7 +61,7 @@ export class EtcdEngine implements ConsensusEngine {
   readonly #requests: RetryingRequests;
   readonly #compaction: HistoryCompaction;
   readonly #snapshotWriter: SnapshotWriter;
-  readonly #storageUpkeep: StorageMonitor;
+  readonly #storageMonitor: StorageMonitor;
   readonly #survey: EndpointSurvey;
   readonly #ending: AbortController = new AbortController();
   readonly #alarm: Alarm = new Alarm(() => this.#step({ type: "deadline" }));
@@ -120,7 +120,7 @@ export class EtcdEngine implements ConsensusEngine {
     this.#snapshotWriter = new SnapshotWriter(this.#requests, this.#transactions, compaction);
     const isLeading = () => this.#leadership.role === "leader";
     const lacksCopies = () => this.#core?.lackOfCopies !== undefined;
-    this.#storageUpkeep = new StorageMonitor({
+    this.#storageMonitor = new StorageMonitor({
       client,
       compaction,
       storageQuotaBytes,
@@ -173,7 +173,7 @@ export class EtcdEngine implements ConsensusEngine {
   figures(): EngineFigures {
     const member = this.#core;
     return {
-      storageBytes: this.#storageUpkeep.storageBytes,
+      storageBytes: this.#storageMonitor.storageBytes,
       storageQuotaBytes: this.#options.storageQuotaBytes,
       isStorageFull: member?.isStorageFull === true,
       // A new service that has no snapshot yet does not count as lacking copies.
@@ -255,7 +255,7 @@ export class EtcdEngine implements ConsensusEngine {
   async quarantine(index: number): Promise<void> {
     this.#wrongIndex = index;
     this.#step({ type: "quarantine" });
-    await this.#own?.disown(this.#core?.storeId ?? "", index).catch((error: unknown) => this.#reportCleanup(error));
+    await this.#own?.deleteFrom(this.#core?.storeId ?? "", index).catch((error: unknown) => this.#reportCleanup(error));
   }
 
   stop(): Promise<void> {
@@ -340,7 +340,7 @@ export class EtcdEngine implements ConsensusEngine {
   #release(reason: unknown): void {
     this.#ending.abort();
     this.#alarm.clear();
-    this.#storageUpkeep.stop();
+    this.#storageMonitor.stop();
     this.#survey.stop();
     this.#delivery.end(reason);
     for (const watch of this.#watches.values()) watch.cancel();
@@ -376,7 +376,7 @@ export class EtcdEngine implements ConsensusEngine {
   }
 
   #apply(entry: Entry): void | Promise<void> {
-    this.#storageUpkeep.logged(entry.payload.length);
+    this.#storageMonitor.logged(entry.payload.length);
     const applied = this.#application?.onEntry(entry);
     if (applied !== undefined) return applied.then(() => this.#step({ type: "applied", index: entry.index }));
     this.#step({ type: "applied", index: entry.index });
@@ -532,7 +532,7 @@ export class EtcdEngine implements ConsensusEngine {
     switch (effect.type) {
       case "started":
         this.#state = "running";
-        this.#storageUpkeep.start();
+        this.#storageMonitor.start();
         this.#started?.resolve();
         return;
       case "fatal":

@@ -5,7 +5,7 @@ import { limits } from "./limits.ts";
 import type { HistoryCompaction } from "./snapshots/history-compaction.ts";
 
 /** Options of `StorageMonitor`. */
-export interface StorageUpkeepOptions {
+export interface StorageMonitorOptions {
   readonly client: { status(timeoutMs: number): Promise<EtcdStatus> };
   readonly compaction: HistoryCompaction;
   readonly storageQuotaBytes: number;
@@ -21,7 +21,7 @@ export interface StorageUpkeepOptions {
  * fill the store within weeks.
  */
 export class StorageMonitor {
-  readonly #options: StorageUpkeepOptions;
+  readonly #options: StorageMonitorOptions;
   #timer: NodeJS.Timeout | undefined;
   /** The last reported percentage. A value below the reporting threshold means that nothing was reported. */
   #reportedPercent = 0;
@@ -39,7 +39,7 @@ export class StorageMonitor {
   /** A revision, and the time at which it was the newest. */
   #seen: { readonly revision: number; readonly atMs: number } | undefined;
 
-  constructor(options: StorageUpkeepOptions) {
+  constructor(options: StorageMonitorOptions) {
     this.#options = options;
   }
 

@@ -46,7 +46,7 @@ export async function checkStore(check: StoreCheck): Promise<CheckedStore> {
     const answers = await client.statuses();
     const statuses = answers.flatMap(({ endpoint, status }) => (status instanceof Error ? [] : [{ endpoint, status }]));
     const errors = answers.flatMap(({ status }) => (status instanceof Error ? [status] : []));
-    if (statuses.length === 0) throw errors.find(isFinal) ?? new NobodyAnswers(errors);
+    if (statuses.length === 0) throw errors.find(isFinal) ?? new NoEndpointAnswers(errors);
     for (const { endpoint, status } of statuses) assertVersion(endpoint, status);
     client.cluster.id = clusterOf(answers);
     // Otherwise every other attempt would fail at a silent endpoint, and the last one decides what the error says.
@@ -123,7 +123,7 @@ async function untilItAnswers<Value>(check: StoreCheck, attempt: () => Promise<V
 
 /** Whether another attempt would end in the same way. */
 function isFinal(error: unknown): boolean {
-  if (error instanceof NobodyAnswers) return false;
+  if (error instanceof NoEndpointAnswers) return false;
   return !(error instanceof EtcdRequestError) || !passing.includes(error.failure.reason);
 }
 
@@ -133,7 +133,7 @@ function engineErrorOf(error: unknown, timeoutMs: number): unknown {
     const advice = "Start them. If the copy is to replace the original, name only its endpoints";
     return new EngineError("ERR_STORE_UNAVAILABLE", `${problem}. ${advice}`, { cause: error });
   }
-  if (error instanceof NobodyAnswers) {
+  if (error instanceof NoEndpointAnswers) {
     const problem = `no endpoint has answered within ${timeoutMs} ms: ${error.message}`;
     const isDistrust = error.message.includes("certificate");
     const advice = isDistrust
@@ -164,14 +164,14 @@ function engineErrorOf(error: unknown, timeoutMs: number): unknown {
 }
 
 /** No endpoint has answered. The message contains the reason for each. */
-class NobodyAnswers extends Error {
+class NoEndpointAnswers extends Error {
   constructor(errors: readonly Error[]) {
     super(errors.map(({ message }) => message).join("; "));
   }
 }
 
 /** Too few endpoints have answered to trust a copy of the store. */
-class TooFewAnswer extends NobodyAnswers {}
+class TooFewAnswer extends NoEndpointAnswers {}
 
 function assertVersion(endpoint: string, { version }: EtcdStatus): void {
   // Only recent versions hide their version number.

@@ -46,7 +46,7 @@ export class ClientCalls {
   readonly #reserve: RequestIdReserve;
   #isConnected = false;
   /** Why there is no connection. */
-  #trouble: string | undefined;
+  #problem: string | undefined;
   /** The error for every later call, set when the client or its session has ended. */
   #end: { readonly code: SessionErrorCode | "ERR_CLOSED"; readonly message: string } | undefined;
   #commitIndex = 0;
@@ -212,7 +212,7 @@ export class ClientCalls {
   /** Stops sending, because there is no connection. Calls can still time out. */
   hold(trouble?: string): void {
     this.#isConnected = false;
-    this.#trouble = trouble;
+    this.#problem = trouble;
     this.#pending.hold();
   }
 
@@ -358,7 +358,7 @@ export class ClientCalls {
         this.#fail(call, "ERR_TIMEOUT", text);
       } else if (!this.#isConnected || (call.type === "submit" && call.requestId >= this.#order.next)) {
         this.#pending.wait(call); // The call is sent on the next connection, or after the refused command before it.
-      } else if (this.#isUnderWay(call, now)) {
+      } else if (this.#isInFlight(call, now)) {
         this.#pending.wait(call, this.#progressedAt + this.#options.resendAfterMs);
       } else {
         this.#send(call, now);
@@ -370,7 +370,7 @@ export class ClientCalls {
    * Whether a call or its answer is probably still in transit on a slow link, so that resending it would only add to
    * the backlog. That is assumed while data keeps arriving, unless a much newer call has overtaken this one.
    */
-  #isUnderWay({ sent, createdAt }: Call, now: number): boolean {
+  #isInFlight({ sent, createdAt }: Call, now: number): boolean {
     const { resendAfterMs } = this.#options;
     return sent > 0 && now < this.#progressedAt + resendAfterMs && this.#answeredUpTo < createdAt + resendAfterMs / 2;
   }
@@ -381,7 +381,7 @@ export class ClientCalls {
       const times = refusals === 1 ? "once" : `${refusals} times`;
       return `: the server answered ${times} that it is overloaded or migrating, and its log says why`;
     }
-    if (!this.#isConnected) return this.#trouble === undefined ? "" : `: there is no connection, ${this.#trouble}`;
+    if (!this.#isConnected) return this.#problem === undefined ? "" : `: there is no connection, ${this.#problem}`;
     if (type === "query" || requestId < this.#order.next) return "";
     if (!this.#reserve.allows(requestId)) return ": saveSession has not stored the session yet";
     return ": it waited behind a command for which the server is overloaded";

@@ -8,7 +8,7 @@ import type { MemberContext } from "./member-context.ts";
 import type { MemberNotes } from "./member-notes.ts";
 import { assertOwnService } from "./own-service.ts";
 import { outcomeOf, type Pending, type Procedure } from "./procedures.ts";
-import { divergence, inability } from "./release-rules.ts";
+import { divergence, incompatibilityOf } from "./release-rules.ts";
 
 /**
  * Keeps a member from applying an entry that its code cannot run or read, that belongs to another service, or whose
@@ -57,7 +57,7 @@ export class EntryGuard {
   }
 
   *#refuse({ index }: AppliedEntry, error: EngineError): Procedure {
-    this.#notes.noteTrouble(index - this.#member.indexBase, this.divergedIndex);
+    this.#notes.noteProblem(index - this.#member.indexBase, this.divergedIndex);
     this.#notes.post(true);
     yield* this.#notes.posted();
     if (this.#snapshotsDeleted !== undefined) yield* outcomeOf(this.#snapshotsDeleted);
@@ -85,7 +85,7 @@ export class EntryGuard {
     }
     if (versions.isDeclared) return divergedError(index);
     if (isFirst) {
-      this.#notes.noteTrouble(entry.index - member.indexBase, index);
+      this.#notes.noteProblem(entry.index - member.indexBase, index);
       this.#notes.post();
     }
     return undefined;
@@ -115,7 +115,7 @@ export class EntryGuard {
   }
 
   #unable(entry: AppliedEntry, { oldestVersion, version }: MachineVersions): EngineError | undefined {
-    const objection = inability(this.#member.replicated, entry, this.#member.options.versions);
+    const objection = incompatibilityOf(this.#member.replicated, entry, this.#member.options.versions);
     if (objection === undefined) return undefined;
     if (objection.type === "restoring") {
       const advice = "restore again, or if the backup went onto the disk of one member, start that member first";

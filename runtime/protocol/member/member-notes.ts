@@ -6,7 +6,7 @@ import type { MemberContext } from "./member-context.ts";
 import { outcomeOf, type Pending, type Procedure, valueBy } from "./procedures.ts";
 
 /** What a member can run. */
-export type Abilities = Pick<MemberNote, "formatMax" | "oldestVersion" | "version">;
+export type SupportedVersions = Pick<MemberNote, "formatMax" | "oldestVersion" | "version">;
 
 export type Notes = ReadonlyMap<MemberId, MemberNote>;
 
@@ -15,12 +15,12 @@ export type Notes = ReadonlyMap<MemberId, MemberNote>;
  * none.
  */
 export class MemberNotes {
-  readonly abilities: Abilities;
+  readonly abilities: SupportedVersions;
   /** Whether the engine has other members. */
   readonly isShared: boolean;
   readonly #member: MemberContext;
   /** The divergence or refused entry, which every later note of this process repeats. */
-  #trouble: Pick<MemberNote, "divergedIndex" | "refusedIndex"> = {};
+  #problem: Pick<MemberNote, "divergedIndex" | "refusedIndex"> = {};
   #lastWrite: Pending | undefined;
 
   constructor(member: MemberContext) {
@@ -38,7 +38,7 @@ export class MemberNotes {
     if (!this.isShared) return;
     const { replicated, procedures } = this.#member;
     const index = replicated.appliedIndex;
-    const note = encodeStoreMessage({ type: "MemberNote", index, isStopped, ...this.abilities, ...this.#trouble }, 2);
+    const note = encodeStoreMessage({ type: "MemberNote", index, isStopped, ...this.abilities, ...this.#problem }, 2);
     this.#lastWrite = procedures.start(this.#write(note, this.#lastWrite));
   }
 
@@ -48,8 +48,8 @@ export class MemberNotes {
   }
 
   /** Says in all later notes that this member needs a snapshot with the entry `refusedIndex`. */
-  noteTrouble(refusedIndex: number, divergedIndex: number | undefined): void {
-    this.#trouble = { refusedIndex, divergedIndex };
+  noteProblem(refusedIndex: number, divergedIndex: number | undefined): void {
+    this.#problem = { refusedIndex, divergedIndex };
   }
 
   *read(): Procedure<Notes> {

@@ -42,7 +42,7 @@ function headWithoutLimits(
 }
 
 /** Says why a member with these versions cannot run an entry, whatever the entry's check says. */
-export function inability(
+export function incompatibilityOf(
   replicated: ReplicatedState,
   entry: AppliedEntry,
   own: MachineVersions,

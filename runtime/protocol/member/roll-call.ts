@@ -2,7 +2,7 @@ import type { MemberId } from "../../../generated/protocol/messages.ts";
 import { EngineError, UnavailableError } from "./engine-errors.ts";
 import type { GroupCommit } from "./group-commit.ts";
 import type { MemberContext } from "./member-context.ts";
-import type { Abilities, MemberNotes, Notes } from "./member-notes.ts";
+import type { MemberNotes, Notes, SupportedVersions } from "./member-notes.ts";
 import { type Procedure, until } from "./procedures.ts";
 
 /** The members' answers to a roll call, which asks each member which versions and formats it supports. */
@@ -19,7 +19,7 @@ interface RollParts {
   readonly commits: GroupCommit;
 }
 
-export function canRun({ formatMax, oldestVersion, version }: Abilities, wanted: number): boolean {
+export function canRun({ formatMax, oldestVersion, version }: SupportedVersions, wanted: number): boolean {
   return formatMax >= 2 && oldestVersion <= wanted && wanted <= version;
 }
 

@@ -1,7 +1,7 @@
 import type { RequestId, SessionId } from "../../../generated/protocol/messages.ts";
 import { isBytes } from "../shared/own-bytes.ts";
 import { ownError } from "../shared/own-errors.ts";
-import { legible } from "../shared/refusal.ts";
+import { readableError } from "../shared/refusal.ts";
 import { copyOfPayload } from "./application-bytes.ts";
 import type { ChangeCollector } from "./entry-changes.ts";
 import { planOf } from "./jobs/job.ts";
@@ -37,7 +37,7 @@ export class MachineCalls {
   /** The last call that has used its context in format 1, where that cannot be undone. */
   #unstagedId = 0;
   /** The session whose command is being applied. */
-  #commander: SessionId | undefined;
+  #callingSession: SessionId | undefined;
 
   constructor(parts: CallParts) {
     this.#service = parts.service;
@@ -58,7 +58,7 @@ export class MachineCalls {
       commitChanges: () => staged.commit(),
       report: (where, error) => {
         const { index, effects } = parts.entry;
-        effects.push({ type: "stateMachineError", ...where, index, sessionId: undefined, error: legible(error) });
+        effects.push({ type: "stateMachineError", ...where, index, sessionId: undefined, error: readableError(error) });
       },
     };
   }
@@ -122,7 +122,7 @@ export class MachineCalls {
   }
 
   #begin(commander: SessionId | undefined): number {
-    this.#commander = commander;
+    this.#callingSession = commander;
     this.#parts.changes.hasCalls = true;
     this.#runningId = this.#service.nextId();
     return this.#runningId;
@@ -149,7 +149,7 @@ export class MachineCalls {
       },
       complete: (workId) => {
         const isStaged = this.#stages(id);
-        const holder = this.#commander;
+        const holder = this.#callingSession;
         if (holder === undefined) return false;
         return isStaged ? this.#staged.end(workId, holder) : this.#parts.work.complete(workId, holder);
       },

@@ -1,7 +1,7 @@
 import type { MigrationMode } from "../../../generated/log/messages.ts";
 import type { SessionId } from "../../../generated/protocol/messages.ts";
 import { copyOut } from "../shared/own-bytes.ts";
-import { legible, refusalOf } from "../shared/refusal.ts";
+import { readableError, refusalOf } from "../shared/refusal.ts";
 import { refusePromise } from "./application-bytes.ts";
 import type { CurrentEntry } from "./current-entry.ts";
 import type { Job } from "./jobs/job.ts";
@@ -57,7 +57,7 @@ export class MachineEvents {
       refusePromise(this.#machine.workDone?.(copyOut(job.payload), result, context), "workDone");
     } catch (thrown) {
       this.#calls.drop();
-      const error = legible(thrown);
+      const error = readableError(thrown);
       if (!isProgrammingError(error)) return refusalOf(error);
       this.#report({ event: "workDone", workId: job.workId, capability: job.capability }, session.sessionId, error);
       // `workFailed` may store the reason, and the texts of such errors differ between versions of Node.
@@ -77,7 +77,7 @@ export class MachineEvents {
     try {
       refusePromise(notify(this.#calls.beginEvent()), where.call ?? where.event ?? "");
     } catch (error) {
-      this.#report(where, sessionId, legible(error));
+      this.#report(where, sessionId, readableError(error));
     }
     this.#calls.commit();
   }

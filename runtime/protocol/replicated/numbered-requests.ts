@@ -3,7 +3,7 @@ import type { RequestId } from "../../../generated/protocol/messages.ts";
 import { encodeExtensionMessage } from "../../../generated/work-extension/codec.ts";
 import { limits as sharedLimits } from "../shared/limits.ts";
 import { isLockedTable } from "../shared/locked-tables.ts";
-import { legible, UnusableResult } from "../shared/refusal.ts";
+import { readableError, UnusableResult } from "../shared/refusal.ts";
 import { checkedResult } from "./application-bytes.ts";
 import type { CurrentEntry } from "./current-entry.ts";
 import type { JobAttempts } from "./jobs/job-attempts.ts";
@@ -89,7 +89,7 @@ export class NumberedRequests {
     try {
       result = this.#parts.machine.apply(payload, context);
     } catch (thrown) {
-      const error = legible(thrown);
+      const error = readableError(thrown);
       if (error instanceof UnusableResult) {
         this.#calls.commit();
         this.#digest.noResult();
@@ -109,7 +109,7 @@ export class NumberedRequests {
       this.#digest.result(bytes);
     } catch (error) {
       this.#digest.noResult();
-      answers.withoutResult(requestId, legible(error));
+      answers.withoutResult(requestId, readableError(error));
     }
   }
 

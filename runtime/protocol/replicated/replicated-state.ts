@@ -8,7 +8,7 @@ import type {
 } from "../../../generated/log/messages.ts";
 import type { History, SessionId } from "../../../generated/protocol/messages.ts";
 import { copyIn } from "../shared/own-bytes.ts";
-import { legible } from "../shared/refusal.ts";
+import { readableError } from "../shared/refusal.ts";
 import { checkedResult } from "./application-bytes.ts";
 import { CurrentEntry } from "./current-entry.ts";
 import { EndedSessions } from "./ended-sessions.ts";
@@ -584,7 +584,7 @@ export class ReplicatedState {
       } catch (error) {
         this.#calls.drop();
         this.#digest.refusal();
-        this.lastAdminCommand = { index, error: legible(error) };
+        this.lastAdminCommand = { index, error: readableError(error) };
       }
     }
   }

@@ -69,7 +69,7 @@ export class Schedule<Name extends string | number, Item extends Scheduled<Name>
     if (last !== item) sift(this.#heap, last, item.position, BY_TIME_AND_NAME);
     this.#byName.set(name, undefined);
     this.#vacant.push(name);
-    while (this.#vacant.size > this.#heap.length / VACANT_SHARE) {
+    while (this.#vacant.size > this.#heap.length / VACANT_FRACTION) {
       const oldest = this.#vacant.shift() as Name;
       if (this.#byName.get(oldest) === undefined) this.#byName.delete(oldest);
     }
@@ -97,4 +97,4 @@ const BY_TIME_AND_NAME: HeapRules<Scheduled<string | number>> = {
 };
 
 /** The map keeps one vacant name for this many items. */
-const VACANT_SHARE = 16;
+const VACANT_FRACTION = 16;

@@ -92,12 +92,12 @@ export function isBug(error: unknown): boolean {
 export function isProgrammingError(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   const thrown: unknown = Reflect.get(error, "constructor");
-  return typeof thrown === "function" && MISTAKES.has(thrown.name);
+  return typeof thrown === "function" && PROGRAMMING_ERRORS.has(thrown.name);
 }
 
 const requests = new WeakMap<Error, string>();
 
-const MISTAKES: ReadonlySet<string> = new Set([
+const PROGRAMMING_ERRORS: ReadonlySet<string> = new Set([
   "EvalError",
   "RangeError",
   "ReferenceError",

@@ -11,7 +11,7 @@ export interface Refusal {
 }
 
 /** A client that asks for a session. */
-export interface Applicant {
+export interface SessionRequester {
   readonly capabilities: Capabilities;
   /** The version of the client's handshake. */
   readonly version: ProtocolVersion;
@@ -22,7 +22,7 @@ export interface Applicant {
  * server that speaks only version 1 does not check offers.
  */
 export function refusal(
-  { capabilities, version }: Applicant,
+  { capabilities, version }: SessionRequester,
   sessionCount: number,
   versionMax: ProtocolVersion,
   { sessionsMax }: ServerEndpointLimits,

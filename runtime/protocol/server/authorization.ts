@@ -37,11 +37,11 @@ export type ReadDecision =
 /** Checks the answer of `authorize`. An invalid answer never allows a session. */
 export function readDecision(answer: unknown): ReadDecision {
   if (answer === true) return { type: "yes", limits: undefined };
-  if (answer === false) return { type: "no", detail: UNSAID };
+  if (answer === false) return { type: "no", detail: DEFAULT_REASON };
   if (typeof answer !== "object" || answer === null || !("allow" in answer)) return rubbish(answer);
   if (answer.allow === false) {
     const reason = "reason" in answer ? answer.reason : undefined;
-    return { type: "no", detail: typeof reason === "string" && reason !== "" ? refusalOf(reason) : UNSAID };
+    return { type: "no", detail: typeof reason === "string" && reason !== "" ? refusalOf(reason) : DEFAULT_REASON };
   }
   if (answer.allow !== true) return rubbish(answer);
   const limits: unknown = Reflect.get(answer, "limits");
@@ -59,4 +59,4 @@ function rubbish(answer: unknown): ReadDecision {
   };
 }
 
-const UNSAID = "the server does not let this client in";
+const DEFAULT_REASON = "the server does not let this client in";

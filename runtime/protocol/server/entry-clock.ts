@@ -166,7 +166,7 @@ export class EntryClock {
     const mayCatchUp = Math.abs(gapMs) <= this.#options.limits.clockCatchUpMaxMs && (gapMs < 0 || this.#isLeader);
     const isNew = this.#isLarge(gapMs + this.#aheadMs);
     if (!mayCatchUp || isNew) return expectedUnixMs;
-    return expectedUnixMs + Math.sign(gapMs) * Math.min(Math.abs(gapMs), passedMs * CATCH_UP_SHARE);
+    return expectedUnixMs + Math.sign(gapMs) * Math.min(Math.abs(gapMs), passedMs * CATCH_UP_FRACTION);
   }
 
   #take(unixMs: number, wallUnixMs: number, now: number, cause: ClockCause): void {
@@ -191,4 +191,4 @@ const CLOCK_AHEAD = "clock ahead ms";
 /** The time must not stop, or a state machine that waits for an instant would not reach it. */
 const SPEED_WHILE_JUST_AHEAD = 0.5;
 /** Close to the fastest rate at which NTP daemons slew a clock. */
-const CATCH_UP_SHARE = 0.1;
+const CATCH_UP_FRACTION = 0.1;

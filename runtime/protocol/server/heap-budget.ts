@@ -58,7 +58,7 @@ export class HeapBudget {
    */
   #otherBytes: readonly number[] = [];
   /** The sizes of the last update that counted, if the heap was at most half full then. */
-  #roomySizes: StateSizes | undefined;
+  #sizesWhileHalfFree: StateSizes | undefined;
   #revision = 0;
 
   /** `heapBytes`: the greatest size of V8's old generation. */
@@ -76,7 +76,7 @@ export class HeapBudget {
    * Far from the limits, small changes count only when they have added up, so that most entries need no new computation.
    */
   update(sizes: StateSizes, liveBytes?: number): void {
-    const roomy = this.#roomySizes;
+    const roomy = this.#sizesWhileHalfFree;
     if (liveBytes === undefined && roomy !== undefined && changedBytes(roomy, sizes) < this.#slack() / 16) return;
     this.#revision += 1;
     this.#parts = partsOf(sizes);
@@ -85,15 +85,15 @@ export class HeapBudget {
     for (const { heapBytes } of this.#parts) this.#stateBytes += heapBytes;
     if (liveBytes !== undefined)
       this.#otherBytes = [...this.#otherBytes.slice(-1), liveBytes - this.#stateBytes + Math.max(0, unusedRoom)];
-    this.#roomySizes =
+    this.#sizesWhileHalfFree =
       this.#freeBytesBelow(0.5) > 0 ? { ...sizes, tables: sizes.tables && { ...sizes.tables } } : undefined;
   }
 
   get load(): HeapLoad {
-    const bytesMax = Math.floor(this.#heapBytes * STATE_SHARE);
+    const bytesMax = Math.floor(this.#heapBytes * STATE_FRACTION);
     // The rest of the process reduces the state's free space only once it has filled the gap between the two rules.
     return {
-      bytes: Math.ceil(bytesMax - Math.min(this.#sharedCapacity(), this.#freeBytesBelow(ENTRY_SHARE))),
+      bytes: Math.ceil(bytesMax - Math.min(this.#sharedCapacity(), this.#freeBytesBelow(ENTRY_FRACTION))),
       bytesMax,
     };
   }
@@ -105,7 +105,7 @@ export class HeapBudget {
 
   /** The limit on the number of sessions. They are stored, so a start needs heap for them too. */
   get sessionsMax(): number {
-    const free = this.#heapBytes * ENTRY_SHARE - PROCESS_BYTES - this.#stateBytes;
+    const free = this.#heapBytes * ENTRY_FRACTION - PROCESS_BYTES - this.#stateBytes;
     return Math.floor(Math.max(this.#heapBytes / 16, free) / SESSION_BYTES);
   }
 
@@ -127,7 +127,7 @@ export class HeapBudget {
   /** The second rule. It must run after all other rules. */
   readonly cap: LimitRule = (given, entry) => {
     const limits: Record<keyof LoggedValues, number> = { ...given };
-    let free = Math.max(0, this.#freeBytesBelow(ENTRY_SHARE), this.#reserveForReports(entry));
+    let free = Math.max(0, this.#freeBytesBelow(ENTRY_FRACTION), this.#reserveForReports(entry));
     for (const [position, part] of this.#parts.entries()) {
       const { limit: name, size, worstRatio } = part;
       const room = free / (this.#parts.length - position) / worstRatio;
@@ -145,7 +145,7 @@ export class HeapBudget {
   #reserveForReports({ records }: NextEntry): number {
     const has = (type: LogRecord["type"]) => records.some((record) => record.type === type);
     if (!has("FinishWork") || has("Commands")) return 0;
-    return Math.min(this.#heapBytes * (DRAIN_SHARE - ENTRY_SHARE), this.#freeBytesBelow(DRAIN_SHARE));
+    return Math.min(this.#heapBytes * (DRAIN_FRACTION - ENTRY_FRACTION), this.#freeBytesBelow(DRAIN_FRACTION));
   }
 
   /**
@@ -154,11 +154,11 @@ export class HeapBudget {
    */
   #copyLimit({ size, heapBytes, usualRatio }: Part, { service }: NextEntry): number {
     if (usualRatio === undefined || size === 0 || !service?.some(({ type }) => type === "Version")) return 0;
-    return size + Math.floor(this.#freeBytesBelow(ENTRY_SHARE) / Math.max(usualRatio, (2 * heapBytes) / size));
+    return size + Math.floor(this.#freeBytesBelow(ENTRY_FRACTION) / Math.max(usualRatio, (2 * heapBytes) / size));
   }
 
   #sharedCapacity(): number {
-    return this.#heapBytes * STATE_SHARE - PROCESS_BYTES - this.#stateBytes;
+    return this.#heapBytes * STATE_FRACTION - PROCESS_BYTES - this.#stateBytes;
   }
 
   #freeBytesBelow(share: number): number {
@@ -264,10 +264,10 @@ function windowsOf(tolerance: Tolerance): Readonly<Record<PartLimit, Window>> {
   return { workPendingMax: window(), timersBytesMax: window(), tablesBytesMax: window() };
 }
 
-const STATE_SHARE = 0.7;
-const ENTRY_SHARE = 0.8;
+const STATE_FRACTION = 0.7;
+const ENTRY_FRACTION = 0.8;
 /** A store of an earlier release may exceed both fractions above, and must still be able to shrink. */
-const DRAIN_SHARE = 0.85;
+const DRAIN_FRACTION = 0.85;
 
 /**
  * A part may hold this many times the heap that is still free. Source: Choudhury and Hahne 1998, dynamic queue length

@@ -31,15 +31,15 @@ export class LoadGuard {
 
   #freeBytesIfTight(liveBytes: number): number | undefined {
     const share = liveBytes / this.#limitBytes;
-    this.#tightCount = share > TIGHT_SHARE ? this.#tightCount + 1 : 0;
-    if (share <= FULL_SHARE && this.#tightCount <= TIGHT_COLLECTIONS_MAX) return undefined;
+    this.#tightCount = share > TIGHT_FRACTION ? this.#tightCount + 1 : 0;
+    if (share <= FULL_FRACTION && this.#tightCount <= TIGHT_COLLECTIONS_MAX) return undefined;
     const grownBytes = liveBytes - this.#startBytes;
     if (this.#loadedBytes === 0 || grownBytes <= 0) return undefined;
     return ((this.#limitBytes - liveBytes) * this.#loadedBytes) / grownBytes;
   }
 }
 
-const FULL_SHARE = 0.9;
+const FULL_FRACTION = 0.9;
 /** V8 may give up at the fourth collection in a row that leaves this fraction of the heap in use. */
-const TIGHT_SHARE = 0.8;
+const TIGHT_FRACTION = 0.8;
 const TIGHT_COLLECTIONS_MAX = 2;

@@ -29,7 +29,7 @@ export class LongAnswers {
   }
 
   /** Whether the answer to this command or query was sent over the session's connection, and may not have arrived yet. */
-  isUnderWay({ longAnswers, connection }: LiveSession, request: Request): boolean {
+  isInFlight({ longAnswers, connection }: LiveSession, request: Request): boolean {
     return (
       longAnswers?.has(keyOf(request)) === true && connection !== undefined && this.#isSending(connection.connectionId)
     );

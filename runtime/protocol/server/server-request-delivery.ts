@@ -145,8 +145,8 @@ export class ServerRequestDelivery {
       const session = live.get(id);
       if (session === undefined) continue;
       // On a slow link the requests are still on their way, and a second copy would delay everything behind it.
-      const isUnderWay = session.connection !== undefined && this.#options.isSending(session.connection.connectionId);
-      if (isUnderWay) this.#redeliveries.set(id, now + this.#options.resendAfterMs);
+      const isInFlight = session.connection !== undefined && this.#options.isSending(session.connection.connectionId);
+      if (isInFlight) this.#redeliveries.set(id, now + this.#options.resendAfterMs);
       else this.redeliver(session, now);
     }
   }

@@ -25,7 +25,7 @@ export function overloadText({ limit, isQuota, retryAfterMs }: Overload): string
  * The detail of a refusal for lack of capacity. The protocol's `Overloaded` is not used, because it has no field for a
  * cause and makes a client repeat the request.
  */
-export function shortageDetail(shortage: Overload): string {
+export function overloadDetail(shortage: Overload): string {
   return marks.share + overloadText(shortage);
 }
 

@@ -2,7 +2,7 @@ import { limits } from "./limits.ts";
 
 /**
  * The text that a client receives when the state machine refuses its command or query: the error's message, with at
- * most `limits.refusalBytesMax` bytes of UTF-8 and never cut within a character. Pass `error` through `legible` first.
+ * most `limits.refusalBytesMax` bytes of UTF-8 and never cut within a character. Pass `error` through `readableError` first.
  */
 export function refusalOf(error: unknown): string {
   const message: unknown = error instanceof Error ? error.message : error;
@@ -17,7 +17,7 @@ export function refusalOf(error: unknown): string {
  * Returns an error that the state machine threw, or a `TypeError` in its place if reading the error throws. Such an
  * error must not crash the server, because the server would meet the same command again after a restart.
  */
-export function legible(error: unknown): unknown {
+export function readableError(error: unknown): unknown {
   try {
     if (error instanceof Error) void [error.name, error.message, error.constructor];
     return error;

@@ -3,8 +3,8 @@
  * the direction of a line. Other scripts and emoji stay as they are.
  */
 export function visibleText(text: string): string {
-  return text.replaceAll(lineBreaks, " ").replaceAll(obeyed, "?");
+  return text.replaceAll(lineBreaks, " ").replaceAll(controlCharacters, "?");
 }
 
 const lineBreaks = /\r\n|[\n\r\t\u2028\u2029]/g;
-const obeyed = /[\p{Cc}\p{Cs}\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069\ufeff]/gu;
+const controlCharacters = /[\p{Cc}\p{Cs}\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069\ufeff]/gu;

@@ -6,7 +6,7 @@ export function withoutSecrets(message: string): string {
   return message
     .replaceAll(urlCredentials, `//${hidden}@`)
     .replaceAll(behindScheme, (text) => (signsOfNoUrl.test(text) ? hidden : text))
-    .replaceAll(tokenLike, (text) => (isJumbled(text, 1 / 3) ? hidden : text))
+    .replaceAll(tokenLike, (text) => (hasRandomCase(text, 1 / 3) ? hidden : text))
     .replaceAll(keyLike, (text) => (looksRandom(text) ? hidden : text))
     .replaceAll(longHexadecimal, hidden);
 }
@@ -14,11 +14,11 @@ export function withoutSecrets(message: string): string {
 /** Two independent tests, because each alone misses too many keys. */
 function looksRandom(text: string): boolean {
   if (keyFileName.test(text)) return false;
-  return isJumbled(text, 1 / 2) || (signsWithin.test(text) && !urlScheme.test(text));
+  return hasRandomCase(text, 1 / 2) || (signsWithin.test(text) && !urlScheme.test(text));
 }
 
 /** Whether a text has letters of both cases, and more than this fraction of them is not part of a word. */
-function isJumbled(text: string, share: number): boolean {
+function hasRandomCase(text: string, share: number): boolean {
   const letters = (part: string) => part.replace(/[^a-z]/gi, "").length;
   return /[a-z]/.test(text) && threeCapitals.test(text) && letters(text.replace(words, "")) > share * letters(text);
 }

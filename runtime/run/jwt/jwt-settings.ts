@@ -83,7 +83,7 @@ function publicSource(settings: Settings, logger: Logger): KeySource {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url === undefined || url.username !== "" || url.password !== "")
     throw new InvalidArgumentError(`${name} must be a file, or a URL without a user and a password`);
-  const advice = URL_MISTAKES.find(([pattern]) => pattern.test(text))?.[1];
+  const advice = WRONG_URLS.find(([pattern]) => pattern.test(text))?.[1];
   if (advice !== undefined) throw settings.wrong("httpJwtKeys", advice);
   if (url.protocol === "http:" && !namesThisMachine(url.host)) {
     const risk = "anybody on the way could replace the keys";
@@ -94,7 +94,7 @@ function publicSource(settings: Settings, logger: Logger): KeySource {
   return new ProviderKeys(url, name, logger);
 }
 
-const URL_MISTAKES: readonly (readonly [pattern: RegExp, advice: string])[] = [
+const WRONG_URLS: readonly (readonly [pattern: RegExp, advice: string])[] = [
   [/^[^?]*[\s,;]https?:\/\//i, "but it must be one URL: name each further provider in HTTP_JWT_PROVIDERS"],
   [/\{tenantid\}/, "but only an issuer can have {tenantid}: Entra has the keys of all tenants under common"],
   [/\/\.well-known\/openid-configuration$/, "which is a provider's configuration: give the URL in its jwks_uri"],

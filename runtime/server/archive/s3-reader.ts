@@ -49,7 +49,7 @@ export class S3Reader {
       return Buffer.concat(pieces);
     };
     const isMissing = (error: unknown) => error instanceof S3Error && error.cause instanceof sdk.NoSuchKey;
-    return this.#patiently(path, get, () => sizeMax).catch((error) =>
+    return this.#withRetries(path, get, () => sizeMax).catch((error) =>
       isMissing(error) ? undefined : Promise.reject(error),
     );
   }
@@ -60,7 +60,7 @@ export class S3Reader {
     let ContinuationToken: string | undefined;
     do {
       const input = { Bucket, Prefix: prefix + folder + start, Delimiter: "/", ContinuationToken };
-      const page = await this.#patiently(
+      const page = await this.#withRetries(
         `the listing of ${folder || "its chains"}`,
         async ({ client, options, watch }) => {
           const found = await client.send(watch(new sdk.ListObjectsV2Command(input)), options);
@@ -82,7 +82,7 @@ export class S3Reader {
   }
 
   /** `received` counts the bytes so far. A read that advances is never abandoned. */
-  async #patiently<Result>(
+  async #withRetries<Result>(
     what: string,
     call: (attempt: Attempt) => Promise<Result>,
     received = () => 0,
@@ -97,7 +97,7 @@ export class S3Reader {
       } catch (error) {
         if (received() > before) [pauseMs, failingSince] = [0, performance.now()];
         // A mistyped endpoint should not take minutes.
-        const patienceMs = limits.archiveReadRetryMs * (this.#hasAnswered ? 1 : FIRST_PATIENCE_SHARE);
+        const patienceMs = limits.archiveReadRetryMs * (this.#hasAnswered ? 1 : FIRST_TIMEOUT_FRACTION);
         const isPassing = error instanceof S3Error && error.isPassing;
         if (this.#onRetry === undefined || !isPassing || performance.now() - failingSince > patienceMs) throw error;
         this.#onRetry(`${what}: ${error.message}`);
@@ -110,4 +110,4 @@ export class S3Reader {
 
 const PAUSE_MIN_MS = 250;
 const PAUSE_MAX_MS = 10_000;
-const FIRST_PATIENCE_SHARE = 1 / 15;
+const FIRST_TIMEOUT_FRACTION = 1 / 15;

@@ -82,12 +82,12 @@ export class ShipperCore {
     if (term === undefined) return effects;
     if (now >= this.#logDueAt(term) && term.chain !== undefined)
       effects.push(term.logs.begin({ type: "storeLog", chain: term.chain, entries: this.#nextEntries() }));
-    if (now >= this.#choreDueAt(term)) effects.push(term.chores.begin(this.#nextChore(term, now)));
+    if (now >= this.#maintenanceDueAt(term)) effects.push(term.chores.begin(this.#nextMaintenance(term, now)));
     return effects;
   }
 
   get nextDeadline(): number | undefined {
-    const dueAt = this.#term ? Math.min(this.#logDueAt(this.#term), this.#choreDueAt(this.#term)) : NEVER;
+    const dueAt = this.#term ? Math.min(this.#logDueAt(this.#term), this.#maintenanceDueAt(this.#term)) : NEVER;
     return dueAt === NEVER ? undefined : dueAt;
   }
 
@@ -199,7 +199,7 @@ export class ShipperCore {
     return entries;
   }
 
-  #choreDueAt(term: Term): number {
+  #maintenanceDueAt(term: Term): number {
     if (term.chores.task !== undefined || (this.#isStopping && term.unmarked === undefined)) return NEVER;
     const dueAt = term.snapshotBytes === undefined ? 0 : Math.min(this.#chainDueAt(term), term.checkDueAt);
     return Math.max(term.chores.pausesUntil, dueAt);
@@ -213,7 +213,7 @@ export class ShipperCore {
     return logBytes >= Math.max(archiveChainBytes, snapshotBytes) ? 0 : openedAt + archiveChainMs;
   }
 
-  #nextChore(term: Term, now: number): Task {
+  #nextMaintenance(term: Term, now: number): Task {
     const { chain } = term;
     // A marker whose write has failed may still arrive, so its parts must stay, and no new attempt follows it.
     if (term.unmarked !== undefined) return { type: "storeMark", snapshot: term.unmarked.snapshot };

@@ -1,6 +1,6 @@
 import type { Capabilities } from "../../../generated/protocol/messages.ts";
 import type { AccessReviews } from "../../access/access-reviews.ts";
-import type { Entrant, Gate } from "../../access/gate.ts";
+import type { Gate, IdentifiedClient } from "../../access/gate.ts";
 import type { IsAttemptOver } from "../../protocol/client/gateway-jobs.ts";
 import type { Member, ServerReport, StateMachine } from "../../protocol/index.ts";
 import type { Answers } from "../../protocol/member/member-events.ts";
@@ -38,11 +38,16 @@ export interface GatewayRoute {
   /** @internal */
   readonly gate: Gate;
   /** @internal */
-  readonly stays: AccessReviews;
+  readonly accessReviews: AccessReviews;
   /** @internal Whether the accounts of callers have quotas. */
   readonly holders: QuotaSwitch;
   /** @internal Counts a request against its caller's rates, or says why it must be refused, unless it `overdraws` them. */
-  charge(entrant: Entrant, rates: Rates | undefined, amounts: Charge, overdraws?: boolean): Overload | undefined;
+  charge(
+    identified: IdentifiedClient,
+    rates: Rates | undefined,
+    amounts: Charge,
+    overdraws?: boolean,
+  ): Overload | undefined;
   /** @internal The state machine's version as far as this member has applied the log; `undefined` while it starts, or has no entry. */
   activeVersion(): number | undefined;
   /** @internal The type of a job that waits or runs, as far as this member has applied the log. */
@@ -92,7 +97,7 @@ export class GatewayAccess {
   open(): Omit<
     GatewayRoute,
     | "gate"
-    | "stays"
+    | "accessReviews"
     | "holders"
     | "charge"
     | "activeVersion"
@@ -168,7 +173,7 @@ export class GatewayAccess {
 
   /** Whether a new connection may be that of a member's gateway. Without keys, nothing tells it from others. */
   mayBeMember(routingId: RoutingId, client: ClientIdentity): boolean {
-    return this.isWayOfMembers(routingId) && this.admits(client, { client: gatewayClient });
+    return this.isMemberConnection(routingId) && this.admits(client, { client: gatewayClient });
   }
 
   /** Warns once if the service has rules, and any client can state any claims. Call this when the members may have changed. */
@@ -187,7 +192,7 @@ export class GatewayAccess {
   }
 
   /** Whether a connection comes from this process, or arrived at the server's own address. Members use no other. */
-  isWayOfMembers(routingId: RoutingId): boolean {
+  isMemberConnection(routingId: RoutingId): boolean {
     return routingId < 0 || placeOf(routingId, 1 + this.#options.alsoAt.length) === 0;
   }
 

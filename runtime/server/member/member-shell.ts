@@ -65,9 +65,9 @@ import { WatchScheduler } from "./watch-scheduler.ts";
 export class MemberShell {
   readonly core: MemberCore;
   readonly endpoint: ServerEndpoint;
-  readonly door: GatewayAccess;
+  readonly gatewayAccess: GatewayAccess;
   readonly gate: Gate;
-  readonly stays: AccessReviews;
+  readonly accessReviews: AccessReviews;
   readonly monitor: ServiceMonitor;
   readonly loading: LoadProgressMonitor;
   readonly shipper: Shipper | undefined;
@@ -101,7 +101,7 @@ export class MemberShell {
   #performing: MemberEffect[] | undefined;
   /** An engine whose start has failed needs no stop, and may belong to another server. */
   #stopsEngine = true;
-  #looking: NodeJS.Timeout | undefined;
+  #checking: NodeJS.Timeout | undefined;
   /** Resolves when the start no longer waits for its listeners. */
   #listening: Promise<unknown> | undefined;
   #listenerClosed: Promise<void> | undefined;
@@ -112,7 +112,7 @@ export class MemberShell {
     this.#state = state;
     this.#telemetry = telemetry;
     this.members = options.members;
-    this.door = new GatewayAccess(
+    this.gatewayAccess = new GatewayAccess(
       options,
       () => this.members,
       () => replicated.service.isRetired,
@@ -129,8 +129,8 @@ export class MemberShell {
           : state.versions.version,
       lacksState: () => this.core.lacksState,
     });
-    this.stays = new AccessReviews(this.gate, limits);
-    this.#gated = new GatedConnections(this.gate, this.stays, {
+    this.accessReviews = new AccessReviews(this.gate, limits);
+    this.#gated = new GatedConnections(this.gate, this.accessReviews, {
       drop: (connectionId) => this.#drop(connectionId),
       step: (event) => this.step(event),
     });
@@ -186,8 +186,8 @@ export class MemberShell {
         limits: this.#heap.endpointLimits,
         authorizes: options.authorize !== undefined,
         isGated: () => this.gate.decides,
-        isGateway: (client, capabilities) => this.door.admits(client, capabilities),
-        mayBeGateway: (connectionId) => this.door.isWayOfMembers(connectionId),
+        isGateway: (client, capabilities) => this.gatewayAccess.admits(client, capabilities),
+        mayBeGateway: (connectionId) => this.gatewayAccess.isMemberConnection(connectionId),
         connectionsMax: transportLimits.connectionsMax,
         unixMs: Date.now,
         newSessionId: randomUUID,
@@ -312,7 +312,7 @@ export class MemberShell {
       failed: (error) => this.step({ type: "failed", error }),
     };
     const { listener, addresses } = await listenAt([{ address, transport }, ...alsoAt], handlers);
-    this.listener = await this.door.beside(listener, handlers);
+    this.listener = await this.gatewayAccess.beside(listener, handlers);
     return addresses;
   }
 
@@ -320,10 +320,10 @@ export class MemberShell {
     const service = migratorOf(this.#state.stateMachine);
     if (service !== undefined && service.system === undefined) this.#options.logLackOfSystemTables?.();
     this.loading.ended();
-    this.stays.applied(undefined);
+    this.accessReviews.applied(undefined);
     this.#updateShipper();
     // This timer does not keep the process alive.
-    this.#looking = setInterval(
+    this.#checking = setInterval(
       () => this.step({ type: "look" }),
       this.#options.limits.endpoint.deadlineLookMs,
     ).unref();
@@ -331,7 +331,7 @@ export class MemberShell {
 
   #connected(connectionId: RoutingId, client: ClientIdentity): void {
     const derived = this.#gated.connected(connectionId, client);
-    if (this.door.mayBeMember(connectionId, client))
+    if (this.gatewayAccess.mayBeMember(connectionId, client))
       this.listener?.widenQueue?.(connectionId, limits.gatewayQueueBytesMax);
     else this.#sendBacklogs.add(connectionId, derived?.account ?? accountKey(client));
     this.step({ type: "connected", connectionId, client, derived });
@@ -354,11 +354,12 @@ export class MemberShell {
    */
   #authorizing(connectionId: RoutingId): Authorize {
     return (request) => {
-      const { door } = this;
-      const isGateway = door.admits(request, request.capabilities) && door.isWayOfMembers(connectionId);
+      const { gatewayAccess } = this;
+      const isGateway =
+        gatewayAccess.admits(request, request.capabilities) && gatewayAccess.isMemberConnection(connectionId);
       if (isGateway) this.#gated.forget(connectionId);
       const refusal = isGateway ? undefined : this.#gated.refusal(connectionId, request);
-      if (refusal === undefined) return door.authorize(request);
+      if (refusal === undefined) return gatewayAccess.authorize(request);
       // Confirms the leadership first, because a refusal ends the client, and a former leader that does not know it yet
       // has outdated rows.
       return this.gate.hasRules ? this.#options.engine.readBarrier().then(() => refusal) : refusal;
@@ -435,7 +436,7 @@ export class MemberShell {
     if (replicated.appliedIndex < entry.index) return this.#refused.promise;
     this.#updateShipper();
     ship?.();
-    this.stays.applied(replicated.service.version === version ? replicated.changes : undefined);
+    this.accessReviews.applied(replicated.service.version === version ? replicated.changes : undefined);
     tracing?.applied(entry.records);
     return this.#reader.reading;
   }
@@ -447,7 +448,7 @@ export class MemberShell {
     await restoreSnapshot(this.#state, watched);
     this.step({ type: "restored", engineIndex: snapshot.index });
     this.shipper?.restored();
-    this.stays.applied(undefined);
+    this.accessReviews.applied(undefined);
     if (this.core.phase !== "starting") this.loading.ended();
   }
 
@@ -595,9 +596,9 @@ export class MemberShell {
   }
 
   async #release(): Promise<void> {
-    clearInterval(this.#looking);
+    clearInterval(this.#checking);
     this.#alarm.clear();
-    this.stays.stop();
+    this.accessReviews.stop();
     this.#watchTurns.stop();
     this.#backlog.stop();
     this.#reader.stop();

@@ -28,10 +28,10 @@ export function deliverReports(
   };
   if (takers.length === 0) {
     takers.push((report) => {
-      const trouble = troubleOf(report);
-      if (trouble === undefined) return;
-      const kind = report.type === "engineProblem" ? trouble.replaceAll(/\d+/g, "") : report.type;
-      warnOnce(kind, `${trouble}; this is reported once, the options onReport and logger report every case`);
+      const problem = problemOf(report);
+      if (problem === undefined) return;
+      const kind = report.type === "engineProblem" ? problem.replaceAll(/\d+/g, "") : report.type;
+      warnOnce(kind, `${problem}; this is reported once, the options onReport and logger report every case`);
     });
   }
   return (report) => {
@@ -53,7 +53,7 @@ function subjectOf({ timer, workId, capability }: ServerReport & { readonly type
 }
 
 /** Describes a problem of the server itself; undefined for ordinary events. */
-function troubleOf(report: ServerReport): string | undefined {
+function problemOf(report: ServerReport): string | undefined {
   switch (report.type) {
     case "commitFailed":
       return `commands cannot be written to the log: ${textOfThrown(report.error)}`;
@@ -118,12 +118,12 @@ function troubleOf(report: ServerReport): string | undefined {
     case "engineProblem":
       return report.problem;
     default:
-      return troubleOfCopies(report);
+      return problemOfCopies(report);
   }
 }
 
 /** Describes a problem of a backup or of a copied store. */
-function troubleOfCopies(report: ServerReport): string | undefined {
+function problemOfCopies(report: ServerReport): string | undefined {
   switch (report.type) {
     case "backupFailed":
       return `the continuous backup has a problem: ${report.problem}`;

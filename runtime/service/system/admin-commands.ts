@@ -112,8 +112,8 @@ function changesOf(calls: Transactions, order: RowsCommand, version: number) {
   };
   const own = order.changes.map((change, position) => refusing(position, () => changeOf(change)));
   const replacesAll = !order.onlyNew && own.every((change) => change.type === "Put" && change.was === undefined);
-  const inTheWay = replacesAll ? rowImport.inTheWay(rows) : [];
-  const added = inTheWay.map((row) => deletion(table.definition.key.map(({ name }) => row[name])));
+  const conflictingRows = replacesAll ? rowImport.conflictingRows(rows) : [];
+  const added = conflictingRows.map((row) => deletion(table.definition.key.map(({ name }) => row[name])));
   // Pins each put to the stored row, because a timer retries a stalled migration and may convert the row just before
   // this command is applied.
   const pinned = (change: RowChange, position: number): RowChange => {

@@ -66,7 +66,7 @@ export class Migrations {
 
   /** Whether the present migration has yet to end its handlers. */
   get isPassing(): boolean {
-    return PASS_STEPS.has(this.present?.step.type);
+    return HANDLER_PHASES.has(this.present?.step.type);
   }
 
   /** The version to which the present migration can be called off; `undefined` if it cannot. */
@@ -184,7 +184,7 @@ export class Migrations {
       this.#store(this.#advance(migration, own));
     };
     const { undoLog } = this;
-    undoLog.isRecording = migration.isOrdered === true && PASS_STEPS.has(migration.step.type);
+    undoLog.isRecording = migration.isOrdered === true && HANDLER_PHASES.has(migration.step.type);
     this.#failures.attempt(context, where, handle, (error) => {
       this.#store(migration);
       this.#failures.keepTimer(REWRITE_TIMER, context.atUnixMs, error);
@@ -331,7 +331,7 @@ function lastKey({ after }: Migration, table: StoredTable): TreeKey | undefined 
   return after && table.keyOf(table.decodeBytes(after));
 }
 
-const PASS_STEPS: ReadonlySet<Step["type"] | undefined> = new Set(["Begin", "Pass"] as const);
+const HANDLER_PHASES: ReadonlySet<Step["type"] | undefined> = new Set(["Begin", "Pass"] as const);
 /** In these steps only the tables are closed that the version lacks. */
 const OPEN_STEPS: ReadonlySet<Step["type"] | undefined> = new Set(["Rewrite", "Reword", "Forget"] as const);
 /** Deleting a part of the undo log takes about as long as writing so many rows. */

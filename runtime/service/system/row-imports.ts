@@ -68,7 +68,7 @@ export class RowImport {
    * The stored rows that must be deleted before these rows are put in their order, because an earlier row takes a
    * unique value which they give up. Each of them is among these rows, so handlers see only one change for it.
    */
-  inTheWay(rows: readonly Row[]): readonly Row[] {
+  conflictingRows(rows: readonly Row[]): readonly Row[] {
     if (this.#uniques.length === 0) return [];
     const table = this.#table;
     const positions = new Map(rows.map((row, position) => [table.keyOf(row), position]));

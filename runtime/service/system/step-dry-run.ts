@@ -60,7 +60,7 @@ export class StepDryRun {
     this.#tried = new Transactions(code, database.copy());
   }
 
-  async lookAhead(present: () => Database): Promise<void> {
+  async prepare(present: () => Database): Promise<void> {
     for (const _ of this.#wholeRun(present())) await nextTurn();
     for (let round = 0; round < ROUNDS_MAX && !this.#isRefused && !this.#repeatsWholeRun; round++) {
       let turns = 0;

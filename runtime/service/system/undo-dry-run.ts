@@ -38,7 +38,7 @@ export async function tryUndo(
   // These tables have been locked all the time, so only `changed` can have left rows in them.
   const added = code.definition.tables.filter((table) => !existsIn(target.version, table));
   const rows = new RowDryRun(undone.database, target, new Set(added.map(({ name }) => name)));
-  await rows.lookAhead();
+  await rows.prepare();
   return {
     steps: [],
     finish({ context, kept }) {

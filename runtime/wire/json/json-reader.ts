@@ -7,7 +7,7 @@ import { parseJson, propertyPath, RoundedNumber, shortened, tooDeepForJson } fro
 import { readBigint, readFloat, readFormedText, readInteger, readText, unexpected } from "./read-scalars.ts";
 import { hexBytes } from "./scalar-texts.ts";
 import type { JsonField, JsonRecordShape, JsonShape, JsonShapes, JsonUnionShape } from "./shapes.ts";
-import { type JsonView, keyIn, todaysName, type VersionedValue } from "./versions.ts";
+import { currentName, type JsonView, keyIn, type VersionedValue } from "./versions.ts";
 
 /** The value of one of the schema's own functions, and the keys that lead to it from the message. */
 export interface OwnPlace {
@@ -47,7 +47,7 @@ export class JsonReader {
   message(json: unknown, family: JsonUnionShape, type: string | undefined): unknown {
     const object = objectOf(json, "json");
     const { type: written = type } = object;
-    const given = todaysName(family.formerNames, written);
+    const given = currentName(family.formerNames, written);
     if (type !== undefined && given !== type) throw unexpected("json.type", given, JSON.stringify(type));
     const name = nameAmong(given, family.cases, "json.type");
     return this.#record(object, this.#caseOf(family, name), name, name, undefined);
@@ -74,7 +74,7 @@ export class JsonReader {
         return this.#bytesAsText ? bytesOfText(json, path) : bytesOf(json, path);
       case "enum":
         if (shape.unknown === undefined || !isJsonObject(json))
-          return nameAmong(todaysName(shape.formerNames, json), shape.names, path);
+          return nameAmong(currentName(shape.formerNames, json), shape.names, path);
         return this.#unknownNumber(json, shape.unknown, shape, path);
       case "nullable":
         if (json === undefined && this.#missingAsNull) return null;

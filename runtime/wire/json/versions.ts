@@ -34,7 +34,7 @@ export function nameIn(formerNames: JsonFormerNames | undefined, name: string, v
 }
 
 /** A name never gets another meaning, so readers take the former ones in any version. Tokens and stored files have them too. */
-export function todaysName(formerNames: JsonFormerNames | undefined, json: unknown): unknown {
+export function currentName(formerNames: JsonFormerNames | undefined, json: unknown): unknown {
   if (formerNames === undefined) return json;
   return Object.keys(formerNames).find((name) => formerNames[name]?.some((former) => former.name === json)) ?? json;
 }

@@ -7,7 +7,7 @@ import { limits } from "../../../runtime/limits.ts";
 import type { EntryChanges } from "../../../runtime/protocol/replicated/entry-changes.ts";
 import type { Guard } from "../../../runtime/protocol/replicated/state-machine.ts";
 import type { AuthorizationRequest, Decision } from "../../../runtime/protocol/server/authorization.ts";
-import type { MemberDoor, MemberProcess } from "../member-process.ts";
+import type { MemberEndpoint, MemberProcess } from "../member-process.ts";
 import type { Link } from "../network.ts";
 import { check } from "../violation.ts";
 import type { World } from "../world.ts";
@@ -27,7 +27,7 @@ interface EndpointWorld extends World {
 }
 
 /** A member's transport for users, before the real gate and its reviews. It checks that access which is taken away ends. */
-export class Door implements MemberDoor {
+export class Endpoint implements MemberEndpoint {
   readonly #world: EndpointWorld;
   readonly #member: MemberProcess;
   readonly #stays: AccessReviews;
@@ -55,7 +55,7 @@ export class Door implements MemberDoor {
     this.#countSeconds();
   }
 
-  connected(link: Link): ReturnType<MemberDoor["connected"]> {
+  connected(link: Link): ReturnType<MemberEndpoint["connected"]> {
     const { directory, truth } = this.#world;
     // Each connection has its own identity, under which its proof is kept.
     const client = { ...link.client.identity };

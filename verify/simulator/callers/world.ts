@@ -7,7 +7,7 @@ import { drawServiceProfile } from "../service/profile.ts";
 import { World } from "../world.ts";
 import { CallerClient } from "./client.ts";
 import { Directory, USERS } from "./directory.ts";
-import { Door, gateOf } from "./endpoint.ts";
+import { Endpoint, gateOf } from "./endpoint.ts";
 import type { Act } from "./generated/messages.ts";
 import { CallerTruth } from "./truth.ts";
 import { type Caller, vault } from "./vault.ts";
@@ -45,8 +45,8 @@ export class CallerWorld extends World {
     return new ServiceApplication(vault(this.hasTenants));
   }
 
-  override newDoor(member: MemberProcess): Door {
-    return new Door(this, member);
+  override newEndpoint(member: MemberProcess): Endpoint {
+    return new Endpoint(this, member);
   }
 
   /** What a gateway puts into the field `caller`. */

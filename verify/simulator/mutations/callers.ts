@@ -84,7 +84,7 @@ const bugs: readonly Mutation[] = [
     name: "claims-not-compared",
     doc: "a connection keeps its claims when the user's change",
     file: "../access/gate.ts",
-    original: "present.caller !== entrant.caller ||",
+    original: "present.caller !== identified.caller ||",
     mutated: "",
   },
   {

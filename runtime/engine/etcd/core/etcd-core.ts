@@ -50,7 +50,7 @@ export class EtcdCore {
   readonly #keeper: SnapshotKeeper | undefined;
   readonly #cutter: LogTruncator | undefined;
   #handOver: HandOver | undefined;
-  #standsAside = false;
+  #isQuarantined = false;
   /** Whether an `invite` waits for its answer. */
   #hasInvited = false;
   #leadership: Leadership = { role: "follower" };
@@ -233,7 +233,7 @@ export class EtcdCore {
         this.#election.expectPause(event.forMs);
         return;
       case "quarantine":
-        this.#standsAside = true;
+        this.#isQuarantined = true;
         return;
       case "handOver":
         this.#handOver ??= new HandOver(this.#output, event.timeoutMs, this.#options.hosts().length === 1);
@@ -285,7 +285,7 @@ export class EtcdCore {
     if (this.#checksName() && !this.#name.isTaken) this.#keeper?.tick();
     this.#cutter?.tick(this.#election.leading);
     if (this.#leadership.role === "follower" && this.#leadership.leader !== this.#leaderHint()) this.#announce();
-    if (this.#state === "running" && this.#handOver !== undefined) this.#giveWay(this.#handOver);
+    if (this.#state === "running" && this.#handOver !== undefined) this.#resignWhenSettled(this.#handOver);
     if (this.#state === "stopping") this.#finishStop();
   }
 
@@ -362,7 +362,7 @@ export class EtcdCore {
   }
 
   #mayCampaign(): boolean {
-    if (this.#standsAside) return false;
+    if (this.#isQuarantined) return false;
     if (this.#handOver !== undefined) return false;
     const { committedIndex, appliedIndex } = this.#known;
     const isUpToDate = this.#follower.isLive && appliedIndex === committedIndex;
@@ -424,7 +424,7 @@ export class EtcdCore {
   }
 
   /** Resigns once every proposal is settled and applied, and then waits for the successor. */
-  #giveWay(handOver: HandOver): void {
+  #resignWhenSettled(handOver: HandOver): void {
     const { leading } = this.#election;
     if (leading !== undefined && this.#isSettled()) {
       this.#stepDown();

@@ -16,7 +16,7 @@ import type { EtcdOutput } from "./etcd-output.ts";
 import type { KnowledgeMark, KnownStore } from "./known-store.ts";
 import { LogWatch } from "./log-watch.ts";
 import type { ServiceHosts } from "./service-hosts.ts";
-import { type FoundWay, SnapshotFinder } from "./snapshot-finder.ts";
+import { type FinalRecoveryStep, SnapshotFinder } from "./snapshot-finder.ts";
 import { type Need, StartTimeouts } from "./start-timeouts.ts";
 
 /** Options of `LogFollower`. */
@@ -330,7 +330,7 @@ export class LogFollower {
     this.#patience?.lacksSnapshot(problem, isOwnDisk, this.#output.now);
   }
 
-  #found(way: FoundWay, result: TransactionResult): void {
+  #found(way: FinalRecoveryStep, result: TransactionResult): void {
     if (this.#state.type !== "finding") return;
     const goal: Goal = { index: viewOf(result).head ?? 0, revision: result.revision };
     if (way.type === "log") {

@@ -19,7 +19,7 @@ export interface SnapshotFinderOptions {
   /** Handles a view of the store. Throws if it is a view of another store. */
   readonly viewed: (view: StoreView, mark: KnowledgeMark) => void;
   /** Called when the member can load a snapshot, or continue with the log. */
-  readonly found: (way: FoundWay, result: TransactionResult) => void;
+  readonly found: (way: FinalRecoveryStep, result: TransactionResult) => void;
   /** Called when a fetch begins. */
   readonly fetches: () => void;
   /** Called when no member can provide the snapshot, or when this one's disk cannot store it. The search continues. */
@@ -29,7 +29,7 @@ export interface SnapshotFinderOptions {
 }
 
 /** A step that ends the search. */
-export type FoundWay = Exclude<RecoveryStep, { readonly type: "fetch" | "announce" | "correct" | "none" }>;
+export type FinalRecoveryStep = Exclude<RecoveryStep, { readonly type: "fetch" | "announce" | "correct" | "none" }>;
 
 /**
  * Finds the snapshot that precedes the remaining log, on a member that keeps snapshots on its own disk. The snapshot is

@@ -61,7 +61,7 @@ export function nextRecoveryStep(grounds: SearchInputs): RecoveryStep {
   }
   if (view.snapshot?.index === goneIndex) return { type: "etcd", snapshot: view.snapshot };
   if (goneIndex === 0) return { type: "log" };
-  return wayToOthers(grounds, goneIndex, own);
+  return stepFromOtherMembers(grounds, goneIndex, own);
 }
 
 /**
@@ -73,7 +73,7 @@ function skippedIndex({ copies, committedIndex, refusedIndex, avoided }: SearchI
   return committedIndex === 0 && isOffered ? refusedIndex : 0;
 }
 
-function wayToOthers(grounds: SearchInputs, goneIndex: number, own: SeenCopy | undefined): RecoveryStep {
+function stepFromOtherMembers(grounds: SearchInputs, goneIndex: number, own: SeenCopy | undefined): RecoveryStep {
   const { view, copies, memberId, avoided } = grounds;
   const holders = usableCopies(copies, goneIndex).filter((copy) => copy.memberId !== memberId);
   const begunIndex = copies.find((copy) => copy.memberId === memberId && copy.isBeside && copy.record.type === "fetch")

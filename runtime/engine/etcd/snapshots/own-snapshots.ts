@@ -149,8 +149,8 @@ export class OwnSnapshots {
     return this.#files.keep(storeId, digests);
   }
 
-  disown(storeId: string, index: number): Promise<void> {
-    return this.#files.disown(storeId, index);
+  deleteFrom(storeId: string, index: number): Promise<void> {
+    return this.#files.deleteFrom(storeId, index);
   }
 
   async close(): Promise<void> {

@@ -139,7 +139,7 @@ export class SnapshotFiles {
   }
 
   /** Deletes the snapshots of a store that include entry `index`, as if they were lost. */
-  async disown(storeId: string, index: number): Promise<void> {
+  async deleteFrom(storeId: string, index: number): Promise<void> {
     const wrong = [...this.#stored.values()].filter(
       (stored) => stored.storeId === storeId && stored.file.index >= index,
     );

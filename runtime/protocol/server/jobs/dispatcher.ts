@@ -5,7 +5,7 @@ import { extensionIn } from "../../replicated/jobs/job-extensions.ts";
 import type { RunningAttempt, StateEffect } from "../../replicated/state-effect.ts";
 import { cancelNotice, readsIn, recallNotice } from "../../shared/job-notices.ts";
 import { answerVersion, newestVersion } from "../../shared/negotiation.ts";
-import { legible } from "../../shared/refusal.ts";
+import { readableError } from "../../shared/refusal.ts";
 import { hasJobKeys } from "../../shared/versions.ts";
 import type { LoggedCommand } from "../commands.ts";
 import type { LiveSession } from "../live-session.ts";
@@ -70,7 +70,7 @@ export class Dispatcher implements JobLeader {
       },
       typeAdded: (capability) => this.#workers.typeAdded(capability),
       priorityFailed: ({ workId, capability }, error) =>
-        output.report({ type: "jobPriorityFailed", workId, capability, error: legible(error) }),
+        output.report({ type: "jobPriorityFailed", workId, capability, error: readableError(error) }),
     });
     this.#workers = new WorkerPool(parts, this.#scheduler, this.#readers);
   }
@@ -202,7 +202,7 @@ export class Dispatcher implements JobLeader {
 
   disconnected(sessionId: SessionId): void {
     this.#delivery.end(sessionId);
-    this.#readers.wording.forget(sessionId);
+    this.#readers.transcoded.forget(sessionId);
     for (const worker of this.#workers.of(sessionId)) {
       // A gateway says again what it wants, and drops the jobs that it has not passed on.
       if (worker.way === "pulled") worker.limit = 0;
@@ -222,7 +222,7 @@ export class Dispatcher implements JobLeader {
   }
 
   hasNewerResult(report: FinishWork): boolean {
-    return this.#readers.wording.hasNewerResult(report);
+    return this.#readers.transcoded.hasNewerResult(report);
   }
 
   requested(session: LiveSession, request: FinishWork | TakeWork, now: number): LoggedCommand {
@@ -274,14 +274,14 @@ export class Dispatcher implements JobLeader {
   /** Requeues the jobs of the last choice that did not start. */
   #settle(now: number): void {
     const { replicated, limits } = this.#parts;
-    const { jobs = [], takers = [] } = this.#underWay ?? {};
+    const { jobs = [], slotGroups = [] } = this.#underWay ?? {};
     this.#underWay = undefined;
     const left = jobs.filter((job) => job.stage === "Waiting" && replicated.work.get(job.workId) === job);
     for (const { workId, capability } of left) this.#scheduler.follow(workId, capability);
     if (left.length === 0) return;
-    for (const taker of takers) this.#scheduler.wake(taker);
+    for (const taker of slotGroups) this.#scheduler.wake(taker);
     // Backs off, because the same choice would fail again at once.
-    if (left.length === jobs.length && takers.every(({ room }) => room > 0))
+    if (left.length === jobs.length && slotGroups.every(({ room }) => room > 0))
       this.#restsUntil ??= now + limits.retryAfterMs;
   }
 
@@ -289,7 +289,7 @@ export class Dispatcher implements JobLeader {
     const reads = readsIn(capability);
     const worker = this.#workers.demand(session, reads?.capability ?? capability);
     if (reads === undefined) worker.limit = count;
-    else this.#readers.wording.declare(session.sessionId, reads.capability, reads);
+    else this.#readers.transcoded.declare(session.sessionId, reads.capability, reads);
     if (count > 0) this.#scheduler.expectJobs(capability, now);
     worker.isSilent = false;
     this.#scheduler.wake(worker);
@@ -445,7 +445,7 @@ export class Dispatcher implements JobLeader {
       this.#leases.hold(lease, lease.workerEndsAt);
       this.#setState(lease, way === "pulled" ? "unconfirmed" : "sent");
     }
-    if (!lease.isRepeated) lease.guess = this.#readers.wording.hasNamed(session, capability) ? undefined : wording;
+    if (!lease.isRepeated) lease.guess = this.#readers.transcoded.hasNamed(session, capability) ? undefined : wording;
     const timeout = Math.min(Math.round(lease.workerEndsAt - now), TIMEOUT_MAX_MS);
     const content = { workId, attempt, capability, payload: (wording as TranscodedJob).payload, timeout };
     const keys = replicated.jobPort?.keysOf(workId);

@@ -21,7 +21,7 @@ import type { Reading, WorkerSlots } from "./worker-slots.ts";
  * identity, so a job that a poll has refused is retried with backoff. None of this is replicated.
  */
 export class JobReaders implements Reading {
-  readonly wording: JobTranscoder;
+  readonly transcoded: JobTranscoder;
   /**
    * When a job is next offered to polls that name no versions. Only another try shows whether their workers were
    * replaced.
@@ -29,7 +29,7 @@ export class JobReaders implements Reading {
   readonly retries: Deadlines<WorkId> = new Deadlines();
   readonly #parts: JobParts;
   readonly #workersOf: (capability: string) => readonly WorkerSlots[];
-  readonly #troubles = new Map<WorkId, JobProblems>();
+  readonly #problems = new Map<WorkId, JobProblems>();
   readonly #unnamedPolls = new Map<string, UnnamedPolls>();
   readonly #warned = new Set<WorkId>();
 
@@ -37,7 +37,7 @@ export class JobReaders implements Reading {
   constructor(parts: JobParts, workersOf: (capability: string) => readonly WorkerSlots[]) {
     this.#parts = parts;
     this.#workersOf = workersOf;
-    this.wording = new JobTranscoder(parts.replicated, parts.options.stateMachine);
+    this.transcoded = new JobTranscoder(parts.replicated, parts.options.stateMachine);
   }
 
   reads(worker: WorkerSlots, job: Job): boolean {
@@ -48,7 +48,9 @@ export class JobReaders implements Reading {
   readsNew(worker: WorkerSlots, capability: string): boolean {
     const { session } = worker;
     return (
-      getsKeys(worker) && this.#assumedRead(capability) === undefined && this.wording.readsNewJobs(session, capability)
+      getsKeys(worker) &&
+      this.#assumedRead(capability) === undefined &&
+      this.transcoded.readsNewJobs(session, capability)
     );
   }
 
@@ -64,16 +66,25 @@ export class JobReaders implements Reading {
    * The job as a session gets it; `undefined` if it reads no version that can represent the job, or cannot answer it.
    */
   transcodeFor(session: LiveSession, job: Job): TranscodedJob | undefined {
-    const trouble = this.#troubles.get(job.workId);
-    if (this.#unansweredBy(trouble).includes(session.sessionId)) return undefined;
-    return this.wording.for(session, job, trouble?.tries ? trouble.unnamedRead : this.#assumedRead(job.capability));
+    const problems = this.#problems.get(job.workId);
+    if (this.#unansweredBy(problems).includes(session.sessionId)) return undefined;
+    return this.transcoded.for(
+      session,
+      job,
+      problems?.tries ? problems.unnamedRead : this.#assumedRead(job.capability),
+    );
   }
 
   /** A grouping key: jobs with the same key are accepted by the same workers. */
   groupOf(job: Job): string {
-    const trouble = this.#troubles.get(job.workId);
-    const own = trouble && [trouble.tries > 0, trouble.unnamedRead, this.#unansweredBy(trouble), trouble.refusedAs];
-    return JSON.stringify([isolationOf(job), this.#hasOwnKeys(job), this.wording.versionsOf(job), own]);
+    const problems = this.#problems.get(job.workId);
+    const own = problems && [
+      problems.tries > 0,
+      problems.unnamedRead,
+      this.#unansweredBy(problems),
+      problems.refusedAs,
+    ];
+    return JSON.stringify([isolationOf(job), this.#hasOwnKeys(job), this.transcoded.versionsOf(job), own]);
   }
 
   /** Reports once that no connected worker can take a job. */
@@ -81,8 +92,8 @@ export class JobReaders implements Reading {
     const { workId, capability } = job;
     if (this.#warned.has(workId) || this.#workersOf(capability).some((worker) => this.reads(worker, job))) return;
     this.#warned.add(workId);
-    const isUnanswered = this.#unansweredBy(this.#troubles.get(workId)).length > 0;
-    const versions = isUnanswered ? [] : this.wording.versionsOf(job);
+    const isUnanswered = this.#unansweredBy(this.#problems.get(workId)).length > 0;
+    const versions = isUnanswered ? [] : this.transcoded.versionsOf(job);
     const hasOwnKey = this.#hasOwnKeys(job) && !this.#workersOf(capability).some(getsKeys);
     this.#parts.output.report({
       type: "workUnreadable",
@@ -101,16 +112,16 @@ export class JobReaders implements Reading {
     if (outcome.type === "Returned") return lease.isRepeated ? UNCOUNTED : outcome;
     if (outcome.type === "Failed") return this.#couldNotRead(session, lease, outcome, now) ? UNCOUNTED : outcome;
     this.#noteDone(session, lease);
-    const result = this.wording.result(outcome.result);
+    const result = this.transcoded.result(outcome.result);
     if (result !== undefined) return result === outcome.result ? outcome : { type: "Done", result };
-    const trouble = this.#troubleOf(lease.job);
+    const problems = this.#problemsOf(lease.job);
     // A worker that names its versions answers in that of its job, and may have got the job before a rollback.
-    if (trouble.isAskedAgain || !this.wording.hasNamed(session, lease.job.capability)) {
+    if (problems.isAskedAgain || !this.transcoded.hasNamed(session, lease.job.capability)) {
       const { service, sessions } = this.#parts.replicated;
-      const others = this.#unansweredBy(trouble).filter((sessionId) => sessions.has(sessionId));
-      trouble.unanswered = { version: service.version, by: [...others, session.sessionId] };
+      const others = this.#unansweredBy(problems).filter((sessionId) => sessions.has(sessionId));
+      problems.unanswered = { version: service.version, by: [...others, session.sessionId] };
     }
-    trouble.isAskedAgain = true;
+    problems.isAskedAgain = true;
     return UNCOUNTED;
   }
 
@@ -119,7 +130,7 @@ export class JobReaders implements Reading {
     const workId = this.retries.takeDue(now);
     const job = workId === undefined ? undefined : this.#parts.replicated.work.get(workId);
     if (job === undefined) return undefined;
-    this.#troubleOf(job).unnamedRead = undefined;
+    this.#problemsOf(job).unnamedRead = undefined;
     this.#pollsOf(job).isMixed = false;
     return job;
   }
@@ -127,7 +138,7 @@ export class JobReaders implements Reading {
   /** Forgets a job that has ended. */
   forget(workId: WorkId, capability: string): void {
     if (this.#warned.size > 0) this.#warned.delete(workId);
-    if (this.#troubles.size === 0 || !this.#troubles.delete(workId)) return;
+    if (this.#problems.size === 0 || !this.#problems.delete(workId)) return;
     this.retries.delete(workId);
     this.#unnamedPolls.get(capability)?.refused.delete(workId);
   }
@@ -139,18 +150,20 @@ export class JobReaders implements Reading {
     if (cause === "Handler") return false;
     // A worker of 0.1.0 does not know the notice, and fails for lack of a handler.
     if (isRecalled && !isGateway && cause === undefined && problem.endsWith(recallNotice)) return true;
-    const { wording } = this;
+    const { transcoded } = this;
     // An earlier leader has probably sent what this one would.
-    const isInherited = lease.workerEndsAt === Number.NEGATIVE_INFINITY && !wording.hasNamed(session, job.capability);
+    const isInherited =
+      lease.workerEndsAt === Number.NEGATIVE_INFINITY && !transcoded.hasNamed(session, job.capability);
     const guess = isInherited ? this.transcodeFor(session, job) : lease.guess;
     if (guess === undefined) return false;
-    const before = isGateway ? this.#troubles.get(job.workId)?.unnamedRead : wording.knownVersions(session, job);
-    let read = cause === "Version" ? wording.readWithout(guess, before) : wording.readAfter(problem, guess, before);
-    if (isGateway && wording.refusesJson(problem, job.capability)) read = [];
+    const before = isGateway ? this.#problems.get(job.workId)?.unnamedRead : transcoded.knownVersions(session, job);
+    let read =
+      cause === "Version" ? transcoded.readWithout(guess, before) : transcoded.readAfter(problem, guess, before);
+    if (isGateway && transcoded.refusesJson(problem, job.capability)) read = [];
     if (read === undefined) return false;
     if (isGateway) return this.#pollRefused(job, guess, read, now);
-    if (!wording.refused(sessionId, job.workId, guess.version, read)) return false;
-    this.#troubleOf(job).refusedAs = job.workId;
+    if (!transcoded.refused(sessionId, job.workId, guess.version, read)) return false;
+    this.#problemsOf(job).refusedAs = job.workId;
     return true;
   }
 
@@ -159,18 +172,18 @@ export class JobReaders implements Reading {
    * one explains that for a while. In the end the job itself is the cause, and its attempts must count.
    */
   #pollRefused(job: Job, { version }: TranscodedJob, read: readonly number[], now: number): boolean {
-    const [trouble, polls] = [this.#troubleOf(job), this.#pollsOf(job)];
+    const [problems, polls] = [this.#problemsOf(job), this.#pollsOf(job)];
     const doneCount = polls.doneCounts.get(version) ?? 0;
-    if (doneCount !== (trouble.doneCount ?? doneCount)) trouble.overtakenCount += 1;
-    trouble.doneCount = doneCount;
-    if (trouble.overtakenCount >= OVERTAKEN_MAX) return false;
-    const isUnread = !this.wording.versionsOf(job).some((other) => read.includes(other));
+    if (doneCount !== (problems.doneCount ?? doneCount)) problems.overtakenCount += 1;
+    problems.doneCount = doneCount;
+    if (problems.overtakenCount >= OVERTAKEN_MAX) return false;
+    const isUnread = !this.transcoded.versionsOf(job).some((other) => read.includes(other));
     const idleCount = this.#workersOf(job.capability).reduce((sum, one) => sum + (one.isGateway ? one.limit : 0), 0);
     // The next poll may be that of a newer worker.
-    if (isUnread && trouble.otherPolls++ < Math.min(idleCount, OTHER_POLLS_MAX)) return true;
-    trouble.otherPolls = 0;
-    trouble.unnamedRead = read;
-    this.retries.set(job.workId, now + backoffMs(trouble.tries++, FIRST_RETRY_MS, RETRY_MAX_MS));
+    if (isUnread && problems.otherPolls++ < Math.min(idleCount, OTHER_POLLS_MAX)) return true;
+    problems.otherPolls = 0;
+    problems.unnamedRead = read;
+    this.retries.set(job.workId, now + backoffMs(problems.tries++, FIRST_RETRY_MS, RETRY_MAX_MS));
     // A refused JSON field says nothing about other jobs.
     if (read.length > 0) {
       polls.read = read;
@@ -186,7 +199,7 @@ export class JobReaders implements Reading {
   #noteDone({ sessionId, isGateway }: LiveSession, { job, guess }: Lease): void {
     if (guess?.version === undefined) return;
     if (!isGateway) {
-      this.wording.did(sessionId, guess.version);
+      this.transcoded.did(sessionId, guess.version);
       return;
     }
     const polls = this.#pollsOf(job);
@@ -203,8 +216,8 @@ export class JobReaders implements Reading {
     return polls !== undefined && polls.refused.size >= refusedJobsMin && !polls.isMixed ? polls.read : undefined;
   }
 
-  #unansweredBy(trouble: JobProblems | undefined): readonly SessionId[] {
-    return trouble?.unanswered?.version === this.#parts.replicated.service.version ? trouble.unanswered.by : NOBODY;
+  #unansweredBy(problems: JobProblems | undefined): readonly SessionId[] {
+    return problems?.unanswered?.version === this.#parts.replicated.service.version ? problems.unanswered.by : NOBODY;
   }
 
   #hasOwnKeys({ workId }: Job): boolean {
@@ -212,10 +225,10 @@ export class JobReaders implements Reading {
     return keys !== undefined && (keys.key !== undefined || keys.parts?.some(({ key }) => key !== undefined) === true);
   }
 
-  #troubleOf({ workId }: Job): JobProblems {
-    const trouble = this.#troubles.get(workId) ?? { tries: 0, otherPolls: 0, overtakenCount: 0, isAskedAgain: false };
-    this.#troubles.set(workId, trouble);
-    return trouble;
+  #problemsOf({ workId }: Job): JobProblems {
+    const problems = this.#problems.get(workId) ?? { tries: 0, otherPolls: 0, overtakenCount: 0, isAskedAgain: false };
+    this.#problems.set(workId, problems);
+    return problems;
   }
 
   #pollsOf({ capability }: Job): UnnamedPolls {

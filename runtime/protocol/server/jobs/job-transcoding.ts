@@ -12,7 +12,7 @@ export interface TranscodedJob {
   readonly version: number | undefined;
 }
 
-type Worded = Pick<Job, "workId" | "capability" | "payload">;
+type Transcodable = Pick<Job, "workId" | "capability" | "payload">;
 
 /** What the leader needs of a state machine that `service()` has made. */
 interface Schema {
@@ -69,7 +69,11 @@ export class JobTranscoder {
    * The job for this session; `undefined` if it reads no version that can represent the job. `unnamedRead`: the
    * versions that are known to be read by the workers that got this job from a gateway and named no versions.
    */
-  for(session: LiveSession, attempt: Worded, unnamedRead: readonly number[] | undefined): TranscodedJob | undefined {
+  for(
+    session: LiveSession,
+    attempt: Transcodable,
+    unnamedRead: readonly number[] | undefined,
+  ): TranscodedJob | undefined {
     if (this.#schema === undefined) return { payload: attempt.payload, version: undefined };
     const active = this.#activeVersions;
     const known = this.knownVersions(session, attempt);
@@ -111,7 +115,7 @@ export class JobTranscoder {
   }
 
   /** The versions up to the active one that can represent a job without loss. */
-  versionsOf({ payload }: Worded): readonly number[] {
+  versionsOf({ payload }: Transcodable): readonly number[] {
     return this.#activeVersions.filter((version) => this.#canRepresent(payload, version));
   }
 
@@ -236,7 +240,7 @@ export class JobTranscoder {
     return tried[version];
   }
 
-  #first(attempt: Worded, versions: readonly number[]): TranscodedJob | undefined {
+  #first(attempt: Transcodable, versions: readonly number[]): TranscodedJob | undefined {
     for (const version of versions) {
       if (this.#tried.get(attempt.payload)?.[version] === false) continue;
       const payload = this.#schema?.transcoded("work", attempt.payload, version);

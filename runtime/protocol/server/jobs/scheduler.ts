@@ -76,43 +76,43 @@ export class Scheduler {
   }
 
   takersOf(capability: string): readonly SlotGroup[] {
-    return Array.from(this.#types.get(capability)?.seats ?? [], ({ slots }) => slots.taker);
+    return Array.from(this.#types.get(capability)?.typeSlots ?? [], ({ slots }) => slots.slotGroup);
   }
 
-  join(taker: SlotGroup, capabilities: readonly string[]): void {
-    const slots: Slots = { taker, seats: [], chosen: [], freed: 0, choiceCount: 0 };
-    this.#slots.set(taker, slots);
+  join(slotGroup: SlotGroup, capabilities: readonly string[]): void {
+    const slots: Slots = { slotGroup, typeSlots: [], chosen: [], freed: 0, choiceCount: 0 };
+    this.#slots.set(slotGroup, slots);
     for (const capability of capabilities) {
       const seat = { slots, type: this.#typeOf(capability), hasTurn: false };
-      slots.seats.push(seat);
-      seat.type.seats.add(seat);
+      slots.typeSlots.push(seat);
+      seat.type.typeSlots.add(seat);
     }
-    const first = slots.seats[0]?.type;
+    const first = slots.typeSlots[0]?.type;
     if (first !== undefined) {
       slots.choiceCount = Math.min(first.leftChoices, FAIR_EVERY - 1);
       first.leftChoices -= slots.choiceCount;
     }
-    this.wake(taker);
+    this.wake(slotGroup);
   }
 
   /** Removes a taker. Its `room` must allow no jobs from now on. */
-  leave(taker: SlotGroup): void {
-    const { seats = [], choiceCount = 0 } = this.#slots.get(taker) ?? {};
-    if (seats[0] !== undefined) seats[0].type.leftChoices += choiceCount % FAIR_EVERY;
-    for (const seat of seats) {
+  leave(slotGroup: SlotGroup): void {
+    const { typeSlots = [], choiceCount = 0 } = this.#slots.get(slotGroup) ?? {};
+    if (typeSlots[0] !== undefined) typeSlots[0].type.leftChoices += choiceCount % FAIR_EVERY;
+    for (const seat of typeSlots) {
       const { type } = seat;
-      type.seats.delete(seat);
+      type.typeSlots.delete(seat);
       // Workers that come and go would otherwise pile up in the round-robin queue of an idle type.
-      if (type.turns.size > 2 * type.seats.size)
-        for (const other of type.turns.takeAll()) if (type.seats.has(other)) type.turns.push(other);
+      if (type.turns.size > 2 * type.typeSlots.size)
+        for (const other of type.turns.takeAll()) if (type.typeSlots.has(other)) type.turns.push(other);
       this.#forgetIfUnused(type);
     }
-    this.#slots.delete(taker);
+    this.#slots.delete(slotGroup);
   }
 
   /** Notes that a taker may have more free slots, or may accept more jobs. */
-  wake(taker: SlotGroup): void {
-    for (const seat of this.#slots.get(taker)?.seats ?? []) {
+  wake(slotGroup: SlotGroup): void {
+    for (const seat of this.#slots.get(slotGroup)?.typeSlots ?? []) {
       if (!seat.hasTurn) seat.type.turns.push(seat);
       seat.hasTurn = true;
       this.#markReady(seat.type);
@@ -131,14 +131,15 @@ export class Scheduler {
   }
 
   /**
-   * Lets the next jobs of a type begin in the entry that adds them. `taker` has just got one, and moves to the end of
+   * Lets the next jobs of a type begin in the entry that adds them. `slotGroup` has just got one, and moves to the end of
    * the round-robin queue.
    */
-  expectJobs(capability: string, now: number, taker?: SlotGroup): void {
+  expectJobs(capability: string, now: number, slotGroup?: SlotGroup): void {
     const type = this.#types.get(capability);
     if (type === undefined) return;
-    this.#offeredUntil.set(type, now + LIVELY_MS);
-    if (type.offered !== taker || type.turns.first?.slots.taker !== taker || taker === undefined) return;
+    this.#offeredUntil.set(type, now + OFFER_PERIOD_MS);
+    if (type.offered !== slotGroup || type.turns.first?.slots.slotGroup !== slotGroup || slotGroup === undefined)
+      return;
     type.offered = undefined;
     type.lastTurn = ++this.#lastTurn;
     type.turns.push(type.turns.shift() as TypeSlots);
@@ -151,13 +152,13 @@ export class Scheduler {
 
   /** Whether `choose` would give a job to a worker. */
   hasChoice(now: number): boolean {
-    for (const type of this.#ready) if (this.#nextSeat(type, now) !== undefined) return true;
+    for (const type of this.#ready) if (this.#nextTypeSlots(type, now) !== undefined) return true;
     return false;
   }
 
   /** Tells the next `choose` that its entry ends an attempt. */
-  ending(capability: string, taker: SlotGroup | undefined): void {
-    const [type, slots] = [this.#types.get(capability), taker && this.#slots.get(taker)];
+  ending(capability: string, slotGroup: SlotGroup | undefined): void {
+    const [type, slots] = [this.#types.get(capability), slotGroup && this.#slots.get(slotGroup)];
     if (type !== undefined) {
       type.freed += 1;
       this.#touched.add(type);
@@ -166,7 +167,7 @@ export class Scheduler {
     if (slots === undefined) return;
     slots.freed += 1;
     this.#touched.add(slots);
-    this.wake(slots.taker);
+    this.wake(slots.slotGroup);
   }
 
   /** Chooses for the next entry. When that is applied or has failed, `follow` each chosen job and `wake` each taker. */
@@ -176,7 +177,7 @@ export class Scheduler {
     const limited = new Set<JobType>();
     const jobs: Job[] = [];
     const recordOf = (slots: Slots, type: JobType) => {
-      const { sessionId, isGateway, room } = slots.taker;
+      const { sessionId, isGateway, room } = slots.slotGroup;
       const known = records.get(slots);
       const record = known ?? {
         sessionId,
@@ -191,7 +192,7 @@ export class Scheduler {
     };
     for (const stirred of this.#ready) {
       while (jobs.length < CHOICES_MAX) {
-        const seat = this.#nextSeat(stirred, now);
+        const seat = this.#nextTypeSlots(stirred, now);
         if (seat === undefined) break;
         stirred.turns.push(stirred.turns.shift() as TypeSlots);
         const job = this.#take(seat.slots, now);
@@ -200,14 +201,14 @@ export class Scheduler {
       }
     }
     for (const { slots, type } of this.#offers(now)) recordOf(slots, type).offers.push(type.name);
-    const takers = Array.from(records.keys(), ({ taker }) => taker);
+    const slotGroups = Array.from(records.keys(), ({ slotGroup }) => slotGroup);
     for (const touched of this.#touched) Object.assign(touched, { chosen: [], freed: 0 });
     this.#touched.clear();
     return {
       begins: [...records.values()],
       limits: Array.from(limited, (type) => type.limits as JobLimits),
       jobs,
-      takers,
+      slotGroups,
     };
   }
 
@@ -215,7 +216,7 @@ export class Scheduler {
    * The next seat in round-robin order that can get a job of its type. If there is none, the type is skipped until
    * `#markReady` marks it again.
    */
-  #nextSeat(type: JobType, now: number): TypeSlots | undefined {
+  #nextTypeSlots(type: JobType, now: number): TypeSlots | undefined {
     const { turns } = type;
     for (let left = this.#mayBegin(type, now) ? turns.size : 0; left > 0; left--) {
       const seat = turns.first as TypeSlots;
@@ -232,7 +233,7 @@ export class Scheduler {
   #take(slots: Slots, now: number): Job {
     const isFair = ++slots.choiceCount % FAIR_EVERY === 0;
     let best: { readonly type: JobType; readonly item: WaitingJob } | undefined;
-    for (const seat of slots.seats) {
+    for (const seat of slots.typeSlots) {
       const { type } = seat;
       const item = this.#mayBegin(type, now) ? this.#firstFor(seat) : undefined;
       if (item === undefined) continue;
@@ -250,8 +251,8 @@ export class Scheduler {
     return item.job;
   }
 
-  #firstFor({ slots: { taker, chosen }, type }: TypeSlots): WaitingJob | undefined {
-    return type.waiting.first((job) => taker.accepts(job, chosen), this.#parts.groupOf);
+  #firstFor({ slots: { slotGroup, chosen }, type }: TypeSlots): WaitingJob | undefined {
+    return type.waiting.first((job) => slotGroup.accepts(job, chosen), this.#parts.groupOf);
   }
 
   /** Whether a job of this type waits, and its limits allow another attempt. */
@@ -272,21 +273,21 @@ export class Scheduler {
 
   /** For each type that is in use and has no waiting job, the next seat with a free slot. */
   #offers(now: number): readonly TypeSlots[] {
-    const seats: TypeSlots[] = [];
+    const typeSlots: TypeSlots[] = [];
     for (const [type, until] of this.#offeredUntil) {
       if (until < now) this.#offeredUntil.delete(type);
       const { turns, waiting, name } = type;
       for (let left = waiting.size === 0 ? turns.size : 0; left > 0; left--) {
         const seat = turns.first as TypeSlots;
         seat.hasTurn = freeSlotsOf(seat.slots) > 0;
-        if (seat.hasTurn && seat.slots.taker.acceptsNew(name)) seats.push(seat);
+        if (seat.hasTurn && seat.slots.slotGroup.acceptsNew(name)) typeSlots.push(seat);
         // A worker that takes no offers keeps its turn, and gets the next job in an entry of its own.
         if (seat.hasTurn) break;
         turns.shift();
       }
-      type.offered = seats.at(-1)?.type === type ? seats.at(-1)?.slots.taker : undefined;
+      type.offered = typeSlots.at(-1)?.type === type ? typeSlots.at(-1)?.slots.slotGroup : undefined;
     }
-    return seats.sort(
+    return typeSlots.sort(
       ({ type: one }, { type: other }) => other.priority - one.priority || one.lastTurn - other.lastTurn,
     );
   }
@@ -321,7 +322,7 @@ export class Scheduler {
 
   /** Drops an unused type, because applications choose the names and could keep adding new ones. */
   #forgetIfUnused(type: JobType): void {
-    if (type.seats.size + type.waiting.size > 0) return;
+    if (type.typeSlots.size + type.waiting.size > 0) return;
     this.#types.delete(type.name);
     this.#offeredUntil.delete(type);
   }
@@ -330,7 +331,7 @@ export class Scheduler {
 /** The decisions that begin attempts, with the jobs and the takers that they name. */
 export interface Choice extends Omit<JobDecisions, "ends"> {
   readonly jobs: readonly Job[];
-  readonly takers: readonly SlotGroup[];
+  readonly slotGroups: readonly SlotGroup[];
 }
 
 class JobType {
@@ -340,7 +341,7 @@ class JobType {
   readonly priority: number;
   readonly limits: JobLimits | undefined;
   readonly waiting: WaitingJobs = new WaitingJobs();
-  readonly seats: Set<TypeSlots> = new Set();
+  readonly typeSlots: Set<TypeSlots> = new Set();
   /** The seats that may have a free slot, in round-robin order. */
   readonly turns: Fifo<TypeSlots> = new Fifo();
   /** A sequence number that shows when this type last got a slot. */
@@ -367,8 +368,8 @@ class JobType {
 
 /** What the scheduler knows of a taker. `chosen` and `freed` are like those of a type. */
 interface Slots {
-  readonly taker: SlotGroup;
-  readonly seats: TypeSlots[];
+  readonly slotGroup: SlotGroup;
+  readonly typeSlots: TypeSlots[];
   chosen: Job[];
   freed: number;
   choiceCount: number;
@@ -381,13 +382,13 @@ interface TypeSlots {
   hasTurn: boolean;
 }
 
-function freeSlotsOf({ taker, freed, chosen }: Slots): number {
-  return taker.room + freed - chosen.length;
+function freeSlotsOf({ slotGroup, freed, chosen }: Slots): number {
+  return slotGroup.room + freed - chosen.length;
 }
 
-const NO_CHOICE: Choice = { begins: [], limits: [], jobs: [], takers: [] };
+const NO_CHOICE: Choice = { begins: [], limits: [], jobs: [], slotGroups: [] };
 /** Keeps the decisions of an entry below 256 KiB, even if each job goes to another worker. */
 const CHOICES_MAX = 4_096;
 const FAIR_EVERY = 10;
-const LIVELY_MS = 60_000;
+const OFFER_PERIOD_MS = 60_000;
 const RATE_WAIT_MAX_MS = 60_000;

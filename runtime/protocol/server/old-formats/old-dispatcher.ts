@@ -42,7 +42,7 @@ export class OldDispatcher implements JobLeader {
   readonly #own: LeaderSession;
   readonly #parked = new ParkedJobs();
   readonly #attempts = new Map<WorkId, TrackedAttempt>();
-  readonly #troubles = new Map<WorkId, JobProblems>();
+  readonly #problems = new Map<WorkId, JobProblems>();
   /** The attempts that each gateway was assigned, and may not have received. */
   readonly #unconfirmed = new Map<SessionId, Set<TrackedAttempt>>();
   /** The cancelled attempts of workers without a connection. */
@@ -95,7 +95,7 @@ export class OldDispatcher implements JobLeader {
   }
 
   stop(): void {
-    for (const all of [this.#attempts, this.#troubles, this.#unconfirmed, this.#untold, this.#unread]) all.clear();
+    for (const all of [this.#attempts, this.#problems, this.#unconfirmed, this.#untold, this.#unread]) all.clear();
     this.#backlogs.clear();
     this.#parked.clear();
     this.#own.forget();
@@ -120,7 +120,7 @@ export class OldDispatcher implements JobLeader {
       // An attempt of an earlier leader may have been extended, and then looks younger than it is.
       const { state = "inherited", attempt: asBegun = attempt } = followed ?? {};
       if (hasStalled || this.#grace.covers(asBegun, state === "unsent" || state === "inherited", now)) return true;
-      if (followed !== undefined && this.#isExcused(followed, now, unixMs)) return true;
+      if (followed !== undefined && this.#isInGrace(followed, now, unixMs)) return true;
     }
     return false;
   }
@@ -188,7 +188,7 @@ export class OldDispatcher implements JobLeader {
       const followed = this.#attempts.get(workId);
       if (followed !== undefined) this.#unfollow(followed, now);
       const isGone = replicated.work.get(workId) === undefined;
-      if (isGone) this.#troubles.delete(workId);
+      if (isGone) this.#problems.delete(workId);
       const session = heldBy === undefined ? undefined : sessionOf(heldBy);
       if (session === undefined || !replicated.sessions.has(session.sessionId)) continue;
       if (followed?.isRecalled === true && !this.#isFull(session)) heard(session);
@@ -214,7 +214,7 @@ export class OldDispatcher implements JobLeader {
     }
     const followed = this.#follow(attempt, session.sessionId, "unsent");
     if (this.owns(session.sessionId) && this.#isUnread(attempt)) {
-      this.#park(followed, this.#troubleOf(workId), now);
+      this.#park(followed, this.#problemsOf(workId), now);
       return;
     }
     if (job?.stage === "Taken") this.#awaitConfirmation(followed);
@@ -227,7 +227,7 @@ export class OldDispatcher implements JobLeader {
     const followed = this.#attempts.get(workId);
     if (followed === undefined) return;
     followed.endsAtUnixMs = endsAtUnixMs;
-    if (followed.isReported !== true && followed.state !== "returning") followed.excusedUntil = undefined;
+    if (followed.isReported !== true && followed.state !== "returning") followed.graceUntil = undefined;
   }
 
   /**
@@ -320,12 +320,12 @@ export class OldDispatcher implements JobLeader {
   // ---------------------------------------------------------------- details
 
   /** Whether a record that ends an overdue attempt is on its way, or is about to be. */
-  #isExcused(followed: TrackedAttempt, now: number, unixMs: number): boolean {
-    const { attempt, sessionId, state, excusedUntil } = followed;
+  #isInGrace(followed: TrackedAttempt, now: number, unixMs: number): boolean {
+    const { attempt, sessionId, state, graceUntil } = followed;
     if (state === "parked" || this.#isUnconfirmed(followed)) return true;
     // The leader knows whether its own record still waits, and other records may overtake it in a long queue.
     if (state === "returning" && !this.#own.isSettled) return true;
-    if (excusedUntil !== undefined) return now < excusedUntil;
+    if (graceUntil !== undefined) return now < graceUntil;
     // The job waits behind long frames, and will be recalled when they have left.
     const isQueued = state === "unsent" && this.#parts.sessionOf(sessionId)?.connection !== undefined;
     return isQueued && unixMs < attempt.endsAtUnixMs + this.#parts.limits.workGraceMinMs;
@@ -363,7 +363,7 @@ export class OldDispatcher implements JobLeader {
       if (!isRecall && !this.#couldNotDecode(session, followed, outcome.problem)) return report;
       followed.isRecalled = true;
     }
-    if (this.#troubles.get(workId)?.isUnread === true) this.#noteUnread(session, attempt);
+    if (this.#problems.get(workId)?.isUnread === true) this.#noteUnread(session, attempt);
     return { ...report, outcome: { type: "Returned" } };
   }
 
@@ -382,7 +382,7 @@ export class OldDispatcher implements JobLeader {
     const mayEnd = job?.stage === "Taken" ? session.isGateway : job?.holder === session.sessionId;
     if (attempt?.attempt !== named.attempt || !mayEnd) return undefined;
     const followed = this.#attempts.get(named.workId) ?? this.#follow(attempt, session.sessionId, "inherited");
-    followed.excusedUntil = now + limits.workGraceMinMs;
+    followed.graceUntil = now + limits.workGraceMinMs;
     this.#stopAwaiting(followed);
     return followed;
   }
@@ -390,18 +390,18 @@ export class OldDispatcher implements JobLeader {
   /** Notes a result in a version that the service cannot read. The worker must not run the job over and over. */
   #couldNotAnswer({ sessionId }: LiveSession, followed: TrackedAttempt): void {
     const { sessions, service } = this.#parts.replicated;
-    const trouble = this.#troubleOf(followed.attempt.workId);
+    const problems = this.#problemsOf(followed.attempt.workId);
     followed.isRecalled = true;
     // Such a worker answers in the version of its job, and may have got it before a rollback.
     const mayAdapt = askedWorkVersions(sessions.get(sessionId)?.capabilities ?? {}) !== undefined;
-    if (mayAdapt && trouble.isAskedAgain !== true) {
-      trouble.isAskedAgain = true;
+    if (mayAdapt && problems.isAskedAgain !== true) {
+      problems.isAskedAgain = true;
       return;
     }
     const { version } = service;
-    const before = trouble.unanswered?.version === version ? trouble.unanswered.by : [];
-    trouble.unanswered = { version, by: [...before.filter((other) => sessions.has(other)), sessionId] };
-    trouble.isUnread = true;
+    const before = problems.unanswered?.version === version ? problems.unanswered.by : [];
+    problems.unanswered = { version, by: [...before.filter((other) => sessions.has(other)), sessionId] };
+    problems.isUnread = true;
   }
 
   #cannotAnswer(sessionId: SessionId, unanswered: Unanswered | undefined): boolean {
@@ -411,30 +411,30 @@ export class OldDispatcher implements JobLeader {
   /** Learns from a failure what its worker reads. Returns false if the worker has decoded the job. */
   #couldNotDecode(session: LiveSession, followed: TrackedAttempt, problem: string): boolean {
     const { attempt } = followed;
-    const wording = followed.wording ?? this.#transcodeFor(session, attempt);
+    const transcoded = followed.transcoded ?? this.#transcodeFor(session, attempt);
     const { isGateway, sessionId } = session;
     // A worker that names its versions has got one of them, so its handler has failed to decode something else.
-    if (wording === undefined || (followed.isNamed ?? this.#transcoder.hasNamed(session, attempt.capability)))
+    if (transcoded === undefined || (followed.isNamed ?? this.#transcoder.hasNamed(session, attempt.capability)))
       return false;
     const before = isGateway
-      ? this.#troubles.get(attempt.workId)?.unnamedRead
+      ? this.#problems.get(attempt.workId)?.unnamedRead
       : this.#transcoder.knownVersions(session, attempt);
     const refusesJson = isGateway && this.#transcoder.refusesJson(problem, attempt.capability);
-    const read = refusesJson ? [] : this.#transcoder.readAfter(problem, wording, before);
+    const read = refusesJson ? [] : this.#transcoder.readAfter(problem, transcoded, before);
     if (read === undefined) return false;
-    const trouble = this.#troubleOf(attempt.workId);
+    const problems = this.#problemsOf(attempt.workId);
     const isBelieved = isGateway
-      ? !this.#isOftenOvertaken(trouble, attempt.capability, wording)
-      : this.#transcoder.refused(sessionId, attempt.workId, wording.version, read);
+      ? !this.#isOftenOvertaken(problems, attempt.capability, transcoded)
+      : this.#transcoder.refused(sessionId, attempt.workId, transcoded.version, read);
     if (!isBelieved) return false;
-    if (isGateway) trouble.unnamedRead = read;
-    else trouble.isRefused = true;
-    trouble.isUnread = !this.#transcoder.versionsOf(attempt).some((version) => read.includes(version));
-    if (trouble.isUnread && session.isGateway && trouble.otherPolls < this.#idlePolls(attempt.capability)) {
+    if (isGateway) problems.unnamedRead = read;
+    else problems.isRefused = true;
+    problems.isUnread = !this.#transcoder.versionsOf(attempt).some((version) => read.includes(version));
+    if (problems.isUnread && session.isGateway && problems.otherPolls < this.#idlePolls(attempt.capability)) {
       // The next poll may be that of a newer worker.
-      trouble.otherPolls += 1;
-      trouble.isUnread = false;
-      trouble.unnamedRead = undefined;
+      problems.otherPolls += 1;
+      problems.isUnread = false;
+      problems.unnamedRead = undefined;
     }
     return true;
   }
@@ -444,11 +444,11 @@ export class OldDispatcher implements JobLeader {
    * worker beside a new one explains that for a while. In the end the job itself is the cause, and its attempts must
    * count.
    */
-  #isOftenOvertaken(trouble: JobProblems, capability: string, { version }: TranscodedJob): boolean {
+  #isOftenOvertaken(problems: JobProblems, capability: string, { version }: TranscodedJob): boolean {
     const doneCount = this.#doneByUnnamed.get(`${version} ${capability}`) ?? 0;
-    const { count = 0, doneCount: before = doneCount } = trouble.overtaken ?? {};
-    trouble.overtaken = { count: doneCount === before ? count : count + 1, doneCount };
-    return trouble.overtaken.count >= OVERTAKEN_MAX;
+    const { count = 0, doneCount: before = doneCount } = problems.overtaken ?? {};
+    problems.overtaken = { count: doneCount === before ? count : count + 1, doneCount };
+    return problems.overtaken.count >= OVERTAKEN_MAX;
   }
 
   #idlePolls(capability: string): number {
@@ -472,27 +472,27 @@ export class OldDispatcher implements JobLeader {
     const isTaken = replicated.work.get(workId)?.stage === "Taken";
     const hasNotices = isTaken && takesNotices(replicated.sessions.get(session.sessionId)?.capabilities ?? {});
     const timeout = Math.min(Math.max(0, Math.floor(followed.endsAtUnixMs - entryUnixMs())), TIMEOUT_MAX_MS);
-    const wording = this.#transcodeFor(session, attempt);
-    if (wording === undefined) this.#troubleOf(workId).isUnread = true;
+    const transcoded = this.#transcodeFor(session, attempt);
+    if (transcoded === undefined) this.#problemsOf(workId).isUnread = true;
     const isFull = state === "unsent" && this.#isFull(session);
-    if (wording !== undefined && !isFull && !this.#isLate(followed, timeout, isNew, now)) {
-      const trouble = this.#troubles.get(workId);
-      if (trouble !== undefined) trouble.isUnread = false;
-      followed.wording = wording;
+    if (transcoded !== undefined && !isFull && !this.#isLate(followed, timeout, isNew, now)) {
+      const problems = this.#problems.get(workId);
+      if (problems !== undefined) problems.isUnread = false;
+      followed.transcoded = transcoded;
       // A resent attempt goes to no other poll.
       followed.isNamed ??= state === "unsent" ? this.#transcoder.hasNamed(session, capability) : undefined;
       if (state === "unsent") followed.state = hasNotices ? "unconfirmed" : "sent";
       if (followed.state === "sent") this.#stopAwaiting(followed);
-      return { workId, attempt: attempt.attempt, capability, payload: wording.payload, timeout };
+      return { workId, attempt: attempt.attempt, capability, payload: transcoded.payload, timeout };
     }
     if (isTaken && state === "unsent") {
       this.#handBack(followed, now);
-      if (wording === undefined) this.#noteUnread(session, attempt);
+      if (transcoded === undefined) this.#noteUnread(session, attempt);
       return overNotice(attempt);
     }
-    if (isTaken && !hasNotices) return { ...attempt, payload: wording?.payload ?? attempt.payload, timeout };
+    if (isTaken && !hasNotices) return { ...attempt, payload: transcoded?.payload ?? attempt.payload, timeout };
     followed.isRecalled = true;
-    followed.excusedUntil = now + limits.workGraceMinMs;
+    followed.graceUntil = now + limits.workGraceMinMs;
     // A worker that does not know the notice lets it wait for a slot, and returns it at its time limit.
     return {
       workId,
@@ -529,9 +529,9 @@ export class OldDispatcher implements JobLeader {
     if (state === "sent") return this.#grace.covers(attempt, false, now);
     if (!isNew) return true;
     // If every commit or the worker's link takes this long, no later try would be better.
-    const trouble = this.#troubleOf(attempt.workId);
-    const count = trouble.late?.attempt === attempt.attempt ? trouble.late.count + 1 : 1;
-    trouble.late = { attempt: attempt.attempt, count };
+    const problems = this.#problemsOf(attempt.workId);
+    const count = problems.late?.attempt === attempt.attempt ? problems.late.count + 1 : 1;
+    problems.late = { attempt: attempt.attempt, count };
     return count <= LATE_TRIES_MAX;
   }
 
@@ -541,9 +541,9 @@ export class OldDispatcher implements JobLeader {
   }
 
   #transcodeFor(session: LiveSession, attempt: RunningAttempt): TranscodedJob | undefined {
-    const trouble = this.#troubles.get(attempt.workId);
-    if (this.#cannotAnswer(session.sessionId, trouble?.unanswered)) return undefined;
-    return this.#transcoder.for(session, attempt, trouble?.unnamedRead);
+    const problems = this.#problems.get(attempt.workId);
+    if (this.#cannotAnswer(session.sessionId, problems?.unanswered)) return undefined;
+    return this.#transcoder.for(session, attempt, problems?.unnamedRead);
   }
 
   #tellCancelled(session: LiveSession, notice: JobContent, now: number): void {
@@ -555,9 +555,9 @@ export class OldDispatcher implements JobLeader {
 
   #noteUnread({ sessionId }: LiveSession, { workId, capability }: RunningAttempt): void {
     this.#unread.set(capability, (this.#unread.get(capability) ?? 0) + 1);
-    const read = this.#troubles.get(workId)?.unnamedRead;
+    const read = this.#problems.get(workId)?.unnamedRead;
     const { parkedCount = 0, isMixed = false, refused: earlier = [] } = this.#backlogs.get(capability) ?? {};
-    const others = earlier.filter((other) => other !== workId && this.#troubles.has(other));
+    const others = earlier.filter((other) => other !== workId && this.#problems.has(other));
     // A refused JSON field says nothing about other jobs.
     const refused = read?.length ? [workId, ...others].slice(0, refusedJobsMin) : earlier;
     const unnamedRead = read?.length && refused.length === refusedJobsMin ? read : undefined;
@@ -565,22 +565,22 @@ export class OldDispatcher implements JobLeader {
   }
 
   /** Notes a result, which shows what its worker reads. From a gateway it may show that only some workers are old. */
-  #noteDone({ sessionId, isGateway }: LiveSession, { attempt, wording, isNamed }: TrackedAttempt): void {
+  #noteDone({ sessionId, isGateway }: LiveSession, { attempt, transcoded, isNamed }: TrackedAttempt): void {
     const backlog = isGateway ? this.#backlogs.get(attempt.capability) : undefined;
     if (backlog?.unnamedRead !== undefined) backlog.isMixed ||= this.#wouldComeBack(attempt, backlog.unnamedRead);
-    if (isNamed !== false || wording?.version === undefined) return;
-    const key = `${wording.version} ${attempt.capability}`;
+    if (isNamed !== false || transcoded?.version === undefined) return;
+    const key = `${transcoded.version} ${attempt.capability}`;
     if (isGateway) this.#doneByUnnamed.set(key, (this.#doneByUnnamed.get(key) ?? 0) + 1);
-    else this.#transcoder.did(sessionId, wording.version);
+    else this.#transcoder.did(sessionId, transcoded.version);
   }
 
   /** Whether a job that the leader has taken has come back unread, or would. */
   #isUnread(attempt: RunningAttempt): boolean {
-    if (this.#troubles.get(attempt.workId)?.isUnread === true) return true;
+    if (this.#problems.get(attempt.workId)?.isUnread === true) return true;
     const backlog = this.#backlogs.get(attempt.capability);
     const unnamedRead = backlog?.isMixed === true ? undefined : backlog?.unnamedRead;
     if (!this.#wouldComeBack(attempt, unnamedRead)) return false;
-    this.#troubleOf(attempt.workId).unnamedRead = unnamedRead;
+    this.#problemsOf(attempt.workId).unnamedRead = unnamedRead;
     return true;
   }
 
@@ -589,7 +589,7 @@ export class OldDispatcher implements JobLeader {
     const backlog = this.#backlogs.get(attempt.capability);
     const session = backlog && this.#parts.sessionOf(backlog.sessionId);
     if (session?.connection === undefined) return false;
-    if (this.#cannotAnswer(session.sessionId, this.#troubles.get(attempt.workId)?.unanswered)) return true;
+    if (this.#cannotAnswer(session.sessionId, this.#problems.get(attempt.workId)?.unanswered)) return true;
     return this.#transcoder.for(session, attempt, unnamedRead) === undefined;
   }
 
@@ -600,7 +600,7 @@ export class OldDispatcher implements JobLeader {
       const followed = this.#attempts.get(workId) as TrackedAttempt;
       const { capability } = followed.attempt;
       // Workers that name no versions may have been replaced by newer ones.
-      this.#troubleOf(workId).unnamedRead = undefined;
+      this.#problemsOf(workId).unnamedRead = undefined;
       Object.assign(this.#backlogs.get(capability) ?? {}, { unnamedRead: undefined, isMixed: false });
       this.#handBack(followed, now);
       if (!this.#wouldComeBack(followed.attempt, undefined)) continue;
@@ -625,33 +625,33 @@ export class OldDispatcher implements JobLeader {
     this.#usedOwn(now);
   }
 
-  #park(followed: TrackedAttempt, trouble: JobProblems, now: number): void {
+  #park(followed: TrackedAttempt, problems: JobProblems, now: number): void {
     const { output, entryUnixMs, limits } = this.#parts;
     const { attempt } = followed;
     const { workId, capability, endsAtUnixMs } = attempt;
     const versions = this.#transcoder.versionsOf(attempt);
-    const { unanswered } = trouble;
-    if (trouble.parkings === 0) {
+    const { unanswered } = problems;
+    if (problems.parkings === 0) {
       output.report({ type: "workUnreadable", workId, capability, versions: unanswered ? [] : versions });
     }
     const backlog = this.#backlogs.get(capability);
     if (backlog !== undefined) backlog.parkedCount += 1;
     // Only another try shows whether a worker that names no versions has been replaced.
     const retryMs =
-      trouble.unnamedRead === undefined
+      problems.unnamedRead === undefined
         ? Number.POSITIVE_INFINITY
-        : backoffMs(trouble.parkings, FIRST_RETRY_MS, RETRY_MAX_MS);
+        : backoffMs(problems.parkings, FIRST_RETRY_MS, RETRY_MAX_MS);
     const restMs = Math.max((endsAtUnixMs - entryUnixMs()) * PARKED_PART, limits.retryAfterMs);
-    trouble.parkings += 1;
-    trouble.otherPolls = 0;
-    trouble.isUnread = false;
+    problems.parkings += 1;
+    problems.otherPolls = 0;
+    problems.isUnread = false;
     followed.state = "parked";
     // Jobs that return at the same moment share their entries.
     const stepMs = 2 ** Math.floor(Math.log2(Math.max(restMs / 8, 1)));
     const renewAt = Math.floor((now + restMs) / stepMs) * stepMs;
     this.#parked.add(
       attempt,
-      { versions, unanswered, isApart: trouble.isRefused === true },
+      { versions, unanswered, isApart: problems.isRefused === true },
       Math.min(now + retryMs, renewAt),
     );
   }
@@ -683,7 +683,7 @@ export class OldDispatcher implements JobLeader {
     this.#parked.delete(followed.attempt.workId);
     this.#stopAwaiting(followed);
     followed.state = "returning";
-    followed.excusedUntil = now + this.#parts.limits.workGraceMinMs;
+    followed.graceUntil = now + this.#parts.limits.workGraceMinMs;
     this.#own.handBack(followed.attempt);
     this.#usedOwn(now);
   }
@@ -703,7 +703,7 @@ export class OldDispatcher implements JobLeader {
 
   #follow(attempt: RunningAttempt, sessionId: SessionId, state: TrackedAttempt["state"]): TrackedAttempt {
     const { endsAtUnixMs } = attempt;
-    const followed = { attempt, endsAtUnixMs, sessionId, state, excusedUntil: undefined, wording: undefined };
+    const followed = { attempt, endsAtUnixMs, sessionId, state, graceUntil: undefined, transcoded: undefined };
     this.#attempts.set(attempt.workId, followed);
     return followed;
   }
@@ -726,10 +726,10 @@ export class OldDispatcher implements JobLeader {
     if (all?.delete(followed) === true && all.size === 0) this.#unconfirmed.delete(followed.sessionId);
   }
 
-  #troubleOf(workId: WorkId): JobProblems {
-    const trouble = this.#troubles.get(workId) ?? { isUnread: false, parkings: 0, otherPolls: 0 };
-    this.#troubles.set(workId, trouble);
-    return trouble;
+  #problemsOf(workId: WorkId): JobProblems {
+    const problems = this.#problems.get(workId) ?? { isUnread: false, parkings: 0, otherPolls: 0 };
+    this.#problems.set(workId, problems);
+    return problems;
   }
 }
 
@@ -746,9 +746,9 @@ interface TrackedAttempt {
    */
   state: "unsent" | "inherited" | "unconfirmed" | "sent" | "parked" | "returning";
   /** Until then a record that ends or extends the attempt may be on its way, in monotonic milliseconds. */
-  excusedUntil: number | undefined;
+  graceUntil: number | undefined;
   /** The job as it was sent. */
-  wording: TranscodedJob | undefined;
+  transcoded: TranscodedJob | undefined;
   /** Whether its worker, or each poll of its gateway, had named its versions when this leader first sent the job. */
   isNamed?: boolean | undefined;
   isRecalled?: boolean;

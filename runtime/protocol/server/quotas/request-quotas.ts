@@ -3,7 +3,7 @@ import type { ReplicatedState } from "../../replicated/replicated-state.ts";
 import { userOf } from "../../replicated/session.ts";
 import { callerParts } from "../../shared/caller-context.ts";
 import { keysLimit, type Overload } from "../../shared/overload.ts";
-import { type ClientAccounts, shortageOf } from "../client-accounts.ts";
+import { type ClientAccounts, overloadOf } from "../client-accounts.ts";
 import type { ServerEndpointLimits } from "../limits.ts";
 import type { HeldCommand, LiveSession } from "../live-session.ts";
 import type { PendingReads } from "../pending-reads.ts";
@@ -150,7 +150,7 @@ export class RequestQuotas {
     if (excess === undefined) return undefined;
     const client = { address: undefined, publicKey: undefined, user: userOf(callerParts(caller ?? "").owner) };
     output.report({ type: "rateLimited", rate: excess.rate, scope: excess.scope, client, requests: 1 });
-    return shortageOf(excess);
+    return overloadOf(excess);
   }
 
   #ownerOf({ sessionId }: LiveSession, caller: string | undefined): string {

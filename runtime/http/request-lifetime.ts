@@ -7,7 +7,7 @@ type Refusal = Problem | Promise<Problem>;
  * The life of a watch or a poll. An `AbortController` would make a signal, an event, and an error with a stack, which cost more
  * than the rest of a poll.
  */
-export class Lasting {
+export class RequestLifetime {
   #listeners: (() => void)[] | undefined = [];
   #refusal: Refusal | undefined;
 

@@ -32,8 +32,8 @@ export type SessionAnswer =
   | { readonly type: "lost"; readonly reason: string }
   | { readonly type: "none" };
 
-/** Options of `SessionVisit`. */
-export interface SessionVisitOptions {
+/** Options of `SessionCheck`. */
+export interface SessionCheckOptions {
   readonly address: string;
   readonly timeoutMs: number;
   /** Reads the wall clock. */
@@ -44,9 +44,9 @@ export interface SessionVisitOptions {
  * Opens one session over one connection and closes it again. It uses a `ClientSession` that connects to no other member
  * and repeats nothing.
  */
-export class SessionVisit {
+export class SessionCheck {
   readonly #link: ServerLink;
-  readonly #options: SessionVisitOptions;
+  readonly #options: SessionCheckOptions;
   readonly #session: ClientSession;
   readonly #alarm: Alarm;
   #answer: SessionAnswer | undefined;
@@ -54,7 +54,7 @@ export class SessionVisit {
   #askedAt = 0;
   #changed = (): void => {};
 
-  constructor(link: ServerLink, options: SessionVisitOptions) {
+  constructor(link: ServerLink, options: SessionCheckOptions) {
     this.#link = link;
     this.#options = options;
     this.#session = new ClientSession({

@@ -5,7 +5,7 @@ import { element } from "./element.ts";
 import { formatDuration, formatNumber, formatTime } from "./format.ts";
 
 /** Lists the problems within the time that the charts show, in words. */
-export class TroubleList {
+export class ProblemList {
   readonly #charts: Charts;
   readonly #showFull: () => void;
   readonly #list: HTMLElement = element("ul", { class: "troubles" });

@@ -32,8 +32,8 @@ function begin(own: Partial<GateParts> = {}) {
   const endings = new Map<string, Ending["type"]>();
   function keep(user: string, again: () => Finding | Promise<Finding>, more: Partial<Proof> = {}, work: string[] = []) {
     const proof = { claims: "worker", source: undefined, again: async () => again(), ...more };
-    const entrant = gate.enter({ address: undefined, publicKey: undefined, user }, proof.claims);
-    const stay = { entrant, proof, work, end: ({ type }: Ending) => void endings.set(user, type) };
+    const identified = gate.enter({ address: undefined, publicKey: undefined, user }, proof.claims);
+    const stay = { identified, proof, work, end: ({ type }: Ending) => void endings.set(user, type) };
     stays.keep(stay);
     return stay;
   }
