@@ -11,9 +11,16 @@ import { ServiceProcess } from "../support/running-service.ts";
 import { eventually } from "../support/until.ts";
 import { type Answer, post, watch } from "./stage.ts";
 
+const ELECTION_TIMEOUT_MS = 20_000;
 const [ann, mailer] = ["a", "m"].map((letter) => ({ authorization: `Bearer ${letter.repeat(16)}` }));
 
-async function startMembers(hasKeys: boolean, letterTimeoutMs?: number) {
+/**
+ * On a busy machine a leader can be silent for longer than the default election timeout, and an election in the middle
+ * of a test would change its outcome. So the members wait for long. A test that kills the leader sets `successorWaitsMs`,
+ * which is the election timeout of one follower.
+ */
+async function startMembers(hasKeys: boolean, times: { letterTimeoutMs?: number; successorWaitsMs?: number } = {}) {
+  const { letterTimeoutMs, successorWaitsMs = ELECTION_TIMEOUT_MS } = times;
   const etcd = await startEtcd(1);
   const directory = mkdtempSync(join(tmpdir(), "hawser-http-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
@@ -24,21 +31,23 @@ async function startMembers(hasKeys: boolean, letterTimeoutMs?: number) {
     MEMBERS: ports.map((port, at) => `m${at}=tcp://127.0.0.1:${port}`).join(","),
     HTTP_USERS: join(directory, "users"),
     HTTP_WORKERS: "mailer",
+    ELECTION_TIMEOUT_MS: `${ELECTION_TIMEOUT_MS}`,
     ...(letterTimeoutMs !== undefined && { LETTER_TIMEOUT_MS: `${letterTimeoutMs}` }),
     CURVE_KEYS: hasKeys ? writeKeyFiles(generateKeyPair(), { directory, name: "server", force: false }).secretPath : "",
   };
   const program = [...sourceFlags, join(import.meta.dirname, "bank.child.ts")];
-  const members = await Promise.all(
-    ports.map(async (_, at) => {
-      const process = new ServiceProcess(program, { ...settings, MEMBER: `m${at}` });
-      const { httpAddress: url, adminAddress } = await process.serving();
-      return { process, url, adminAddress, memberId: `m${at}` };
-    }),
-  );
-  await eventually(() => expect(members.filter(({ process }) => process.leads)).toHaveLength(1));
   const start = (memberId: string, more: object = {}) =>
     new ServiceProcess(program, { ...settings, MEMBER: memberId, ...more });
-  return { etcd, members, directory, start };
+  const serving = async (memberId: string, more?: object) => {
+    const process = start(memberId, more);
+    const { httpAddress: url, adminAddress } = await process.serving();
+    return { process, url, adminAddress, memberId };
+  };
+  const members = await Promise.all([serving("m0"), serving("m1")]);
+  await eventually(() => expect(members.filter(({ process }) => process.leads)).toHaveLength(1));
+  const leader = members.find(({ process }) => process.leads);
+  const all = [...members, await serving("m2", { ELECTION_TIMEOUT_MS: `${successorWaitsMs}` })];
+  return { etcd, members: all, leader, directory, start };
 }
 
 /** Does what a caller should: it repeats a request that may succeed later, at the next member. */
@@ -54,8 +63,7 @@ describeWithEtcd("the HTTP API of three members", () => {
     ["with keys", "SIGKILL", true],
     ["without keys", "SIGTERM", false],
   ] as const)("%s keeps commands, keys, watches and work when the leader gets %s", async (_, signal, hasKeys) => {
-    const { members } = await startMembers(hasKeys);
-    const leader = members.find(({ process }) => process.leads);
+    const { members, leader } = await startMembers(hasKeys, signal === "SIGKILL" ? { successorWaitsMs: 3_000 } : {});
     const [follower = "", other = ""] = members.filter((member) => member !== leader).map(({ url }) => url);
     const urls = [leader?.url ?? "", follower, other];
     const deposit = (key: number, first = key % 3) =>
@@ -115,8 +123,11 @@ describeWithEtcd("the HTTP API of three members", () => {
     ["follower", "SIGSTOP"],
     ["leader", "SIGKILL"],
   ] as const)("loses no attempt to the open poll of a %s that gets %s", async (role, signal) => {
-    const { members } = await startMembers(false, 2_000);
-    const victim = members.find(({ process }) => process.leads === (role === "leader"));
+    const { members, leader } = await startMembers(false, {
+      letterTimeoutMs: 2_000,
+      ...(role === "leader" && { successorWaitsMs: 3_000 }),
+    });
+    const victim = role === "leader" ? leader : members[2];
     const urls = members.filter((member) => member !== victim).map(({ url }) => url);
     // The answer to a later poll shows that the cluster knows of the first.
     const polls = ["300000", "0"].map((ms) => post(`${victim?.url}/work/Letter?waitMs=${ms}`, undefined, mailer));
@@ -132,8 +143,8 @@ describeWithEtcd("the HTTP API of three members", () => {
   test.each(["SIGKILL", "SIGSTOP"] as const)(
     "takes a result that was ready while the leader had got %s",
     async (signal) => {
-      const { members } = await startMembers(false, 1_000);
-      const leader = members.find(({ process }) => process.leads);
+      // The job's time limit passes during the outage, but not while a busy machine delays the signal.
+      const { members, leader } = await startMembers(false, { letterTimeoutMs: 5_000, successorWaitsMs: 6_000 });
       const urls = members.filter((member) => member !== leader).map(({ url }) => url);
       await post(`${urls[0]}/commands/Post`, { account: "ann" }, ann);
       const job = await post(`${urls[0]}/work/Letter`, undefined, mailer);
