@@ -1,6 +1,7 @@
 /** `npm run verify` starts one of the three runs, or one of the programs that they are made of. See verify/README.md. */
 const programs: Readonly<Record<string, () => Promise<unknown>>> = {
   conformance: () => import("./conformance/main.ts"),
+  coverage: () => import("./coverage/main.ts"),
   full: () => import("./runs/full.ts"),
   fuzz: () => import("./fuzz/main.ts"),
   "fuzz-c": () => import("./conformance/codecs/c/fuzz.ts"),

@@ -42,7 +42,8 @@ async function lineOf(path: string, bug: Bug = () => 1): Promise<Record<string, 
   return lines.find(({ event }) => event === "stateMachineError");
 }
 
-const at = expect.stringContaining("logged-bugs.test.ts:");
+// Without source maps, as under coverage, the file has the query that vitest adds.
+const at = expect.stringMatching(/logged-bugs\.test\.ts(\?vitest=\d+)?:\d/);
 
 test.each<[Bug, string | undefined]>([
   [(_, { work }) => work.add({ type: "Job" }, { delay: 5_000 } as never), "work has no option delay"],
