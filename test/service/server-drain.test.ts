@@ -55,14 +55,17 @@ test("what comes while it stops is not lost: it is answered by the next one", as
   let server = await start();
   const client = await open(address);
   const count = 400;
+  let answered = 0;
   const results = Promise.all(
     Array.from({ length: count }, async (_, index) => {
-      await sleep(index);
-      return Number(await submit(client, "add x"));
+      await sleep(index); // Spreads the commands over the restarts.
+      const result = Number(await submit(client, "add x"));
+      answered += 1;
+      return result;
     }),
   );
-  for (let times = 0; times < 3; times++) {
-    await sleep(100);
+  for (const answeredBeforeStop of [50, 150, 250]) {
+    await until(() => answered >= answeredBeforeStop);
     await server.stop();
     server = await start();
   }

@@ -1,6 +1,7 @@
 import type { Server, ServerReport } from "hawser/server";
 import { expect, test } from "vitest";
 import { SharedLog } from "../../support/shared-log.ts";
+import { until } from "../../support/until.ts";
 import { open, StatusLog, serve, submit } from "./stage.ts";
 
 interface Cluster {
@@ -49,7 +50,7 @@ test("a session survives a leader change, and the new leader keeps track of it",
 test("a new leader grants every session a whole lease, and then expires who does not come", async () => {
   const { log, a, b, reports } = await startCluster(1_000);
   const client = await open(a.address, { keepAliveIntervalMs: 60_000 });
-  await new Promise((resolve) => setTimeout(resolve, 700));
+  await until(() => (a.sessions()[0]?.leaseLeftMs ?? 0) <= 300);
   const statuses = new StatusLog(client);
   await log.lead("b");
   const [served] = b.sessions();
