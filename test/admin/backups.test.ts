@@ -139,7 +139,7 @@ describe("hawser backup", () => {
     expect(readdirSync(at(""))).toEqual(["b", "token"]);
     await order(await open(served), "a");
     const response = await fetch(`${served.admin.address}/api/backup`, { headers: asOperator });
-    await expect(response.arrayBuffer()).rejects.toThrow();
+    await expect(response.arrayBuffer()).rejects.toThrow("terminated");
   });
 
   test("fails if the server stops meanwhile", async () => {
@@ -267,7 +267,7 @@ test("a retired store serves nobody, also after a restart, and still gives its f
   const again = await startIn(at("data"), { onReport: (report) => reports.push(report) });
   expect(reports).toContainEqual({ type: "retired" });
   expect(await ask(again.admin, "/readyz")).toMatchObject({ status: 503, body: expect.stringContaining("has moved") });
-  await expect(open(again, { signal: AbortSignal.timeout(300) })).rejects.toThrow();
+  await expect(open(again, { signal: AbortSignal.timeout(300) })).rejects.toMatchObject({ name: "TimeoutError" });
   expect(await backup(again.admin.address, "--out", at("b"))).toEqual(saying(0, "final backup"));
   expect(await restore(at("b"), "--data", at("new"))).toEqual(saying(2, "--move"));
   expect(await restore(at("b"), "--data", at("new"), "--end-sessions")).toMatchObject({ code: 0 });

@@ -19,7 +19,7 @@ describeWithEtcd("an endpoint that answers for another cluster of etcd", () => {
     await replace([third], kind);
     for (const link of [links[0], second]) link?.proxy.set("refuse");
     change({ etcdSettleTimeoutMs: 500 });
-    await expect(member.engine.propose(bytes("lost"))).rejects.toThrow();
+    await expect(member.engine.propose(bytes("lost"))).rejects.toMatchObject({ code: "ERR_AMBIGUOUS_COMMIT" });
     await expect.poll(() => problems(member)).toContain(`${third.endpoint} answers for another cluster`);
     second.proxy.set("pass");
     await committing(member, "after");

@@ -76,8 +76,9 @@ describeWithEtcd("releases on a cluster", () => {
       await expect.poll(() => wrong.leadership).toEqual({ role: "follower" });
       await delay(600);
       expect(wrong.leadership.role).toBe("follower");
-      await expect(wrong.snapshot()).rejects.toThrow();
-      await expect(wrong.backup().next()).rejects.toThrow();
+      const code = place === "etcd" ? "ERR_NOT_LEADER" : "ERR_UNAVAILABLE";
+      await expect(wrong.snapshot()).rejects.toMatchObject({ code });
+      await expect(wrong.backup().next()).rejects.toMatchObject({ code: "ERR_NOT_LEADER" });
       await cluster.start("a", till());
       expect(await cluster.pay()).toBe("20");
       const healed = till();

@@ -148,7 +148,7 @@ test("a directory in use is refused, and a server whose lock was removed answers
   });
   removeFlags(directory);
   expect((await compact(directory)).exitCode).toBe(1);
-  await expect(server.snapshot()).rejects.toThrow();
+  await expect(server.snapshot()).rejects.toMatchObject({ code: "ERR_UNAVAILABLE" });
   expect(await peopleIn(await copyOf(directory))).toEqual(others);
 });
 

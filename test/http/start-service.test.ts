@@ -271,7 +271,7 @@ test("a server with two pairs of keys proves the one that a client expects, and 
     const visit = ({ publicKey: serverKey }: KeyPair, connectTimeoutMs?: number) =>
       connect({ members: { a: address }, curve: { keys: client, serverKey }, connectTimeoutMs });
     for (const keys of [first, second]) await (await visit(keys)).close();
-    await expect(visit(generateKeyPair(), 200)).rejects.toThrow();
+    await expect(visit(generateKeyPair(), 200)).rejects.toMatchObject({ code: "ERR_CONNECT_TIMEOUT" });
     expect(await deposit(httpAddress, 1, { "idempotency-key": "k" })).toMatchObject({ balance: 1 });
     await stop();
   }

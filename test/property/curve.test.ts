@@ -85,7 +85,7 @@ describe("a handshake", () => {
       shakeHands(curveClient(), curveServer({ cookies }), (command, which) =>
         which === name ? commands[name] : command,
       );
-    expect(replay).toThrow();
+    expect(replay).toThrow(name === "INITIATE" ? Refusal : ZmtpError);
   });
 
   test("that was recorded as a whole is none when it is repeated", () => {

@@ -65,7 +65,7 @@ test("the log says what is wrong with an answer of authorize", async () => {
     authorize: (() => undefined) as unknown as () => boolean,
     logger: { debug: write, info: write, warn: write, error: write },
   });
-  await expect(open(server.address)).rejects.toThrow();
+  await expect(open(server.address)).rejects.toMatchObject({ code: "ERR_CONNECT_TIMEOUT" });
   const message = expect.stringContaining("authorize answered undefined, it must answer");
   expect(lines).toContainEqual(expect.objectContaining({ error: expect.objectContaining({ message }) }));
 });

@@ -109,7 +109,7 @@ describe("one trace follows a command", () => {
     const [here, there] = [new Traced(), new Traced()];
     const server = await serve({ telemetry: there.telemetry });
     const client = await open(server.address, { telemetry: here.telemetry });
-    await expect(submit(client, "refuse")).rejects.toThrow();
+    await expect(submit(client, "refuse")).rejects.toMatchObject({ code: "ERR_INVALID_REQUEST" });
     const failed = { status: { code: SpanStatusCode.ERROR } };
     expect(here.named("hawser submit")).toMatchObject({
       ...failed,

@@ -184,9 +184,9 @@ describe("what servers and clients do is seen", () => {
     const server = await watch.serve();
     const client = await watch.open(server.address, { keepAliveIntervalMs: 20 });
     await submit(client, "add one");
-    await expect(submit(client, "refuse")).rejects.toThrow();
+    await expect(submit(client, "refuse")).rejects.toMatchObject({ code: "ERR_INVALID_REQUEST" });
     await client.query(Buffer.from("count"));
-    await expect(client.query(Buffer.from("refuse"))).rejects.toThrow();
+    await expect(client.query(Buffer.from("refuse"))).rejects.toMatchObject({ code: "ERR_INVALID_REQUEST" });
     expect(watch.of("hawser.server.sessions", { state: "connected" })).toBe(1);
     expect(watch.of("hawser.server.table.sessions")).toBe(1);
     expect(watch.of("hawser.client.sessions", { state: "connected" })).toBe(1);
@@ -286,7 +286,9 @@ describe("what servers and clients do is seen", () => {
     await Promise.all(Array.from({ length: 120 }, (_, index) => submit(client, `add ${index}`)));
     await submit(client, "add one more");
     await watch.see("hawser.server.rate_limits", { rate: "requestsPerSecond", scope: "client" });
-    await expect(watch.open(server.address, { capabilities: { denied: 1 } })).rejects.toThrow();
+    await expect(watch.open(server.address, { capabilities: { denied: 1 } })).rejects.toMatchObject({
+      code: "ERR_UNAUTHORIZED",
+    });
     expect(watch.of("hawser.server.authorizations.refused", { reason: "denied" })).toBe(1);
     expect(watch.of("hawser.client.sessions.ended", { reason: "rejected" })).toBe(1);
     new ClientEnd(zmtp, server.address).connection.send(Buffer.from("nonsense"));
@@ -511,7 +513,9 @@ test("the tables, failures and handlers of a service", async () => {
     for (const end = performance.now() + 20; performance.now() < end; );
   });
   await client.query({ type: "Read", table: "counts" });
-  await expect(client.query({ type: "Read", table: "of a user" })).rejects.toThrow();
+  await expect(client.query({ type: "Read", table: "of a user" })).rejects.toMatchObject({
+    code: "ERR_INVALID_REQUEST",
+  });
   const calls = (kind: string, message: string) =>
     ["answered", "refused", "threw"].map((outcome) =>
       watch.of("hawser.server.handlers.calls", { kind, message, outcome }),

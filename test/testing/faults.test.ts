@@ -18,7 +18,9 @@ async function tryOut(flaw: Flaw): Promise<void> {
   const ann = await machine.session({ user: "ann" });
   await ann.watch({ type: "Seat", seat: "A1" });
   for (const seat of ["A1", "A2"]) await ann.submit({ type: "Hold", seat });
-  await expect(ann.submit({ type: "Hold", seat: "A1" })).rejects.toThrow();
+  // A flaw that is found here is thrown again by the next call.
+  const code = expect.stringMatching(/^ERR_(INVALID_REQUEST|STATE_MACHINE_FAULT)$/);
+  await expect(ann.submit({ type: "Hold", seat: "A1" })).rejects.toMatchObject({ code });
   await ann.query({ type: "Me" });
   await machine.advance(60_000);
 }

@@ -298,7 +298,10 @@ test("statuses, wrong tokens, reports of another kind, and old versions of the p
   for (const protocolVersionMax of [1, 2]) {
     const deposit = { type: "Deposit", ...ann, amount: 1n };
     expect((await enter("zmtp", "admin", "", { protocolVersionMax }).command(deposit)).type).toBe("Balance");
-    await expect(enter("zmtp", "bob", "", { protocolVersionMax }).command(deposit)).rejects.toThrow();
+    await expect(enter("zmtp", "bob", "", { protocolVersionMax }).command(deposit)).rejects.toMatchObject({
+      // Version 1 has no message for a refusal, so the server ends the session.
+      code: protocolVersionMax === 1 ? "ERR_SESSION_EXPIRED" : "ERR_FORBIDDEN",
+    });
   }
   expect(await buyer.query({ type: "GetCustomer", ...ann })).toMatchObject({ customer: { balance: "2" } });
 });

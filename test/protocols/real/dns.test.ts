@@ -77,7 +77,9 @@ describe.skipIf(lacks("dnsmasq", "dig", "nsupdate"))("dnsmasq, dig and nsupdate"
     const query = "\0\x07\0\0\0\x01\0\0\0\0\0\0\x04long\x07example\x04test\0\0\x10\0\x01";
     socket.send(Buffer.from(query, "latin1"), serverPort, "127.0.0.1");
     const [answer] = (await once(socket, "message")) as [Buffer];
-    expect(() => codecs.named("message").decode(answer.subarray(0, -1))).toThrow();
+    expect(() => codecs.named("message").decode(answer.subarray(0, -1))).toThrow(
+      expect.objectContaining({ code: "ERR_WIRE_TRUNCATED" }),
+    );
     for (let end = 12; end <= answer.length; end++)
       expect(codecs.named("truncated").decode(answer.subarray(0, end)).message).toMatchObject({ id: 7 });
     expect(() => codecs.named("truncated").decode(Buffer.from(query, "latin1"))).toThrow("Truncated.qr");

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { WriteAheadContent } from "../../../runtime/engine/lmdb/write-ahead-content.ts";
-import { summed } from "../../../runtime/engine/stored-records.ts";
+import { DamagedRecordError, summed } from "../../../runtime/engine/stored-records.ts";
 
 // A sector has 512 bytes. The records lie across several of them, so that some begin or end close to a border.
 
@@ -22,7 +22,7 @@ describe("a write-ahead file", () => {
       const { file, ends } = fileOf(content, count);
       for (let at = 0; at < (ends.at(-1) ?? 0); at++) {
         file[at] = (file[at] ?? 0) ^ (1 << (at % 8));
-        expect(() => content.entriesOf(file), `${count} entries, byte ${at}`).toThrow();
+        expect(() => content.entriesOf(file), `${count} entries, byte ${at}`).toThrow(DamagedRecordError);
         file[at] = (file[at] ?? 0) ^ (1 << (at % 8));
       }
     }
@@ -38,7 +38,7 @@ describe("a write-ahead file", () => {
       expect(content.entriesOf(file).length).toBe(2);
       for (let at = start; at < start + overhead + 3; at++) {
         file[at] = (file[at] ?? 0) ^ 0x80;
-        expect(() => content.entriesOf(file), `a record at ${start}, byte ${at}`).toThrow();
+        expect(() => content.entriesOf(file), `a record at ${start}, byte ${at}`).toThrow(DamagedRecordError);
         file[at] = (file[at] ?? 0) ^ 0x80;
       }
     }
@@ -72,7 +72,7 @@ describe("a write-ahead file", () => {
     for (let at = 0; at + 512 < (ends.at(-2) ?? 0); at += 512) {
       const damaged = Buffer.from(file);
       content.unwritten(Buffer.alloc(512)).copy(damaged, at);
-      expect(() => content.entriesOf(damaged), `sector ${at / 512}`).toThrow();
+      expect(() => content.entriesOf(damaged), `sector ${at / 512}`).toThrow(DamagedRecordError);
     }
   });
 
