@@ -24,11 +24,6 @@ export class Backoff {
     this.#options = options;
   }
 
-  /** Number of delays taken since the last `reset`. */
-  get attempts(): number {
-    return this.#attempts;
-  }
-
   /** The next delay, in whole milliseconds. */
   next(): number {
     const { minMs, maxMs, repeats } = this.#options;

@@ -27,6 +27,7 @@ export interface SavedSession {
  */
 export class RequestIdReserve {
   readonly #limits: ClientSessionLimits;
+  /** The lowest id that may not be used yet. */
   #savedBefore: RequestId;
   #savingBefore: RequestId | undefined;
   #retryAt: number | undefined;
@@ -35,11 +36,6 @@ export class RequestIdReserve {
   constructor(first: RequestId | undefined, limits: ClientSessionLimits) {
     this.#limits = limits;
     this.#savedBefore = first ?? Number.POSITIVE_INFINITY;
-  }
-
-  /** The lowest id that may not be used yet. */
-  get savedBefore(): RequestId {
-    return this.#savedBefore;
   }
 
   /** When to repeat a failed save; `undefined` if the last save did not fail. */

@@ -94,7 +94,6 @@ export class PendingAuthorizations {
   #oldest(): PendingAuthorization | undefined {
     // Every step reads this, and the map is usually empty. This check avoids the cost of an iterator.
     if (this.#pending.size === 0) return undefined;
-    for (const oldest of this.#pending.values()) return oldest;
-    return undefined;
+    return this.#pending.values().next().value;
   }
 }
