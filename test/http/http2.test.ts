@@ -2,11 +2,13 @@ import { once } from "node:events";
 import { IncomingMessage, type RequestListener, ServerResponse } from "node:http";
 import { constants } from "node:http2";
 import { get } from "node:https";
+import { Socket } from "node:net";
 import { text as textOf } from "node:stream/consumers";
 import { connect as connectTls, type TLSSocket } from "node:tls";
 import type { HttpApiOptions } from "hawser/http";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
+import { Http2Connections } from "../../runtime/http/http2-connections.ts";
 import { HttpListener } from "../../runtime/http/listener.ts";
 import { Http2Caller, newTls, type Tls } from "./http2-stage.ts";
 import { startBank, withLimits } from "./stage.ts";
@@ -252,6 +254,45 @@ describe("a program's handler behind HTTP/2", () => {
     await expect.poll(endless.text).toBe("never ends");
     await Promise.all([listener.stop(), endless.closed]);
   });
+});
+
+test("a stream whose answer has begun is cancelled if its body takes too long", async () => {
+  const listener = new HttpListener({ address: "https://127.0.0.1:0", tls: tls() }, (_, response) =>
+    response.write("a"),
+  );
+  await listener.listen(() => {});
+  onTestFinished(() => listener.stop());
+  const caller = new Http2Caller(listener.address, tls().ca);
+  await caller.flush();
+  withLimits({ httpReceiveTimeoutMs: 1 });
+  expect((await caller.open("POST /").closed).reset).toBe(constants.NGHTTP2_CANCEL);
+});
+
+test("a stop closes the socket of a connection whose answer never ends", async () => {
+  withLimits({ httpStopTimeoutMs: 1 });
+  const sockets: TLSSocket[] = [];
+  const { add } = Http2Connections.prototype;
+  const spy = vi.spyOn(Http2Connections.prototype, "add").mockImplementation(function (this: Http2Connections, socket) {
+    sockets.push(socket as TLSSocket);
+    add.call(this, socket);
+  });
+  onTestFinished(() => spy.mockRestore());
+  const listener = new HttpListener({ address: "https://127.0.0.1:0", tls: tls() }, (_, response) =>
+    response.write("a"),
+  );
+  await listener.listen(() => {});
+  const endless = new Http2Caller(listener.address, tls().ca).open("GET /");
+  await expect.poll(endless.text).toBe("a");
+  await listener.stop();
+  expect(sockets.map(({ destroyed }) => destroyed)).toEqual([true]);
+});
+
+test("a connection whose TLS handshake ends after the stop is closed", async () => {
+  const connections = new Http2Connections(() => {});
+  await connections.close();
+  const socket = new Socket();
+  connections.add(socket);
+  expect(socket.destroyed).toBe(true);
 });
 
 test("a listener with TLS takes WebSockets, and gives new connections of HTTP/2 a new certificate", async () => {

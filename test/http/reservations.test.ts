@@ -293,3 +293,17 @@ describe("by the clock", () => {
     ]);
   });
 });
+
+test("a job whose time limit has passed during a stall is not begun, and goes back to the cluster", () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  const clock = vi.spyOn(performance, "now").mockReturnValue(0);
+  onTestFinished(() => void [clock.mockRestore(), vi.useRealTimers()]);
+  const handBack = vi.fn();
+  const reservations = new Reservations({ handBack, released() {} });
+  const job = { workId: 1, attempt: 1, timeout: 1_000 };
+  reservations.add("r", "ann", [job as never]);
+  clock.mockReturnValue(1_000);
+  expect(reservations.begin("r", 1)).toBeUndefined();
+  vi.runAllTimers();
+  expect(handBack.mock.calls).toEqual([[[job]]]);
+});

@@ -216,6 +216,12 @@ describe("a migration", () => {
     await deployment.server.upgrade({ version: 1 });
     await deploy(first, {});
     expect((await old.list()).issues).toEqual([issue]);
+    // These refusals need the same build, which takes seconds.
+    const make = (own: object, upgrade?: string) => () =>
+      second.service({ ...handlers, migrations: { ...migrations, ...own } }, { upgrade: upgrade as never });
+    expect(make({}, "later")).toThrow('upgrade is "later"');
+    expect(make({ other() {} })).toThrow("migrations.other is not in the schema");
+    expect(make({ moveNotes: { up: 1 } })).toThrow("migrations.moveNotes.up is 1");
   });
 
   test("that is dropped from the code keeps an older store from starting, and never runs twice", async () => {

@@ -53,6 +53,16 @@ test("changed hears of the restored rows, and the sum that it keeps is restored 
   expect([...mirror.values()]).toEqual(["1", "2", "3", "4", "5"]);
 });
 
+test("it is refused if changed throws for a restored row", async () => {
+  const counts = ({ before, after }: { before?: Record<string, unknown> | undefined; after?: typeof before }) => {
+    if (Number(after?.["paid"]) < Number(before?.["paid"])) throw new Error("no refunds");
+  };
+  const { machine, state } = await stalled({ changed: { counts } });
+  const halfway = state();
+  await expect(machine.upgrade(1)).rejects.toThrow(/changed throws.*no refunds/);
+  expect(state()).toEqual(halfway);
+});
+
 test("an operator's repairs of closed tables are undone too", async () => {
   const { machine, operator, state, before } = await stalled();
   await operator.put("counts", count(9));

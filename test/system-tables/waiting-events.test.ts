@@ -161,6 +161,24 @@ test("a waiting handler that throws is a failure of its own, and the others keep
   expect(timers()).toMatchObject([{ key: 2, state: "failed", throws: 1, dueAtUnixMs: START + 5 }]);
 });
 
+test("a failed handler whose retry waits runs once, even if an operator retries it too", async () => {
+  const own: Own = {
+    work: {
+      Mail: {
+        done({ to }, _, context) {
+          if (context.atUnixMs < START + 500) throw new Error("not yet");
+          note(context, `done ${to}`);
+        },
+      },
+    },
+  };
+  const { machine, operator, take, finish } = await stalled(own, ({ work }) => work.add(mail("ann")));
+  await (await take())?.done({ type: "Sent" });
+  await machine.advance(2_000);
+  expect(await operator.retry({ workId: 1 })).toBe(true);
+  expect(await finish()).toEqual(["done ann", "command"]);
+});
+
 test("a repeating timer waits once, and keeps its grid", async () => {
   const { machine, timers, finish } = await stalled({}, ({ timers }) => timers.tick.repeat(1, { everyMs: 1_000 }));
   await machine.advance(4_500);

@@ -35,6 +35,7 @@ import { arrow, formatServerMessage, formatValue, parseClientMessage, versionOf,
  *     pinboard [FORMAT]       comes first: the application is the pinboard, in version 3 of the protocol and this format of
  *                             the log (2); with format 3 in version 4. A client with the capability `gateway` is one
  *     tenants                 comes next: the service declares its caller. Claims are the name of a tenant, who has one share
+ *     rules throw|deny|pass   from now on the rules of such a service have a bug, admit no worker, or allow everything
  *     keys BYTES              comes next: the room for idempotency keys
  *     user 1 NAME [TENANT]    connection 1 stands, and is that of a user
  *     extensions              comes next: the version in force lets workers extend their time limits
@@ -227,8 +228,11 @@ export function serverConversation(): (command: string) => readonly string[] {
         endpoint = new ServerEndpoint(options);
         return [];
       case "tenants":
-        Object.defineProperty(replicated, "guard", { value: TENANTS });
+        Object.defineProperty(replicated, "guard", { value: { ...TENANTS } });
         endpoint = new ServerEndpoint(options);
+        return [];
+      case "rules":
+        Object.assign(replicated.guard as Guard, TENANTS, RULES[argument ?? ""]);
         return [];
       case "user": {
         const client = { address: undefined, publicKey: undefined, user: detail };
@@ -331,6 +335,15 @@ const TENANTS: Guard = {
   refusal: () => undefined,
   checkQuery() {},
 };
+
+const RULES: Readonly<Record<string, Partial<Guard>>> = {
+  throw: { refusal: bug, checkQuery: bug },
+  deny: { refusal: () => "dismissed" },
+};
+
+function bug(): never {
+  throw new TypeError("a bug");
+}
 
 function formatEffect(effect: ServerEffect): string {
   switch (effect.type) {

@@ -147,3 +147,13 @@ test("a stay that has left is never ended, and leaves no timer", async () => {
   await vi.advanceTimersByTimeAsync(5_000);
   expect([endings(), vi.getTimerCount()]).toEqual([{}, 0]);
 });
+
+test("a caller that arrives after the stop starts no checks, which would keep the process alive", async () => {
+  const { stays, keep } = begin();
+  const again = vi.fn((): Finding => ({ cause: "refused" }));
+  stays.stop();
+  keep("late", again);
+  expect(vi.getTimerCount()).toBe(0);
+  await stays.review();
+  expect(again).not.toHaveBeenCalled();
+});

@@ -1,23 +1,25 @@
 import { expect, test } from "vitest";
 import { limits } from "../../../runtime/limits.ts";
 import { Call } from "../../../runtime/protocol/client/call.ts";
-import type { ClientEffect } from "../../../runtime/protocol/client/client-events.ts";
+import type { ClientEffect, ClientSessionOptions } from "../../../runtime/protocol/client/client-events.ts";
 import { ClientSession } from "../../../runtime/protocol/client/client-session.ts";
 
+const options: ClientSessionOptions = {
+  members: [{ memberId: "a", address: "tcp://a" }],
+  capabilities: { a: "1" },
+  protocolVersionMax: 2,
+  sessionTimeoutMs: undefined,
+  keepAliveIntervalMs: undefined,
+  connectionTimeoutMs: limits.connectionTimeoutMs,
+  resendAfterMs: limits.resendAfterMs,
+  epochOffsetMs: 0,
+  random: () => 0.5,
+  newNonce: () => 1n,
+  isAddress: () => true,
+};
+
 function connectedSession(): ClientSession {
-  const session = new ClientSession({
-    members: [{ memberId: "a", address: "tcp://a" }],
-    capabilities: { a: "1" },
-    protocolVersionMax: 2,
-    sessionTimeoutMs: undefined,
-    keepAliveIntervalMs: undefined,
-    connectionTimeoutMs: limits.connectionTimeoutMs,
-    resendAfterMs: limits.resendAfterMs,
-    epochOffsetMs: 0,
-    random: () => 0.5,
-    newNonce: () => 1n,
-    isAddress: () => true,
-  });
+  const session = new ClientSession(options);
   session.step({ type: "connect" }, 0);
   session.step(
     {
@@ -107,4 +109,25 @@ test("server requests over the client's buffer are dropped, to be sent again", (
   expect(arrive(max + 1)).toEqual([]);
   session.step({ type: "taken" }, 0);
   expect(arrive(max + 1)[0]?.type).toBe("deliver");
+});
+
+test("a client ends if a server in development would send it other server requests than it knows", () => {
+  const statusAfter = (layouts: readonly number[]) => {
+    const session = new ClientSession({ ...options, codec: { serverRequest: { version: 1, layouts: { News: 7 } } } });
+    session.step({ type: "connect" }, 0);
+    const schema = { oldest: 1, active: 1, newest: 1, layouts };
+    const message = {
+      type: "SessionCreated",
+      sessionId: "s",
+      nonce: 1n,
+      sessionTimeout: 0,
+      members: [],
+      schema,
+    } as const;
+    return session
+      .step({ type: "received", version: 2, message }, 0)
+      .flatMap((one) => ("status" in one ? one.status : []));
+  };
+  expect(statusAfter([7])).toMatchObject([{ type: "connected" }]);
+  expect(statusAfter([8])).toMatchObject([{ error: { code: "ERR_UNSUPPORTED", outcome: "not-applied" } }]);
 });

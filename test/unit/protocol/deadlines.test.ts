@@ -80,3 +80,16 @@ test("one key of many can be taken away and given anew without end", () => {
   expect(deadlines.next).toBeUndefined();
   expect(deadlines.size).toBe(0);
 });
+
+test("a deadline that moves earlier thousands of times is due once, at its last time", () => {
+  const deadlines = new Deadlines<string>();
+  deadlines.set("other", 7);
+  for (let at = 5_000; at >= 5; at--) deadlines.set("moved", at);
+  expect([4, 6, 6, 9_000, 9_000].map((now) => deadlines.takeDue(now))).toEqual([
+    undefined,
+    "moved",
+    undefined,
+    "other",
+    undefined,
+  ]);
+});

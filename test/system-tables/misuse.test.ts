@@ -1,0 +1,213 @@
+/** What a service refuses when its author, a handler or an operator gives it something wrong. */
+import { jobState, service } from "hawser/service";
+import { describe, expect, test } from "vitest";
+import { migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
+import { InvalidArgumentError } from "../../runtime/protocol/shared/errors.ts";
+import { DryRunMemory } from "../../runtime/service/dry-run-memory.ts";
+import { ServiceMessages } from "../../runtime/service/service-messages.ts";
+import { stateJsonOf } from "../../runtime/service/state-json.ts";
+import { timerNamed } from "../../runtime/service/timer-names.ts";
+import { beginTest } from "../../runtime/testing/test-machine.ts";
+import { begin, build, type Context, clubOf, count, mail, type Own, START, schemaOf } from "../support/club.ts";
+
+const built = await build(schemaOf(2));
+const withDefinition = (changes: object) => ({ ...built, definition: { ...built.definition, ...changes } });
+const saying = (name: string, text: string) =>
+  expect.objectContaining({ name, message: expect.stringContaining(text) });
+const invalid = (text: string) => saying(InvalidArgumentError.name, text);
+
+describe("service() refuses", () => {
+  const three = { version: 3, oldestVersion: 1, schemaVersionOf: (version: number) => Math.min(version, 2) };
+
+  test("what is no generated definition", () => {
+    expect(() => service({ name: "club" } as never, {} as never)).toThrow(invalid("definition"));
+  });
+
+  test("system tables that start after its newest version", () => {
+    expect(() => clubOf(withDefinition({ systemTablesSince: 4 }), {}, three)).toThrow(invalid("systemTables.since"));
+  });
+
+  test.each([
+    ["1", 1],
+    ["4", 1],
+    ["02", 1],
+    ["2.5", 1],
+    ["2", 3],
+  ])("a migration to version %s, if system tables start in version %i", (key, systemTablesSince) => {
+    const migrations = { [key]: { up: {} } } as Own["migrations"] & object;
+    const make = () => clubOf(withDefinition({ systemTablesSince }), { migrations }, three);
+    expect(make).toThrow(invalid(`migrations.${key} `));
+  });
+
+  test.each([0, 1.5])("combineMax: %d", (combineMax) => {
+    expect(() => clubOf(built, { work: { Mail: { combineMax } } })).toThrow(invalid("combineMax"));
+  });
+});
+
+describe("a handler", () => {
+  /** Calls a method in a way that its types forbid. */
+  const call = (object: object, method: string, ...args: unknown[]) =>
+    Reflect.apply(Reflect.get(object, method), object, args);
+  const errorOf = (use: (context: Context) => unknown) => (context: Context) => {
+    try {
+      return use(context);
+    } catch (error) {
+      return error;
+    }
+  };
+
+  test("gets an error for a wrong argument, and nothing changes", async () => {
+    const { run, rows, jobs, timers } = await begin(built, {}, { twin: false });
+    await run(({ tables }) => tables.counts.put(count(1)));
+    const misuses: readonly [name: string, text: string, use: (context: Context) => unknown][] = [
+      ["TypeError", "counts.patch", ({ tables }) => call(tables.counts, "patch", 1, null)],
+      ["TypeError", "counts.patch", ({ tables }) => call(tables.counts, "patch", 1, 2)],
+      ["TypeError", "[mail]", ({ tables }) => call(tables.counts.byMail, "get", "a", 1)],
+      ["Error", "limit", ({ tables }) => call(tables.counts, "page", { limit: 0 })],
+      ["Error", "limit", ({ tables }) => call(tables.counts, "page", { limit: 1.5 })],
+      ["RangeError", "scanMax", ({ tables }) => call(tables.counts, "page", {}, { scanMax: 0 })],
+      ["TypeError", "jobState", () => jobState({ cancel: () => false }, 1)],
+      ["TypeError", "at most", ({ work }) => work.inOrder("x".repeat(100_000), mail(1))],
+      ["TypeError", "at most", ({ work }) => work.inOrder("\ud83d", mail(1))],
+      ["TypeError", "cron", ({ timers }) => timers.tick.repeat(1, { cron: 5 as never })],
+      ["TypeError", "cron", ({ timers }) => timers.tick.repeat(1, { cron: `${"1,".repeat(5_000)}1 * * * *` })],
+      ["RangeError", "firstAtUnixMs", ({ timers }) => timers.tick.repeat(1, { everyMs: 1, firstAtUnixMs: -1 })],
+      ["RangeError", "firstAtUnixMs", ({ timers }) => timers.tick.repeat(1, { everyMs: 1, firstAtUnixMs: 0.5 })],
+    ];
+    for (const [name, text, use] of misuses) expect(await run(errorOf(use)), String(use)).toEqual(saying(name, text));
+    expect([rows("counts"), jobs(), timers()]).toEqual([[count(1)], [], []]);
+  });
+
+  test("that catches the error of full tables leaves no timer without its schedule, and no job without its key", async () => {
+    const { run, jobs, timers } = await begin(built, {}, { limits: { tablesBytesMax: 1 } });
+    await run(({ timers }) => timers.tick.set(2, START + 5_000));
+    const full = expect.objectContaining({ message: expect.stringContaining("full") });
+    for (const key of [1, 2])
+      expect(await run(errorOf(({ timers }) => timers.tick.repeat(key, { everyMs: 100 })))).toEqual(full);
+    expect(await run(errorOf(({ work }) => work.add(mail(1), { key: "k" })))).toEqual(full);
+    expect([timers(), jobs()]).toMatchObject([[{ key: 2, dueAtUnixMs: START + 5_000 }], []]);
+  });
+
+  test("that repeats a timer with its present interval and phase does not move it", async () => {
+    const { machine, run, timers } = await begin(built);
+    const repeat = () => run(({ timers }) => timers.tick.repeat(1, { everyMs: 100, firstAtUnixMs: START + 10 }));
+    await repeat();
+    await machine.advance(50);
+    await repeat();
+    expect(timers()).toMatchObject([{ dueAtUnixMs: START + 110 }]);
+  });
+
+  test("cannot give a job a key without system tables", async () => {
+    const plain = withDefinition({ systemTablesSince: undefined });
+    const { run } = await begin(plain, { work: { Mail: { done() {}, failed() {} } } }, { twin: false });
+    expect(await run(errorOf(({ work }) => work.add(mail(1), { key: "k" })))).toEqual(
+      saying("TypeError", "systemTables"),
+    );
+  });
+
+  test("needs the context of a server for the session and for system tables", () => {
+    const club = clubOf(built, {
+      commands: { Run: (_, { timers }) => ({ type: timers.tick.get(1) ? "Done" : "Refused" }) },
+      queries: { Read: (_, { session }) => ({ type: "Seen", n: Number(session) }) },
+    });
+    const codec = built.clientCodec(2);
+    expect(() => club.query(codec.query.encode({ type: "Read", table: "" }))).toThrow(saying("TypeError", "context"));
+    const context = { version: 2, index: 1, atUnixMs: 0, session: {}, discard() {}, changed() {}, addToDigest() {} };
+    expect(() => club.apply(codec.command.encode({ type: "Run", n: 0 }), context as never)).toThrow(
+      saying("TypeError", "hawser/testing"),
+    );
+  });
+});
+
+test("a page ends before a row that would make it too long for an answer", async () => {
+  const { run } = await begin(built, {}, { twin: false });
+  const rows = await run(({ tables: { users } }) => {
+    for (const [id, length] of [100_000, 700_000].entries()) users.put({ id, mail: "m".repeat(length) });
+    return Reflect.get(users, "page").call(users, {}).rows.length;
+  });
+  expect(rows).toBe(1);
+});
+
+test("jobs are combined only with the following jobs of their own type", async () => {
+  const schema = schemaOf(1)
+    .replace("work: { Mail:", "work: { Call: { tag: 2, doc: A call. }, Mail:")
+    .replace("flows:", "flows:\n  call: { ask: Call, answer: [Sent] }");
+  const combine = (mails: readonly object[]) => mail(`${mails.length} mails`);
+  const { run, drain } = await begin(await build(schema), { work: { Mail: { combine }, Call: {} } }, { twin: false });
+  await run(({ work }) =>
+    [mail("first"), mail(1), mail(2), { type: "Call" }, mail(3)].map((job) => work.inOrder("x", job)),
+  );
+  expect(await drain()).toEqual(["first", "2 mails"]);
+});
+
+test("jobs are combined only up to half of the longest payload", async () => {
+  const combine = (mails: readonly object[]) => mail(`${mails.length} mails`);
+  const { run, drain } = await begin(built, { work: { Mail: { combine } } }, { twin: false });
+  await run(({ work }) =>
+    ["first", "a", "b", "c"].map((to) => work.inOrder("x", mail(to.padEnd(to[1] ? 0 : 200_000)))),
+  );
+  expect((await drain()).map((to) => String(to).trim())).toEqual(["first", "2 mails", "c"]);
+});
+
+describe("an operator's JSON is refused", () => {
+  const json = stateJsonOf(built.definition as never);
+
+  test.each([0, 1.5, "2"])("with the version %j", (version) => {
+    const text = JSON.stringify({ id: 1, paid: 0, owed: 0, $version: version });
+    expect(() => json.readRow("counts", text)).toThrow(invalid("$version must"));
+  });
+
+  test.each(["byName", "constructor"])("with the index %s", (index) => {
+    expect(() => json.readKey("counts", index, "[1]")).toThrow(invalid("byMail"));
+  });
+
+  test("with a key of bytes that is not hexadecimal", () => {
+    const tables = built.definition.tables.map((table) => ({ ...table, key: [{ name: "id", kind: "bytes" }] }));
+    const ofBytes = stateJsonOf(withDefinition({ tables }).definition as never);
+    expect(ofBytes.readKey("counts", undefined, '["0a"]').map((part) => [...(part as Uint8Array)])).toEqual([[10]]);
+    expect(() => ofBytes.readKey("counts", undefined, '["0"]')).toThrow(invalid("hexadecimal"));
+  });
+});
+
+test("a timer or a family that the schema lacks is named", () => {
+  for (const name of ['["tock",1]', "tock"]) expect(() => timerNamed(name, built.definition.timers)).toThrow(name);
+  const messages = new ServiceMessages(built.definition as never);
+  expect(() => messages.codec("serverRequest")).toThrow(saying("TypeError", "serverRequest"));
+});
+
+test("a dry run whose rows do not fit into the heap fails, even if its handler catches the error", () => {
+  const MiB = 2 ** 20;
+  // The active limit is lower than the configured one, which is its prototype, because the heap is small.
+  const limits = Object.create({ tablesBytesMax: 100 * MiB }, { tablesBytesMax: { value: 10 * MiB } });
+  const memory = new DryRunMemory({ bytes: 7 * MiB } as never);
+  expect(() => [memory.check(limits, 3 * MiB), memory.rethrow()]).not.toThrow();
+  expect(() => memory.check(limits, 3 * MiB + 1)).toThrow(RangeError);
+  expect(() => memory.rethrow()).toThrow(RangeError);
+});
+
+test("a row with a version is not imported while a migration converts its table", async () => {
+  const own: Own = { migrations: { 2: { up: { counts() {} } } } };
+  const options = { codec: built.clientCodec(1), version: 1, limits: { rowsRewrittenPerEntryMax: 1 }, twin: false };
+  const { machine, log, begun } = beginTest(() => clubOf(built, own, { oldestVersion: 1 }), options as never);
+  await begun;
+  const put = (ids: readonly number[]) =>
+    log.order({
+      type: "ChangeRows",
+      table: "counts",
+      changes: ids.map((id) => ({ put: count(id), version: 1 })),
+      onlyNew: false,
+    });
+  await put([1, 2, 3, 4, 5]);
+  await machine.upgrade(2, { wait: false });
+  await expect(put([0])).rejects.toThrow("being migrated");
+});
+
+test("a command that cannot be decoded is never taken for the repetition of another one", () => {
+  const first = { result: undefined, neededVersion: 1, hadBytes: () => true };
+  expect(migratorOf(clubOf(built))?.repetition(Uint8Array.of(255), first as never)).toBeUndefined();
+});
+
+test("without a catalog, any field of a job may differ between versions", () => {
+  const clubs = [built, withDefinition({ catalog: undefined })].map((one) => clubOf(one));
+  expect(clubs.map((club) => club.isVersionedField?.("Mail", "to"))).toEqual([false, true]);
+});

@@ -1,0 +1,104 @@
+import { describe, expect, test, vi } from "vitest";
+import { adoptCopy } from "../../../runtime/protocol/member/copied-store.ts";
+import { UnavailableError } from "../../../runtime/protocol/member/engine-errors.ts";
+import { rollBackFormat } from "../../../runtime/protocol/member/format-changes.ts";
+import { moveLeadership } from "../../../runtime/protocol/member/leadership-transfer.ts";
+import { readNotes } from "../../../runtime/protocol/member/member-notes.ts";
+import { format3Problem } from "../../../runtime/protocol/member/roll-call.ts";
+import { SilentStateMachineError, Snapshots } from "../../../runtime/protocol/member/snapshots.ts";
+
+/** A step of a procedure that has its result at once. */
+const giving = <Result>(result: Result) =>
+  function* (): Generator<never, Result> {
+    yield* [];
+    return result;
+  };
+
+describe("a member's state", () => {
+  /** The snapshots of a leader that has applied one entry. `member.ask` throws its request. */
+  function snapshotsOf({ isRestoring = false, quarantineError = undefined as Error | undefined, ...changes }) {
+    const ask = ({ type }: { readonly type: string }) => {
+      throw new Error(`asked for ${type}`);
+    };
+    const leader = { phase: "serving", isLeader: true, options: { engine: {} }, replicated: { appliedIndex: 1 }, ask };
+    const snapshots = new Snapshots({ ...leader, ...changes } as never, { quarantineError } as never, {} as never);
+    snapshots.changed(1);
+    return Object.assign(snapshots, { isRestoring });
+  }
+
+  test("is read for a backup if the member is a healthy leader", () => {
+    expect(() => snapshotsOf({}).copy(1).next()).toThrow("asked for copyState");
+  });
+
+  test.each([
+    ["has diverged", { quarantineError: new Error("diverged") }],
+    ["is restoring a snapshot", { isRestoring: true }],
+    ["has stopped", { phase: "stopped" }],
+    ["follows, and only the leader stores snapshots", { isLeader: false }],
+  ])("becomes neither a snapshot nor a backup if the member %s", (_, changes) => {
+    expect(() => snapshotsOf(changes).save().next()).toThrow(UnavailableError);
+    expect(() => snapshotsOf(changes).copy(1).next()).toThrow(UnavailableError);
+  });
+
+  test.each([
+    [new Error("the store is closed"), []],
+    [new SilentStateMachineError(1), ["snapshotFailed"]],
+  ])("that fails with %s while the member stops gives the reports %j", (error, types) => {
+    const report = vi.fn();
+    function ask(this: { phase: string }): never {
+      this.phase = "stopped";
+      throw error;
+    }
+    const snapshots = snapshotsOf({ ask, report, replicated: { appliedIndex: 1, service: {} } });
+    expect(() => snapshots.save().next()).toThrow(error);
+    expect(report.mock.calls.map(([{ type }]) => type)).toEqual(types);
+  });
+});
+
+test("an error says whether the store is full as the nearest UnavailableError among its causes does", () => {
+  const noSpace = Object.assign(new Error(), { code: "ENOSPC" });
+  for (const isStorageFull of [true, false]) {
+    const cause = new Error("", { cause: new UnavailableError("", { isStorageFull, cause: noSpace }) });
+    expect(new UnavailableError("", { cause }).isStorageFull).toBe(isStorageFull);
+  }
+});
+
+test("a note that this release cannot read is skipped", () => {
+  expect(readNotes(new Map([["b", Uint8Array.of(255, 255)]])).size).toBe(0);
+});
+
+test("a leader that is still preparing at the end of the timeout does not move its leadership", () => {
+  const member = {
+    now: 0,
+    memberIds: ["a", "b"],
+    options: { engine: { invites: true } },
+    replicated: { service: {} },
+    assertLeader() {},
+  };
+  const parts = { member, notes: { isShared: true }, leadership: { isPreparing: true } };
+  const move = moveLeadership(parts as never, { type: "moveLeadership", from: "a", to: "b", timeoutMs: 5 });
+  expect(move.next().value).toMatchObject({ endsAt: 5 });
+  expect(() => move.next()).toThrow(UnavailableError);
+});
+
+test("format 3 waits for a member whose last note says that it cannot read it", () => {
+  const problemWith = (formatMax: number) => {
+    const notes = { abilities: { formatMax: 3 }, read: giving(new Map([["b", { formatMax }]])) };
+    return format3Problem({ member: { memberIds: [], replicated: { service: {} } }, notes } as never).next().value;
+  };
+  expect([problemWith(2), problemWith(3)]).toEqual([expect.stringMatching(/^b /), undefined]);
+});
+
+test("the log does not go back to format 2 if a job with its own key has arrived since the first check", () => {
+  const member = { ask: giving(undefined), replicated: { service: { format: 3 }, jobPort: { hasCustomKeys: true } } };
+  const commits = { alone: (procedure: unknown) => procedure };
+  expect(() => rollBackFormat({ member, commits, snapshots: {} } as never).next()).toThrow(
+    expect.objectContaining({ code: "ERR_STATE_MACHINE_VERSION" }),
+  );
+});
+
+test("a copied store that another member has adopted skips no further ids", () => {
+  const commit = vi.fn();
+  const member = { ask: giving(false), replicated: { appliedIndex: 1, service: {} } };
+  expect([adoptCopy({ member, commits: { commit } } as never).next().done, commit.mock.calls]).toEqual([true, []]);
+});
