@@ -21,6 +21,11 @@ export function heapLimitBytes(): number {
   return total - (semiMiB === undefined ? Math.min(total / 16, YOUNG_BYTES_MAX) : youngBytesMax);
 }
 
+/** The most that one collection can move from the young generation into the old one: one of its three semi-spaces. */
+export function promotedBytesMax(): number {
+  return (getHeapStatistics().heap_size_limit - heapLimitBytes()) / 3;
+}
+
 /** The size of live objects plus garbage. */
 export function heapUsedBytes(): number {
   return getHeapStatistics().used_heap_size;

@@ -61,9 +61,14 @@ export class HeapBudget {
   #sizesWhileHalfFree: StateSizes | undefined;
   #revision = 0;
 
-  /** `heapBytes`: the greatest size of V8's old generation. */
-  constructor(heapBytes: number) {
-    this.#heapBytes = heapBytes;
+  /**
+   * `heapBytes`: the greatest size of V8's old generation. `promotedBytes`: what one collection can add to it. V8 needs new
+   * pages for that while the rows that a command has replaced still occupy theirs. The free fifth of a small heap is too
+   * little for this, so only a part of such a heap counts.
+   */
+  constructor(heapBytes: number, promotedBytes = 0) {
+    const safeBytes = (heapBytes - PAGES_PER_PROMOTED * promotedBytes) / ENTRY_FRACTION;
+    this.#heapBytes = Math.floor(Math.min(heapBytes, Math.max(safeBytes, COUNTED_FRACTION_MIN * heapBytes)));
   }
 
   /** While this number stays the same, so do `load` and the limits that the rules give an entry of commands. */
@@ -268,6 +273,10 @@ const STATE_FRACTION = 0.7;
 const ENTRY_FRACTION = 0.8;
 /** A store of an earlier release may exceed both fractions above, and must still be able to shrink. */
 const DRAIN_FRACTION = 0.85;
+/** Pages are not full, and have headers. */
+const PAGES_PER_PROMOTED = 1.25;
+/** The young generation of newer versions of Node can be as large as a small heap, which must still hold a state. */
+const COUNTED_FRACTION_MIN = 0.85;
 
 /**
  * A part may hold this many times the heap that is still free. Source: Choudhury and Hahne 1998, dynamic queue length

@@ -6,7 +6,13 @@ import { HeapBudget, type TableSizes } from "../../protocol/server/heap-budget.t
 import type { ServerEndpointLimits } from "../../protocol/server/limits.ts";
 import { LoadGuard } from "../../protocol/server/load-guard.ts";
 import type { ServerReport } from "../../protocol/server/server-events.ts";
-import { type Collection, heapLimitBytes, heapUsedBytes, lastCollection } from "../../shell/heap-gauge.ts";
+import {
+  type Collection,
+  heapLimitBytes,
+  heapUsedBytes,
+  lastCollection,
+  promotedBytesMax,
+} from "../../shell/heap-gauge.ts";
 
 /**
  * Tells `HeapBudget` what the state takes, and warns when the heap fills up. Every member warns, because only the leader's
@@ -33,7 +39,7 @@ export class HeapMonitor {
     this.#replicated = replicated;
     this.#machine = machine;
     this.#onReport = onReport;
-    this.budget = new HeapBudget(this.#limitBytes);
+    this.budget = new HeapBudget(this.#limitBytes, promotedBytesMax());
     const lowered = (name: "watchBytesMax" | "sessionsMax") => ({
       get: () => Math.min(limits[name], this.budget[name]),
     });

@@ -159,3 +159,13 @@ test("failures leave small tables their room, and all timers can fail within the
   expect(timerBytes * (1.3 + 2)).toBeGreaterThan(128 * MiB);
   expect(timerBytes * (1.3 + 2)).toBeLessThan(0.7 * 256 * MiB);
 });
+
+test.each([
+  [64, 16, 38.5],
+  [32, 16, 19.04],
+  [128, 16, 89.6],
+  [256, 64, 154],
+  [4_096, 64, 2_867.2],
+])("a heap of %i MiB, into which V8 can promote %i MiB at once, holds %d MiB", (heapMiB, promotedMiB, stateMiB) => {
+  expect(new HeapBudget(heapMiB * MiB, promotedMiB * MiB).load.bytesMax / MiB).toBeCloseTo(stateMiB);
+});
