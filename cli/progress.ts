@@ -32,7 +32,7 @@ export class Progress {
 export function describeBackup(info: BackupInfo): string {
   const { index, takenAtUnixMs, version, isFinal, sessionCount, workCount, byteLength, identity } = info;
   const what = `${isFinal ? "final backup" : "backup"} of entry ${index}, taken at ${timeOf(takenAtUnixMs)}`;
-  return `${what}; size: ${sizeOf(byteLength)}, version: ${version}, sessions: ${sessionCount}, open work: ${workCount}, ${describeStore(identity)}`;
+  return `${what}; size: ${sizeOf(byteLength)}, version: ${version}, sessions: ${sessionCount}, unfinished jobs: ${workCount}, ${describeStore(identity)}`;
 }
 
 /** The names come from a file or a server, so they are quoted. */

@@ -78,14 +78,14 @@ groups:
         labels:
           severity: info
         annotations:
-          description: All members have a newer version of the state machine than the active one. hawser upgrade begins it.
+          description: All members have a newer version of the state machine than the active one. hawser upgrade activates it.
       - alert: StoreIsRetired
         expr: max by (job, member) (hawser_server_problems{problem="retired"}) == 1
         for: 15m
         labels:
           severity: warning
         annotations:
-          description: A move has begun, and this member serves no client. Restore its final backup, and stop it.
+          description: A move has started, and this member serves no client. Restore its final backup, and stop it.
       - alert: ApplyLagsBehind
         expr: max by (job, member) (hawser_server_log_lag) > 1000 unless on (job, member) hawser_server_loading == 1
         for: 1m
@@ -155,7 +155,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          description: This member needs the snapshot of another one and cannot get it, so it cannot lead. The report snapshotMissing says why.
+          description: This member needs the snapshot of another one and cannot get it, so it cannot lead. The event snapshotMissing says why.
       - alert: CopiesAreMissing
         expr: max by (job, member) (hawser_server_problems{problem="copies_missing"}) == 1
         for: 15m
@@ -204,7 +204,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          description: Clients are away or slow, and do not acknowledge server requests. At 10,000 a session misses further ones, and the admin page marks it.
+          description: Clients are disconnected or slow, and do not acknowledge server requests. At 10,000 a session misses further ones, and the admin page marks it.
       - alert: WorkFails
         expr: max by (job) (increase(hawser_server_work_attempts_total{outcome="failed"}[15m]) > 0 or (hawser_server_work_attempts_total{outcome="failed"} > 0 unless hawser_server_work_attempts_total{outcome="failed"} offset 15m))
         for: 0s
@@ -225,42 +225,42 @@ groups:
         labels:
           severity: warning
         annotations:
-          description: Failed jobs wait for an operator, and hold up their lines. hawser jobs --failed shows why. Retry or drop them.
+          description: Failed jobs wait for an operator, and block their ordered queues. hawser jobs --failed shows why. Retry or drop them.
       - alert: LinesOnlyGrow
         expr: max by (job) (hawser_server_system_tables_rows{table="queued_jobs"} > hawser_server_system_tables_rows{table="queued_jobs"} offset 10m unless resets(hawser_server_system_tables_rows{table="queued_jobs"}[10m]) > 0)
         for: 20m
         labels:
           severity: warning
         annotations:
-          description: "The number of jobs that wait in lines has only grown for 20 minutes: the head of a line has failed, or the workers are too slow. hawser jobs shows the lines."
+          description: "The number of jobs in ordered queues has grown steadily for 20 minutes: the first job of a queue has failed, or the workers are too slow. hawser jobs shows the queues."
       - alert: MigrationStalls
         expr: max by (job) (hawser_server_problems{problem="migration_stalls"}) == 1
         for: 1m
         labels:
           severity: critical
         annotations:
-          description: A batch of a migration throws, so its tables stay closed. hawser timers --failed shows the error. Repair the row with hawser rows, or call the migration off with hawser upgrade --to.
+          description: A batch of a migration throws, so its tables stay locked. hawser timers --failed shows the error. Repair the row with hawser rows, or cancel the migration with hawser upgrade --to.
       - alert: WorkWaits
         expr: min by (job) (hawser_server_work{state="waiting"}) > 0
         for: 15m
         labels:
           severity: warning
         annotations:
-          description: Jobs keep waiting, because there are too few workers, or their kind has met its limit. The admin page names the capability.
+          description: Jobs keep waiting, because there are too few workers, or their type has reached its concurrency or rate limit. The admin page names the job type.
       - alert: CertificateEndsSoon
         expr: min by (job, member, use) (hawser_server_certificate_time_left_seconds) < 14 * 86400
         for: 5m
         labels:
           severity: warning
         annotations:
-          description: Replace the certificate. The server reads that for HTTP at SIGHUP, and that for etcd at its start.
+          description: Replace the certificate. The server reloads the HTTP certificate at SIGHUP, and the etcd certificate only at a restart.
       - alert: BackupFallsBehind
         expr: max by (job) (hawser_server_backup_age_seconds{kind="continuous"}) > 60
         for: 5m
         labels:
           severity: critical
         annotations:
-          description: A lost disk would cost more than a minute. The place of the continuous backup is slow, full or away.
+          description: Losing the disk now would lose more than a minute of changes. The destination of the continuous backup is slow, full or unreachable.
       - alert: BackupHasAProblem
         expr: max by (job) (hawser_server_backup_problem) > 0
         for: 2m
@@ -316,7 +316,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          description: A caller's room for idempotency keys is full, so its new commands fail. Raise IDEMPOTENCY_KEYS_BYTES_MAX. A lower IDEMPOTENCY_KEPT_MS helps only when the present keys have expired.
+          description: A caller's quota of idempotency keys is used up, so its new commands fail. Raise IDEMPOTENCY_KEYS_BYTES_MAX. A lower IDEMPOTENCY_KEPT_MS helps only when the existing keys have expired.
       - alert: ClientsDoNotRead
         expr: sum by (job, member) (hawser_server_send_queue_throttled) > 0
         for: 5m
@@ -330,7 +330,7 @@ groups:
         labels:
           severity: info
         annotations:
-          description: Clients look for a connection, and a member does not answer them.
+          description: Clients try to connect, and a member does not answer them.
       - alert: EventLoopStandsStill
         expr: max by (job, instance) (hawser_process_event_loop_delay_seconds{statistic="p99"}) > 0.1
         for: 1m

@@ -22,7 +22,7 @@ test("without etcd it says how to install it, and starts nothing", () => {
     env: environment,
   });
   expect(stdout).toBe("");
-  expect(stderr).toContain("ETCD=/nowhere/etcd is no program");
+  expect(stderr).toContain("ETCD=/nowhere/etcd is not a program");
   expect(stderr).toContain("sudo apt-get install etcd-server");
   expect(stderr).toContain("sudo systemctl disable --now etcd");
   expect(stderr).toContain("brew install etcd");
@@ -51,10 +51,10 @@ describe.skipIf(!hasEtcd())("with etcd", () => {
     if (child.stdout) createInterface({ input: child.stdout }).on("line", (line) => lines.push(line));
     const [status] = await once(child, "close");
     expect(lines.join("\n")).toContain("leads and serves the client: kill -9");
-    expect(lines.join("\n")).not.toContain("NOT SO");
+    expect(lines.join("\n")).not.toContain("FAILED");
     expect(lines).toContain("  ✓ no command was applied twice");
     expect(lines).toContain("  ✓ all three servers have the same state");
-    expect(lines.at(-1)).toBe("Everything shown is so.");
+    expect(lines.at(-1)).toBe("All checks passed.");
     expect(status).toBe(0);
     expect(directoriesOfEtcd(directory)).toEqual([]);
   });

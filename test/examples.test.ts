@@ -37,15 +37,15 @@ test("the key-value demo shows that everything it says is so", async () => {
   expect(result.stdout).toContain("kill -9");
   expect(result.stdout).toContain("✓ no command was applied twice");
   expect(result.stdout).toContain("✓ no command was lost");
-  expect(result.stdout).not.toContain("NOT SO");
+  expect(result.stdout).not.toContain("FAILED");
   expect(result.status).toBe(0);
 });
 
 test("the counter's demo shows that everything it says is so", () => {
   const result = npm("example", "examples/counter/demo.ts");
   expect(result.stdout).toContain("✓ it is refused");
-  expect(result.stdout).not.toContain("NOT SO");
-  expect(result.stdout.trimEnd().split("\n").at(-1)).toBe("Everything shown is so.");
+  expect(result.stdout).not.toContain("FAILED");
+  expect(result.stdout.trimEnd().split("\n").at(-1)).toBe("All checks passed.");
   expect(result.status).toBe(0);
 });
 

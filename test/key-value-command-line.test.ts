@@ -57,7 +57,7 @@ test("where a server listens that wants keys, it does not", async () => {
   const { status, said } = kv("--address", where, "get", "x");
   await guarded.end("SIGTERM");
   expect(said).toContain('"CURVE"');
-  expect(said).toContain(`npm run hawser -- doctor ${where} says what is in the way`);
+  expect(said).toContain(`npm run hawser -- doctor ${where} says what blocks the connection`);
   expect(said).not.toContain("starts a server");
   expect(status).toBe(1);
 });

@@ -12,7 +12,7 @@ test.skipIf(isMissing)("a client with a generated codec talks to PostgreSQL", ()
     cwd: join(import.meta.dirname, ".."),
     encoding: "utf8",
   });
-  expect(stdout).not.toContain("NOT SO");
-  expect(stdout.trimEnd().split("\n").at(-1)).toBe("Everything shown is so.");
+  expect(stdout).not.toContain("FAILED");
+  expect(stdout.trimEnd().split("\n").at(-1)).toBe("All checks passed.");
   expect(status).toBe(0);
 });

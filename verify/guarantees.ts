@@ -28,7 +28,7 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
     nemesis: [once, "a session's commands count once"],
     simulator: ["exactly once"],
   },
-  "Those of one client": { nemesis: [inOrder, "the client waits for a closed table"], simulator: ["order"] },
+  "The commands of one client": { nemesis: [inOrder, "the client waits for a closed table"], simulator: ["order"] },
   "A failed call reports": { nemesis: ["outcomes are true"], simulator: ["honest outcome"] },
   "It never guesses": { nemesis: ["outcomes are true"], simulator: ["honest outcome"] },
   "A refused command stays refused": { nemesis: ["a key gives its first answer"], simulator: ["honest outcome"] },
@@ -43,8 +43,8 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
     simulator: ["one tenant"],
   },
   "A query sees every command": { nemesis: ["linearizable", "queries are fresh"], simulator: ["linearizable"] },
-  "So does a watch's first answer": { nemesis: ["watches never go back"], simulator: ["watch answers"] },
-  "So does a refusal by the rules": {
+  "The same holds for a watch's first answer": { nemesis: ["watches never go back"], simulator: ["watch answers"] },
+  "The same holds for a refusal": {
     nemesis: ["no server refuses a caller by an old state", "a ban holds at every server"],
   },
   "When changes stop": { nemesis: ["watches catch up"], simulator: ["quiescence"] },
@@ -62,7 +62,7 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
     ],
     simulator: ["events in order"],
   },
-  "A migration that is called off": {
+  "A cancelled migration": {
     nemesis: [
       "a stalled migration shows, and can be called off",
       "rows follow the journal",
@@ -74,7 +74,7 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
   "A session survives": { nemesis: ["a session lasts for its lease"], simulator: ["session kept", "lease kept"] },
   "A handshake that is refused for now": { simulator: ["lease kept"] },
   "Leases restart": { simulator: ["lease kept"] },
-  "Once the log has a session's end": { simulator: ["end respected"] },
+  "Once a session's end is in the log": { simulator: ["end respected"] },
   "A client that continues its session": {
     nemesis: ["each command gets its own answer"],
     simulator: ["honest outcome"],
@@ -114,7 +114,7 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
     nemesis: ["a job that is cancelled as not started has never run"],
     simulator: ["not started"],
   },
-  "A job in a line": {
+  "A job in an ordered queue": {
     nemesis: ["jobs of a line run in order", "combined jobs have each part once, in order"],
     simulator: ["lines"],
   },
@@ -140,16 +140,16 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
   "a flipped bit": { nemesis: [refusedStart] },
   "a second process": { nemesis: [kept, "a displaced server answers nothing"] },
 
-  "What was answered stays answered": { nemesis: [kept], simulator: ["divergence found"] },
+  "An answered command keeps its outcome": { nemesis: [kept], simulator: ["divergence found"] },
   "The log has a digest": { simulator: ["divergence found", "equal outcomes pass"] },
   "Every follower and every restart": {
     nemesis: ["all servers have the same rows"],
     simulator: ["divergence found", "wrong state kept apart"],
   },
   "The check has limits": noPromise,
-  "A state machine by hand": { simulator: ["divergence found"] },
+  "A custom state machine without": { simulator: ["divergence found"] },
   "A crashed leader leaves": noPromise,
-  "The next one reports": noPromise,
+  "The next leader reports": noPromise,
   "A member that differs there": noPromise,
   "A follower finds a difference only": noPromise,
   "Until then it answers": noPromise,

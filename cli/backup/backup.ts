@@ -9,21 +9,21 @@ import { type BackupPlace, dropsOutput, intoPlace, type Write } from "./destinat
 export const backupCommand: Command = discreet({
   name: "backup",
   summary: "copy the state of a running service into a file",
-  usage: `Takes a backup from the leader of a running service, with everything that was answered, its sessions and its work.
-Give the admin endpoints of all members. FILE appears, or is replaced, only when the backup is whole, checked and on
-the disk. Only its owner can read it. A backup of another service is not replaced.
+  usage: `Takes a backup from the leader of a running service, with every answered command, its sessions and its jobs.
+Give the admin endpoints of all members. FILE appears, or is replaced, only when the backup is complete, verified and
+on disk. Only its owner can read it. A backup of another service is not replaced.
 
 Usage:
   hawser backup URL... --out FILE [--final]
 
 Options:
   --out FILE          where to write the backup; - is standard output
-  --final             begin a move: the service's store never serves a client again, so the backup lacks nothing. An
-                      ordinary backup is written to the same place first, and if that fails, the service goes on. A pipe
-                      is tried with the first bytes only. You may repeat the command
+  --final             start a move: the store stops serving clients for good, so the backup misses nothing. An ordinary
+                      backup is written to the same place first, and if that fails, the service keeps running. A pipe
+                      is tested with the first bytes only. The command is safe to repeat
 ${operatorUsage}
 
-Exit codes: 0 the backup is whole; 2 there is none.
+Exit codes: 0 the backup is complete; 2 no backup was written.
 
 Example:
   hawser backup http://127.0.0.1:7001 --out shop.backup`,
@@ -34,9 +34,9 @@ Example:
     const { out, final: isFinal = false } = values;
     if (out === undefined || out === "") throw usageError("backup", "backup needs --out FILE");
     if (out === "-" && process.stdout.isTTY)
-      throw new CommandError("a backup is no text, so it is not written to a terminal");
+      throw new CommandError("a backup is binary, so it is not written to a terminal");
     if (out === "-" && isFinal && dropsOutput()) {
-      throw new CommandError("standard output keeps nothing, so the final backup would be lost");
+      throw new CommandError("standard output is discarded, so the final backup would be lost");
     }
     const leader = await findLeader("backup", positionals, values);
     for (const problem of leader.problems) output.printError(problem);
@@ -54,7 +54,9 @@ Example:
         return await download(leader, write, output);
       } catch (error) {
         const problem = error instanceof Error ? error.message : String(error);
-        throw new CommandError(`${problem}. The service may serve no more: repeat this command`, { cause: error });
+        throw new CommandError(`${problem}. The service may have stopped serving: repeat this command`, {
+          cause: error,
+        });
       }
     };
     const info = await intoPlace(out, take).catch((error: unknown) => {
@@ -62,7 +64,7 @@ Example:
     });
     const print = out === "-" ? output.printError : output.print;
     print(`${leader.memberId} gave a ${describeBackup(info)}`);
-    if (info.isFinal) print("Its store serves no client any more. Fill the new one with hawser restore --move.");
+    if (info.isFinal) print("Its store no longer serves clients. Fill the new one with hawser restore --move.");
     return 0;
   },
 });

@@ -43,7 +43,7 @@ async function targetOf(path: string): Promise<string> {
 async function atomically<Result>(out: string, fill: (place: BackupPlace) => Promise<Result>): Promise<Result> {
   const path = await targetOf(out);
   if ((await stat(path).catch(() => undefined))?.isFile() === false || /[/\\]$/.test(path) || /[/\\]$/.test(out)) {
-    throw new CommandError(`${out} is no ordinary file: name a file, or write to standard output with --out -`);
+    throw new CommandError(`${out} is not a regular file: name a file, or write to standard output with --out -`);
   }
   const partial = `${path}.${randomUUID().slice(0, 8)}.partial`;
   const file = await open(partial, "wx", 0o600).catch((error: NodeJS.ErrnoException) => {
@@ -73,7 +73,7 @@ async function atomically<Result>(out: string, fill: (place: BackupPlace) => Pro
   await rename(partial, path).catch((error: NodeJS.ErrnoException) => {
     // It may be the only backup of a retired store.
     const problem = `${path} cannot be replaced (${error.code})`;
-    throw new CommandError(`${problem}. The whole backup is in ${partial}`, { cause: error });
+    throw new CommandError(`${problem}. The complete backup is in ${partial}`, { cause: error });
   });
   // Windows cannot flush a directory.
   if (process.platform !== "win32") {

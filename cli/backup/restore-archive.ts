@@ -50,7 +50,7 @@ export async function restoreArchive(
       return 1;
     }
     if (target === undefined)
-      output.print(`The archive has ${state}, and its files are whole. --verify reads those of all other states too.`);
+      output.print(`The archive has ${state}, and its files are intact. --verify reads those of all other states too.`);
     else
       output.print(`The store has ${state}. Start the servers now, with the code of that time; all sessions then end.`);
     return 0;

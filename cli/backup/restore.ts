@@ -27,13 +27,13 @@ ARCHIVE is the directory or the s3:// address of BACKUP_TO. HAWSER_BACKUP_KEY or
 
 Options:
   --check                 only check the backup, and say what it contains
-  --move                  keep the sessions. It needs a backup from hawser backup --final
+  --move                  keep the sessions. Needs a backup from hawser backup --final
   --end-sessions          restore a final backup like any other. Use it if a store has served since the move
   --at TIME|ENTRY         an earlier state: 2026-01-01T12:00:00Z, or the number of the last entry to keep
   --chain NAME            choose a history, if several servers have written to the archive
   --list                  show the chains of the archive, with the entries and times that each has
   --verify                read all files of the archive, and show the times that can be restored
-  --if-empty              succeed and change nothing if the store has data, as a start script needs it
+  --if-empty              succeed and change nothing if the store has data, for use in start scripts
   --if-archived           succeed and change nothing if the archive has no state yet, as at a first deployment
 ${storeUsage}
   --snapshots DIR         keep the snapshot out of etcd, in the empty snapshots.directory of one member
@@ -148,7 +148,7 @@ async function restoreFile(
   };
   if (checksFirst) {
     const info = await read("checking", verifyBackup);
-    output.print(`${path} is a whole ${describeBackup(info)}`);
+    output.print(`${path} is an intact ${describeBackup(info)}`);
     if (engine !== undefined) checkKind(info, move, endsSessions);
     if (engine !== undefined) checkSize(info, engine);
   }
@@ -157,10 +157,12 @@ async function restoreFile(
   if (timeRepair !== undefined) {
     const kept = timeRepair.movesDeadlines ? "their remaining time" : "their dates";
     output.print(
-      `Its time was ${roughDuration(timeRepair.backMs)} ahead of this machine's clock, and is set back. Timers, work and keys keep ${kept}.`,
+      `Its time was ${roughDuration(timeRepair.backMs)} ahead of this machine's clock, and is set back. Timers, jobs and keys keep ${kept}.`,
     );
   }
-  output.print(`The store is filled. Start the servers now; ${move ? "the sessions go on" : "all sessions then end"}.`);
+  output.print(
+    `The store is filled. Start the servers now; ${move ? "the sessions continue" : "all sessions then end"}.`,
+  );
   return 0;
 }
 
@@ -189,14 +191,17 @@ async function engineOf(store: SelectedStore, values: Values): Promise<Consensus
   const { snapshots: directory, member, "snapshots-address": address } = values;
   const isOnDisk = directory !== undefined && member !== undefined && address !== undefined && store.kind === "etcd";
   if (!isOnDisk && (directory ?? member ?? address) !== undefined) {
-    throw usageError("restore", "--snapshots, --member and --snapshots-address belong together, and to --etcd");
+    throw usageError(
+      "restore",
+      "--snapshots, --member and --snapshots-address must be given together, and with --etcd",
+    );
   }
   const [cert, key] = (["snapshots-cert", "snapshots-key"] as const).map((name) => fileOf(name, values[name]));
   const isEncrypted = address?.startsWith("https:") === true;
   if ((cert === undefined) !== (key === undefined) || (cert !== undefined && !isEncrypted)) {
     throw usageError(
       "restore",
-      "--snapshots-cert and --snapshots-key belong together, and to a --snapshots-address with https://",
+      "--snapshots-cert and --snapshots-key must be given together, and with a --snapshots-address with https://",
     );
   }
   if (isEncrypted && (cert ?? values.cert) === undefined) {

@@ -32,7 +32,7 @@ export async function verifyArchive(archive: Archive, output: CommandOutput): Pr
     ({ refusal }) => refusal && "code" in refusal && refusal.code === "ERR_BACKUP_DAMAGED",
   );
   const isComplete = damages.length === 0 && !lacksEntries && !(newest instanceof Error);
-  output.print(isComplete ? "The archive is whole." : "The archive is not whole.");
+  output.print(isComplete ? "The archive is intact." : "The archive is damaged or incomplete.");
   return isComplete ? 0 : 1;
 }
 
@@ -63,7 +63,7 @@ async function readAll(archive: Archive, output: CommandOutput) {
       // A kill just before the mark leaves the same files as a lost mark, so this is no proof of damage.
       if (files.snapshot === undefined)
         output.print(
-          `no snapshot: ${files.chain.name}. Its leader has not stored it yet, has ended first, or a file is lost`,
+          `no snapshot: ${files.chain.name}. Its leader has not stored it yet, or stopped before it did, or a file is lost`,
         );
       if (check.unreadable === undefined) continue;
       unread.push(files);

@@ -91,7 +91,7 @@ export class CaptureFile {
 
   #readBlock(): number {
     const { blockType, totalLength } = this.#codec.decodeBlockHeadMessage(this.#queue.view(0, blockHeadBytes));
-    if (totalLength % 4 !== 0) throw this.#damage(`a block has ${totalLength} bytes, which is no multiple of 4`);
+    if (totalLength % 4 !== 0) throw this.#damage(`a block has ${totalLength} bytes, which is not a multiple of 4`);
     if (!neededBlocks.includes(blockType)) {
       if (numberedBlocks.includes(blockType)) this.#packets++;
       this.#unwanted = totalLength - blockHeadBytes;

@@ -23,7 +23,8 @@ export async function* gunzipped(chunks: AsyncIterable<Uint8Array>): AsyncGenera
       else begin(resolve);
     });
     yield* unpacked.splice(0);
-    if (fault !== undefined) throw new CaptureError(`gzip cannot unpack the rest: ${fault.message}`, { cause: fault });
+    if (fault !== undefined)
+      throw new CaptureError(`gzip cannot decompress the rest: ${fault.message}`, { cause: fault });
   }
   try {
     for await (const chunk of chunks) {

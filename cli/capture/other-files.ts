@@ -1,4 +1,4 @@
-const packed = (packer: string) => `it is packed with ${packer}; unpack it first`;
+const packed = (packer: string) => `it is compressed with ${packer}; decompress it first`;
 const capture = (kind: string) => `it is a capture of ${kind}; editcap -F pcapng converts it`;
 const ascii = (text: string) => Buffer.from(text, "latin1").toString("hex");
 

@@ -217,7 +217,7 @@ async function ask(asking: Asking, method: string, path: string, sent?: string):
     try {
       yield* response;
     } catch (error) {
-      throw failure("has broken its answer off", error as Error);
+      throw failure("closed the connection during its answer", error as Error);
     }
   }
   if (response.statusCode === 200) return body();
@@ -243,7 +243,7 @@ async function jsonOf(body: AsyncIterable<Uint8Array>, endpoint: URL): Promise<R
 export class UnknownPath extends CommandError {}
 
 export function noEndpoint({ origin }: URL): CommandError {
-  return new UnknownPath(`${origin} is no admin endpoint of hawser, or one of a version without this command`);
+  return new UnknownPath(`${origin} is not a hawser admin endpoint, or its version lacks this command`);
 }
 
 /** The endpoints of a command line, each once. */

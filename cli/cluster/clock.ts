@@ -6,20 +6,20 @@ import { findLeader, operatorOptions, operatorUsage } from "./admin-client.ts";
 export const clockCommand: Command = discreet({
   name: "clock",
   summary: "compare the time of a running service with its leader's clock, or set it",
-  usage: `Shows the time that timers, work and idempotency keys go by, and the leader's wall clock. They differ after a large step
-of that clock, or if it was wrong at a start. Give the admin endpoints of all members.
+  usage: `Shows the time that timers, jobs and idempotency keys use, and the leader's wall clock. They differ after that clock
+has jumped, or if it was wrong at startup. Give the admin endpoints of all members.
 
 Usage:
   hawser clock URL... [--set [--force]]
 
 Options:
   --set               set the service's time to the leader's clock. Check that clock first
-  --force             also if the time moves by hours while timers, work or keys wait. They keep their dates: after a
-                      move forward they end at once, and after a move back they end that much later
+  --force             even if the time moves by hours while timers, jobs or keys are pending. They keep their dates:
+                      after a move forward they are due at once, and after a move back that much later
 ${operatorUsage}
 
 Exit codes: 0 the time follows the clock; 1 they differ; 2 the leader refuses or does not answer.
-You may repeat the command.
+The command is safe to repeat.
 
 Example:
   hawser clock http://10.0.0.1:7001 http://10.0.0.2:7001 http://10.0.0.3:7001 --set`,

@@ -56,8 +56,8 @@ function write(keys: KeyPair, place: KeyFilePlace): KeyFiles {
 }
 
 function report({ publicKey }: KeyPair, { secretPath, publicPath }: KeyFiles): string {
-  return `${secretPath}  both keys: keep it where it is used, and give it to nobody
-${publicPath}  the public key: give it to those who are to recognise its owner
+  return `${secretPath}  both keys: keep it on the machine that uses it, and never share it
+${publicPath}  the public key: give it to the peers that must authenticate its owner
 
 public key: ${publicKey}
 

@@ -5,8 +5,8 @@ import { findLeader, getJson, type Leader, operatorOptions, operatorUsage } from
 export const leaderCommand: Command = discreet({
   name: "leader",
   summary: "print the leader of a running service, or move the leadership",
-  usage: `Prints the name of the member that leads, after a move if you ask for one. A move stops no server and fails no command.
-Give the admin endpoints of all members.
+  usage: `Prints the name of the leader, after moving the leadership if you ask for that. No server stops for a move, and no
+command fails. Give the admin endpoints of all members.
 
 Usage:
   hawser leader URL... [--to NAME | --from NAME]
@@ -16,7 +16,7 @@ Options:
   --from NAME         move it to any other member that is ready, if this one leads
 ${operatorUsage}
 
-Exit codes: 0 done; 2 the leader refuses or does not answer. You may repeat the command.
+Exit codes: 0 done; 2 the leader refuses or does not answer. The command is safe to repeat.
 
 Example:
   hawser leader http://10.0.0.1:7001 http://10.0.0.2:7001 http://10.0.0.3:7001 --to b`,

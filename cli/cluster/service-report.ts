@@ -106,13 +106,13 @@ function problemsOfMember(asked: Asked): readonly Problem[] {
   const { storage } = member;
   if (storage !== undefined && storage.bytes >= STORAGE_FRACTION_MAX * storage.quotaBytes) {
     const room = sizeOf(Math.max(0, storage.quotaBytes - storage.bytes));
-    const text = `${member.memberId}: the disk or the quota of its store is nearly full, with room for ${room}. Free some space before a restart`;
+    const text = `${member.memberId}: the disk or the quota of its store is nearly full, with ${room} left. Free some space before a restart`;
     problems.push({ code: "warning", text });
   }
   if (nowUnixMs - (member.keyRefusedAtUnixMs ?? 0) < KEYS_FULL_SHOWN_MS)
     problems.push({
       code: "keysFull",
-      text: `${member.memberId} has lately refused idempotency keys for lack of room`,
+      text: `${member.memberId} has recently refused idempotency keys because their limit is reached`,
     });
   return problems;
 }

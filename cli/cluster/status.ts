@@ -15,7 +15,7 @@ Usage:
   hawser status URL... [--json]
 
 Options:
-  --json              print one object of JSON, in which each problem has a code
+  --json              print one JSON object, in which each problem has a code
   --token-file FILE   the file with the admin token or the operator's, if the endpoints need one. Default: the variable
                       HAWSER_ADMIN_TOKEN, or HAWSER_OPERATOR_TOKEN
   --timeout SECONDS   how long a member may take to answer. Default: 5
@@ -58,7 +58,7 @@ async function askStatus(endpoint: URL, token: string | undefined, timeoutMs: nu
 function linesOf(report: ServiceReport): readonly string[] {
   const { members, problems, failedJobs, failedTimers, backupAgeMs } = report;
   const hasLeader = members.some(({ role }) => role === "leader");
-  const noBackup = report.hasBackup ? "not begun" : "no continuous backup";
+  const noBackup = report.hasBackup ? "not started" : "no continuous backup";
   const facts = [
     ["service", report.service],
     ["store", report.storeId],

@@ -6,27 +6,27 @@ import { findLeader, operatorOptions, operatorUsage } from "./admin-client.ts";
 
 export const upgradeCommand: Command = discreet({
   name: "upgrade",
-  summary: "put a new version of the state machine in force on all members",
-  usage: `Ends a rolling upgrade. The leader asks all members, and then switches them at one entry to a version of the state
-machine, and to the newest format of the log that all can use. If a member cannot run the version or does not answer,
-nothing changes.
-The change of a service is tried on a copy first, and nothing changes if it fails or would lose data. The command then
-waits until all rows are written anew. Give the admin endpoints of all members.
+  summary: "activate a new version of the state machine on all members",
+  usage: `Completes a rolling upgrade. The leader checks all members, and then switches them at the same log entry to a version
+of the state machine, and to the newest log format that all can use. If a member cannot run the version or does not
+answer, nothing changes.
+A service's migration first has a dry run on a copy, and nothing changes if that fails or would lose data. The command
+then waits until all rows are rewritten. Give the admin endpoints of all members.
 
 Usage:
   hawser upgrade URL... [--to VERSION] [--log-format 2|3] [--accept-loss] [--try]
 
 Options:
   --to VERSION        the version, which may be a lower one. Default: the one that the code of all members declares.
-                      If a migration has stalled, the version before it calls the migration off
+                      If a migration has stalled, naming the previous version cancels the migration
   --log-format 2|3    the format of the log. With 2, hawser 0.2.0 can use the store again. Without --to the version
                       stays. Default: 3 if all members can use it, unless --to names a lower version
-  --accept-loss       go on although data is lost that the version has no place for. Try without it first, to see which
+  --accept-loss       proceed even if data is lost that the version cannot hold. Run without it first to see which
   --try               a dry run on the leader's copy, which prints the rows that each migration step reads and changes
 ${operatorUsage}
 
-Exit codes: 0 the change is complete, or its trial has passed; 2 it has failed, or the answer was lost.
-You may repeat the command.
+Exit codes: 0 the change is complete, or its dry run has passed; 2 it has failed, or the answer was lost.
+The command is safe to repeat.
 
 Example:
   hawser upgrade http://10.0.0.1:7001 http://10.0.0.2:7001 http://10.0.0.3:7001`,
@@ -43,9 +43,7 @@ Example:
     }
     const leader = await findLeader("upgrade", positionals, values);
     for (const problem of leader.problems) output.printError(problem);
-    output.printError(
-      `${leader.memberId} leads, and ${values.try ? "tries the change on a copy" : "asks all members"}`,
-    );
+    output.printError(`${leader.memberId} leads, and ${values.try ? "does a dry run on a copy" : "asks all members"}`);
     const parameters = [
       to && `version=${to}`,
       logFormat && `log-format=${logFormat}`,
@@ -59,16 +57,16 @@ Example:
     } = await leader.post(`api/${values.try ? "try-upgrade" : "upgrade"}?${parameters.join("&")}`);
     // A leader with an earlier release of hawser does not notice that its own code is the old one.
     if ((to ?? logFormat) === undefined && leader.newestVersion > Number(version)) {
-      const problem = `a member has version ${leader.newestVersion}, and the leader's code only ${version}, which is in force`;
+      const problem = `a member has version ${leader.newestVersion}, and the leader's code only ${version}, which is active`;
       throw new CommandError(`${problem}: run the new release on all members first`);
     }
     printSteps(steps as readonly MigrationStep[], output);
     if (values.try)
-      output.print(`version ${version} has passed its trial with the state of entry ${index}; nothing has changed`);
+      output.print(`version ${version} has passed its dry run with the state of entry ${index}; nothing has changed`);
     // Each upgrade writes an entry, also one that finds its version in force.
-    else if (leader.version === undefined) output.print(`version ${version} is in force at entry ${index}`);
-    else if (leader.version === version) output.print(`version ${version} is in force already`);
-    else output.print(`version ${version} is in force from entry ${index} on`);
+    else if (leader.version === undefined) output.print(`version ${version} is active at entry ${index}`);
+    else if (leader.version === version) output.print(`version ${version} is already active`);
+    else output.print(`version ${version} is active from entry ${index} on`);
     if (newLogFormat === 3)
       output.printError("the log has format 3 now. Before a rollback to hawser 0.2.0, use --log-format 2");
     else if (logFormat !== undefined) output.printError(`the log has format ${logFormat}`);

@@ -74,7 +74,7 @@ class Carry {
 
   run(records: readonly SnapshotRecord[], version: number): Carried {
     if (this.#old.rewrittenUpTo !== undefined || this.#old.system?.migration.size)
-      this.#misfits.add("a migration is under way, and cannot go on in another schema");
+      this.#misfits.add("a migration is in progress, and cannot continue with another schema");
     for (const name of this.#frames.words?.missedMigrations(version) ?? [])
       this.#changes.add(`the migration ${name} does not run, because the store has its release already: use --reset`);
     for (const table of this.#old.stored) if (table.rows.tree.size > 0) this.#carryTable(table);
@@ -153,7 +153,7 @@ class Carry {
       case "Queued": {
         const job = this.#withJob(row);
         if (job === undefined || this.#new.system?.heads.get(row.line) !== undefined) return job;
-        this.#misfits.add("jobs wait in the line of a job that is dropped");
+        this.#misfits.add("jobs wait in the ordered queue of a dropped job");
         return undefined;
       }
       case "JobPart":
@@ -220,7 +220,7 @@ class Carry {
       () => `the timer ${name}`,
       () => {
         const own = this.#frames.timer(name);
-        if (own === undefined) this.#changes.add(`timers of ${kind} are dropped with their kind`);
+        if (own === undefined) this.#changes.add(`timers of ${kind} are dropped with their type`);
         else if (this.#timerNames.has(own)) throw new Error("another timer has the same new key");
         else this.#timerNames.add(own);
         return own;
@@ -248,7 +248,7 @@ class Carry {
       case "Response": {
         // The record stays without its answer, so that a repetition is still not applied.
         const kept = record.type === "Key" ? "idempotency keys" : "commands of sessions";
-        const lost = `${kept} lose their kept answers, so a repetition gets an error`;
+        const lost = `${kept} lose their stored answers, so a retry gets an error`;
         const own = record.type === "Key" ? this.#key(record) : record;
         return [{ ...own, result: record.result && this.#plain("result", record.result, lost) }];
       }
@@ -270,7 +270,7 @@ class Carry {
     if (this.#doubtfulAnswers.size === 0 || key.fingerprint === NO_COMMAND) return key;
     const answer = key.result && this.#oldMessages.tryDecode("result", key.result)?.message.type;
     if (answer !== undefined && !this.#doubtfulAnswers.has(answer)) return key;
-    this.#changes.add("idempotency keys may be those of a changed command, so a repetition gets an error");
+    this.#changes.add("idempotency keys may be those of a changed command, so a retry gets an error");
     return { ...key, fingerprint: NO_COMMAND };
   }
 

@@ -63,7 +63,7 @@ export class Companion {
     );
     if (typeof compiled === "string" || types?.errors !== undefined) {
       this.#output.printError(types?.errors ?? String(compiled));
-      this.#output.printError(this.#running ? `The last good ${entry} keeps running.` : `${entry} does not run.`);
+      this.#output.printError(this.#running ? `The last good ${entry} keeps running.` : `${entry} is not running.`);
       return;
     }
     const program: Program = { ...compiled, definitions: [] };
@@ -86,9 +86,7 @@ export class Companion {
       this.#running = undefined;
       // Ctrl+C reaches every process of the terminal.
       if (signal !== "SIGINT" && code !== 0)
-        this.#output.printError(
-          `${entry} has ended with ${signal ?? `the exit code ${code}`}. The next save starts it again.`,
-        );
+        this.#output.printError(`${entry} exited with ${signal ?? `code ${code}`}. The next save starts it again.`);
     });
   }
 

@@ -32,7 +32,7 @@ export async function claimDevFolder(): Promise<DirectoryLock> {
   return lockDirectory(devFolder.root).catch((cause: unknown) => {
     if (!isInUse(cause)) throw cause;
     const [holder] = /process \d+/.exec(cause.message) ?? [];
-    throw new CommandError(`another hawser dev runs in this folder${holder ? `, as ${holder}` : ""}`, { cause });
+    throw new CommandError(`another hawser dev is running in this folder${holder ? `, as ${holder}` : ""}`, { cause });
   });
 }
 

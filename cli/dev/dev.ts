@@ -2,23 +2,23 @@ import { type Command, CommandError, parseOptions } from "../command.ts";
 
 export const devCommand: Command = {
   name: "dev",
-  summary: "run a service, and start it again after each save",
-  usage: `Runs the server of a project until Ctrl+C. After each save it checks the schema, generates, compiles, and starts the
-server again. Clients go on, and stored rows follow the schema. After an error the last good server keeps running.
+  summary: "run a service, and restart it after each save",
+  usage: `Runs the server of a project until Ctrl+C. After each save it checks the schema, generates, compiles, and restarts the
+server. Clients keep their sessions, and stored rows are converted. After an error the last good server keeps running.
 
 Usage:
   hawser dev SERVER [--run MODULE] [--seed PATH] [--reset] [--accept-loss] [--inspect] [-- FLAGS]
 
 SERVER is the module that calls runService, and gets the FLAGS. Without SERVER that is src/server.ts. Run the command
-beside package.json: it generates what the scripts generate and generate:NAME there generate. The data is in .hawser,
-whatever DATA and ETCD say.
+beside package.json: it generates the same files as the scripts generate and generate:NAME. The data is in .hawser,
+regardless of DATA and ETCD.
 
 Options:
   --run MODULE    also runs this module, such as a worker, with the server's ADDRESS and HTTP_ADDRESS. It starts
                   again when its code changes; can be repeated
   --seed PATH     fills a new store from TABLE.jsonl, as hawser rows prints it, or from a folder of such files;
                   can be repeated
-  --reset         begins with a new store
+  --reset         starts with a new store
   --accept-loss   at the first start, leaves out the rows, timers and jobs that a changed schema cannot hold
   --inspect       lets a debugger attach to the server at 127.0.0.1:9229
 

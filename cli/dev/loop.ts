@@ -39,7 +39,7 @@ export async function runLoop(options: LoopOptions, output: CommandOutput): Prom
     if (options.reset) for (const path of stores) rmSync(path, { recursive: true, force: true });
     if (!stores.some((path) => existsSync(path))) writeFileSync(devFolder.unseeded, "");
     if (options.seeds.length > 0 && !existsSync(devFolder.unseeded))
-      output.print("The store is not new, so it gets no seed. --reset begins with a new one.");
+      output.print("The store already exists, so it is not seeded. --reset starts with a new one.");
     await new Loop(options, output).run();
     return 0;
   } finally {
@@ -51,9 +51,9 @@ function checkProject({ entry, companions, seeds }: LoopOptions): void {
   if (!existsSync("package.json")) throw new CommandError("dev runs in the folder of a project's package.json");
   const isModule = (path: string) => /\.(m?ts|tsx)$/.test(path) && existsSync(path);
   if (!isModule(entry))
-    throw new CommandError(`${entry} is no module in TypeScript: name the one that calls runService`);
+    throw new CommandError(`${entry} is not a TypeScript module: name the one that calls runService`);
   const wrong = companions.find((path) => !isModule(path));
-  if (wrong !== undefined) throw new CommandError(`--run takes a module in TypeScript, and ${wrong} is none`);
+  if (wrong !== undefined) throw new CommandError(`--run takes a TypeScript module, and ${wrong} is not one`);
   seedFiles(seeds);
   // The runService of another copy would not know of this command, and would use the project's real data.
   if (hawserFrom(resolve(entry)) !== hawserFrom(import.meta.url))

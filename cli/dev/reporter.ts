@@ -31,7 +31,7 @@ export class Reporter {
   }
 
   say(news: News): void {
-    const code = this.#exitCode === null ? "" : ` with the exit code ${this.#exitCode}`;
+    const code = this.#exitCode === null ? "" : ` with code ${this.#exitCode}`;
     this.#output.printError(TEXTS[news].replace("{code}", code));
   }
 
@@ -39,10 +39,10 @@ export class Reporter {
     const { printError } = this.#output;
     if (news.type === "loaded" && news.ignored.length > 0) this.#once(`hawser dev ignores ${news.ignored.join(", ")}.`);
     else if (news.type === "refusesEntry")
-      printError(`Entry ${news.index} of the log ends that code, and is left out.`);
+      printError(`Entry ${news.index} of the log crashes that code, and is skipped.`);
     else if (news.type === "refused")
       printError(list("The stored data does not fit the schema:", news.misfits, ADVICE));
-    else if (news.type === "question") printError(`The stored data waits for an answer: ${news.text}.`);
+    else if (news.type === "question") printError(`Converting the stored data needs your answer: ${news.text}.`);
     else if (news.type === "tooNew")
       printError(
         `The store has run version ${news.version}, which this code lacks. Put that version back, or start hawser dev with --reset.`,
@@ -60,7 +60,7 @@ export class Reporter {
     if (previous !== undefined) {
       const carried = [...changes, ...misfits.map((text) => `left out: ${text}`)];
       const kept = `${relative(".", previous.store)} has the store as it was.`;
-      print(list("The stored data has followed the schema:", carried, kept));
+      print(list("The stored data was converted to the new schema:", carried, kept));
       for (const { field, store } of previous.earlier)
         print(`${relative(".", store)} has the former values of ${field}.`);
     }
@@ -73,9 +73,9 @@ export class Reporter {
       ["timers", "timers", stalled.timers],
       ["jobs", "jobs", stalled.jobs.map(String)],
     ] as const) {
-      const retry = `When the handlers are mended, run: hawser ${command} ${access} --retry --failed`;
+      const retry = `After you have fixed the handlers, run: hawser ${command} ${access} --retry --failed`;
       if (names.length > 0)
-        printError(list(`These ${noun} stay failed, because their handlers have ended the server:`, names, retry));
+        printError(list(`These ${noun} stay failed, because their handlers crashed the server:`, names, retry));
     }
   }
 
@@ -111,12 +111,12 @@ const RESTART = "Start those programs again. Until then such calls fail, or are 
 
 const TEXTS: Readonly<Record<News, string>> = {
   keepsOld: "The last good server keeps running.",
-  waits: "No server runs. The next save tries again.",
+  waits: "No server is running. The next save tries again.",
   goesBack: "The new server did not start, so the last good one starts again.",
   isBack: "The last good server runs again.",
-  crashed: "The server has ended{code}, and starts again.",
-  crashesOften: `The server has ended{code}. After ${CRASHES_MAX} ends in a minute it waits for the next save.`,
+  crashed: "The server exited{code}, and is restarting.",
+  crashesOften: `The server exited{code}. After ${CRASHES_MAX} crashes in a minute, hawser dev waits for the next save.`,
   hangs: `The server has been silent for ${SILENCE_MAX_MS / 1_000} s, and is killed.`,
-  replays: "The store had no clean shutdown, so the code that has written it repeats its log first.",
-  cannotReplay: "That code cannot repeat its log, so no server runs. hawser dev --reset begins with a new store.",
+  replays: "The store had no clean shutdown, so the code that wrote it replays its log first.",
+  cannotReplay: "That code cannot replay its log, so no server is running. hawser dev --reset starts with a new store.",
 };

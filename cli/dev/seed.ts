@@ -37,7 +37,7 @@ export async function seedStore(
     return 0;
   };
   if ((await runCommand("hawser", importAll, output)) === 0) rmSync(devFolder.unseeded, { force: true });
-  else output.printError("The seed is not whole. The next save tries again.");
+  else output.printError("The seed was not loaded completely. The next save tries again.");
 }
 
 const SUFFIX = ".jsonl";

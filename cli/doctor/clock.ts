@@ -8,7 +8,7 @@ import type { CreatedSession } from "./session-problem.ts";
 export function clockOutcome({ version, message, askedAt, answeredAt }: CreatedSession): Outcome<void> {
   const { serverTime } = message;
   if (serverTime === undefined) {
-    const why = version === 1 ? "version 1 of the protocol cannot say" : "the server does not say";
+    const why = version === 1 ? "version 1 of the protocol does not report it" : "the server does not say";
     return { value: undefined, detail: `not known: ${why}` };
   }
   const toleranceMs = Math.max(0, answeredAt - askedAt) / 2;

@@ -185,8 +185,8 @@ function withoutCircles(
   if (!visited.has(address) && visited.size <= clientSessionLimits.redirectsMax) return outcome;
   return problem(
     "leaders-in-circle",
-    `The members direct clients to each other in a circle: ${[...visited, address].join(" → ")}.`,
-    "An election may be under way, so try again. If the problem remains, compare the option members of all servers. One of them may give a name the address of another member.",
+    `The members redirect clients in a loop: ${[...visited, address].join(" → ")}.`,
+    "An election may be in progress, so try again. If the problem persists, compare the option members of all servers. One of them may give a name the address of another member.",
   );
 }
 
@@ -196,7 +196,7 @@ async function closeSession(visit: SessionCheck, { message, version }: CreatedSe
   const finding = warning(
     "not-closed",
     `The server did not confirm that the session is closed, but it ends by itself after ${after}.`,
-    "Try again. If the problem remains, the server cannot commit the end of the session: check its store and its load.",
+    "Try again. If the problem persists, the server cannot commit the end of the session: check its store and its load.",
   );
   return { value: undefined, detail: "not confirmed", warnings: [finding] };
 }

@@ -160,7 +160,7 @@ function brokenProblem(reason: string): Outcome<never> {
   return problem(
     "handshake-failed",
     `The ZMTP handshake began but failed: ${reason}.`,
-    "Try again. If the problem remains, check the port, and whether a device in the network changes or closes connections. The server's reports describe its view.",
+    "Try again. If the problem persists, check the port, and whether a device in the network changes or closes connections. The server's log shows its side.",
   );
 }
 

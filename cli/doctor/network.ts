@@ -97,7 +97,7 @@ function notConnected(address: string, port: number, code: string): Outcome<neve
   }
   return problem(
     "unreachable",
-    `There is no way to ${address} (${code}).`,
+    `There is no route to ${address} (${code}).`,
     "Check the address, this machine's network and routes, and the firewalls in between.",
   );
 }

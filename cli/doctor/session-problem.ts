@@ -68,18 +68,18 @@ function rejectedOutcome(
       return problem(
         "unauthorized",
         `The server knows this client and does not let it have a session: "${visibleText(detail ?? "no reason was given")}"`,
-        "Ask who runs the server: its option authorize decides. Give --key the file of a client that may.",
+        "Ask the server's operator: its option authorize decides. Give --key the file of an authorized client.",
       );
     case "Overloaded":
       return problem(
         "overloaded",
-        `The server has no room for another session now, and asks to come back after ${retryAfter ?? 0} ms.`,
-        "Try again then. If the problem remains, check how many sessions exist and which clients open them. The server's option admission sets the rates.",
+        `The server cannot accept another session now, and asks the client to retry after ${retryAfter ?? 0} ms.`,
+        "Try again then. If the problem persists, check how many sessions exist and which clients open them. The server's option admission sets the rates.",
       );
     case "ClusterUnavailable":
       return problem(
         "cluster-unavailable",
-        `The server leads, but cannot commit or decide anything at present. It asks to come back after ${retryAfter ?? 0} ms.`,
+        `The server leads, but cannot commit or decide anything at present. It asks the client to retry after ${retryAfter ?? 0} ms.`,
         "Check the server's store, the majority of its cluster, and the function in its option authorize.",
       );
     case "UnsupportedVersion":
@@ -97,7 +97,7 @@ function refusedText(reason: string, version: number): string {
 }
 
 const refusedRemedy =
-  "The server's reports give the reason. With version 1, Other can mean that the server is full, or that it does not admit this client.";
+  "The server's log gives the reason. With version 1, Other can mean that the server is full, or that it does not admit this client.";
 
 /**
  * Handles an answer from a member that does not lead. If it reports the leader's address, the doctor continues there,
@@ -111,13 +111,15 @@ function leaderOutcome(
     return problem(
       "no-leader",
       "The member does not lead, and knows no leader.",
-      "An election takes only seconds, so try again. If the problem remains, most of the cluster's members, or the store that they share, cannot be reached: check the other members.",
+      "An election takes only seconds, so try again. If the problem persists, most of the cluster's members, or the store that they share, cannot be reached: check the other members.",
     );
   }
   const leader = members.find((member) => member.memberId === leaderId);
   if (leader === undefined || !isTcpAddress(leader.address)) {
     const where =
-      leader === undefined ? "does not say where that is" : `says "${visibleText(leader.address)}", no address`;
+      leader === undefined
+        ? "does not say where that is"
+        : `says "${visibleText(leader.address)}", which is not an address`;
     return problem(
       "leader-address-unknown",
       `The member does not lead, ${visibleText(leaderId)} does, and the member ${where}.`,
@@ -127,8 +129,8 @@ function leaderOutcome(
   const where = `${visibleText(leaderId)} at ${leader.address}`;
   const found = warning(
     "not-leader",
-    `The member at ${address} does not lead, ${where} does. Clients are sent on to it.`,
-    "Nothing, where the leader is well: see the steps that follow.",
+    `The member at ${address} does not lead, ${where} does. Clients are redirected to it.`,
+    "Nothing, if the leader is healthy: see the steps that follow.",
   );
   return { value: { type: "redirected", leader }, detail: `refused: ${where} leads`, warnings: [found] };
 }
@@ -149,7 +151,7 @@ function unreadableProblem({ frame, error }: Extract<SessionAnswer, { type: "unr
   return problem(
     "not-hawser",
     `The service at this address speaks ZMTP, but its answer is not a message of hawser: ${error.message}; it begins with "${begins}".`,
-    "Check the port: it is that of another ZeroMQ service.",
+    "Check the port, which belongs to another ZeroMQ service.",
   );
 }
 
@@ -165,7 +167,7 @@ function droppedProblem(reason: string): Outcome<never> {
   return problem(
     "dropped",
     `The server closed the connection instead of answering the request for a session: ${reason}.`,
-    "The reports of a hawser server give the reason: it is stopping, or this client asks too often. If the port belongs to another ZeroMQ service, correct the port.",
+    "The log of a hawser server gives the reason: it is stopping, or this client asks too often. If the port belongs to another ZeroMQ service, correct the port.",
   );
 }
 

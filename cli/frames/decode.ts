@@ -6,7 +6,7 @@ import { parseTrafficOptions, trafficOptions, trafficOptionsHelp } from "./traff
 export const decodeCommand: Command = {
   name: "decode",
   summary: "print the messages of a capture or a stream as JSON lines",
-  usage: `Prints one line of JSON for each message of a pcap, a pcapng or a raw stream, which may be packed with gzip. It joins
+  usage: `Prints one line of JSON for each message of a pcap, a pcapng or a raw stream, which may be gzipped. It reassembles
 TCP segments and IP fragments. Standard error says what was skipped and why.
 
 Usage:
@@ -19,8 +19,8 @@ ${trafficOptionsHelp}
 
 Without a family, servers send the family named server, response, reply or backend, and clients the others. The client
 is the side that sends the SYN, or else the side without --port, or else the side with the higher port. A raw stream
-keeps to the side that its frames show. Standard error says if a family was guessed. The openings that the schema gives
-a family are read before its first frame.
+stays with the side that its frames indicate. Standard error says if a family was guessed. If the schema gives a family
+openings, they are read before its first frame.
 
 A line has the keys time, packet, transport, from and to if the input is a capture; offset in a stream; family; version
 if frames have one; and message. hawser encode turns such lines into frames again.

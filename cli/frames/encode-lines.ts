@@ -83,7 +83,7 @@ function versionNamed({ model }: FamilyCodecs, text: string): number {
 function inStream(frame: Uint8Array, { model: { line } }: FamilyCodecs, { prefixBytes }: EncodeOptions): Uint8Array {
   if (prefixBytes === undefined) return line === undefined ? frame : frameOnLine(line, frame);
   if (frame.length >= 256 ** prefixBytes)
-    throw new CommandError(`the frame has ${frame.length} bytes, which --length-prefix ${prefixBytes} cannot say`);
+    throw new CommandError(`the frame has ${frame.length} bytes, which --length-prefix ${prefixBytes} cannot express`);
   const prefix = Buffer.alloc(prefixBytes);
   prefix.writeUIntBE(frame.length, 0, prefixBytes);
   return Buffer.concat([prefix, frame]);
@@ -93,7 +93,8 @@ function inStream(frame: Uint8Array, { model: { line } }: FamilyCodecs, { prefix
 function causeOf(line: Uint8Array): string | undefined {
   const start = Buffer.from(line.subarray(0, 8)).toString("latin1");
   if (/^(\xff\xfe|\xfe\xff)/.test(start)) return "the text is UTF-16; save it as UTF-8";
-  if (/^(\xef\xbb\xbf)?(\{\s*$|\[)/.test(start)) return "each line must be one whole object; jq -c writes such lines";
+  if (/^(\xef\xbb\xbf)?(\{\s*$|\[)/.test(start))
+    return "each line must be one complete object; jq -c writes such lines";
   return undefined;
 }
 

@@ -7,7 +7,7 @@ export const encodeCommand: Command = {
   name: "encode",
   summary: "turn JSON lines into frames",
   usage: `Writes a frame to standard output for each line of JSON. A line is a message, or a line of hawser decode, which says
-its family and version itself. The command stops at the first line that is no valid message, and names the field.
+its family and version itself. The command stops at the first line that is not a valid message, and names the field.
 
 Usage:
   hawser encode INPUT|- --schema FILE [--family NAME] [--hex]
@@ -20,7 +20,7 @@ Options:
   --hex                write a line of hexadecimal digits for each frame, in place of its bytes
 
 If the schema has a line, frames get its escaping and delimiters, unless --length-prefix is given.
-Without INPUT it reads standard input. Exits with 1 if a line is no valid message.
+Without INPUT it reads standard input. Exits with 1 if a line is not a valid message.
 
 Examples:
   hawser encode requests.jsonl --schema modbus-tcp.yaml --family request > requests.bin

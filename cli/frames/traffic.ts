@@ -37,7 +37,7 @@ export async function readTraffic(
     input.kind === "raw" &&
     (options.client !== undefined || options.server !== undefined || options.ports.length > 0)
   )
-    throw new CommandError("the input is no pcap or pcapng, so it has no directions or ports: use --family alone");
+    throw new CommandError("the input is not a pcap or pcapng, so it has no directions or ports: use --family alone");
   const families = familiesBySide(codecs, options);
   if (input.kind === "raw" && options.prefixBytes === undefined) noteMissingEnds(families.either, output);
   const datagramFormats = (side: Side) =>

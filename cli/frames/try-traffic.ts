@@ -139,7 +139,7 @@ function report(tally: Tally, ignored: ReadonlyMap<string, number>, paint: Comma
   ]);
   const more = counts.skipped > skips.length ? [`and ${counts.skipped - skips.length} more such places`] : [];
   const verdict = [
-    `${counts.whole} of ${countText(counts.total, "frame")} ${counts.total === 1 ? "comes" : "come"} back whole`,
+    `${counts.whole} of ${countText(counts.total, "frame")} ${counts.total === 1 ? "round-trips" : "round-trip"} unchanged`,
     ...(counts.changed > 0 ? [`${counts.changed} changed`] : []),
     ...(counts.refused > 0 ? [`${counts.refused} refused`] : []),
     ...(counts.skipped > 0 ? [`${countText(counts.skipped, "place")} skipped`] : []),

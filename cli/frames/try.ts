@@ -13,8 +13,8 @@ import { parseTrafficOptions, trafficOptions, trafficOptionsHelp } from "./traff
 export const tryCommand: Command = {
   name: "try",
   summary: "try a schema with frames that were captured",
-  usage: `Reads captured frames with a schema and writes them again. For a pcap, a pcapng or a raw stream it says how many come
-back whole, and shows the first of each kind that does not. For a file of JSON it also compares what the frames mean.
+  usage: `Reads captured frames with a schema and writes them again. For a pcap, a pcapng or a raw stream it says how many
+round-trip unchanged, and shows the first of each kind that does not. For a JSON file it also compares their meaning.
 
 Usage:
   hawser try SCHEMA CAPTURE|- [--family NAME] [--port N] [--json]
@@ -26,7 +26,7 @@ Options:
 Options for a capture or a raw stream, as those of hawser decode:
 ${trafficOptionsHelp}
 
-The file of JSON:
+The JSON file:
   {
     "frames": [
       {

@@ -29,7 +29,7 @@ export class BuildInputs {
    */
   async writeDepfile(path: string, outputs: readonly string[]): Promise<void> {
     if ([...this.#paths, ...outputs].some((other) => resolve(other) === resolve(path)))
-      throw new CommandError(`--depfile would replace ${path}; name a file of its own, such as ${path}.d`);
+      throw new CommandError(`--depfile would replace ${path}; name a separate file, such as ${path}.d`);
     const inputs = [...this.#paths].map(escaped);
     const rule = [`${escaped(path)}:`, ...inputs].join(" \\\n  ");
     try {

@@ -151,7 +151,7 @@ export async function generateFiles(task: GenerateTask, output: CommandOutput): 
   const changes = await compareOutput(task.out, files, document.protocol);
   for (const change of changes) output.printError(`${change.kind} ${fileText(change)}`);
   if (changes.length > 0)
-    output.printError(`${task.out} is not what ${task.schema} gives; generate it again without --check`);
+    output.printError(`${task.out} is out of date with ${task.schema}; generate it again without --check`);
   return changes.length === 0 ? 0 : 1;
 }
 

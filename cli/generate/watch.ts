@@ -66,8 +66,8 @@ async function watchSchema(task: GenerateTask, output: CommandOutput, end: Abort
 }
 
 function report(exitCode: ExitCode, { schema, out }: GenerateTask, output: CommandOutput): void {
-  if (exitCode === 0) output.print(`${out} is what ${schema} gives`);
-  else output.printError(`${out} stays as it is until ${schema} is put right`);
+  if (exitCode === 0) output.print(`${out} is up to date with ${schema}`);
+  else output.printError(`${out} stays as it is until ${schema} is fixed`);
 }
 
 function showProblem(error: unknown, output: CommandOutput): void {

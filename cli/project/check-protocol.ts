@@ -145,7 +145,7 @@ interface ReleasedFormat {
 /** The schema was already checked against its lock, so the version in the lock is the version in the schema. */
 function problemOf({ schema, protocol, version, wire }: ReleasedFormat): string | undefined {
   const path = lockPathOf(schema);
-  const promise = `version ${version} is in use: put it back, and begin a new version for what is new (docs/reference/compatibility.md)`;
+  const promise = `version ${version} is in use: put it back, and add a new version for the changes (docs/reference/compatibility.md)`;
   let text: string;
   try {
     text = readFileSync(path, "utf8");

@@ -13,8 +13,8 @@ export const checkCommand: Command = {
   summary: "report errors of a schema, and changes that break a frozen version",
   usage: `Reports errors of a schema with file, line, column, rule and advice. Prints nothing if there are none.
 
-The command compares the schema with the lock beside it (orders.lock.json for orders.yaml), which contains every frozen
-version, and with another state of the schema if you give one. Rules whose ids begin with C are about these changes.
+The command compares the schema with its lock file (orders.lock.json for orders.yaml), which contains every frozen
+version, and with an older schema if you give one. Rules whose ids begin with C are about these changes.
 If the newest version of a service is a draft, it also says what that version does to each call of older clients. For
 the short form it asks the open questions of the next release, and says what that release would change.
 
@@ -28,7 +28,7 @@ Options:
   --allow RULE          allow a change that this rule refuses or warns of, if possible; can be repeated
   --because TEXT        the reason, which is stored in the lock with the change
   --allow-source        allow changes that only break programs with the generated TypeScript
-  --released            fail if a service in the short form has changes that no release has; use it before you deploy
+  --released            fail if a service in the short form has unreleased changes; use it before you deploy
 
 An allowed change is stored in the lock, so it remains allowed.
 
@@ -114,14 +114,14 @@ export async function checkLoaded(
   // Scripts run `check` before programs whose output is piped.
   if (report) output.printError(report);
   if (task.mustBeReleased && Object.values(loaded.document.versions).some(({ status }) => status === "draft")) {
-    output.printError(`${schema} has changes that no release has: run hawser ${loaded.short ? "release" : "freeze"}`);
+    output.printError(`${schema} has unreleased changes: run hawser ${loaded.short ? "release" : "freeze"}`);
     return 1;
   }
   if (!settled.some(({ isAllowedNow }) => isAllowedNow)) {
     const version =
       !loaded.short && locked.every(({ verdict }) => verdict === "note") ? locked.at(-1)?.version : undefined;
     if (version !== undefined)
-      output.print(`hawser freeze ${version} ${schema} records these changes, and ends the notes`);
+      output.print(`hawser freeze ${version} ${schema} records these changes, which silences these notes`);
     return 0;
   }
   if (lock === undefined) {
@@ -250,11 +250,13 @@ async function withAllowances(
     if (warnings.length > 0) {
       const flags = [...new Set(warnings.map(({ rule }) => `--allow ${rule}`))].join(" ");
       const reason = permissions.because === undefined ? " --because TEXT" : "";
-      output.printError(`version ${number} is not recorded: allow what is warned of as well, with ${flags}${reason}`);
+      output.printError(
+        `version ${number} is not recorded: also allow the changes with warnings, with ${flags}${reason}`,
+      );
       return undefined;
     }
     next = withVersion(next, document, number, allowances);
-    output.print(`the lock has version ${number} as it is now, and why`);
+    output.print(`the lock now records version ${number} and the reason for its change`);
   }
   return next;
 }

@@ -3,8 +3,8 @@ import { loadSchemaState } from "./schema-state.ts";
 
 export const diffCommand: Command = {
   name: "diff",
-  summary: "describe the changes between two states of a schema, as Markdown",
-  usage: `Describes the changes between two states of a schema, as Markdown for a pull request: a table of versions, refused
+  summary: "describe the changes between two revisions of a schema, as Markdown",
+  usage: `Describes the changes between two revisions of a schema, as Markdown for a pull request: a table of versions, refused
 changes with reasons, warnings, and release notes. For the short form it lists the changes as hawser release does.
 
 Usage:
@@ -23,7 +23,7 @@ Examples:
     const { positionals } = parseOptions("diff", args, {});
     const [old, current, ...more] = positionals;
     if (old === undefined || current === undefined || more.length > 0) {
-      throw usageError("diff", "diff needs two states of a schema, the older one first");
+      throw usageError("diff", "diff needs two revisions of a schema, the older one first");
     }
     const fileOf = (operand: string) => (operand.startsWith("git:") ? undefined : operand);
     const before = await loadSchemaState(old, fileOf(current), output);

@@ -18,7 +18,7 @@ Usage:
 Options:
   --write    if the version is a draft, first change its status to frozen in the schema, and nothing else
 
-It also records the harmless changes of other locked versions, of which check prints notes until then.
+It also records harmless changes to other locked versions. Until then, check prints notes about them.
 A locked version is never overwritten if check refuses or warns of a change. To allow a change, use:
 hawser check SCHEMA --allow RULE --because TEXT
 

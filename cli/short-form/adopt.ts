@@ -10,8 +10,8 @@ import { writeRelease } from "./release.ts";
 export const adoptCommand: Command = {
   name: "adopt",
   summary: "rewrite a service in the short form, without changing a byte",
-  usage: `Rewrites the schema of a service in the short form. Its versions become the releases of its history, also a draft, so
-stores and clients go on as they are. The command checks that, and otherwise changes nothing.
+  usage: `Rewrites the schema of a service in the short form. Its versions, including a draft, become the releases of its history,
+so existing stores and clients keep working. The command verifies that, and changes nothing if it does not hold.
 
 Docs become comments with ##, and imported types become the file's own. Other comments are not kept, so commit the
 schema first.
@@ -19,7 +19,7 @@ schema first.
 Usage:
   hawser adopt SCHEMA
 
-Exit codes: 0 rewritten; 1 the schema has errors, or something that the short form cannot say; 2 it could not run.
+Exit codes: 0 rewritten; 1 the schema has errors, or something that the short form cannot express; 2 it could not run.
 
 Example:
   hawser adopt schema.yaml`,
@@ -47,7 +47,7 @@ Example:
     const short = loadSchema(text, `the short form of ${file}`, { path: file, read: () => historyText(history) });
     if (!short.ok) await printDiagnostics(short.diagnostics, output);
     if (!short.ok || !(await hasSameVersions(loaded.document, short.document)))
-      return refuse(["the short form cannot say all of it"]);
+      return refuse(["the short form cannot express all of it"]);
     const hasDraft = Object.values(loaded.document.versions).some(({ status }) => status === "draft");
     const keepsLock = !hasDraft && existsSync(lockPathOf(file));
     const files = await writeRelease({ file, text }, asReleased(short.document), { keepsLock });

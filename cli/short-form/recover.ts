@@ -8,8 +8,8 @@ import { writeRelease } from "./release.ts";
 
 export const recoverCommand: Command = {
   name: "recover",
-  summary: "write a lost history or lock of a service again",
-  usage: `Writes the history and the lock of a service in the short form again, if version control no longer has them.
+  summary: "recreate the lost history or lock of a service",
+  usage: `Recreates the history and the lock of a service in the short form, if version control no longer has them.
 
 Usage:
   hawser recover SCHEMA           writes the lock from the history

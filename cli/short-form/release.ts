@@ -74,7 +74,7 @@ export async function release(task: ReleaseTask, output: CommandOutput, ask?: As
   const released = asReleased(document);
   const number = Object.keys(document.versions).length;
   if (short.history !== undefined && historyText(short.history) === historyText(released)) {
-    output.print(`${schema} is as release ${number} has it. If a handler gives other outcomes now, use --bump.`);
+    output.print(`${schema} is unchanged since release ${number}. If a handler gives other outcomes now, use --bump.`);
     return 0;
   }
   const { isGrave, notesText, releaseNotes } = await import("../../codegen/evolution/release-notes.ts");

@@ -38,9 +38,7 @@ export async function* sectionsOf(
     const columns = await columnsOf(schema, table);
     const bytes = await buffer(chunks);
     if (bytes.length > CSV_BYTES_MAX)
-      throw new CommandError(
-        `${file.name} has ${bytes.length} bytes, the limit for CSV is ${CSV_BYTES_MAX}: divide it`,
-      );
+      throw new CommandError(`${file.name} has ${bytes.length} bytes, the limit for CSV is ${CSV_BYTES_MAX}: split it`);
     const { rows, absent } = readCsv(wholeText(bytes), columns, csv);
     return yield { lines: rows.map(rowOf), absent, isLast: true };
   }
@@ -77,7 +75,7 @@ async function* jsonLines(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Tex
   const checked = (line: TextLine) => {
     if (line.text.startsWith("{") && line.text !== "{") return line;
     const cure = /^[[{]/.test(line.text) ? "jq -c writes such lines" : "for CSV, give --csv";
-    throw new LineError(line.number, `each line must be one whole object; ${cure}`);
+    throw new LineError(line.number, `each line must be one complete object; ${cure}`);
   };
   for await (const chunk of chunks) for (const line of splitter.push(chunk)) yield checked(line);
   for (const line of splitter.end()) yield checked(line);

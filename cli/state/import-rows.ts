@@ -157,14 +157,14 @@ class Import {
     if (this.#options.csv === undefined)
       this.#note(`warning: ${problem}. They count as version ${version}; --rows-version has this checked`);
     else
-      throw new RefusedLine(`${problem}. If they have the present version, give --rows-version ${version}`, undefined);
+      throw new RefusedLine(`${problem}. If they have the current version, give --rows-version ${version}`, undefined);
   }
 
   /** Finds at least the keys that are written in the same way twice. */
   #planUnchecked({ lines }: Section): undefined {
     const { leader } = this.#orders;
     this.#note(
-      `warning: ${leader.memberId} runs an earlier hawser, which checks no file ahead and does not move context.id`,
+      `warning: ${leader.memberId} runs an earlier hawser, which does not validate the file first and does not move context.id`,
     );
     for (const line of lines) this.#plan.add(line, { key: keyIn(line, this.#key), isStored: false, uniques: [] });
   }

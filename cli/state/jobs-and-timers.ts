@@ -23,10 +23,10 @@ Usage:
 
 Options:
   --failed            only the jobs that have failed, or all of these for a change
-  --retry             gives a failed job one more attempt, calls its throwing handler now, or ends the pause of a
-                      delayed job
-  --cancel            ends a job in any state. No handler is called
-  --drop              gives up a failed job, or forgets a handled one, and leaves all others alone
+  --retry             gives a failed job one more attempt, calls its failed handler again now, or starts a
+                      delayed job now
+  --cancel            cancels a job in any state. No handler is called
+  --drop              discards a failed or handled job, and leaves all others alone
   --split             replaces a combined job that has failed by its parts, which then run one by one
 ${stateUsage}
 
@@ -50,8 +50,8 @@ Usage:
 Options:
   --failed            only the timers whose handlers have thrown, or all of these for a change
   --retry             calls the handler of a failed timer now
-  --cancel            ends a timer in any state, also one that repeats
-  --drop              gives up the call that has failed. A timer that repeats goes on
+  --cancel            cancels a timer in any state, even a repeating one
+  --drop              discards the failed call. A repeating timer keeps its schedule
 ${stateUsage}
 
 ${EXIT_CODES}
@@ -127,14 +127,14 @@ const JOBS: Subject = {
   noun: "job",
   named(operand) {
     if (/^\d{1,15}$/.test(operand)) return String(Number(operand));
-    throw usageError("work", `"${operand}" is no workId, which is a whole number`);
+    throw usageError("work", `"${operand}" is not a workId, which is a whole number`);
   },
   listed(line, action) {
     const { workId, state }: JobSummary = JSON.parse(line);
     return state === "handled" && action !== "drop" ? undefined : String(workId);
   },
   // These jobs need nothing more, so the command has done all that was asked.
-  skipped: { why: "a job in the state handled is over, and only --drop applies to it", exitCode: 0 },
+  skipped: { why: "a job in the state handled has finished, and only --drop applies to it", exitCode: 0 },
 };
 
 const TIMERS: Subject = {
@@ -155,7 +155,7 @@ const TIMERS: Subject = {
     return kind === "migration" && !name.startsWith("[") && action !== "retry" ? undefined : JSON.stringify(name);
   },
   skipped: {
-    why: "a stalled migration cannot be given up. Fix its cause and use --retry, or call it off with hawser upgrade --to",
+    why: "a stalled migration cannot be dropped. Fix its cause and use --retry, or cancel it with hawser upgrade --to",
     exitCode: 1,
   },
 };

@@ -10,7 +10,7 @@ import { parametersOf, refuseOptions, sourceIn, stateOptions, stateUsage } from 
 
 export const rowsCommand: Command = discreet({
   name: "rows",
-  summary: "print, import, mend or delete the rows of a service",
+  summary: "print, import, repair or delete the rows of a service",
   usage: `Prints the tables of a service with their sizes, or the rows of one, as JSON lines or CSV. The first parts of a key
 select the rows that begin with them. Write -- before a part that begins with a dash.
 
@@ -27,7 +27,7 @@ Options:
   --with-version      adds "$version" to each row, so that an import refuses it in another version of the service
   --mid-migration     prints a table in the middle of its migration, although only some rows are converted
   --put               adds or replaces the rows of FILE or standard input. It checks a whole file before it changes
-                      a row, and moves context.id past the imported keys. You may repeat an import
+                      a row, and moves context.id past the imported keys. An import is safe to repeat
   --new               leaves a row as it is if its key exists
   --was ROW           puts one row, and only if the stored one is still this JSON
   --rows-version N    the version of the service whose values the rows have, whatever their "$version" says

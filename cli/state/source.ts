@@ -13,8 +13,8 @@ export const stateOptions: typeof operatorOptions & Readonly<Record<"limit" | "a
 export type StateValues = { readonly [Name in keyof typeof stateOptions]?: string | undefined };
 
 /** The lines of a command's help for `stateOptions`. */
-export const stateUsage: string = `  --limit COUNT       prints at most so many lines
-  --as NAME           the name that the log keeps with a change. Nobody checks it. Default: your user's name
+export const stateUsage: string = `  --limit COUNT       prints at most this many lines
+  --as NAME           the name that the log records with a change. It is not verified. Default: your user name
   --functions FILE    for a directory or a backup: the module with the schema's own functions, if it has one
 ${operatorUsage}
 

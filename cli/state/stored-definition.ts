@@ -16,7 +16,7 @@ import { storedModel } from "./stored-schema.ts";
 export async function storedDefinition(catalog: Catalog, functions: string | undefined): Promise<ServiceDefinition> {
   const model = await storedModel(catalog);
   if (model.functions !== undefined && functions === undefined)
-    throw new CommandError("the stored schema has functions of its own: name their module with --functions FILE");
+    throw new CommandError("the stored schema has custom functions: name their module with --functions FILE");
   const { loadCodec } = await import("../../codegen/trial/load-codec.ts");
   const own = functions === undefined ? {} : await ownFunctions(functions, `./${basename(functions)}`);
   const generated = loadCodec(model, wire, own);

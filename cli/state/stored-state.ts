@@ -61,7 +61,7 @@ function catalogIn(chunks: readonly Uint8Array[], path: string) {
     if (first?.type !== "Part") break;
   }
   if (first?.type !== "Catalog") {
-    const why = "a snapshot has one only if the schema's systemTables were in force";
+    const why = "a snapshot has one only if the schema's systemTables were active";
     const cure = "give the URL of the service's admin endpoint, or use hawser log --snapshot --schema FILE";
     throw new CommandError(`${path} has no catalog that describes its rows; ${why}: ${cure}`);
   }
@@ -90,7 +90,7 @@ async function inspectionOf(
   const migration = database.system?.migration.first();
   if (migration !== undefined)
     output.printError(
-      `This snapshot lies in the middle of the migration from version ${migration.from} to ${migration.to}, so some rows may not be migrated yet.`,
+      `This snapshot was taken during the migration from version ${migration.from} to ${migration.to}, so some rows may not be migrated yet.`,
     );
   const scheduled = {
     timerAt: (name: string) => timers.get(name)?.at,
@@ -136,4 +136,4 @@ async function* directoryRecords(directory: string, output: CommandOutput): Asyn
 const HOST_AND_PORT = /^[^/\\]+:\d+(\/|$)/;
 
 const CURRENT_STATE =
-  "For the present state, give the URL of the running service's admin endpoint, or stop the service cleanly, which takes a snapshot.";
+  "For the current state, give the URL of the running service's admin endpoint, or stop the service cleanly, which takes a snapshot.";

@@ -8,12 +8,12 @@ import { selectedStore, storeOptions, storeUsage } from "./store-options.ts";
 export const compactCommand: Command = {
   name: "compact",
   summary: "remove the bytes of deleted rows from a stopped server's directory",
-  usage: `Writes the store of a stopped server anew, with only its snapshot and the log after it. This removes free pages,
-write-ahead files and the remains of older snapshots, which all can have deleted rows, and returns their space. The disk
-needs room for a second copy. After a kill or a failure the store is whole, and you can repeat the command.
+  usage: `Rewrites the store of a stopped server, with only its snapshot and the log after it. This removes free pages,
+write-ahead files and the remains of older snapshots, which can all contain deleted rows, and frees their space. The
+disk needs space for a second copy. After a kill or a failure the store is intact, and you can repeat the command.
 
-Stop the server cleanly first, because that replaces the log by a snapshot. Kept answers, idempotency keys, jobs and
-timers belong to the state, and stay. docs/operating/erasing.md names every place that can have a deleted row.
+Stop the server cleanly first, because that replaces the log by a snapshot. Stored answers, idempotency keys, jobs and
+timers belong to the state, and stay. docs/operating/erasing.md names every place that can hold a deleted row.
 
 In the snapshot directory of a cluster's member it deletes incomplete snapshots. With --etcd and --member it also
 deletes those before the one that the member has promised to the others. It changes nothing in etcd.
@@ -41,7 +41,7 @@ Example:
     if (texts.includes("")) throw usageError("compact", "--find is empty");
     const store = selectedStore({ ...values, data: undefined });
     if ((store === undefined) !== (memberId === undefined))
-      throw usageError("compact", "--etcd and --member belong together");
+      throw usageError("compact", "--etcd and --member must be given together");
     const member = store?.kind === "etcd" && memberId !== undefined ? { ...store.options, memberId } : undefined;
     const { compactDirectory } = await import("../../runtime/engine/compaction/index.ts");
     const findings: Finding[] = [];
@@ -55,7 +55,7 @@ Example:
     const has = (types: readonly Finding["type"][]) => findings.some(({ type }) => types.includes(type));
     const isMissed = !has(["inFile", "inEntries", "inSnapshot", "notSearched"]);
     if (texts.length > 0 && isMissed)
-      output.print(`No file has ${texts.length > 1 ? "any of the texts" : "the text"}.`);
+      output.print(`No file contains ${texts.length > 1 ? "any of the texts" : "the text"}.`);
     return isMissed && !has(["laterEntries", "severalSnapshots", "hardLinks"]) ? 0 : 1;
   },
 };
@@ -91,17 +91,17 @@ function lineOf(finding: Finding, isMemberNamed: boolean): string {
 function placeOf({ record, count, expiresAt }: Finding & { readonly type: "inSnapshot" }): string {
   switch (record) {
     case "State":
-      return "the state: a row still has it";
+      return "the state: a row still contains it";
     case "Response":
-      return `${countText(count, "kept answer")}: the client's next command or the end of its session removes an answer`;
+      return `${countText(count, "stored answer")}: the client's next command or the end of its session removes an answer`;
     case "Key":
       return `${countText(count, "idempotency key")}, kept until ${new Date(expiresAt).toJSON()}`;
     case "Work":
       return countText(count, "job");
     case "Queued":
-      return `${countText(count, "queued job")}: let the line go on, or end a job with hawser jobs --cancel`;
+      return `${countText(count, "queued job")}: let the ordered queue continue, or cancel a job with hawser jobs --cancel`;
     case "Head":
-      return `the name of ${countText(count, "line")} of jobs: it ends with its last job`;
+      return `the key of ${countText(count, "ordered queue")}: it is removed with the queue's last job`;
     case "FailedJob":
       return `${countText(count, "failed job")}: find them with hawser jobs --failed, and use --retry or --drop`;
     case "HandledJob":
@@ -111,14 +111,14 @@ function placeOf({ record, count, expiresAt }: Finding & { readonly type: "inSna
     case "Schedule":
       return `the key of ${countText(count, "repeating timer")}: hawser timers --cancel ends one`;
     case "Problem":
-      return `${countText(count, "error")} of handlers: each ends with its failure, which hawser timers --failed or hawser jobs --failed lists`;
+      return `${countText(count, "error")} of handlers: each is removed with its failed timer or job, which hawser timers --failed or hawser jobs --failed lists`;
     case "Migration":
-      return "the row that a migration has last looked at: let the migration end";
+      return "the row that a migration read last: let the migration finish";
     case "Waiting":
-      return `${countText(count, "timer or job")} waiting for a migration: let the migration end`;
+      return `${countText(count, "timer or job")} waiting for a migration: let the migration finish`;
     case "UndoPart":
     case "UndoTimer":
-      return "the undo log of a migration: let the migration end";
+      return "the undo log of a migration: let the migration finish";
     case "Catalog":
       return "the stored schema";
     case "Timer":

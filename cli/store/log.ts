@@ -27,9 +27,9 @@ export const logCommand: Command = {
 servers may run meanwhile. The command changes nothing.
 
 A log begins after its last snapshot, and a clean stop takes one. --snapshot prints that instead: the sessions, their
-kept answers, the work, timers, idempotency keys and the state. A backup consists of a snapshot.
+stored answers, the jobs, timers, idempotency keys and the state. A backup consists of a snapshot.
 
-The snapshot of a service with system tables has its schema, so its commands, rows and orders need no --schema.
+The snapshot of a service with system tables has its schema, so commands, rows and admin commands need no --schema.
 
 Usage:
   hawser log DIR|BACKUP [--schema FILE] [--from INDEX] [--to INDEX] [--snapshot] [--json]
@@ -64,8 +64,7 @@ Example:
     const showsSnapshot = values.snapshot === true || source.kind === "backup";
     const range = rangeOf(values.from, values.to, showsSnapshot);
     const { schema, family } = values;
-    if (schema === undefined && family !== undefined)
-      throw new CommandError("--family belongs to --schema, which is missing");
+    if (schema === undefined && family !== undefined) throw new CommandError("--family needs --schema");
     const read = schema === undefined ? undefined : await schemaReader(schema, family ?? "command", output);
     if (schema !== undefined && read === undefined) return 1;
     const noReader = values.json ? NO_READER : hintingReader(output);
@@ -143,7 +142,7 @@ async function catalogReader(records: AsyncIterable<SnapshotRecord>, output: Com
   try {
     const model = await storedModel(catalog);
     if (model.functions === undefined) return await readerOf(model, "command", {});
-    throw new CommandError("the stored schema has functions of its own, so give --schema");
+    throw new CommandError("the stored schema has custom functions, so give --schema");
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     output.printError(`payloads are not decoded: ${error.message}`);

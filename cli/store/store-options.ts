@@ -40,7 +40,7 @@ export function selectedStore(values: StoreValues): SelectedStore | undefined {
   const { data, etcd, prefix, user: username } = values;
   if (etcd === undefined) {
     const stray = ETCD_ONLY.find((name) => values[name] !== undefined);
-    if (stray !== undefined) throw new CommandError(`--${stray} belongs to --etcd, which is missing`);
+    if (stray !== undefined) throw new CommandError(`--${stray} needs --etcd`);
     if (data === "") throw new CommandError("--data is empty, it must be the path of a directory");
     return data === undefined ? undefined : { kind: "directory", directory: data };
   }
@@ -54,7 +54,7 @@ export function selectedStore(values: StoreValues): SelectedStore | undefined {
 
 function passwordOf({ user, "password-file": path }: StoreValues): string | undefined {
   if (user === undefined) {
-    if (path !== undefined) throw new CommandError("--password-file belongs to --user, which is missing");
+    if (path !== undefined) throw new CommandError("--password-file needs --user");
     return undefined;
   }
   const password = secretIn("password-file", path) ?? process.env["ETCD_PASSWORD"];

@@ -14,7 +14,7 @@ import { SteadyClient } from "./steady-client.ts";
 
 const USAGE = `usage: npm run cluster -- [--once]
   --once   kill and revive members by a script, check what the client and the servers have then, and end with exit code 0,
-           or 1 if anything shown is not so`;
+           or 1 if a check fails`;
 
 async function main(): Promise<number> {
   const once = options();
@@ -61,7 +61,7 @@ let isEnding = false;
 async function scripted(cluster: RunningCluster, client: SteadyClient): Promise<number> {
   const problems = await Promise.race([runScript(cluster, client), interrupted().then(() => undefined)]);
   if (problems === undefined) return 1;
-  console.log(problems.length === 0 ? "Everything shown is so." : `${problems.length} claims are not so.`);
+  console.log(problems.length === 0 ? "All checks passed." : `${problems.length} checks failed.`);
   return problems.length === 0 ? 0 : 1;
 }
 

@@ -23,7 +23,7 @@ export function findEtcd(): string {
   const wanted = process.env["ETCD"];
   if (wanted !== undefined && wanted !== "") {
     if (isExecutable(wanted)) return wanted;
-    throw new EtcdMissingError(`ETCD=${wanted} is no program`);
+    throw new EtcdMissingError(`ETCD=${wanted} is not a program`);
   }
   const path = process.env["PATH"] ?? "";
   const found = path

@@ -11,7 +11,7 @@ import type { SteadyClient } from "./steady-client.ts";
 export async function runScript(cluster: RunningCluster, client: SteadyClient): Promise<readonly string[]> {
   const problems: string[] = [];
   const check = (isSo: boolean, claim: string) => {
-    console.log(`  ${isSo ? "✓" : "✗ NOT SO:"} ${claim}`);
+    console.log(`  ${isSo ? "✓" : "✗ FAILED:"} ${claim}`);
     if (!isSo) problems.push(claim);
   };
   await answered(client, COMMANDS_BETWEEN);

@@ -15,7 +15,7 @@ const ADDITIONS = 100;
 
 let isAllSo = true;
 function check(isSo: boolean, claim: string): void {
-  console.log(`  ${isSo ? "✓" : "✗ NOT SO:"} ${claim}`);
+  console.log(`  ${isSo ? "✓" : "✗ FAILED:"} ${claim}`);
   isAllSo &&= isSo;
 }
 
@@ -47,5 +47,5 @@ const refusal: unknown = await anna.submit({ type: "Add", amount: Number.MAX_SAF
 check(isRequestError(refusal) && refusal.outcome === "not-applied", `it is refused: ${String(refusal)}`);
 check((await anna.query({ type: "Read" })).total === sum, "the counter is what it was");
 
-console.log(`\n${isAllSo ? "Everything shown is so." : "Something is not so."}`);
+console.log(`\n${isAllSo ? "All checks passed." : "A check failed."}`);
 process.exitCode = isAllSo ? 0 : 1;

@@ -62,7 +62,7 @@ func (r rejected) Error() string { return "the server refuses the session: " + r
 var ErrForbidden = errors.New("forbidden")
 
 // ErrShare is within the error of a call whose caller has used up its share of a limit. It was not applied, and may succeed later.
-var ErrShare = errors.New("over the share")
+var ErrShare = errors.New("quota exceeded")
 
 // The detail of an InvalidRequest can begin with one of these.
 var marks = map[string]error{"[hawser:forbidden] ": ErrForbidden, "[hawser:share] ": ErrShare}

@@ -143,7 +143,7 @@ func (s *socket) handshake() error {
 			return nil
 		}
 	}
-	return errors.New("the other side is no SERVER socket")
+	return errors.New("the other side is not a SERVER socket")
 }
 
 func (s *socket) command(command zmtpcommand.CommandMessage) error {

@@ -10,7 +10,7 @@ import { KeyValueClient } from "./key-value-client.ts";
 import { ServerProcess } from "./server-process.ts";
 
 const USAGE = `usage: npm run example -- examples/key-value/demo.ts [--once] [--address tcp://127.0.0.1:7000] [--data ./data]
-  --once   end after the demonstration, with exit code 0, or 1 if anything shown is not so`;
+  --once   end after the demonstration, with exit code 0, or 1 if a check fails`;
 
 /** The number of commands in the demo, and how many are in flight at a time. */
 const COMMAND_COUNT = 2_000;
@@ -35,7 +35,7 @@ async function main(): Promise<number> {
 
   const problems: string[] = [];
   const check = (isSo: boolean, claim: string) => {
-    console.log(`  ${isSo ? "✓" : "✗ NOT SO:"} ${claim}`);
+    console.log(`  ${isSo ? "✓" : "✗ FAILED:"} ${claim}`);
     if (!isSo) problems.push(claim);
   };
   await showSetGetWatch(store, check);
@@ -44,12 +44,12 @@ async function main(): Promise<number> {
   if (once || problems.length > 0) {
     await store.session.close();
     await server.stop();
-    console.log(problems.length === 0 ? "Everything shown is so." : `${problems.length} claims are not so.`);
+    console.log(problems.length === 0 ? "All checks passed." : `${problems.length} checks failed.`);
     return problems.length === 0 ? 0 : 1;
   }
   const option = address === "tcp://127.0.0.1:7000" ? "" : `--address ${address} `;
   console.log(`
-The server goes on serving. Type in a second terminal:
+The server keeps running. Type in a second terminal:
   npm run kv -- ${option}watch greeting
 and in a third:
   npm run kv -- ${option}set greeting hello
@@ -126,7 +126,7 @@ async function restart(
   await server.kill();
   console.log(`  … the server is dead, ${unanswered()} commands have no answer. Starting it again from ${where.data}.`);
   const revived = await ServerProcess.start(where);
-  console.log("  … it serves again. The client goes on by itself, in the same session.");
+  console.log("  … it serves again. The client continues by itself, in the same session.");
   return revived;
 }
 

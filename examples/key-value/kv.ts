@@ -86,7 +86,7 @@ async function open(): Promise<KeyValueClient> {
 
 function adviceFor({ message }: Error): string {
   if (message.includes("ECONNREFUSED")) return "npm run example examples/key-value/server.ts starts a server";
-  return `npm run hawser -- doctor ${address} says what is in the way`;
+  return `npm run hawser -- doctor ${address} says what blocks the connection`;
 }
 
 async function main(): Promise<number> {

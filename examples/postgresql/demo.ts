@@ -10,7 +10,7 @@ import { startPostgres } from "./postgres-server.ts";
 
 let isAllSo = true;
 function check(isSo: boolean, claim: string): void {
-  console.log(`  ${isSo ? "✓" : "✗ NOT SO:"} ${claim}`);
+  console.log(`  ${isSo ? "✓" : "✗ FAILED:"} ${claim}`);
   isAllSo &&= isSo;
 }
 
@@ -31,7 +31,7 @@ check(
 const { rows: many } = await client.query("SELECT repeat('x', number) AS text FROM generate_series(1, 3000) number");
 check(
   many.every(({ text }, index) => text?.length === index + 1),
-  "4.5 MB in 3,000 rows arrive in pieces, and are whole",
+  "4.5 MB in 3,000 rows arrive in pieces, and are complete",
 );
 
 console.log("\nIt stores one of them again.");
@@ -52,5 +52,5 @@ const rejection: unknown = await stranger.query("SELECT 1").catch((error) => err
 check(rejection instanceof PostgresError && rejection.code === "28P01", `the server refuses it: ${String(rejection)}`);
 await client.close();
 
-console.log(`\n${isAllSo ? "Everything shown is so." : "Something is not so."}`);
+console.log(`\n${isAllSo ? "All checks passed." : "A check failed."}`);
 process.exitCode = isAllSo ? 0 : 1;

@@ -76,7 +76,7 @@ export class MessageSocket {
     try {
       return this.#decoder.read();
     } catch (cause) {
-      this.#problem = new ConnectionError("the server has sent something that is no message", { cause });
+      this.#problem = new ConnectionError("the server has sent something that is not a message", { cause });
       this.#socket.destroy();
       throw this.#problem;
     }

@@ -27,7 +27,7 @@ class ForbiddenError(SessionError):
 
 
 class ShareError(SessionError):
-    """The caller has used up its share of a limit. The call was not applied, and may succeed later."""
+    """The caller has used up its quota. The call was not applied, and may succeed later."""
 
 
 # The detail of an InvalidRequest can begin with one of these.
@@ -40,7 +40,7 @@ class Session:
     def __init__(
         self, connection: ZmtpClient, capabilities: Mapping[str, str] | None = None, timeout_seconds: float = 20
     ) -> None:
-        """The service sends work for the capabilities. timeout_seconds: how long a call waits for its answer."""
+        """The service sends jobs for the capabilities. timeout_seconds: how long a call waits for its answer."""
         self._connection = connection
         self._timeout_seconds = timeout_seconds
         self._is_closing = False

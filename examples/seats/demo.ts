@@ -30,7 +30,7 @@ function startServer(): OwnedProcess {
 }
 
 function check(isTrue: boolean, claim: string): void {
-  console.log(`  ${isTrue ? "✓" : "✗ NOT SO:"} ${claim}`);
+  console.log(`  ${isTrue ? "✓" : "✗ FAILED:"} ${claim}`);
   if (!isTrue) process.exitCode = 1;
 }
 
@@ -48,7 +48,7 @@ try {
       console.log(`  … ${KILL_AFTER} are answered: kill -9 ${server.pid}.`);
       await server.kill();
       console.log(
-        `  … ${sent - answered} commands have no answer. The server starts again, and the client goes on by itself.`,
+        `  … ${sent - answered} commands have no answer. The server starts again, and the client continues by itself.`,
       );
       server = startServer();
     }
@@ -62,7 +62,7 @@ try {
   );
   if (process.stdin.isTTY && process.stdout.isTTY && option === undefined && !process.exitCode) {
     console.log(
-      `\nThe server goes on until Ctrl+C. ${adminUrl} shows its timers, which free the seats after a minute. Try:`,
+      `\nThe server runs until Ctrl+C. ${adminUrl} shows its timers, which free the seats after a minute. Try:`,
     );
     console.log(`  curl ${url}/commands/Hold --json '{"seat":"A1","user":"bob"}'`);
     await Promise.race([once(process, "SIGINT"), once(process, "SIGTERM")]);

@@ -168,7 +168,7 @@ class Members:
     def __init__(self, urls: Sequence[str], token: str = "", patience_seconds: float = 60) -> None:
         self._urls = [urlsplit(url.strip()) for url in urls]
         if not urls or any(url.scheme not in ("http", "https") or not url.hostname for url in self._urls):
-            raise ValueError(f"{list(urls)} are no URLs like http://127.0.0.1:8080")
+            raise ValueError(f"{list(urls)} are not URLs like http://127.0.0.1:8080")
         self._headers = {"Authorization": f"Bearer {token.strip()}"} if token else {}
         self._patience_seconds = patience_seconds
         self._next = random.randrange(len(urls))
@@ -281,7 +281,7 @@ class Members:
         begun = []
         for job, outcome in zip(taken["jobs"], outcomes, strict=True):
             if isinstance(outcome, ServiceError):
-                _warn(f"{kind} {job['workId']} is not begun: {outcome}")
+                _warn(f"{kind} {job['workId']} was not started: {outcome}")
             else:
                 attempt = Attempt(job["workId"], job["attempt"], job.get("workKey"), kind)
                 begun.append((attempt, bytes.fromhex(job["frame"])))

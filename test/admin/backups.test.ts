@@ -69,14 +69,14 @@ describe("the operator's routes", () => {
     const served = await start({ stateMachine: desk({ version: 2, oldestVersion: 1 }) });
     const { admin, server, telemetry } = served;
     await order(await open(served), "a");
-    expect(await upgrade(admin.address, "--to", "1")).toEqual(saying(0, "version 1 is in force"));
+    expect(await upgrade(admin.address, "--to", "1")).toEqual(saying(0, "version 1 is active"));
     expect(telemetry.text()).toContain('hawser_server_state_machine_version{member="a",which="in_force"} 1\n');
     expect(telemetry.text()).toContain('hawser_server_state_machine_version{member="a",which="newest"} 2\n');
     expect(await upgrade(admin.address, "--to", "3")).toEqual(saying(2, "cannot run version 3"));
     expect((await ask(admin, "/api/upgrade?to=1", { method: "POST", headers: asOperator })).status).toBe(400);
     expect(server.status().version).toBe(1);
-    expect(await upgrade(admin.address)).toEqual(saying(0, "version 2 is in force from entry"));
-    expect(await upgrade(admin.address)).toEqual(saying(0, "version 2 is in force already"));
+    expect(await upgrade(admin.address)).toEqual(saying(0, "version 2 is active from entry"));
+    expect(await upgrade(admin.address)).toEqual(saying(0, "version 2 is already active"));
   });
 });
 
@@ -87,7 +87,7 @@ describe.each([1, 2] as const)("a backup of a log in format %i", (logFormatMax) 
     const old = await start({ logFormatMax, onReport: (report) => reports.push(report) });
     const client = await open(old, { capabilities: { print: "1" } });
     await order(client, "work");
-    expect(await backup(old.admin.address, "--out", at("b"))).toEqual(saying(0, "sessions: 1, open work: 1"));
+    expect(await backup(old.admin.address, "--out", at("b"))).toEqual(saying(0, "sessions: 1, unfinished jobs: 1"));
     expect(statSync(at("b")).mode & 0o777).toBe(0o600);
     await expect.poll(() => reports.map(({ type }) => type)).toContain("backupTaken");
     let last = await order(client, "work");
@@ -158,7 +158,7 @@ describe("hawser backup", () => {
     const { admin, server } = await start();
     const final = (url: string, out: string) => backup(url, "--final", "--out", at(out));
     expect(await final(admin.address, "missing/b")).toEqual(saying(2, "ENOENT"));
-    expect(await final(admin.address, "")).toEqual(saying(2, "no ordinary file"));
+    expect(await final(admin.address, "")).toEqual(saying(2, "not a regular file"));
     expect(await final(server.address, "b")).toEqual(saying(2, "not the URL of an admin endpoint"));
     expect(await final((await serve()).admin.address, "b")).toEqual(
       saying(2, "the paths for operators are closed, because the server has no operatorToken"),
@@ -214,7 +214,7 @@ describe("hawser restore", () => {
 
   test("--check writes nothing, and a damaged file reaches no store", async () => {
     const { at, restore } = await taken();
-    expect(await restore(at("b"), "--check", "--data", at("data"))).toEqual(saying(0, "is a whole backup"));
+    expect(await restore(at("b"), "--check", "--data", at("data"))).toEqual(saying(0, "is an intact backup"));
     const whole = readFileSync(at("b"));
     writeFileSync(at("cut"), whole.subarray(0, -1));
     writeFileSync(at("packed"), gzipSync(whole));

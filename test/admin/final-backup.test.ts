@@ -29,7 +29,7 @@ test.each([
   ["a file has no room", 'ulimit -f 512; backup --out "$OUT"', "EFBIG"],
   ["standard output is a file without room", 'ulimit -f 512; backup --out - > "$OUT"', "EFBIG"],
   ["the reader of a pipe has ended", "backup --out - | true", "EPIPE"],
-  ["standard output keeps nothing", "backup --out - > /dev/null", "would be lost"],
+  ["standard output is discarded", "backup --out - > /dev/null", "would be lost"],
 ])("the service goes on if %s", async (_name, line, problem) => {
   const { at, ...outcome } = await run(line);
   expect(outcome).toEqual({ code: 2, printed: expect.stringContaining(problem), isRetired: false });

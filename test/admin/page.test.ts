@@ -66,14 +66,14 @@ describeWithBrowser("the page", () => {
     await page.getByText("The last attempt at a job has failed.").waitFor();
     expect(await page.locator(".failures li").allTextContents()).toEqual([
       expect.stringMatching(/job 1 · attempt 2, the last.*<b>down<\/b>$/),
-      expect.stringMatching(/job 1 · attempt 1, will be repeated.*<b>down<\/b>$/),
+      expect.stringMatching(/job 1 · attempt 1, will be retried.*<b>down<\/b>$/),
     ]);
     expect(await page.locator("#service .facts > div").allTextContents()).toEqual([
       "Timers1",
       "Next deadlinein 1 h 59 min",
-      "Unfinished work0",
-      "Failed work1 so far",
-      "Kept keys1",
+      "Unfinished jobs0",
+      "Failed jobs1 so far",
+      "Idempotency keys1",
       "Watches1",
     ]);
   });
@@ -193,14 +193,14 @@ describeWithBrowser("the page", () => {
     cleanup(() => Object.assign(limits, usual));
     const served = await crowded(2);
     const page = await look(served);
-    const trouble = page.getByRole("region", { name: "Trouble" });
+    const trouble = page.getByRole("region", { name: "Problems" });
     await trouble.getByRole("listitem").first().waitFor();
     expect(await trouble.getByRole("button").count()).toBe(0);
     const order = await page.locator("h1, h2").allTextContents();
-    expect(order.slice(1, 5)).toEqual(["a", "Trouble", "Service", "Load"]);
+    expect(order.slice(1, 5)).toEqual(["a", "Problems", "Service", "Load"]);
     const client = await open(served, { acknowledge: "explicit" });
     for (let count = 0; count < 4; count++) await client.submit(Buffer.from(`send ${client.sessionId} news`));
-    await trouble.getByText("1 session has as many requests without an acknowledgement as may be").waitFor();
+    await trouble.getByText("1 session has reached the limit of unacknowledged requests").waitFor();
     await trouble.getByRole("button", { name: "Show" }).click();
     await page.locator("th[aria-sort=descending]", { hasText: "To client" }).waitFor();
     const first = page.locator("tbody").first();
@@ -212,12 +212,12 @@ describeWithBrowser("the page", () => {
     const served = await serve();
     const client = await open(served);
     const page = await look(served);
-    const trouble = page.getByRole("region", { name: "Trouble" });
+    const trouble = page.getByRole("region", { name: "Problems" });
     const refusing = setInterval(() => void client.submit(Buffer.from("refuse")).catch(() => {}), 20);
     cleanup(() => clearInterval(refusing));
     await page.getByRole("img", { name: /^Refused: by the service [1-9]/ }).waitFor();
     await page.getByRole("img", { name: /^Faults: state machine 0\/s/ }).waitFor();
-    expect(await trouble.getByText("The state machine has a mistake").count()).toBe(0);
+    expect(await trouble.getByText("The state machine has a bug").count()).toBe(0);
   });
 
   test("is light or dark as the system is, or as one likes", async () => {
@@ -294,7 +294,7 @@ describeWithBrowser("the page", () => {
     await served.server.stop();
     const notice = page
       .getByRole("status")
-      .getByText(/has not answered since \d\d:\d\d:\d\d, for \d+ s\. What is shown/);
+      .getByText(/has not answered since \d\d:\d\d:\d\d, for \d+ s\. The page shows/);
     await notice.waitFor();
     expect(await page.title()).toBe("no answer · hawser");
     expect(await page.locator(".badge").textContent()).toBe("no answer");
@@ -370,7 +370,7 @@ describeWithBrowser("the page", () => {
   test("without a telemetry says what is missing", async () => {
     const page = await look(await serve({ telemetry: undefined }));
     await page.getByText("There is nothing to draw").waitFor();
-    await page.getByText("Unknown: there are no figures").waitFor();
+    await page.getByText("Unknown: there are no metrics").waitFor();
     await page.getByRole("heading", { level: 2, name: "Sessions" }).waitFor();
   });
 

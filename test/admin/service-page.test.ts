@@ -59,7 +59,7 @@ describeWithBrowser("the page of a service", () => {
     await page.getByRole("row", { name: "Read 0 0 0 – –" }).waitFor();
     await page.getByText("Lines: 1 · Queued jobs: 1 · Repeating timers: 0").waitFor();
     expect(await page.locator("#service .facts > div").allTextContents()).toEqual(
-      expect.arrayContaining(["Unfinished work1", "Failed work1 now"]),
+      expect.arrayContaining(["Unfinished jobs1", "Failed jobs1 now"]),
     );
     await page.getByText("1 job has failed.").waitFor();
     await page.getByText("1 timer has failed.").waitFor();
@@ -126,7 +126,7 @@ describeWithBrowser("the page of a service", () => {
     const served = await troubled();
     const page = await unlocked(served);
     const job = page.getByRole("list", { name: "Failed jobs" });
-    expect(await job.textContent()).toMatch(/holds up the line news.*"to":"ann".*no mailbox <img src=x/);
+    expect(await job.textContent()).toMatch(/blocks the ordered queue news.*"to":"ann".*no mailbox <img src=x/);
     const timer = page.getByRole("list", { name: "Failed timers" });
     expect(await timer.textContent()).toMatch(/^tick 7.*no user <img src=x/);
     expect(await page.locator("img").count()).toBe(0);

@@ -53,7 +53,7 @@ test("the backup of a directory that was moved to another disk goes on, and its 
   const after = await start("moved");
   const { workId } = await after.ship("work");
   await after.stop();
-  expect(await restore(at("archive"), "--verify")).toEqual(saying(0, "The archive is whole"));
+  expect(await restore(at("archive"), "--verify")).toEqual(saying(0, "The archive is intact"));
   await restore(at("archive"), "--data", at("restored"));
   expect((await addJob("restored")).workId).toBeGreaterThan(workId);
 });

@@ -44,7 +44,7 @@ test("a restore gives the newest state, that of an entry, and that of a time", a
   expect(await restored("--at", time.toISOString())).toBe("a,b");
   const inPostgres = new Date(time.getTime() + 2 * 3_600_000).toISOString().replace("T", " ").replace("Z", "+02");
   expect(await restored("--at", inPostgres)).toBe("a,b");
-  expect(await restore(at("archive"), "--check")).toEqual(saying(0, "its files are whole"));
+  expect(await restore(at("archive"), "--check")).toEqual(saying(0, "its files are intact"));
   expect((await restore(at("archive"), "--list")).printed).toMatch(
     /^000001-.*\n {2}snapshot of entry \d+, .*\n {2}entries 1 to \d+, .*\n000002-/,
   );

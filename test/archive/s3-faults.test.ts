@@ -104,7 +104,7 @@ describeWithS3("with SeaweedFS behind a faulty proxy", () => {
     };
     await expect.poll(chainsWithFiles).toEqual([11, 12]);
     await stop();
-    expect(await restore(to, "--verify")).toEqual(saying(0, "The archive is whole"));
+    expect(await restore(to, "--verify")).toEqual(saying(0, "The archive is intact"));
   });
 
   // PutObject in the reference of S3: a bucket with a default retention needs Content-MD5 or a checksum. SeaweedFS does not insist.
@@ -138,7 +138,7 @@ describeWithS3("with SeaweedFS behind a faulty proxy", () => {
     write(s3.credentials.accessKey);
     await expect.poll(() => server.status().continuousBackup).toEqual({ ageMs: 0 });
     await stop();
-    expect(await restore(to, "--verify")).toEqual(saying(0, "The archive is whole"));
+    expect(await restore(to, "--verify")).toEqual(saying(0, "The archive is intact"));
   });
 
   test("requests are signed for the region of the profile, unless the provider refuses it", async () => {

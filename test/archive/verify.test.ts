@@ -87,7 +87,7 @@ describe("hawser restore --verify", () => {
     expect(printed).toContain("no snapshot: 000002-");
     expect([code, await expectTrue(printed)]).toEqual([0, [true]]);
     rmSync(parts()[1] ?? "");
-    expect(await verify()).toEqual(saying(0, "The archive is whole"));
+    expect(await verify()).toEqual(saying(0, "The archive is intact"));
   });
 
   test("a damaged end names the last entry that can be restored", async () => {
@@ -102,7 +102,7 @@ describe("hawser restore --verify", () => {
     expect(await verify()).toEqual(saying(2, "3 chains were not verified"));
     expect((await verify()).printed).not.toContain("lacks");
     vi.stubEnv("HAWSER_BACKUP_KEY", KEY);
-    expect(await verify()).toEqual(saying(0, "The archive is whole"));
+    expect(await verify()).toEqual(saying(0, "The archive is intact"));
   });
 
   test("does not take a chain that is being removed for a damaged one", async () => {

@@ -47,7 +47,7 @@ test("encode and decode undo each other, with the version of each frame", () => 
   expect(hawser(["encode", ...schema], stdout).stdout).toEqual(Buffer.concat([frame, frame]));
 });
 
-test("try says how many frames come back whole, and shows the first of each kind that does not", () => {
+test("try says how many frames round-trip unchanged, and shows the first of each kind that does not", () => {
   const payloads = [publish(1), hex("c0 8000"), hex("4002 0000"), hex("4002 0000"), publish(2)];
   const file = join(folder, "broker.pcapng");
   writeFileSync(file, pcapng(payloads.map((payload) => ipv4({ payload }))));
@@ -63,11 +63,11 @@ test("try says how many frames come back whole, and shows the first of each kind
     Puback.packetIdentifier is 0, which is not allowed (byte 2)
     packet: 40020000
 
-2 of 5 frames come back whole, 1 changed, 2 refused
+2 of 5 frames round-trip unchanged, 1 changed, 2 refused
 `);
   const raw = hawser(["try", mqtt, "-", "--json"], Buffer.concat([publish(1), publish(2)]));
   expect([raw.status, JSON.parse(raw.stdout.toString())]).toMatchObject([0, { total: 2, whole: 2 }]);
-  expect(hawser(["try", mqtt, "-"], publish(1)).stdout.toString()).toContain("1 of 1 frame comes back whole");
+  expect(hawser(["try", mqtt, "-"], publish(1)).stdout.toString()).toContain("1 of 1 frame round-trips unchanged");
 });
 
 test("a missing file is named", () => {

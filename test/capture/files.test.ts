@@ -81,12 +81,12 @@ describe.each([pcap, pcapng])("%o", (file) => {
 test("a cut file of gzip gives what it has, and says so", async () => {
   const result = await decoded(mqtt, gzipSync(pcap(three)).subarray(0, -8));
   expect(numbersOf(result)).toEqual([1, 2, 3]);
-  expect(result.notes[0]).toBe("input: gzip cannot unpack the rest: unexpected end of file");
+  expect(result.notes[0]).toBe("input: gzip cannot decompress the rest: unexpected end of file");
 });
 
 test("another packer is named", async () => {
-  await expect(decoded(mqtt, hex("28b52ffd 0000"))).rejects.toThrow("packed with zstd; unpack it first");
-  await expect(decoded(mqtt, Buffer.from("BZh91AY&SY"))).rejects.toThrow("packed with bzip2");
+  await expect(decoded(mqtt, hex("28b52ffd 0000"))).rejects.toThrow("compressed with zstd; decompress it first");
+  await expect(decoded(mqtt, Buffer.from("BZh91AY&SY"))).rejects.toThrow("compressed with bzip2");
 });
 
 test.each(["a1b2cd34 00020004", "736e6f6f 70000000"])("a capture that begins with %s is named", async (start) => {

@@ -92,7 +92,7 @@ describe("hawser", () => {
     const missing = hawser(...args, "--check");
     expect(missing).toMatchObject({ status: 1, stdout: "" });
     expect(missing.stderr).toBe(
-      "missing out/messages.ts\nmissing out/codec.ts\nmissing out/json.ts\nmissing out/stream.ts\nout is not what small.yaml gives; generate it again without --check\n",
+      "missing out/messages.ts\nmissing out/codec.ts\nmissing out/json.ts\nmissing out/stream.ts\nout is out of date with small.yaml; generate it again without --check\n",
     );
     expect(hawser(...args)).toEqual({
       status: 0,

@@ -68,7 +68,7 @@ function messages(): string {
   return readFileSync(join(directory, "deep/out/messages.ts"), "utf8");
 }
 
-const isCurrent = "deep/out is what small.yaml gives";
+const isCurrent = "deep/out is up to date with small.yaml";
 
 test("generates at the start and at every change, also of a file in the place of the old one", async () => {
   write("isUrgent: { type: bool, doc: Whether to hurry. }");
@@ -111,7 +111,7 @@ test("follows the files that the schema imports, also one in a folder that is ma
   expect(messages()).toContain("The second.");
 
   writeFileSync(schema, importing("./common/types.yaml"));
-  await watching.complained("deep/out stays as it is until small.yaml is put right");
+  await watching.complained("deep/out stays as it is until small.yaml is fixed");
   mkdirSync(join(directory, "common"));
   writeFileSync(join(directory, "common/types.yaml"), library("The third."));
   await watching.printed(isCurrent);
@@ -125,7 +125,7 @@ test("shows what is wrong, keeps the files, and goes on", async () => {
   const before = messages();
 
   write("isUrgent: { type: boool, doc: Whether to hurry. }");
-  const complaint = await watching.complained("deep/out stays as it is until small.yaml is put right");
+  const complaint = await watching.complained("deep/out stays as it is until small.yaml is fixed");
   expect(complaint).toContainEqual(expect.stringMatching(/^small\.yaml:\d+:\d+ T002 type: there is no type "boool"$/));
   expect(messages()).toBe(before);
 
@@ -140,7 +140,7 @@ test("shows what is wrong, keeps the files, and goes on", async () => {
 test("a schema that is wrong at the start is waited for", async () => {
   writeFileSync(schema, "");
   watching = new Watching("small.yaml", "--out", "deep/out");
-  await watching.complained("deep/out stays as it is until small.yaml is put right");
+  await watching.complained("deep/out stays as it is until small.yaml is fixed");
   await watching.printed("watching small.yaml");
   expect(existsSync(join(directory, "deep"))).toBe(false);
   write("isLate: { type: bool, doc: Whether to hurry. }");

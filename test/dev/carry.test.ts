@@ -173,7 +173,7 @@ test("a key answers its command again, but not another one that has got the same
   expect(await repeat(["up: N?", "yes: N?"])).toEqual([{ type: "Done" }, []]);
   expect(await repeat(["up: N?, down: N?", "down: N?, up: N?"])).toEqual([
     "ERR_IDEMPOTENCY_KEY_REUSED",
-    ["idempotency keys may be those of a changed command, so a repetition gets an error (1)"],
+    ["idempotency keys may be those of a changed command, so a retry gets an error (1)"],
   ]);
 });
 
@@ -229,8 +229,8 @@ test("what the schema no longer has is dropped and counted, and a key stays with
     [
       "rows of users are dropped with their table (2)",
       "jobs of Mail are dropped with their message (3)",
-      "timers of tick are dropped with their kind (2)",
-      "idempotency keys lose their kept answers, so a repetition gets an error (1)",
+      "timers of tick are dropped with their type (2)",
+      "idempotency keys lose their stored answers, so a retry gets an error (1)",
     ],
     [],
   ]);
@@ -244,7 +244,7 @@ test("a job that does not fit takes its line with it", async () => {
   ]);
   expect(misfits).toEqual([
     expect.stringMatching(/^jobs of Mail do not fit \(1\); job 1: /),
-    "jobs wait in the line of a job that is dropped (1)",
+    "jobs wait in the ordered queue of a dropped job (1)",
   ]);
   expect((await session.takeWork("Mail"))?.piece).toEqual({ type: "Mail", to: "waiting" });
 });

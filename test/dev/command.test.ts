@@ -175,7 +175,7 @@ test("answered commands survive a crash, an endless loop and a kill of the comma
   await hangs();
   // The new handler would give the old commands other results.
   project.edit(HANDLERS, faults, `${faults} count *= 10;`);
-  expect(await first.prints(READY)).toMatch(/Entry \d+ of the log ends that code, and is left out/);
+  expect(await first.prints(READY)).toMatch(/Entry \d+ of the log crashes that code, and is skipped/);
   expect(await add(project, "apples", 1)).toEqual({ type: "Done", count: 16 });
 
   first.child.kill("SIGKILL");
@@ -205,7 +205,7 @@ test("the server comes back after handlers that end it, and the command says wha
   await dev.prints(READY);
   await add(project, "apples", 5);
   await add(project, "exit", 1).catch(() => {});
-  expect(await dev.prints("The last good server runs again.")).toContain("ended with the exit code 3, and starts");
+  expect(await dev.prints("The last good server runs again.")).toContain("exited with code 3, and is restarting");
   await project.call("commands/Reserve", { item: "apples", count: 2 }).catch(() => {});
   await dev.prints("The last good server runs again.");
   project.edit(HANDLERS, 'if (id) Promise.reject(new Error("late"));', "");
@@ -251,7 +251,7 @@ test("the command uses no data but its own, and waits for a port that is taken",
   await once(taker, "listening");
   const etcd = `http://127.0.0.1:${await freePort()}`;
   const dev = project.dev(["--", "--must-exist"], { DATA: "data", ETCD: etcd, MEMBER: "a", BACKUP_TO: "archive" });
-  const printed = await dev.prints("No server runs. The next save tries again.");
+  const printed = await dev.prints("No server is running. The next save tries again.");
   expect(printed).toContain("hawser dev ignores --must-exist, BACKUP_TO, ETCD, MEMBER, DATA.");
   expect(printed).toContain(new URL(project.settings.HTTP_ADDRESS).port);
   await new Promise((resolve) => taker.close(resolve));
@@ -262,7 +262,7 @@ test("the command uses no data but its own, and waits for a port that is taken",
 
   const second = project.dev(["--reset"]);
   expect(await second.closed).toBe(2);
-  expect(second.printed).toBe(`hawser: another hawser dev runs in this folder, as process ${dev.child.pid}\n`);
+  expect(second.printed).toBe(`hawser: another hawser dev is running in this folder, as process ${dev.child.pid}\n`);
   project.save("src/server.ts", 'console.log("a program with a store of its own");');
   expect(await dev.prints("keeps running")).toContain("src/server.ts does not call runService");
   expect(await read(project, "apples")).toBe(5);

@@ -73,7 +73,7 @@ test("a worker runs beside the server, and starts again only for its own changes
   project.edit("src/worker.ts", 'console.log("worker 1")', 'console.lag("worker 2")');
   expect(await dev.prints("The last good src/worker.ts keeps running.")).toContain("lag");
   project.edit("src/worker.ts", 'console.lag("worker 2")', "process.exit(3)");
-  await dev.prints("src/worker.ts has ended with the exit code 3. The next save starts it again.");
+  await dev.prints("src/worker.ts exited with code 3. The next save starts it again.");
   project.edit("src/worker.ts", "process.exit(3)", 'console.log("worker 3")');
   await dev.prints("worker 3");
   // The output closes only when the worker has ended too.

@@ -46,7 +46,7 @@ describe("the way there", () => {
     // This address is reserved, so kernels refuse it without sending anything.
     const found = await examineAt("tcp://255.255.255.255:7000");
     expect(verdict(found)).toBe("unreachable at connect");
-    expect(found.findings[0]?.what).toMatch(/^There is no way to tcp:\/\/255\.255\.255\.255:7000 \(E[A-Z]+\)\.$/);
+    expect(found.findings[0]?.what).toMatch(/^There is no route to tcp:\/\/255\.255\.255\.255:7000 \(E[A-Z]+\)\.$/);
   });
 });
 

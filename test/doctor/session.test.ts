@@ -45,7 +45,7 @@ describe("a server that is well", () => {
     const found = await examineAt(server.address);
     expect(verdict(found)).toBe("old-version at close");
     expect(found.healthy).toBe(true);
-    expect(found.steps[4]?.detail).toBe("not known: version 1 of the protocol cannot say");
+    expect(found.steps[4]?.detail).toBe("not known: version 1 of the protocol does not report it");
   });
 
   test.each([
@@ -100,7 +100,7 @@ describe("the leader", () => {
     const found = await examineAt(follower.address);
     expect(verdict(found)).toBe("not-leader at close");
     expect(found.healthy).toBe(true);
-    expect(found.findings[0]?.what).toContain(`b at ${leader.address} does. Clients are sent on to it.`);
+    expect(found.findings[0]?.what).toContain(`b at ${leader.address} does. Clients are redirected to it.`);
     expect(found.steps.filter(({ address }) => address === leader.address)).toHaveLength(6);
     expect(leader.sessionCount).toBe(0);
   });
@@ -130,7 +130,7 @@ describe("the leader", () => {
     });
     const found = await examineAt(address);
     expect(verdict(found)).toBe("leader-address-unknown at session");
-    expect(found.findings[0]?.what).toContain('says "b:1", no address');
+    expect(found.findings[0]?.what).toContain('says "b:1", which is not an address');
   });
 
   test("nobody leads", async () => {
@@ -177,7 +177,7 @@ describe("a server that refuses", () => {
     expect(verdict(await examineAt(server.address))).toBe("nothing at close");
     const found = await examineAt(server.address);
     expect(verdict(found)).toBe("overloaded at session");
-    expect(found.findings[0]?.what).toMatch(/asks to come back after [1-9]\d* ms/);
+    expect(found.findings[0]?.what).toMatch(/asks the client to retry after [1-9]\d* ms/);
   });
 
   test("connections of a client that has had too many", async () => {

@@ -40,7 +40,7 @@ test("a kill at any step loses no row, and both a server and a second compaction
     expect(await peopleIn(started), `a start after step ${step}`).toEqual([...others, last]);
     expect(namesIn(started)).toEqual(["data.mdb", "lock.mdb"]);
     const again = await runHawser(["compact", directory, "--find", mark]);
-    expect(again.stdout, `a compaction after step ${step}`).toContain("No file has the text.");
+    expect(again.stdout, `a compaction after step ${step}`).toContain("No file contains the text.");
     expect(markedFiles(directory)).toEqual([]);
     expect(await peopleIn(directory)).toEqual([...others, last]);
     if (signal === "SIGKILL") continue;

@@ -29,7 +29,9 @@ test("no file has a deleted row afterwards, and the store is smaller and has all
   expect(markedFiles(directory)).toEqual(["data.mdb"]);
   expect(await compact(directory, "--find", mark)).toMatchObject({
     exitCode: 0,
-    printed: expect.stringMatching(/ is compacted.\nIt keeps the snapshot of entry \d+, .*\nNo file has the text.\n$/),
+    printed: expect.stringMatching(
+      / is compacted.\nIt keeps the snapshot of entry \d+, .*\nNo file contains the text.\n$/,
+    ),
   });
   expect(markedFiles(directory)).toEqual([]);
   expect(readdirSync(directory).sort()).toEqual(storeFiles);
@@ -48,7 +50,7 @@ test("after a kill it keeps the write-ahead entries, and its advice removes the 
   expect(outcome.exitCode).toBe(1);
   expect(outcome.stdout).toMatch(/no snapshot contains 2 entries of the log. Start the server, stop it cleanly/);
   expect(writeAheadFilesOf(directory)).toEqual([]);
-  expect((await compact(directory, "--find", mark)).stdout).toContain("in the state: a row still has it");
+  expect((await compact(directory, "--find", mark)).stdout).toContain("in the state: a row still contains it");
   expect(await peopleIn(directory)).toEqual(others);
   expect((await compact(directory, "--find", mark)).exitCode).toBe(0);
   expect(markedFiles(directory)).toEqual([]);
@@ -75,7 +77,7 @@ test("the search names each part of the state that has a text, and never repeats
   await server.stop();
   const { exitCode, printed } = await compact(directory, "--find", "absent", "--find", mark);
   expect(exitCode).toBe(1);
-  for (const place of ["1 kept answer", "1 job", "the key of 1 timer", "1 idempotency key, kept until 2"]) {
+  for (const place of ["1 stored answer", "1 job", "the key of 1 timer", "1 idempotency key, kept until 2"]) {
     expect(printed).toContain(`, in ${place}`);
   }
   expect(printed).not.toContain(mark);
@@ -169,7 +171,7 @@ test("wrong arguments and other directories are refused, and nothing is written"
     [[], "needs one directory"],
     [[directory, "--data", directory], "needs one directory"],
     [[directory, "--find", ""], "--find is empty"],
-    [[directory, "--member", "a"], "belong together"],
+    [[directory, "--member", "a"], "must be given together"],
     [[directory], "has no data.mdb and no snapshots"],
     [[join(directory, "absent")], "does not exist"],
     [[join(directory, "notes.parts")], "ENOTDIR"],

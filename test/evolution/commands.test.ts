@@ -226,7 +226,9 @@ describe("hawser check", () => {
     save(narrower.replace("1..9,", "1..10,"));
     const warned = await runHawser(["check", "shop.yaml", "--allow", "C002", "--because", "nobody sends more"]);
     expect(warned).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("C003") });
-    expect(warned.stderr).toContain("version 1 is not recorded: allow what is warned of as well, with --allow C003\n");
+    expect(warned.stderr).toContain(
+      "version 1 is not recorded: also allow the changes with warnings, with --allow C003\n",
+    );
     expect(readFileSync("shop.lock.json", "utf8")).toBe(before);
   });
 
@@ -423,7 +425,7 @@ Version 2 (draft):
   });
 
   test.each([
-    [["shop.yaml"], 2, "hawser: diff needs two states of a schema, the older one first (see hawser diff --help)\n"],
+    [["shop.yaml"], 2, "hawser: diff needs two revisions of a schema, the older one first (see hawser diff --help)\n"],
     [["git:HEAD", "git:HEAD"], 2, "hawser: git:HEAD does not name a file; write git:HEAD:PATH\n"],
     [["bad.yaml", "shop.yaml"], 1, expect.stringContaining("bad.yaml has 1 error\n")],
   ])("%j", async (args, exitCode, stderr) => {

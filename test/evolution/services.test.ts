@@ -72,7 +72,9 @@ test("a new index gives no note, and the note of a new timer ends with the next 
   const indexed = second.replace("key: [id]", "key: [id], indexes: { byCredit: [credit] }");
   expect(await check(indexed)).toMatchObject(silent);
   const timed = indexed.replace("timers:", "timers:\n  remind: Id");
-  expect((await check(timed)).stdout).toMatch(/timer remind is new.*since: 2.*hawser freeze 1 .* ends the notes/s);
+  expect((await check(timed)).stdout).toMatch(
+    /timer remind is new.*since: 2.*hawser freeze 1 .* silences these notes/s,
+  );
   expect(await check(await freeze(timed, 2))).toMatchObject(silent);
 });
 

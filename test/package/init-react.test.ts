@@ -110,7 +110,7 @@ describeWithBrowser("a new project with a page", () => {
     expect(await bob.getByRole("button", { name: "Show more" }).count()).toBe(0);
     await dev.stop();
     expect(dev.printed().match(/page {5}http/g)).toHaveLength(1);
-    expect(dev.printed()).not.toMatch(/error|has ended/i);
+    expect(dev.printed()).not.toMatch(/error|exited/i);
   });
 
   test("npm start serves the built page, which needs a real token", async () => {

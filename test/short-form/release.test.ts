@@ -54,7 +54,7 @@ test("says what changes, and releases a loss only when it is accepted", async ()
   `);
   await project.release();
   expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0, printed: "" });
-  expect(await project.release()).toContain("is as release 2 has it");
+  expect(await project.release()).toContain("is unchanged since release 2");
   expect(await project.release("--bump")).toContain("Release 3 of tracker");
 });
 
@@ -83,7 +83,7 @@ test("another order, and the end of was and fallback, change nothing", async () 
     "[Closed, Open, Doing]",
   );
   project.edit("      points: u8\n", "", "      id: id", "      points: u8\n      id: id");
-  expect(await project.release()).toContain("is as release 2 has it");
+  expect(await project.release()).toContain("is unchanged since release 2");
   expect(project.read("schema.history.yaml")).toBe(history);
 });
 
@@ -278,7 +278,7 @@ describe("adopt", () => {
     expect(await project.run("adopt")).toMatchObject({ exitCode: 0 });
     expect(project.read()).not.toMatch(/\b(tag|since|flows|frame):/);
     expect(await vectorsIn("short")).toEqual(before);
-    expect(await project.release()).toContain("is as release");
+    expect(await project.release()).toContain("is unchanged since release");
     expect(await project.edit("commands:\n", "commands:\n  Ping: {}\n").release()).toContain("+ command Ping");
   });
 

@@ -177,7 +177,7 @@ describe("hawser rows", () => {
     expect(await put('{"id":-1,"mail":"a"}')).toMatch(/^FILE, line 602: users\.id: .*\nNo row is imported/);
     expect(await put('{"id":1,"mial":"a"}')).toMatch(/^FILE, line 602: users\.mial: is no field/);
     expect(await put('{"id":1,')).toMatch(/^FILE, line 602: /);
-    expect(await put("[")).toMatch(/^FILE, line 602: each line must be one whole object/);
+    expect(await put("[")).toMatch(/^FILE, line 602: each line must be one complete object/);
     expect(await put('{"id":900,"mail":"taboo"}')).toMatch(/^FILE, line 602: .*not this one/);
   });
 
@@ -347,7 +347,7 @@ describe("a service with failures", () => {
     const { stdout } = await hawser("compact", club.directory, "--find", "bob", "--find", "cleo", "--find", "71234");
     for (const place of ["1 failed job: find", "1 queued job: let", "1 failed timer: find"])
       expect(stdout).toContain(place);
-    expect(stdout).not.toContain("a row still has it");
+    expect(stdout).not.toContain("a row still contains it");
   });
 });
 
@@ -357,7 +357,7 @@ test("hawser jobs --retry --failed says that it leaves handled jobs alone", asyn
   const work = { Mail: (): Promise<AnyMessage> => Promise.reject(new Error("no post")) };
   await using _ = await connect({ members: { a: club.server.address }, codec: built.clientCodec(1), work });
   await expect.poll(() => listed("work", club.url), patiently).toMatchObject([{ state: "handled" }]);
-  const stderr = expect.stringContaining("1 job not retried: a job in the state handled is over");
+  const stderr = expect.stringContaining("1 job not retried: a job in the state handled has finished");
   expect(await hawser("work", club.url, "--retry", "--failed")).toMatchObject({ exitCode: 0, stderr });
 });
 
@@ -400,12 +400,12 @@ test("the commands say that a migration has stopped in the middle, and cannot be
   // A repeated upgrade logs this line too, so it must not say that the version begins.
   expect(logged).toContain("a version of the state machine is in force");
   for (const action of ["--cancel", "--drop"]) {
-    const stderr = expect.stringMatching(/^1 timer not \w+: a stalled migration cannot be given up/);
+    const stderr = expect.stringMatching(/^1 timer not \w+: a stalled migration cannot be dropped/);
     expect(await hawser("timers", club.url, action, "--failed")).toMatchObject({ exitCode: 1, stderr });
   }
   const backup = await backupOf(club);
   await club.stop();
-  const stderr = expect.stringContaining("in the middle of the migration from version 1 to 2");
+  const stderr = expect.stringContaining("during the migration from version 1 to 2");
   for (const source of [backup, club.directory])
     for (const command of ["rows", "work", "timers"])
       expect(await hawser(command, source)).toMatchObject({ exitCode: 0, stderr });
@@ -428,7 +428,7 @@ test("hawser upgrade --try reports the trial, and changes nothing", async () => 
     stderr: expect.stringContaining("no address"),
   });
   await hawser("rows", url, "users", "--put", fileWith('{"id":1,"mail":"a"}'));
-  expect((await hawser("upgrade", url, "--try")).stdout).toMatch(/^version 2 has passed its trial/);
+  expect((await hawser("upgrade", url, "--try")).stdout).toMatch(/^version 2 has passed its dry run/);
   expect(await listed("rows", url, "people")).toEqual([]);
   await hawser("upgrade", url);
   expect(await listed("rows", url, "people")).toEqual([{ id: 1, mail: "a" }]);

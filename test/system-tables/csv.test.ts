@@ -216,12 +216,12 @@ describe("a cell", () => {
   test.each([
     ["whole", "1,234", "can be 1234 or 1.234"],
     ["wide", "1.234", "can be 1.234 or 1234"],
-    ["whole", "1.5", "no whole number"],
-    ["whole", "12,34,5", "no number"],
-    ["whole", "1 2", "no number"],
-    ["price", "$1.50", "no number"],
+    ["whole", "1.5", "not a whole number"],
+    ["whole", "12,34,5", "not a number"],
+    ["whole", "1 2", "not a number"],
+    ["price", "$1.50", "not a number"],
     ["price", "1.0005", "would be rounded, because the field has steps of 0.001"],
-    ["wide", "50%", "no number"],
+    ["wide", "50%", "not a number"],
     ["whole", "", "empty"],
     ["big", "1.23E+18", "rounded"],
     ["big", "1234567890123450000", "rounded"],
@@ -230,8 +230,8 @@ describe("a cell", () => {
     ["kind", "Shut", "not one of Open, Mar1"],
     ["at", "01/02/2026", "with its offset"],
     ["at", "2026-01-02 10:00:00", "with its offset"],
-    ["at", "2026-02-30T10:00:00Z", "no certain time"],
-    ["at", "2026-01-02T10:00:00.0001Z", "no certain time"],
+    ["at", "2026-02-30T10:00:00Z", "not an unambiguous time"],
+    ["at", "2026-01-02T10:00:00.0001Z", "not an unambiguous time"],
     ["at", "46023", "number for a day"],
     ["list", '[1],"text":"b"', "needs JSON"],
   ])("of the %s %j is refused: %s", (field, text, problem) => {
@@ -273,13 +273,13 @@ describe("a file", () => {
 
   test.each([
     ["", "1:undefined: the file is empty"],
-    ["Report\ntext,note", '1:1: "Report" is no field'],
+    ["Report\ntext,note", '1:1: "Report" is not a field'],
     ["text,note,NOTE", '1:3: "NOTE" repeats column 2'],
     ["note", "1:undefined: no column is named text"],
     ['text,note\r\n"a\r\nb",c\r\n\r\nd', "5:2: the row ends after 1 of 2 cells"],
-    ["text,note\na,b,c", '2:3: "c" stands in a column without a name'],
+    ["text,note\na,b,c", '2:3: "c" is in a column without a name'],
     ['text,note\na,"b\nc,d', "2:2: the quote that opens this cell is never closed"],
-    ['text,note\na,5" disk', "2:2: a quote stands within the cell"],
+    ['text,note\na,5" disk', "2:2: the cell contains a quote"],
     ["text,note\na,b\ntext,note", "3:undefined: the line repeats the names"],
   ])("%j is refused", (text, error) => {
     expect(read("text note", text)).toContain(error);

@@ -116,7 +116,7 @@ export const alerts: readonly Alert[] = [
     expression:
       'min by (job) (hawser_server_state_machine_version{which="newest"}) > max by (job) (hawser_server_state_machine_version{which="in_force"}) and max by (job) (hawser_server_log_applied) > 0',
     for: "6h",
-    meaning: "All members have a newer version of the state machine than the active one. hawser upgrade begins it.",
+    meaning: "All members have a newer version of the state machine than the active one. hawser upgrade activates it.",
   },
   {
     name: "StoreIsRetired",
@@ -124,7 +124,7 @@ export const alerts: readonly Alert[] = [
     metric: "hawser.server.problems",
     expression: hasProblem("retired"),
     for: "15m",
-    meaning: "A move has begun, and this member serves no client. Restore its final backup, and stop it.",
+    meaning: "A move has started, and this member serves no client. Restore its final backup, and stop it.",
   },
   {
     name: "ApplyLagsBehind",
@@ -211,7 +211,7 @@ export const alerts: readonly Alert[] = [
     expression: hasProblem("snapshot_missing"),
     for: "1m",
     meaning:
-      "This member needs the snapshot of another one and cannot get it, so it cannot lead. The report snapshotMissing says why.",
+      "This member needs the snapshot of another one and cannot get it, so it cannot lead. The event snapshotMissing says why.",
   },
   {
     name: "CopiesAreMissing",
@@ -269,7 +269,7 @@ export const alerts: readonly Alert[] = [
     expression: "max by (job) (hawser_server_server_requests_pending) >= 10000",
     for: "10m",
     meaning:
-      "Clients are away or slow, and do not acknowledge server requests. At 10,000 a session misses further ones, and the admin page marks it.",
+      "Clients are disconnected or slow, and do not acknowledge server requests. At 10,000 a session misses further ones, and the admin page marks it.",
   },
   {
     name: "WorkFails",
@@ -295,7 +295,7 @@ export const alerts: readonly Alert[] = [
     expression: `${systemRows("failed_jobs")} > 0`,
     for: "5m",
     meaning:
-      "Failed jobs wait for an operator, and hold up their lines. hawser jobs --failed shows why. Retry or drop them.",
+      "Failed jobs wait for an operator, and block their ordered queues. hawser jobs --failed shows why. Retry or drop them.",
   },
   {
     name: "LinesOnlyGrow",
@@ -304,7 +304,7 @@ export const alerts: readonly Alert[] = [
     expression: `max by (job) (${queuedJobs} > ${queuedJobs} offset 10m unless resets(${queuedJobs}[10m]) > 0)`,
     for: "20m",
     meaning:
-      "The number of jobs that wait in lines has only grown for 20 minutes: the head of a line has failed, or the workers are too slow. hawser jobs shows the lines.",
+      "The number of jobs in ordered queues has grown steadily for 20 minutes: the first job of a queue has failed, or the workers are too slow. hawser jobs shows the queues.",
   },
   {
     name: "MigrationStalls",
@@ -313,7 +313,7 @@ export const alerts: readonly Alert[] = [
     expression: 'max by (job) (hawser_server_problems{problem="migration_stalls"}) == 1',
     for: "1m",
     meaning:
-      "A batch of a migration throws, so its tables stay closed. hawser timers --failed shows the error. Repair the row with hawser rows, or call the migration off with hawser upgrade --to.",
+      "A batch of a migration throws, so its tables stay locked. hawser timers --failed shows the error. Repair the row with hawser rows, or cancel the migration with hawser upgrade --to.",
   },
   {
     name: "WorkWaits",
@@ -322,7 +322,7 @@ export const alerts: readonly Alert[] = [
     expression: 'min by (job) (hawser_server_work{state="waiting"}) > 0',
     for: "15m",
     meaning:
-      "Jobs keep waiting, because there are too few workers, or their kind has met its limit. The admin page names the capability.",
+      "Jobs keep waiting, because there are too few workers, or their type has reached its concurrency or rate limit. The admin page names the job type.",
   },
   {
     name: "CertificateEndsSoon",
@@ -330,7 +330,8 @@ export const alerts: readonly Alert[] = [
     metric: "hawser.server.certificate.time_left",
     expression: "min by (job, member, use) (hawser_server_certificate_time_left_seconds) < 14 * 86400",
     for: "5m",
-    meaning: "Replace the certificate. The server reads that for HTTP at SIGHUP, and that for etcd at its start.",
+    meaning:
+      "Replace the certificate. The server reloads the HTTP certificate at SIGHUP, and the etcd certificate only at a restart.",
   },
   {
     name: "BackupFallsBehind",
@@ -338,7 +339,8 @@ export const alerts: readonly Alert[] = [
     metric: "hawser.server.backup.age",
     expression: 'max by (job) (hawser_server_backup_age_seconds{kind="continuous"}) > 60',
     for: "5m",
-    meaning: "A lost disk would cost more than a minute. The place of the continuous backup is slow, full or away.",
+    meaning:
+      "Losing the disk now would lose more than a minute of changes. The destination of the continuous backup is slow, full or unreachable.",
   },
   {
     name: "BackupHasAProblem",
@@ -408,7 +410,7 @@ export const alerts: readonly Alert[] = [
     expression: `max by (job) (${counted('hawser_server_shares_refused_total{limit="idempotencyKeysBytesMax"}', "10m")})`,
     for: "0s",
     meaning:
-      "A caller's room for idempotency keys is full, so its new commands fail. Raise IDEMPOTENCY_KEYS_BYTES_MAX. A lower IDEMPOTENCY_KEPT_MS helps only when the present keys have expired.",
+      "A caller's quota of idempotency keys is used up, so its new commands fail. Raise IDEMPOTENCY_KEYS_BYTES_MAX. A lower IDEMPOTENCY_KEPT_MS helps only when the existing keys have expired.",
   },
   {
     name: "ClientsDoNotRead",
@@ -425,7 +427,7 @@ export const alerts: readonly Alert[] = [
     expression:
       'sum by (job) (hawser_client_circuits{state!="closed"}) > 0 and sum by (job) (rate(hawser_client_disconnections_total[3m])) > 0',
     for: "5m",
-    meaning: "Clients look for a connection, and a member does not answer them.",
+    meaning: "Clients try to connect, and a member does not answer them.",
   },
   {
     name: "EventLoopStandsStill",

@@ -46,7 +46,7 @@ const groups: readonly { readonly title: string; readonly names: () => readonly 
     names: () => ofServer(/^(requests|queries|server_requests|overloads|shares|rate_limits|faults)/),
   },
   {
-    title: "Work, timers, keys and watches",
+    title: "Jobs, timers, keys and watches",
     names: () => ofServer(/^(work|time|deadlines|idempotency|watches|memory)/),
   },
   { title: "HTTP and certificates", names: () => ofServer(/^(http|certificate)/) },

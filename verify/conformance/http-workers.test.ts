@@ -281,7 +281,7 @@ describe.each([
     await next.order("new");
     const worker = startWorker(URLS);
     await soon(() => next.ends).toEqual({ new: "done" });
-    expect(worker.errors()).toMatch(/Fetch 1 is not begun/);
+    expect(worker.errors()).toMatch(/Fetch 1 was not started/);
   });
 
   test("a worker does not repeat a begin after a signal", async () => {

@@ -89,10 +89,10 @@ function numberJson(column: Column, cell: string, rules: CellRules): string {
   if (column.instantDigits !== undefined && readings.length === 0) {
     const instant = instantOf(text, column.instantDigits);
     if (instant !== undefined) return quoted(instant);
-    throw new CellError(`${shown(cell)} is no certain time in the field's unit: ${INSTANT_FORM}`);
+    throw new CellError(`${shown(cell)} is not an unambiguous time in the field's unit: ${INSTANT_FORM}`);
   }
   const { number } = (isProtected ? readings[0] : chosen(readings, column, cell, rules)) ?? {};
-  if (number === undefined) throw new CellError(`${shown(cell)} is no number`);
+  if (number === undefined) throw new CellError(`${shown(cell)} is not a number`);
   if (column.scaling !== undefined && isBetweenSteps(Number(number), column.scaling))
     throw new CellError(`${shown(cell)} would be rounded, because the field has steps of ${column.scaling.scale}`);
   if (column.kind === "float") return number;
@@ -100,7 +100,7 @@ function numberJson(column: Column, cell: string, rules: CellRules): string {
   if (column.instantDigits !== undefined && !isUntouched && /^\d{5}(?:\.|$)/.test(number))
     throw new CellError(`${shown(cell)} may be a spreadsheet's number for a day: ${INSTANT_FORM}`);
   const [, digits] = /^(-?\d+)(?:\.0+)?$/.exec(number) ?? [];
-  if (digits === undefined) throw new CellError(`${shown(cell)} is no whole number`);
+  if (digits === undefined) throw new CellError(`${shown(cell)} is not a whole number`);
   // A round number, such as 10^18, is more likely meant than rounded.
   const looksRounded = /^-?\d{12}(?!000)\d{3}0+$/.test(digits) && !rules.exactColumns.has(column);
   if (looksRounded && !isUntouched) throw roundedError(cell);

@@ -13,7 +13,7 @@ import type { Column } from "./cells.ts";
  */
 export async function columnsOf(schema: string | undefined, table: string, version = 0): Promise<readonly Column[]> {
   if (schema === undefined)
-    throw new CommandError("the server runs an earlier hawser, which does not tell the types that CSV needs");
+    throw new CommandError("the server runs an earlier hawser, which does not report the types that CSV needs");
   const model = await storedModel({ schema });
   const tables = model.tables ?? {};
   const row = Object.hasOwn(tables, table) ? tables[table]?.row : undefined;

@@ -79,7 +79,7 @@ function recordsOf(text: string, delimiter: string, trim: boolean, isRaw: boolea
     const problem =
       error.code === "CSV_QUOTE_NOT_CLOSED"
         ? "the quote that opens this cell is never closed"
-        : "a quote stands within the cell: put the whole cell in quotes, and double those within it";
+        : "the cell contains a quote: put the whole cell in quotes, and double those within it";
     throw new LineError(line, problem, String(Number(error["index"]) + 1));
   }
   return records;
@@ -109,7 +109,7 @@ function placedColumns(
         ? `. If ${VERSION_COLUMN.name} is an older version, the field may have another name now`
         : "";
       throw refusal(
-        `is no field. The first line must name the columns, which are ${names}. --skip-column leaves out another${older}`,
+        `is not a field. The first line must name the columns, which are ${names}. --skip-column leaves out another${older}`,
       );
     }
     if (other !== undefined) throw refusal(`can be ${column?.name} or ${other.name}: write it as the schema does`);
@@ -153,7 +153,7 @@ function propertiesOf({ line, cells }: CsvRecord, placed: readonly (Column | und
     if (column === SKIPPED_COLUMN) return [];
     if (column === undefined) {
       if (!cell?.trim()) return [];
-      const problem = `${shown(cell)} stands in a column without a name. A cell that contains the delimiter needs quotes`;
+      const problem = `${shown(cell)} is in a column without a name. A cell that contains the delimiter needs quotes`;
       throw new LineError(line, problem, String(at + 1));
     }
     try {

@@ -111,7 +111,7 @@ export const chartGroups: readonly ChartGroup[] = [
     ],
   },
   {
-    heading: "Work and timers",
+    heading: "Jobs and timers",
     charts: [
       {
         title: "Jobs",
@@ -123,12 +123,12 @@ export const chartGroups: readonly ChartGroup[] = [
         ],
       },
       {
-        title: "Attempts at work",
+        title: "Job attempts",
         unit: "perSecond",
         lines: [
           ["attemptsDone", "done"],
-          ["attemptsRetried", "to be repeated"],
-          ["attemptsFailed", "failed for good"],
+          ["attemptsRetried", "to be retried"],
+          ["attemptsFailed", "failed permanently"],
         ],
       },
       {
@@ -155,16 +155,16 @@ export const chartGroups: readonly ChartGroup[] = [
         unit: "count",
         lines: [
           ["timers", "timers"],
-          ["keys", "kept keys"],
+          ["keys", "idempotency keys"],
           ["watches", "watches"],
         ],
       },
       {
-        title: "Their memory",
+        title: "Memory by use",
         unit: "bytes",
         lines: [
           ["timerBytes", "timers"],
-          ["keyBytes", "kept keys"],
+          ["keyBytes", "idempotency keys"],
           ["watchBytes", "watches"],
         ],
       },
@@ -183,7 +183,7 @@ export const chartGroups: readonly ChartGroup[] = [
         ],
       },
       {
-        title: "Sessions that come and go",
+        title: "Session turnover",
         unit: "perSecond",
         lines: [
           ["sessionsCreated", "created"],

@@ -30,14 +30,14 @@ export const COLUMNS: readonly Column[] = [
   },
   {
     title: "Capabilities",
-    meaning: "The capabilities that the client stated, those of the application first.",
+    meaning: "The capabilities that the client declared, those of the application first.",
     sort: undefined,
     text: ({ capabilities }) => capabilities || "–",
   },
   { title: "Age", meaning: "The time since the session was created.", sort: "age", text: ageText, isNumber: true },
   {
     title: "Lease left",
-    meaning: "The time until the session expires without a sign of life from its client, and its whole timeout.",
+    meaning: "The time until the session expires without a keep-alive from its client, and its full timeout.",
     sort: "leaseLeft",
     text: leaseText,
     isNumber: true,
@@ -58,7 +58,7 @@ export const COLUMNS: readonly Column[] = [
     isNumber: true,
   },
   {
-    title: "Work",
+    title: "Jobs",
     meaning: "Jobs that the session holds and has not completed.",
     sort: "workHeld",
     text: ({ workHeld }) => formatNumber(workHeld),

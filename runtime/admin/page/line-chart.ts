@@ -138,7 +138,7 @@ export class LineChart {
     return svgElement(
       "text",
       { class: "emptiness", x, y: middle - 8, "text-anchor": "middle" },
-      "nothing in this time",
+      "no data in this period",
     );
   }
 

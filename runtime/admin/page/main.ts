@@ -126,7 +126,7 @@ class Page {
     // Screen readers skip the seconds, because they change all the time.
     const elapsed = element("span", { id: "elapsed", "aria-hidden": "true" });
     const since = `The server has not answered since ${formatTime(this.#goneSince)}`;
-    const rest = `${why}. What is shown is from then; it is asked again and again.`;
+    const rest = `${why}. The page shows the data from that time, and keeps retrying.`;
     this.#notice.replaceChildren(element("p", { class: "notice bad" }, since, elapsed, rest));
     this.#showElapsed();
   }

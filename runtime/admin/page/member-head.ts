@@ -31,7 +31,7 @@ export class MemberHead {
     setText(this.#role, roleText(member));
     if (phase === "starting") this.#set("Role", phase);
     else this.#set("Role", phase === "serving" ? role : `${role}, ${phase}`);
-    this.#set("Leader", leader ?? "nobody known");
+    this.#set("Leader", leader ?? "unknown");
     this.#set("Term", term === null ? "–" : WHOLE.format(term));
     this.#set("Applied", WHOLE.format(appliedIndex));
     this.#set("Committed", committedIndex === null ? "–" : WHOLE.format(committedIndex));

@@ -15,7 +15,7 @@ export class ProblemList {
   constructor(section: HTMLElement, charts: Charts, showFull: () => void) {
     this.#charts = charts;
     this.#showFull = showFull;
-    section.append(element("h2", { id: "trouble-heading" }, "Trouble"), this.#list);
+    section.append(element("h2", { id: "trouble-heading" }, "Problems"), this.#list);
   }
 
   /** `full`: number of full sessions. */
@@ -38,7 +38,7 @@ export class ProblemList {
 
   #fullSessions(full: number): HTMLLIElement {
     const [who, whom] = full === 1 ? ["1 session has", "it"] : [`${formatNumber(full)} sessions have`, "them"];
-    const text = `${who} as many requests without an acknowledgement as may be: further requests to ${whom} are lost. `;
+    const text = `${who} reached the limit of unacknowledged requests: further requests to ${whom} are lost. `;
     return element("li", {}, text, element("button", { type: "button", onclick: this.#showFull }, "Show"));
   }
 
@@ -54,7 +54,7 @@ export class ProblemList {
 
   #calm(): string {
     const { unixMs } = this.#charts;
-    if (unixMs.length === 0) return "Unknown: there are no figures";
+    if (unixMs.length === 0) return "Unknown: there are no metrics";
     const spanMs = (unixMs.at(-1) ?? 0) - (unixMs[0] ?? 0);
     // The time is rounded to whole minutes, so that the text does not change too often.
     return spanMs < 60_000 ? "None" : `None in the last ${formatDuration(Math.floor(spanMs / 60_000) * 60_000)}`;
@@ -66,7 +66,7 @@ export function problemsOf({ systemTables, isMigrationStalled }: ServiceAnswer):
   const failed = (noun: string, count = 0) =>
     count === 0 ? [] : [count === 1 ? `1 ${noun} has failed.` : `${formatNumber(count)} ${noun}s have failed.`];
   return [
-    ...(isMigrationStalled ? ["A migration does not get on. Its error is among the failed timers."] : []),
+    ...(isMigrationStalled ? ["A migration is stalled. Its error is among the failed timers."] : []),
     ...failed("job", systemTables?.failedJobs),
     ...failed("timer", systemTables?.failedTimers),
   ];
@@ -88,12 +88,12 @@ const SIGNS: readonly Sign[] = [
   {
     series: "stateMachineFaults",
     above: 0,
-    text: "The state machine has a mistake. The server's log says where.",
+    text: "The state machine has a bug. The server's log says where.",
   },
   { series: "attemptsFailed", above: 0, text: "The last attempt at a job has failed." },
-  { series: "deadlinesOverdue", above: 10, text: "A timer or a deadline of work is more than 10 s late." },
+  { series: "deadlinesOverdue", above: 10, text: "A timer or a job's deadline is more than 10 s late." },
   { series: "logLag", above: 1_000, text: "More than 1,000 log entries wait to be applied." },
-  { series: "eventLoopP99", above: 0.1, text: "The process repeatedly stood still for more than 100 ms." },
+  { series: "eventLoopP99", above: 0.1, text: "The process repeatedly stalled for more than 100 ms." },
   { series: "overloads", above: 0, text: "A limit was reached. Clients were told to try again later." },
   {
     series: "connectionsThrottled",

@@ -25,7 +25,7 @@ export class ServiceSection {
 
   constructor(section: HTMLElement) {
     const facts = element("dl", { class: "facts" });
-    for (const name of ["Timers", "Next deadline", "Unfinished work", "Failed work", "Kept keys", "Watches"]) {
+    for (const name of ["Timers", "Next deadline", "Unfinished jobs", "Failed jobs", "Idempotency keys", "Watches"]) {
       const value = element("dd", {}, "–");
       this.#facts.set(name, value);
       facts.append(element("div", {}, element("dt", {}, name), value));
@@ -37,9 +37,9 @@ export class ServiceSection {
     const { work, workKinds, failedAttempts } = service;
     this.#set("Timers", formatNumber(service.timers));
     this.#set("Next deadline", deadlineText(service, nowUnixMs));
-    this.#set("Unfinished work", formatNumber(service.workUnfinished));
-    this.#set("Failed work", failedText(service));
-    this.#set("Kept keys", formatNumber(service.keys));
+    this.#set("Unfinished jobs", formatNumber(service.workUnfinished));
+    this.#set("Failed jobs", failedText(service));
+    this.#set("Idempotency keys", formatNumber(service.keys));
     this.#set("Watches", member.role === "leader" ? formatNumber(service.watches) : "–");
     showChanged(this.#work, [work, workKinds], () => workTable(work, workKinds));
     showChanged(this.#failures, failedAttempts, () => failureList(failedAttempts));
@@ -106,8 +106,8 @@ function workTable(work: readonly WorkRow[], kinds: number): readonly HTMLElemen
     capability,
     ...[delayed, waiting, running].map(formatNumber),
   ]);
-  const part = kinds > work.length ? `: the largest ${work.length} of ${formatNumber(kinds)} capabilities` : "";
-  return figureTable("work", `Unfinished work${part}`, ["Capability", "Delayed", "Waiting", "Running"], rows);
+  const part = kinds > work.length ? `: the largest ${work.length} of ${formatNumber(kinds)} job types` : "";
+  return figureTable("work", `Unfinished jobs${part}`, ["Job type", "Delayed", "Waiting", "Running"], rows);
 }
 
 /** A heading and a table whose first column has names, and whose others have numbers; nothing if there are no rows. */
@@ -138,7 +138,7 @@ function failureList(failures: readonly FailureRow[]): readonly HTMLElement[] {
   if (failures.length === 0) return [];
   const items = failures.map(({ atUnixMs, capability, workId, attempt, isLast, problem }) => {
     const what = `${formatTime(atUnixMs)} · ${capability} ${workId} · attempt ${attempt}`;
-    const end = isLast ? element("strong", {}, "the last") : "will be repeated";
+    const end = isLast ? element("strong", {}, "the last") : "will be retried";
     return element("li", {}, element("p", { class: "when" }, `${what}, `, end), element("p", {}, problem));
   });
   return [

@@ -38,7 +38,7 @@ export class StoredFailures {
       const items = failures.map((failure) => this.#item(kind, failure));
       const list = element("ul", { class: "failures kept", tabindex: 0, "aria-labelledby": id }, ...items);
       if (!hasMore) return [heading, list];
-      const command = element("code", {}, `hawser ${kind === "jobs" ? "work" : "timers"} --failed`);
+      const command = element("code", {}, `hawser ${kind} --failed`);
       return [heading, list, element("p", { class: "hint" }, "These are the first. ", command, " lists all.")];
     });
   }
@@ -94,7 +94,7 @@ function ofJob(job: FailedJob): Failure {
     facts: [
       formatDate(job.failedAtUnixMs),
       `attempt ${formatNumber(job.attempts)}`,
-      job.line !== undefined && `holds up the line ${job.line}`,
+      job.line !== undefined && `blocks the ordered queue ${job.line}`,
       ...(isOver ? ["its handler has dealt with it"] : tries(job.throws, job.untilUnixMs)),
     ],
     data: [Object.keys(fields).length > 0 && fields, job.result],
@@ -108,7 +108,7 @@ function ofTimer(timer: FailedTimer): Failure {
     id: timer.name,
     facts: [formatDate(timer.failedAtUnixMs), ...tries(timer.throws, timer.retryAtUnixMs)],
     data: [],
-    errors: [timer.error ?? "Too many have failed to keep this error."],
+    errors: [timer.error ?? "The error was not stored, because there are too many failures."],
   };
 }
 

@@ -199,7 +199,7 @@ func (m *Members) begin(ctx context.Context, kind string, versions []int, count 
 		if result.Err == nil {
 			begun = append(begun, taken.Jobs[at])
 		} else {
-			log.Printf("%s %d is not begun: %v", kind, taken.Jobs[at].WorkID, result.Err)
+			log.Printf("%s %d was not started: %v", kind, taken.Jobs[at].WorkID, result.Err)
 		}
 	}
 	return begun, nil

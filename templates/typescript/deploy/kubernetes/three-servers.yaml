@@ -65,7 +65,7 @@ spec:
             # BACKUP_TO with its key and credentials, and CREATE_UNTIL for the very first start.
             - secretRef: { name: my-service-settings }
           env:
-            # Lost data is restored from BACKUP_TO, and never gives an empty service.
+            # Lost data is restored from BACKUP_TO, and never results in an empty service.
             - { name: AUTO_RESTORE, value: "1" }
             - { name: MUST_EXIST, value: "1" }
             # An ingress or a gateway does TLS.
