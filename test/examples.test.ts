@@ -120,7 +120,7 @@ describe("bad input is one clear line and exit code 2", () => {
     [
       "example",
       ["examples/key-value/server.ts", "--etcd", "http://127.0.0.1:2379", "--member", "a", "--members", "b"],
-      "is no NAME=ADDRESS",
+      "is not of the form NAME=ADDRESS",
     ],
     ["tickets", ["--port", "many"], "--port is many, it must be a number up to 65535"],
     ["cluster", ["--twice"], "Unknown option '--twice'"],

@@ -16,7 +16,8 @@ Usage:
   hawser recover SCHEMA SOURCE    writes both from what is deployed
 
 Options:
-  --discard-later    forgets the releases after that of SOURCE. Give it only if no store has run them, and no client has them
+  --discard-later    forgets the releases after that of SOURCE. Use it only if no store has run them, and no client
+                     has them
 
 SOURCE is a data directory or a backup of the newest release, or the generated catalog.js of its build.
 

@@ -39,7 +39,7 @@ export function checkWorkers(workers: readonly string[], hasRules: boolean): rea
     throw wrongOption("workers", `is ${describe(workers)}, it must be an array of names of users`);
   }
   if (!hasRules || workers.length === 0) return [...workers];
-  throw wrongOption("workers", "is given, but the schema has `caller`, so the rules in `allow` say who may work");
+  throw wrongOption("workers", "is given, but the schema has `caller`, so the rules in `allow` say who may run jobs");
 }
 
 /** Pages of apps and browser extensions have schemes of their own, such as `capacitor://localhost`. */

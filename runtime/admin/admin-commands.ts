@@ -54,9 +54,12 @@ export function rowsToPut(body: string, parameters: URLSearchParams, json: State
   if (parameters.has("was")) {
     const [put, was, ...more] = puts;
     if (put === undefined || was === undefined || more.length > 0 || onlyNew)
-      throw new InvalidArgumentError("was needs two lines, the new row and the present one, and excludes new");
+      throw new InvalidArgumentError("was needs two lines, the new row and the current one, and excludes new");
     if (json.keyText(table, undefined, put.put) !== json.keyText(table, undefined, was.put))
-      throw new AdminCommandError("the new row has another key than the present one: put it, and delete the other", 0);
+      throw new AdminCommandError(
+        "the new row has a different key than the current one: put it, and delete the other",
+        0,
+      );
     return { ...order, changes: [{ ...put, was: was.put }] };
   }
   return { ...order, changes: puts };
@@ -134,7 +137,7 @@ function knownTable(parameters: URLSearchParams, json: StateJson): string {
 
 function eachLine<Item>(body: string, read: (line: string) => Item, most = limits.adminOrderLinesMax): Item[] {
   const lines = body.trimEnd().split("\n", most + 1);
-  if (lines.length > most) throw new AdminCommandError(`an order has at most ${most} lines: divide it`);
+  if (lines.length > most) throw new AdminCommandError(`an admin command has at most ${most} lines: split it`);
   return lines.map((line, position) => {
     try {
       return read(line);

@@ -28,7 +28,7 @@ export class ForwardedRequests {
       else this.#logger.warn({ event: "adminForwarded" }, message);
     }
     return this.#refuses
-      ? refusal(403, `the request comes by a proxy, and the endpoint has no token: ${REMEDY}`)
+      ? refusal(403, `the request comes through a proxy, and the endpoint has no token: ${REMEDY}`)
       : undefined;
   }
 }

@@ -21,7 +21,7 @@ export interface OperatorRoute {
 export function operatorRoutes(server: Server): Readonly<Record<string, OperatorRoute>> {
   let backupCount = 0;
   const backup = async (response: ServerResponse) => {
-    if (backupCount >= limits.adminBackupsMax) return refusal(503, "too many backups are under way: try again later");
+    if (backupCount >= limits.adminBackupsMax) return refusal(503, "too many backups are in progress: try again later");
     backupCount += 1;
     try {
       return await sendBackup(server.backup(), response);

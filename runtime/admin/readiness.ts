@@ -28,7 +28,7 @@ export function readinessOf(status: ServerStatus): Readiness {
 /** The member stays ready, because it serves the unlocked tables, and all members have the same stall. */
 function migrationProblem({ isMigrationStalled = false }: ServerStatus): string | undefined {
   return isMigrationStalled
-    ? "a migration has stalled, so its tables are closed: hawser timers --failed shows why, and hawser upgrade --to calls it off"
+    ? "a migration has stalled, so its tables are locked: hawser timers --failed shows why, and hawser upgrade --to cancels it"
     : undefined;
 }
 
@@ -46,7 +46,9 @@ function phaseProblem(status: ServerStatus): string | undefined {
 }
 
 function moveProblem({ isRetired = false }: ServerStatus): string | undefined {
-  return isRetired ? "the service has moved: this store serves no client, and only gives its final backup" : undefined;
+  return isRetired
+    ? "the service has moved: this store serves no client, and only provides its final backup"
+    : undefined;
 }
 
 function loadProblem({ loading, lacksSnapshot = false, appliedIndex }: ServerStatus): string | undefined {
@@ -102,7 +104,7 @@ const STEPS: Readonly<Record<Loading["step"], string>> = {
 
 const COMMIT_PROBLEMS: Readonly<Record<NonNullable<ServerStatus["commitProblem"]>, string>> = {
   storageFull: `commands are refused: ${STORAGE_FULL}`,
-  storageStalls: "commands wait: a write to the store does not end",
+  storageStalls: "commands wait: a write to the store hangs",
   failed: "commands are refused: the last commit failed, and the server's log says why",
 };
 

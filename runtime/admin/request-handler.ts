@@ -135,7 +135,7 @@ export class RequestHandler {
     if (typeof question === "string") return refusal(400, question);
     const found = await this.#answers.sessions(question, isWanted);
     if (found !== "busy") return found && json(200, found);
-    return { ...refusal(503, "too many searches are under way: try again later"), headers: { "Retry-After": "2" } };
+    return { ...refusal(503, "too many searches are in progress: try again later"), headers: { "Retry-After": "2" } };
   }
 }
 
@@ -170,6 +170,6 @@ function unauthorized(name: "token" | "operator's token", { headers }: IncomingM
   };
 }
 
-const CLOSED = "the paths for operators are closed, because the server has no operatorToken";
+const CLOSED = "the paths for operators are disabled, because the server has no operatorToken";
 const READING: readonly string[] = ["GET", "HEAD"];
 const METHODS: Readonly<Record<string, string>> = { Allow: "GET, HEAD" };

@@ -21,7 +21,7 @@ export function stateRoutes(server: Server): Readonly<Record<string, OperatorRou
     }));
   const stream = (name: ListName) =>
     route("GET", async (parameters, response) => {
-      if (streamCount >= limits.adminStreamsMax) return refusal(503, "too many lists are under way: try again later");
+      if (streamCount >= limits.adminStreamsMax) return refusal(503, "too many lists are in progress: try again later");
       const pieces = linesOf(stateList(name, inspectionOf(server), parameters));
       streamCount += 1;
       try {
@@ -88,7 +88,7 @@ async function bodyOf(request: AsyncIterable<Buffer>): Promise<string | Answer> 
     byteCount += piece.length;
     if (byteCount <= most) pieces.push(piece);
   }
-  if (byteCount > most) return refusal(413, `the body has ${byteCount} bytes, the limit is ${most}: divide it`);
+  if (byteCount > most) return refusal(413, `the body has ${byteCount} bytes, the limit is ${most}: split it`);
   const body = Buffer.concat(pieces);
   return isUtf8(body) ? new TextDecoder().decode(body) : refusal(400, "the body must be UTF-8");
 }

@@ -28,12 +28,12 @@ export function decodeSessionToken(token: unknown, protocolVersionMax: ProtocolV
   const computed = checksumOf({ ...session, sessionTimeout });
   if (checksum !== computed) {
     throw new InvalidArgumentError(
-      `session is damaged: its checksum is ${checksum}, its content's is ${computed}; begin a new session without it`,
+      `session is damaged: its checksum is ${checksum}, its content's is ${computed}; start a new session without it`,
     );
   }
   if (session.protocolVersionMax > protocolVersionMax) {
     throw new InvalidArgumentError(
-      `session was begun by a client of version ${session.protocolVersionMax} and is answered in it, protocolVersionMax is ${protocolVersionMax}: let it be ${session.protocolVersionMax}, or begin a new session`,
+      `session was started by a client of version ${session.protocolVersionMax} and is answered in it, protocolVersionMax is ${protocolVersionMax}: let it be ${session.protocolVersionMax}, or start a new session`,
     );
   }
   return { ...session, sessionTimeoutMs: sessionTimeout };
@@ -50,7 +50,7 @@ function decoded(token: unknown): ClientSessionToken {
   } catch (error) {
     const problem = error instanceof Error ? error.message : String(error);
     throw new InvalidArgumentError(
-      `session is no token that saveSession was given: ${problem}; begin a new session without it`,
+      `session is not a token that saveSession was given: ${problem}; start a new session without it`,
       { cause: error },
     );
   }

@@ -115,7 +115,7 @@ export async function extendAttempt(
 ): Promise<number> {
   const extend = (attempt as Partial<Extensible> | undefined)?.[EXTEND];
   if (extend === undefined) {
-    throw new InvalidArgumentError("extendAttempt needs the attempt that a handler of work has got");
+    throw new InvalidArgumentError("extendAttempt needs the attempt that a job handler received");
   }
   const left = await extend(extensionOf(attempt, checkedExtensionMs(timeoutMs)));
   if (typeof left !== "number") throw left;
@@ -144,7 +144,7 @@ export function checkWorkerOptions(options: AnyWorkerOptions): {
   if (entries.length === 0 || entries.some(([, handler]) => typeof handler !== "function")) {
     throw wrongOption(name, `is ${describe(work)}, it must have a function for each job type`);
   }
-  if (options.jobs && options.work) throw wrongOption("work", "is another name of jobs");
+  if (options.jobs && options.work) throw wrongOption("work", "is an alias of jobs");
   const workMax = count(limit, options[limit], 1);
   if (workMax > limits.workConcurrencyMax) {
     throw wrongOption(limit, `is ${workMax}, the limit is ${limits.workConcurrencyMax}`);

@@ -116,5 +116,5 @@ const fixes: Readonly<Record<string, string>> = {
   ENFILE: "the system has no file descriptor left: raise its limit (fs.file-max) or end other programs",
   ENOMEM: "the process lacks memory: free some or raise its limit",
   ENAMETOOLONG: "give a shorter path",
-  ELOOP: "the path contains a circle of symbolic links: give another",
+  ELOOP: "the path contains a loop of symbolic links: give another",
 };

@@ -68,7 +68,7 @@ export class FrameVersions {
       if (this.#isNamed) break;
     }
     if (refusal === undefined) throw unknownVersion();
-    const detail = `${refusal.message}; version ${activeVersion} is in force until the operator runs hawser upgrade`;
+    const detail = `${refusal.message}; version ${activeVersion} is active until the operator runs hawser upgrade`;
     const field = fieldOf(refusal.path);
     throw this.#isNamed ? tooNew(detail, field) : new Problem(400, "ERR_BAD_REQUEST", detail, { field });
   }

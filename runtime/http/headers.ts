@@ -81,7 +81,7 @@ export function idempotencyKeyOf(header: string | readonly string[] | undefined)
 export function refuseUselessKey(headers: IncomingHttpHeaders, advice: string): void {
   const field = Object.keys(headers).find(looksLikeKey);
   if (field === undefined) return;
-  const detail = `the header ${field} would not keep a repetition from being applied: ${advice}`;
+  const detail = `the header ${field} would not prevent a retry from being applied again: ${advice}`;
   throw new Problem(400, "ERR_BAD_REQUEST", detail, { field });
 }
 

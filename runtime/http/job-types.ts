@@ -22,7 +22,7 @@ export class JobTypes {
     // Only `authorize` tells kinds apart here alone: the leader asks the service's rules, and `workers` holds for all kinds.
     const kind = kindOf(workId) ?? (authorize === undefined ? named : await this.#kindAtLeader(workId));
     if (kind === undefined) throw attemptOver();
-    if (kind !== named) throw new Problem(403, "ERR_FORBIDDEN", `job ${workId} is not of the kind ${named}`);
+    if (kind !== named) throw new Problem(403, "ERR_FORBIDDEN", `job ${workId} is not of the type ${named}`);
   }
 
   /** This member may lag behind the one that has given the job out. */

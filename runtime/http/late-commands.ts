@@ -16,7 +16,7 @@ export class LateCommands {
   check(key: string): void {
     this.#check();
     if (this.#pauseMs > 0 && 4 * this.#pauseMs > 1_000 * (askedSecondsOf(key) ?? Number.POSITIVE_INFINITY))
-      throw noLeader("this member stood still, so the request may be older than its key; try again");
+      throw noLeader("this member was stalled, so the request may be older than its key; try again");
   }
 
   stop(): void {

@@ -39,9 +39,9 @@ export class Quota {
       this.#refuse(account, `a caller may have ${callerMax} ${what} at a time`);
     }
     if (this.#quotas.exceeds(account, amount, free)) {
-      this.#refuse(account, `this caller has its share of this member's ${totalMax} ${what}`);
+      this.#refuse(account, `this caller has used up its quota of this member's ${totalMax} ${what}`);
     }
-    if (amount > free) this.#refuse(undefined, `this member has its ${totalMax} ${what}`);
+    if (amount > free) this.#refuse(undefined, `this member has reached its limit of ${totalMax} ${what}`);
     this.#quotas.add(account, amount);
     this.#total += amount;
   }

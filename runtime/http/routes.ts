@@ -171,6 +171,6 @@ function unescaped(text: string): string {
   try {
     return decodeURIComponent(text.replaceAll("+", " "));
   } catch {
-    throw new Problem(400, "ERR_BAD_REQUEST", "the URL has a % that begins no escape of UTF-8");
+    throw new Problem(400, "ERR_BAD_REQUEST", "the URL has a % that does not start a valid UTF-8 escape");
   }
 }

@@ -154,7 +154,7 @@ export class WorkerRoutes {
     return (workId) => {
       const leftMs = reservations.begin(reservation, workId);
       if (leftMs !== undefined) return { status: 200, headers: { "work-timeout-ms": `${leftMs}` } };
-      const detail = `job ${workId} was not begun in time, its attempt is over, or it is not in this reservation; do not begin it`;
+      const detail = `job ${workId} was not started in time, its attempt is over, or it is not in this reservation; do not start it`;
       throw new Problem(409, "ERR_ATTEMPT_OVER", detail);
     };
   }

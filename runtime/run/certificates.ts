@@ -70,7 +70,7 @@ export class Certificates {
       if (leftMs > limits.certificateWarningMs) return [];
       const subject = `a certificate of ${this.#settings.nameOf(`${use}Cert`)}`;
       const cure = `replace it, and ${use === "http" ? "send SIGHUP" : "restart the server"}`;
-      return [{ text: `${subject} ${leftMs < 0 ? "has ended" : "ends soon"}: ${cure}`, untilUnixMs }];
+      return [{ text: `${subject} ${leftMs < 0 ? "has expired" : "expires soon"}: ${cure}`, untilUnixMs }];
     });
   }
 

@@ -63,7 +63,7 @@ export function membersOf(settings: Settings): ReadonlyMap<string, string> {
     const [, name, address] = /^([^=]*[^=\s])\s*=\s*(.+)$/.exec(item) ?? [];
     const list = settings.nameOf("members");
     if (name === undefined || address === undefined) {
-      throw new InvalidArgumentError(`${list} has ${JSON.stringify(item)}, which is no NAME=ADDRESS`);
+      throw new InvalidArgumentError(`${list} has ${JSON.stringify(item)}, which is not of the form NAME=ADDRESS`);
     }
     if (members.has(name)) throw new InvalidArgumentError(`${list} names ${name} twice`);
     members.set(name, address);

@@ -19,7 +19,7 @@ export function checkNearMisses(settings: Settings, program: ProgramOptions): vo
     // The program has read the variable itself, and passed it on as a default.
     const standard = settings.text(name);
     if (standard === value) continue;
-    const problem = `${variable} is no setting: write ${right}. If it has another purpose, set ${right} to an empty value`;
+    const problem = `${variable} is not a setting: write ${right}. If it has another purpose, set ${right} to an empty value`;
     const isOfBackupScript = name === "backupTo" && /^BACKUP(?!_?T)/i.test(variable);
     const isCommon = COMMON_WORDS.includes(name) || LATER_SETTINGS.includes(name) || isOfBackupScript;
     // The program may have made its own default from the variable, as by reading its file.

@@ -30,7 +30,7 @@ export function logEndpoints(doors: Endpoints, member: string, logger: Logger): 
     const can = `${isLocal ? "every program of this machine" : "everybody who reaches it"} can ${open}`;
     const text =
       needs === undefined
-        ? `needs no proof: ${can}`
+        ? `needs no credentials: ${can}`
         : `needs ${needs}${open === undefined ? "" : `; without that ${can}`}`;
     // A local door is a risk too if it leads past the proof that another door asks for.
     const isBypass = door !== "admin" && asksForProof;

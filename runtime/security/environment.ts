@@ -25,4 +25,4 @@ export function keyPairFromEnvironment(env: NodeJS.ProcessEnv = process.env, nam
   return keyPairOf(secretKey);
 }
 
-const quotesHint = "write it in single quotes in env files and shells, where # begins a remark and $ names a variable";
+const quotesHint = "write it in single quotes in env files and shells, where # starts a comment and $ names a variable";

@@ -28,7 +28,7 @@ export function checkLimits(given: GivenLimits = {}): OwnLimits {
       throw wrongOption(`limits.${name}`, `is an option of its own: write ${name} beside limits`);
     if (SHARED.some(isName) || ![member, replicated, endpoint].some((part) => Object.hasOwn(part, name))) {
       const advice = "if it is a limit of the whole process, set it in the exported object limits";
-      throw wrongOption(`limits.${name}`, `is no limit of one server: ${advice}`);
+      throw wrongOption(`limits.${name}`, `is not a per-server limit: ${advice}`);
     }
     const most = MOST[name] ?? Number.MAX_SAFE_INTEGER;
     if (count(`limits.${name}`, value as number, 1) > most)

@@ -28,7 +28,7 @@ export class DryRunMemory {
     const extraBytes = this.#replacedBytes + bytes;
     if (extraBytes <= Math.max(NEGLIGIBLE_BYTES, limits.tablesBytesMax - this.#sums.bytes)) return;
     this.#error = new RangeError(
-      `the heap cannot hold the rows that the trial reads and replaces beside the present ones: ${RAISE_HEAP}`,
+      `the heap cannot hold the rows that the dry run reads and replaces beside the current ones: ${RAISE_HEAP}`,
     );
     throw this.#error;
   }

@@ -102,7 +102,6 @@ function lostField(row: Row, kept: Row): string | undefined {
   return changed.find((name) => row[name] !== undefined) ?? changed[0];
 }
 
-export const ACCEPT_LOSS: string =
-  "with code that has both versions, hawser upgrade --accept-loss goes on all the same";
+export const ACCEPT_LOSS: string = "with code that has both versions, hawser upgrade --accept-loss proceeds anyway";
 
 const ROWS_PER_TURN = 2_000;

@@ -89,7 +89,7 @@ export class ServiceMigrator implements Migrator {
         const stored = this.#rowCodec.decode(bytesOf(text));
         if (isInVersion && stored.version === version) return;
         const problem = () =>
-          `${rowName(table, rowIn(stored.message))} is still in version ${stored.version} of the schema: let versionChanged of a next version mend, copy or delete it. If version ${serviceVersion} of the service has run with that version of the schema, schemaVersionOf must still say so`;
+          `${rowName(table, rowIn(stored.message))} is still in version ${stored.version} of the schema: let versionChanged of a later version fix, copy or delete it. If version ${serviceVersion} of the service has run with that version of the schema, schemaVersionOf must still say so`;
         findings.add(table.definition.name, problem);
       });
     }
@@ -115,7 +115,7 @@ export class ServiceMigrator implements Migrator {
         return passTrial?.steps ?? [];
       },
       finish: ({ from, isRewriting, context, kept, tablesBytesMax }) => {
-        if (from !== tried.from) return [`version ${from} has begun during the trial`];
+        if (from !== tried.from) return [`version ${from} was activated during the dry run`];
         const database = this.#database;
         const change = { from: target.from, to: version, isRewriting };
         const { problems: ofPasses = [], growth = 0 } = passTrial?.finish(database) ?? {};

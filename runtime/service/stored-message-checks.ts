@@ -49,7 +49,7 @@ export function storedMessageProblems(
     if (problem === undefined || (capability !== undefined && dryRun?.context.work.cancel(workId) === false)) return;
     const name =
       family === "callerClaims" ? undefined : (capability ?? messages.tryDecode(family, frame)?.message.type);
-    const subject = `${PARTS[family]}job ${workId}${name ? ` of the kind ${name}` : ""}`;
+    const subject = `${PARTS[family]}job ${workId}${name ? ` of the type ${name}` : ""}`;
     findings.add(`${family} ${name}`, () => `${subject} ${problem}`);
   };
   for (const { workId, capability, payload } of kept.work()) check("work", workId, payload, capability);
@@ -115,16 +115,17 @@ function jobProblem(
 
 function misread(problem: string | undefined): string | undefined {
   return (
-    problem && `would be misread (${problem}): undo that change of the schema, and make it in a new version or kind`
+    problem &&
+    `would be misread (${problem}): undo that change of the schema, and make it in a new version or timer type`
   );
 }
 
 function timerProblem(since: number | undefined, rollback: Rollback | undefined): string | undefined {
   if (since === undefined)
-    return "is of a kind that this code lacks: keep the kind and its handler until its timers have fired";
+    return "is of a type that this code lacks: keep the type and its handler until its timers have fired";
   if (rollback === undefined || since <= rollback.version) return undefined;
   const how = rollback.isUndo ? "with hawser timers" : "in versionChanged";
-  return `is of a kind that version ${rollback.version} of the schema lacks: cancel such timers ${how}`;
+  return `is of a type that version ${rollback.version} of the schema lacks: cancel such timers ${how}`;
 }
 
 function keyProblems(
@@ -143,15 +144,18 @@ function keyProblems(
     if (messages.lacksVersion("result", result)) {
       retiredUntil = Math.max(retiredUntil ?? 0, expiresAt);
     } else if (isAsked && lossOf(messages, "result", result, rollback.version) === "all") {
-      const problem = `does not fit version ${rollback.version} of the schema, so a repetition would get an error`;
-      findings.add("keys", () => `the answer that the idempotency key ${shown(name)} keeps ${problem}; ${ACCEPT_LOSS}`);
+      const problem = `does not fit version ${rollback.version} of the schema, so a retry would get an error`;
+      findings.add(
+        "keys",
+        () => `the answer that the idempotency key ${shown(name)} stores ${problem}; ${ACCEPT_LOSS}`,
+      );
     }
   }
   if (retiredUntil === undefined) return findings.texts;
   const until = new Date(Math.min(retiredUntil, DATE_MS_MAX)).toISOString();
   const advice = shortForm ? "run the release before the one that has raised oldest" : "keep that version";
   return [
-    `idempotency keys keep answers in a version of the schema that this code lacks: ${advice} until ${until}`,
+    `idempotency keys store answers in a version of the schema that this code lacks: ${advice} until ${until}`,
     ...findings.texts,
   ];
 }

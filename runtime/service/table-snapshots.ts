@@ -98,7 +98,7 @@ async function checkOtherCode(database: Database, version: ActiveVersion, hasCat
       const row = table.decode(text);
       const broken = uniques.find((unique) => unique.isBrokenBy(row));
       if (broken === undefined) return;
-      const advice = "let the index be unique from a new version on, whose migration mends such rows";
+      const advice = "let the index be unique from a new version on, whose migration fixes such rows";
       throw new UnreadableTablesError(`${rowName(table, row)} is stored, but ${broken.error.message}: ${advice}`);
     });
   }
@@ -114,7 +114,7 @@ function checkSchemaVersion(
   const newest = versions.at(-1) ?? 1;
   const advice =
     newest > stored
-      ? `. Version ${newest} of the schema needs a new version of the service, and its passes belong under migrations.${service + 1}: ${optionsForNewSchema(service + 1, stored, newest)}`
+      ? `. Version ${newest} of the schema needs a new version of the service, and its steps belong under migrations.${service + 1}: ${optionsForNewSchema(service + 1, stored, newest)}`
       : "";
   throw new UnreadableTablesError(
     `this store has run version ${service} of the service with version ${stored} of the schema, and this code gives it ${schema}, ` +
@@ -237,7 +237,7 @@ function decodedRow(
       ? "If the store is older than oldest, deploy that release first. If it has run another branch, use hawser recover"
       : "Keep each table and each version in the schema for as long as rows have it, and change a row only in a new version, with since";
     throw new UnreadableTablesError(
-      `the schema ${name} cannot read a stored row (${problem}). ${advice}. If the rows were written anew after this ` +
+      `the schema ${name} cannot read a stored row (${problem}). ${advice}. If the rows were rewritten after this ` +
         "snapshot, start the former code once and stop it cleanly",
       { cause },
     );

@@ -190,7 +190,7 @@ const serverLines: Lines<ServerReport> = {
       "another process runs under the name of this member: stop one of them, or give it another name; another service also needs another prefix",
   },
   sessionCreated: { level: "debug", message: "a session was created" },
-  sessionContinued: { level: "debug", message: "a session came back" },
+  sessionContinued: { level: "debug", message: "a session was resumed" },
   sessionDetached: { level: "debug", message: "a session lost its connection" },
   sessionEnded: {
     level: ({ reason }) => (reason === "ClientShutdown" ? "debug" : "info"),
@@ -265,7 +265,7 @@ const serverLines: Lines<ServerReport> = {
   stateMachineError: {
     level: "error",
     message: (report) =>
-      report.isKept ? `a handler has thrown; ${keptAdvice(report)}` : "the state machine has a mistake",
+      report.isKept ? `a handler has thrown; ${keptAdvice(report)}` : "the state machine has a bug",
     fields: (report) => {
       const { call, event, request, index, timer, workId, capability, error } = report;
       const message = hasCaller(report) ? loggableMessageOf(error) : loggedText(messageOf(error));
@@ -331,7 +331,7 @@ const serverLines: Lines<ServerReport> = {
       workId,
       capability,
       versions: versions.join(", "),
-      ...(hasOwnKey && { needs: "a worker of protocol 4, because the job has its own key" }),
+      ...(hasOwnKey && { needs: "a worker of protocol 4, because the job has a custom key" }),
     }),
     isFrequent: true,
   },
@@ -360,7 +360,7 @@ const serverLines: Lines<ServerReport> = {
       "the HTTP API cannot reach the leader: check its address in members, and that all members have the same keys",
     fields: ({ leader, problem }) => ({ leader, problem }),
   },
-  backupTaken: { level: "info", message: "a backup was given out", fields: ({ index }) => ({ index }) },
+  backupTaken: { level: "info", message: "a backup was delivered", fields: ({ index }) => ({ index }) },
   backupFailed: {
     level: "error",
     message: "the continuous backup has a problem",
@@ -385,7 +385,7 @@ const serverLines: Lines<ServerReport> = {
   retired: { level: "warn", message: "the service has moved, and this store serves no client" },
   versionChanged: {
     level: "info",
-    message: "a version of the state machine is in force",
+    message: "a version of the state machine is active",
     fields: ({ index, version }) => ({ index, version }),
   },
   clockDiffers: {
@@ -407,12 +407,12 @@ const serverLines: Lines<ServerReport> = {
   },
   versionComplete: {
     level: "info",
-    message: "all rows are written in the version that is in force",
+    message: "all rows are in the active version",
     fields: ({ version }) => ({ version }),
   },
   versionIncomplete: {
     level: "error",
-    message: "some rows are not in the version that is in force",
+    message: "some rows are not in the active version",
     fields: ({ version, problem }) => ({ version, problem }),
   },
   migrationStepIdle: {
@@ -422,7 +422,7 @@ const serverLines: Lines<ServerReport> = {
   },
   upgradePending: {
     level: "info",
-    message: "this code has a newer version than the one in force; hawser upgrade begins it",
+    message: "this code has a newer version than the active one; hawser upgrade activates it",
     fields: ({ version, newestVersion }) => ({ version, newestVersion }),
   },
   entryRefused: {
@@ -470,7 +470,7 @@ const serverLines: Lines<ServerReport> = {
   },
   storeCreated: {
     level: "info",
-    message: "there was no store, so the service begins empty",
+    message: "there was no store, so the service starts empty",
     fields: ({ place }) => ({ place }),
   },
   storageFillsUp: {
@@ -480,7 +480,7 @@ const serverLines: Lines<ServerReport> = {
   },
   storageStalls: {
     level: "error",
-    message: "a write to the store does not end, and commands wait for it",
+    message: "a write to the store hangs, and commands wait for it",
     fields: ({ waitedMs }) => ({ waitedMs }),
   },
   compactionDenied: {
@@ -514,8 +514,8 @@ const serverLines: Lines<ServerReport> = {
     level: "warn",
     message: ({ limit }) =>
       limit === keysLimit
-        ? "a caller has no room for another idempotency key: keep keys for a shorter time, or raise the limit"
-        : "a limit was met",
+        ? "a caller has reached its limit of idempotency keys: keep keys for a shorter time, or raise the limit"
+        : "a limit was reached",
     fields: ({ limit }) => ({ limit }),
     identity: ({ account }) => ({ account }),
     isFrequent: true,
@@ -550,7 +550,7 @@ const clientLines: Lines<ClientStatus> = {
   leaderChanged: { level: "info", message: "the cluster reported its leader", fields: ({ leader }) => ({ leader }) },
   serverRequestsHeldUp: {
     level: "warn",
-    message: "a server request is not acknowledged and holds up the later ones",
+    message: "a server request is not acknowledged and blocks the later ones",
     fields: ({ requestId, laterCount }) => ({ requestId, laterCount }),
   },
   watchesPostponed: { level: "warn", message: "the leader has postponed watches, whose answers may be out of date" },
@@ -561,7 +561,7 @@ const clientLines: Lines<ClientStatus> = {
     message: "the session could not be stored",
     identity: ({ reason }) => ({ reason }),
   },
-  sessionRenewing: { level: "warn", message: "the cluster ended the session, and the client begins a new one" },
+  sessionRenewing: { level: "warn", message: "the cluster ended the session, and the client starts a new one" },
   sessionExpired: { level: "error", message: "the cluster ended the session", fields: ({ error }) => codeOf(error) },
   sessionRejected: {
     level: "error",

@@ -7,7 +7,7 @@ import type { Recorder, Span, Telemetry, Tracer } from "./telemetry.ts";
  */
 export function safeTelemetry(telemetry: Telemetry): Telemetry {
   const failed = (error: unknown): void =>
-    warnOnceOf(telemetry, "a telemetry threw, and figures or traces are missing", error);
+    warnOnceOf(telemetry, "telemetry threw, and metrics or traces are missing", error);
   /** Returns the result of `make`, or `instead` if it throws. */
   const attempt = <Made>(make: () => Made, instead: Made): Made => {
     try {

@@ -32,7 +32,7 @@ export class TestJobs {
     this.#scheduler = new Scheduler({
       replicated,
       entryUnixMs: unixMs,
-      groupOf: () => "with an own key",
+      groupOf: () => "with a custom key",
       typeAdded: (capability) => {
         for (const sessionId of replicated.work.routes.sessionsWith(capability)) this.#slotsOf(sessionId, capability);
       },

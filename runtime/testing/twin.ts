@@ -98,7 +98,7 @@ export class Twin {
     }
     const [first, twin] = [this.#first, this.#twin].map(({ replicated }) => replicated.service.checks.unchecked.at(-1));
     if (first?.digest === twin?.digest) return;
-    throw new StateMachineFault(`a restarted member makes other server requests, work, timers or rows: ${DIFFERS}`);
+    throw new StateMachineFault(`a restarted member makes other server requests, jobs, timers or rows: ${DIFFERS}`);
   }
 
   #newMember(): TestMember {
@@ -160,7 +160,7 @@ function textOfBytes(bytes: Uint8Array): string {
 /** More than a year, and no whole number of days, hours or seconds. So every way to round the time shows it. */
 const SKEW_MS = 400 * 86_400_000 + 3_661_001;
 const DIFFERS =
-  "either the snapshot lacks a part of the state, or the code uses chance, a clock or a variable outside the state machine, or the time zone or locale of its machine";
+  "either the snapshot lacks a part of the state, or the code uses randomness, a clock or a variable outside the state machine, or the time zone or locale of its machine";
 const VIEW_CHANGED = "snapshotView() reads the state after it has returned, or a command changes a value in place";
 const REFUSAL_CHANGED =
   "a command has changed the state and then thrown an error, although its client is told that it was not applied";

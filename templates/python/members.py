@@ -69,7 +69,7 @@ class ServiceError(Exception):
     """A request has no answer. `outcome` is "not-applied", "unknown" or "applied".
 
     `code` is ERR_UNAUTHORIZED for a wrong token, ERR_FORBIDDEN for a call that a rule forbids, and ERR_OVERLOADED
-    if the caller's share of a limit is used up. `retry_after_seconds` is the pause that the server has asked for.
+    if the caller's quota is used up. `retry_after_seconds` is the pause that the server has asked for.
     `status` is that of HTTP, or 0 if none has arrived.
     """
 

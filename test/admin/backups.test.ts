@@ -161,7 +161,7 @@ describe("hawser backup", () => {
     expect(await final(admin.address, "")).toEqual(saying(2, "not a regular file"));
     expect(await final(server.address, "b")).toEqual(saying(2, "not the URL of an admin endpoint"));
     expect(await final((await serve()).admin.address, "b")).toEqual(
-      saying(2, "the paths for operators are closed, because the server has no operatorToken"),
+      saying(2, "the paths for operators are disabled, because the server has no operatorToken"),
     );
     expect(await final((await serve({ operatorToken: token })).admin.address, "b")).toEqual(
       saying(2, "not the operator's token"),

@@ -100,7 +100,7 @@ test("a certificate that ends soon and a full room for keys are problems", async
   );
   const { problems } = JSON.parse((await status(started.adminAddress ?? "", "--json")).printed);
   expect(problems).toMatchObject([
-    { code: "warning", text: expect.stringContaining("ends soon") },
+    { code: "warning", text: expect.stringContaining("expires soon") },
     { code: "keysFull" },
   ]);
 });

@@ -388,7 +388,7 @@ test("a copy of the store that writes to the same place is reported", async () =
 test.each([
   [{ to: "" }, "continuousBackup.to"],
   [{ to: "gs://bucket" }, "cannot be at gs://"],
-  [{ to: "s3://id:secret@bucket/shop" }, "Credentials belong into AWS_ACCESS_KEY_ID"],
+  [{ to: "s3://id:secret@bucket/shop" }, "Credentials belong in AWS_ACCESS_KEY_ID"],
   [{ to: "s3://bucket/shop?endpont=x" }, "s3://BUCKET/PREFIX"],
   [{ to: join("a", "b"), key: "short" }, "needs 32 characters"],
   [{ to: "a", keepDays: 0 }, "a whole number from 1"],

@@ -158,7 +158,7 @@ describeWithS3("with SeaweedFS behind a faulty proxy", () => {
     ["a page with 502", (response: ServerResponse) => page(response, 502), "status 502 with a web page"],
     ["a page with 200", (response: ServerResponse) => page(response, 200), "status 200 with a web page"],
     ["a plain 504", (response: ServerResponse) => response.writeHead(504).end("timeout"), "status 504"],
-    ["an empty 200", (response: ServerResponse) => response.end(), "no listing of S3"],
+    ["an empty 200", (response: ServerResponse) => response.end(), "not an S3 listing"],
   ])("%s is named, and is no empty archive", async (_, answer, problem) => {
     const { to } = await bucket();
     Object.assign(limits, { archiveReadRetryMs: 0 });

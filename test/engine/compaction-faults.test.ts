@@ -73,7 +73,7 @@ test("a disk that is too full at any point leaves the store as it was", async (c
     writeFileSync(filler, Buffer.alloc(bavail * bsize - free));
     const { exitCode, stderr } = await runHawser(["compact", directory]);
     if (exitCode === 0) break;
-    expect(stderr).toMatch(/free bytes, too few for a second copy .*; the store is whole, free some space\n$/);
+    expect(stderr).toMatch(/free bytes, too few for a second copy .*; the store is intact, free some space\n$/);
     expect(readFileSync(join(directory, "data.mdb")).equals(before)).toBe(true);
     expect(namesIn(directory)).toEqual(["data.mdb", "filler", "lock.mdb"]);
   }

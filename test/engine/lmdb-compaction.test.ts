@@ -116,7 +116,10 @@ test("a hard link of the data file is reported, and a symbolic link in its place
   expect(await compact(directory)).toMatchObject({ exitCode: 1, stdout: expect.stringContaining("1 hard link") });
   renameSync(path, join(elsewhere, "moved"));
   symlinkSync(join(elsewhere, "moved"), path);
-  expect(await compact(directory)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("no ordinary file") });
+  expect(await compact(directory)).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining("not a regular file"),
+  });
 });
 
 test("the new files have the owner and the permissions of the former data file", async () => {

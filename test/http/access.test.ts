@@ -68,7 +68,7 @@ describe("users", () => {
     // The server drops the connection at each attempt, so the call ends only when the test gives it up.
     const giveUp = new AbortController();
     const call = client.submit(command, { caller: "user ann", signal: giveUp.signal });
-    const problem = expect.stringContaining("for other callers, from a client that is no gateway");
+    const problem = expect.stringContaining("for other callers, from a client that is not a gateway");
     await expect.poll(() => reports).toContainEqual(expect.objectContaining({ type: "protocolViolation", problem }));
     giveUp.abort();
     await expect(call).rejects.toMatchObject({ code: "ERR_ABORTED" });

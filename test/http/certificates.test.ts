@@ -85,9 +85,9 @@ test("a running server reports a certificate when its end comes near", () => {
   vi.advanceTimersByTime(15 * DAY_MS);
   expect(lines).toEqual([]);
   vi.advanceTimersByTime(2 * DAY_MS);
-  expect(lines.at(-1)).toContain("HTTP_CERT ends soon");
+  expect(lines.at(-1)).toContain("HTTP_CERT expires soon");
   vi.advanceTimersByTime(14 * DAY_MS);
-  expect(lines.at(-1)).toContain("HTTP_CERT has ended");
+  expect(lines.at(-1)).toContain("HTTP_CERT has expired");
 });
 
 test("a certificate for clients is refused, and one whose issuer has ended never replaces a valid one", () => {

@@ -67,7 +67,7 @@ describeWithEtcd("a move of the leadership", () => {
     expect(await a.server.moveLeadership({ to: "a" })).toEqual({ leader: "a" });
     await b.server.stop();
     await expect(a.server.moveLeadership({ to: "b", timeoutMs: 200 })).rejects.toMatchObject(
-      notReady("b stops or has"),
+      notReady("b is stopping or has"),
     );
     a.server.setMembers({ a: a.server.address, d: b.server.address, c: c.server.address });
     await expect(a.server.moveLeadership({ to: "d", timeoutMs: 200 })).rejects.toMatchObject(

@@ -170,7 +170,7 @@ test.each([
   [[], { HAWSER_OPERATOR_TOKEN: "short" }, "HAWSER_OPERATOR_TOKEN has 5 characters"],
   [[], { ETCD: "http://127.0.0.1:1" }, "DATA and ETCD are two places for the data"],
   [[], { SNAPSHOTS: "x" }, "SNAPSHOTS needs --etcd"],
-  [[], { HTTP_USERS_FILE: "users" }, "HTTP_USERS_FILE is no setting: write HTTP_USERS"],
+  [[], { HTTP_USERS_FILE: "users" }, "HTTP_USERS_FILE is not a setting: write HTTP_USERS"],
   [[], { LOG_LEVEL: "loud" }, 'LOG_LEVEL is "loud"'],
 ])("%j with %j ends with code 2 and one line", async (flags, environment, problem) => {
   const { code, stderr } = await run(flags, environment).ended;

@@ -94,7 +94,7 @@ describe("a store in format 3", () => {
   test("does not go back while a job has its own key, or the code has a limit", async () => {
     const { server, run } = await startPostOffice(withJobs());
     await run(({ work }) => work.add(mail(1), { key: "k" }));
-    await expect(server.upgrade({ logFormat: 2 })).rejects.toThrow("jobs with own keys are unfinished");
+    await expect(server.upgrade({ logFormat: 2 })).rejects.toThrow("jobs with custom keys are unfinished");
     await run(({ work }) => work.cancel(1));
     await server.upgrade({ logFormat: 2 });
     const limited = await startPostOffice(withJobs({ concurrency: 1 }));

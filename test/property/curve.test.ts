@@ -178,7 +178,7 @@ describe("keys", () => {
     const [hello = new Uint8Array(0)] = curveClient().start();
     // The client's transient key comes after "HELLO", the version and the padding.
     expect(() => curveServer().receive(overwritten(hello, 80, point))).toThrow(
-      "the transient key of the client is none",
+      "the transient key of the client is invalid",
     );
   });
 });

@@ -90,7 +90,7 @@ test("a session that ended meanwhile is refused, and a token that is none too", 
   const token = new Uint8Array(session ?? []);
   const damaged = token.map((byte, index) => (index === token.length - 6 ? byte ^ 1 : byte));
   await expect(connect({ ...options, session: damaged })).rejects.toThrow("session is damaged");
-  await expect(connect({ ...options, session: token.subarray(1) })).rejects.toThrow("session is no token");
+  await expect(connect({ ...options, session: token.subarray(1) })).rejects.toThrow("session is not a token");
   await expect(connect({ ...options, session: "text" as never })).rejects.toThrow('session is "text"');
   await expect(connect({ members: options.members, session: token })).rejects.toThrow("without saveSession");
   await expect(connect({ ...options, saveSession: 5 as never })).rejects.toThrow("saveSession is 5");

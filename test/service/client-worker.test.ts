@@ -83,7 +83,7 @@ test("a cancel fires the signal, and the next job goes to a worker with a free p
   await busy.submit(bytesOf("cancel 1"));
   await open({ work: { job: (piece) => piece } });
   await expect.poll(() => machine.ends).toEqual(["b done in attempt 1: b"]);
-  expect(started[0]?.signal.reason).toMatchObject({ code: "ERR_ABORTED", message: "the work was cancelled" });
+  expect(started[0]?.signal.reason).toMatchObject({ code: "ERR_ABORTED", message: "the job was cancelled" });
   expect(texts()).toEqual(["a"]);
 });
 

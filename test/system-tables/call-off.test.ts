@@ -23,7 +23,7 @@ async function stalled(own: Own = {}, up: Passes<Types> = { users, counts }) {
   );
   const state = () => ["users", "people", "counts"].map(rows);
   const before = state();
-  await expect(machine.upgrade(2)).rejects.toThrow(/not five.*hawser upgrade --to 1 calls it off/);
+  await expect(machine.upgrade(2)).rejects.toThrow(/not five.*hawser upgrade --to 1 cancels it/);
   expect(state()).not.toEqual(before);
   return { ...club, state, before };
 }

@@ -398,7 +398,7 @@ test("the commands say that a migration has stopped in the middle, and cannot be
   );
   expect((await hawser("upgrade", club.url)).stderr).toContain("not after the trial");
   // A repeated upgrade logs this line too, so it must not say that the version begins.
-  expect(logged).toContain("a version of the state machine is in force");
+  expect(logged).toContain("a version of the state machine is active");
   for (const action of ["--cancel", "--drop"]) {
     const stderr = expect.stringMatching(/^1 timer not \w+: a stalled migration cannot be dropped/);
     expect(await hawser("timers", club.url, action, "--failed")).toMatchObject({ exitCode: 1, stderr });

@@ -64,7 +64,7 @@ test("a pass gets each row once, with an id of its own, and changed sees only wh
   expect(rows("counts").map(({ paid }) => paid)).toEqual([1, 1, 0, 1]);
   expect(new Set(rows("counts").map(({ owed }) => owed)).size).toBe(4);
   expect((await drain()).join("")).toBe("1234124");
-  await expect(machine.upgrade(1)).rejects.toThrow("migrations.2 has no way back");
+  await expect(machine.upgrade(1)).rejects.toThrow("migrations.2 cannot be rolled back");
 });
 
 test("a timer that meets a closed table fires after the migration", async () => {
@@ -150,7 +150,7 @@ test("a migration that stops after its trial loses no row, and goes on when an o
   expect(timers()).toMatchObject([
     { kind: "migration", key: 2, error: expect.stringContaining("the row [ 3 ] of users") },
   ]);
-  await expect(operator.drop({ name: timers()[0]?.name ?? "" })).rejects.toThrow("cannot be given up");
+  await expect(operator.drop({ name: timers()[0]?.name ?? "" })).rejects.toThrow("cannot be dropped");
   await expect(put({ id: 0, mail: "late" })).rejects.toThrow("has passed this key already");
   await expect(operator.delete("users", 0)).rejects.toThrow("has passed this key already");
   await put({ id: 3, mail: "x" });
@@ -165,7 +165,7 @@ describe("a service that switches in its version 2", async () => {
   test("takes no order and has no lines before", async () => {
     const { run, operator } = await begin(switching, {}, versions);
     await expect(run(({ work }) => work.inOrder("a", mail(1)))).rejects.toThrow("needs version 2");
-    await expect(operator.drop({ workId: 1 })).rejects.toThrow("orders need version 2");
+    await expect(operator.drop({ workId: 1 })).rejects.toThrow("admin commands need version 2");
   });
 
   test("goes back only when nothing is left for which version 1 has no place", async () => {
@@ -179,7 +179,7 @@ describe("a service that switches in its version 2", async () => {
       work.inOrder("a", mail(1)),
       timers.tick.repeat(1, { cron: "@daily", zone: "Asia/Tokyo" }),
     ]);
-    await expect(machine.upgrade(1)).rejects.toThrow("lines of jobs (1), repeating timers (1)");
+    await expect(machine.upgrade(1)).rejects.toThrow("ordered queues of jobs (1), repeating timers (1)");
     await (await take())?.fail("503");
     await run(({ timers }) => timers.tick.cancel(1));
     await machine.upgrade(1);

@@ -70,7 +70,7 @@ describe("a start with another schema", () => {
 
   test.each([
     ["paid: N, owed: N", "owed: N, paid: N", "misread the rows of counts (paid is stored where this code reads owed)"],
-    ["to: Text, from: Text?", "from: Text, to: Text?", "job 1 of the kind Mail would be misread"],
+    ["to: Text, from: Text?", "from: Text, to: Text?", "job 1 of the type Mail would be misread"],
     ["timers: { tick: N }", "timers: { tick: Text }", 'the timer ["tick",1] would be misread'],
     ["fields: [mail], unique", "fields: [paid], unique", "counts.byMail is unique, and another row has the same paid"],
     ["systemTables: { since: 1 }", "", "keep systemTables in the schema"],
@@ -276,7 +276,7 @@ describe("a migration on a server", () => {
       { limits },
     );
     await expect(server.upgrade()).rejects.toMatchObject(
-      refused("its change is not complete: migrations.2.up.users fails at"),
+      refused("its migration is incomplete: migrations.2.up.users fails at"),
     );
     await stop();
     await expect(start(second)).rejects.toMatchObject(refused("lacks the migration from 1 to 2"));

@@ -165,7 +165,7 @@ test("rows that an earlier hawser has kept after a throw are reported, and no la
   const again = await start(release(second));
   const incomplete = { type: "versionIncomplete", version: 2, problem: expect.stringContaining("of subs") };
   await expect.poll(() => again.reports).toContainEqual(incomplete);
-  await expect(again.server.upgrade()).rejects.toMatchObject(refused("its change is not complete"));
+  await expect(again.server.upgrade()).rejects.toMatchObject(refused("its migration is incomplete"));
   await again.stop();
   const next = { version: 3, schemaVersionOf: () => 2 };
   await expect(start(release(second, next))).rejects.toMatchObject(refused("the row [ 0 ] of subs would be deleted"));
@@ -271,7 +271,7 @@ test("upgrade does not report success if versionChanged of a state machine witho
   await server.start();
   await server.upgrade({ version: 1 });
   await expect(server.upgrade()).rejects.toMatchObject(
-    refused("not complete: versionChanged has thrown: Error: no room"),
+    refused("migration is incomplete: versionChanged has thrown: Error: no room"),
   );
 });
 

@@ -20,7 +20,7 @@ describeWithEtcd("a service's change of version on a cluster", () => {
       throw new Error("no plan");
     });
     const ended = cluster.start("a", faulty).then((server) => server.stopped);
-    await expect(ended).rejects.toMatchObject({ message: expect.stringContaining("version 1 stays in force") });
+    await expect(ended).rejects.toMatchObject({ message: expect.stringContaining("version 1 stays active") });
     await cluster.start("b", release(first));
     expect(await cluster.counts(first, 1)).toMatchObject({ subs: 3 });
   });

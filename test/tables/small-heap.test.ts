@@ -210,7 +210,7 @@ test("a trial that would exhaust the heap refuses the version, and long rows go 
   await fill("blobs", 20);
   for (const handler of ["replacing", "reading"]) {
     expect(await order(`back ${handler}`)).toContainEqual(
-      expect.stringMatching(/^refused .*version 2 stays in force.*the heap cannot hold.*--max-old-space-size/),
+      expect.stringMatching(/^refused .*version 2 stays active.*the heap cannot hold.*--max-old-space-size/),
     );
   }
   expect(await order("back")).toContain("report versionChanged");

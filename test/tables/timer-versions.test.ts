@@ -59,7 +59,7 @@ test("the way back is refused while a timer of a newer kind waits, and that time
   const machine = testMachine(() => alarms(timers, { oldestVersion: 1 }), { codec: clientCodec(1), version: 1 });
   await machine.upgrade();
   await (await machine.session()).submit({ type: "Set", isFresh: true });
-  await expect(machine.upgrade(1)).rejects.toThrow('["fresh",1] is of a kind that version 1 of the schema lacks');
+  await expect(machine.upgrade(1)).rejects.toThrow('["fresh",1] is of a type that version 1 of the schema lacks');
   await machine.advance(3_600_000);
   expect(fired).toEqual(new Set(["fresh"]));
   await machine.upgrade(1);
@@ -86,5 +86,5 @@ test("code without the handler of a removed timer does not take a store in which
     await client.submit({ type: "Set", isFresh: false });
   }
   const start = startServer({ ...place, engine: engine(), stateMachine: alarms({ fresh }) });
-  await expect(start).rejects.toThrow('the timer ["old",1] is of a kind that this code lacks');
+  await expect(start).rejects.toThrow('the timer ["old",1] is of a type that this code lacks');
 });

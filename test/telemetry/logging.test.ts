@@ -59,7 +59,7 @@ describe("a server's log", () => {
     expect(lines.map(({ message, leftOut }) => leftOut ?? message)).toEqual([
       "a handler has thrown; the job is kept and tried again, and hawser jobs --failed shows it",
       ...Array(9).fill("a handler has thrown; the event is kept and tried again, and hawser timers --failed shows it"),
-      "the state machine has a mistake",
+      "the state machine has a bug",
       "the last attempt at a job has failed; the job is kept, and hawser jobs --failed shows it",
       1_491,
     ]);
@@ -88,14 +88,14 @@ describe("a server's log", () => {
       },
       {
         level: "error",
-        message: "the state machine has a mistake",
+        message: "the state machine has a bug",
         member: "a",
         event: "stateMachineError",
         call: "apply",
         index: 7,
         error: { name: "TypeError", at: expect.stringContaining("logging.test.ts:") },
       },
-      { level: "warn", message: "a limit was met", member: "a", event: "overloaded", limit: "sessionProposalsMax" },
+      { level: "warn", message: "a limit was reached", member: "a", event: "overloaded", limit: "sessionProposalsMax" },
     ]);
   });
 

@@ -68,7 +68,7 @@ const flaws: Record<string, readonly [Flaw, string]> = {
         return good.apply(command, context);
       },
     })),
-    "a restarted member makes other server requests, work, timers or rows",
+    "a restarted member makes other server requests, jobs, timers or rows",
   ],
   "Math.random": [before(() => Math.random()), "calls Math.random()"],
   "Date.now": [before(() => Date.now()), "calls Date.now()"],

@@ -65,7 +65,7 @@ describe("a near miss", () => {
     ["http_users", "HTTP_USERS"],
     ["BAKCUP_TO", "BACKUP_TO"],
   ])("%s is refused, unless %s is there too", (wrong, right) => {
-    expect(() => read({ [wrong]: "x" })).toThrow(`${wrong} is no setting: write ${right}.`);
+    expect(() => read({ [wrong]: "x" })).toThrow(`${wrong} is not a setting: write ${right}.`);
     expect(read({ [wrong]: "x", [right]: "" }).warnings).toEqual([]);
   });
 
@@ -79,12 +79,12 @@ describe("a near miss", () => {
     "HTTP_JWT_PROVIDER",
     "HTTP_JWT_REQUIRED",
   ])("%s only gets a warning", (name) => {
-    expect(read({ [name]: "x" }).warnings).toEqual([expect.stringContaining(`${name} is no setting`)]);
+    expect(read({ [name]: "x" }).warnings).toEqual([expect.stringContaining(`${name} is not a setting`)]);
   });
 
   test("gets a warning if the program has another default for the setting", () => {
     const { warnings } = read({ HTTP_USERS_FILE: "real-users" }, { defaults: { httpUsers: "test-users" } });
-    expect(warnings).toEqual([expect.stringContaining("HTTP_USERS_FILE is no setting")]);
+    expect(warnings).toEqual([expect.stringContaining("HTTP_USERS_FILE is not a setting")]);
   });
 
   test("is none if the program uses the variable, or the setting would have no effect", () => {

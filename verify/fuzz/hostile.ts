@@ -70,7 +70,7 @@ const hostileValues: Readonly<Record<string, unknown>> = {
   "an object whose type is a symbol": { type: Symbol("type") },
   "an unknown number": { unknown: 3 },
   "a number that is too large to be unknown": { unknown: 2 ** 40 },
-  "something unknown that is not a number": { unknown: "seven" },
+  "something unknown that is no number": { unknown: "seven" },
   "an object with an empty key": { "": "" },
   "an object with a prototype for a key": { ["__proto__"]: "x" },
   "an object with a number for a value": { key: 7 },

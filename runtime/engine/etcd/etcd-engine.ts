@@ -693,7 +693,7 @@ const NOBODY: readonly Member[] = [];
 function replacedCluster(endpoints: readonly string[]): EngineError {
   const problem = `most endpoints answer for another cluster of etcd than at this member's start: ${endpoints.join(", ")}`;
   const advice =
-    "If etcd was restored, start the member again to use the present store. Otherwise correct the endpoints";
+    "If etcd was restored, start the member again to use the current store. Otherwise correct the endpoints";
   return new EngineError("ERR_STORE_REPLACED", `${problem}. ${advice}`);
 }
 

@@ -271,7 +271,7 @@ function checkElectionTimeout(value: number | undefined): number {
   const electionTimeoutMs = duration("electionTimeoutMs", value, limits.etcdElectionTimeoutMs);
   if (electionTimeoutMs >= ELECTION_TIMEOUT_MIN_MS) return electionTimeoutMs;
   const problem = `is ${electionTimeoutMs}, the least is ${ELECTION_TIMEOUT_MIN_MS}`;
-  throw wrongOption("electionTimeoutMs", `${problem}: a leader gives a sign of life every 200 ms`);
+  throw wrongOption("electionTimeoutMs", `${problem}: a leader sends a heartbeat every 200 ms`);
 }
 
 /** The hosts that stand for every interface of a machine, as `URL` writes them. */

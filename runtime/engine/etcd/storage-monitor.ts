@@ -101,7 +101,7 @@ export class StorageMonitor {
     const problem =
       `etcd's store grows by ${Math.round(1_000 * bytesPerMs)} bytes a second, and at this rate refuses all commands in ` +
       `${roughDuration(leftMs)}. Run etcdctl compact now, and shorten etcd's --auto-compaction-retention or raise its ` +
-      "quota. If snapshots fail, mend that first";
+      "quota. If snapshots fail, fix that first";
     onReport({ type: "engineProblem", problem });
   }
 

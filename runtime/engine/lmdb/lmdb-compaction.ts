@@ -27,7 +27,7 @@ export async function compactStore(directory: string): Promise<number> {
   try {
     const original = await lstat(join(directory, dataFile));
     if (!original.isFile()) {
-      const problem = `${join(directory, dataFile)} is no ordinary file, and the target of a link would keep its bytes`;
+      const problem = `${join(directory, dataFile)} is not a regular file, and the target of a link would keep its bytes`;
       throw new EngineError("ERR_DATA_DIRECTORY_UNUSABLE", `${problem}; move the file itself there`);
     }
     await inspectDataFile(directory);
@@ -185,7 +185,7 @@ function explained(directory: string, error: unknown): EngineError {
   const code = errorCodeOf(error instanceof Error && error.cause !== undefined ? error.cause : error);
   if (code !== "ENOSPC") return error instanceof EngineError ? error : unusableDirectory(directory, error);
   const problem = `the disk of ${directory} has ${freeBytes(directory)} free bytes, too few for a second copy of the snapshot and the log`;
-  return new EngineError("ERR_DATA_DIRECTORY_UNUSABLE", `${problem}; the store is whole, free some space`, {
+  return new EngineError("ERR_DATA_DIRECTORY_UNUSABLE", `${problem}; the store is intact, free some space`, {
     cause: error,
   });
 }

@@ -114,7 +114,7 @@ export class TransactionWatch {
 
 /** Creates the error for a directory that shows by `sign` that it had a data file. */
 export function lost(directory: string, sign: string): EngineError {
-  const advice = "restore the directory from a backup, or empty it to begin a new service";
+  const advice = "restore the directory from a backup, or empty it to create a new service";
   return new EngineError(
     "ERR_STORE_CORRUPT",
     `${join(directory, dataFile)} is damaged: it is lost, but ${sign}; ${advice}`,

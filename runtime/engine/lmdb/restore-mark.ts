@@ -40,7 +40,7 @@ export class RestoreMark {
   /** Throws `ERR_RESTORE_UNFINISHED` if the directory has the mark. */
   async assertAbsent(): Promise<void> {
     if ((await this.#sizeOf(MARK)) === undefined) return;
-    const advice = "restore again, or empty the directory to begin a new service";
+    const advice = "restore again, or empty the directory to create a new service";
     throw new EngineError("ERR_RESTORE_UNFINISHED", `a restore into ${this.#directory} has not finished: ${advice}`);
   }
 

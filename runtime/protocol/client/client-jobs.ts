@@ -191,7 +191,7 @@ export class ClientJobs {
   #cancelled(job: Job): void {
     if (this.#waiting.delete(job)) this.#unreported.set(job, { type: "Returned" });
     if (!this.#running.has(job)) return;
-    const error = new RequestError("ERR_ABORTED", "unknown", "the work was cancelled");
+    const error = new RequestError("ERR_ABORTED", "unknown", "the job was cancelled");
     this.#output.add({ type: "cancelWork", request: job.request, error });
   }
 

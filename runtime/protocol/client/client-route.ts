@@ -151,7 +151,7 @@ export class ClientRoute {
     this.#output.tally.redirects += 1;
     this.#redirects += 1;
     if (leaderId === undefined) return "the member does not lead and knows no leader";
-    if (this.#redirects > this.#limits.redirectsMax) return "the members direct clients to each other in a circle";
+    if (this.#redirects > this.#limits.redirectsMax) return "the members redirect clients in a loop";
     const leaders = this.#members.all.filter(({ memberId }) => memberId === leaderId);
     const leader = leaders.find((member) => this.#breakers.get(keyOf(member))?.isTrusted(now) ?? true);
     if (leader !== undefined) {

@@ -754,4 +754,4 @@ type NetworkEvent = Extract<
 >;
 
 const RESTORED = "its store was restored from an older copy or replaced, and may lack commands that were answered";
-const OTHER_CALLER = "the client has become another user, or is in another tenant: connect anew";
+const OTHER_CALLER = "the client has become another user, or is in another tenant: connect again";

@@ -57,9 +57,9 @@ function timeLeftIn(answer: Uint8Array | Error | undefined): number | Error {
 }
 
 export function attemptOver(): RequestError {
-  const text = "this attempt is over: it was reported before, its time limit has passed, or the work was cancelled";
+  const text = "this attempt is over: it was reported before, its time limit has passed, or the job was cancelled";
   return new RequestError("ERR_ATTEMPT_OVER", "not-applied", text);
 }
 
 const UNSUPPORTED =
-  "this service cannot extend time limits, and the attempt keeps its own: the version of its schema that is in force needs systemTables";
+  "this service cannot extend time limits, and the attempt keeps its own: the active version of its schema needs systemTables";

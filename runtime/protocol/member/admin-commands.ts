@@ -103,7 +103,7 @@ export class AdminCommands {
     member.assertLeader();
     if (order.type === "ChangeJobs" && order.action === "Split" && replicated.service.format < 3)
       throw new AdminCommandError(
-        "only format 3 of the log stores the parts of combined jobs: hawser upgrade begins it",
+        "only format 3 of the log stores the parts of combined jobs: hawser upgrade enables it",
       );
     const version = activeVersionOf(replicated, member.options.versions);
     const { payload, addedCount } = requireAdminCommands(this.#system, replicated.service, version).encode(
@@ -115,7 +115,8 @@ export class AdminCommands {
     const skip = lastId === undefined ? undefined : ([{ type: "SkipIds", lastId }] as const);
     const index = yield* this.#commits.commitRecord({ type: "Commands", ...ids, payloads, caller }, skip);
     const last = replicated.lastAdminCommand;
-    if (last?.index !== index) throw new UnavailableError("the order is in the log, but its outcome is unknown");
+    if (last?.index !== index)
+      throw new UnavailableError("the admin command is in the log, but its outcome is unknown");
     if (!("error" in last))
       return { index, changed: last.changed - addedCount, ...(lastId !== undefined && { lastId }) };
     const { error } = last;
@@ -132,9 +133,11 @@ export function requireAdminCommands(
   version: number,
 ): SystemPort {
   if (isRetired) throw new AdminCommandError("the service has moved to another store");
-  if (system === undefined) throw new AdminCommandError("orders need a service whose schema has systemTables");
+  if (system === undefined) throw new AdminCommandError("admin commands need a service whose schema has systemTables");
   if (version >= system.since) return system;
-  throw new AdminCommandError(`orders need version ${system.since}, and ${version} is active: run hawser upgrade`);
+  throw new AdminCommandError(
+    `admin commands need version ${system.since}, and ${version} is active: run hawser upgrade`,
+  );
 }
 
 const RETRY_MS = 1_000;

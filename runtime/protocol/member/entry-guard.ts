@@ -141,7 +141,7 @@ function divergedError(index: number): EngineError {
     "ERR_DIVERGED",
     `the state machine diverges at entry ${index}: clients got other outcomes. In a cluster with a leader, start ` +
       "this member again, and it gets the leader's state. Otherwise start the code that answered, and stop it " +
-      `cleanly. To go on with this code's decisions and end all sessions, set acceptDivergence: ${index}`,
+      `cleanly. To continue with this code's decisions and end all sessions, set acceptDivergence: ${index}`,
   );
 }
 
@@ -149,7 +149,7 @@ function misreadError(index: number, problem: string): EngineError {
   return new EngineError(
     "ERR_STATE_MACHINE_VERSION",
     `this code would misread a command in entry ${index} of the log (${problem}): start the former code once and stop it ` +
-      `cleanly. To go on with this code's reading and end all sessions, set acceptDivergence: ${index}`,
+      `cleanly. To continue with this code's reading and end all sessions, set acceptDivergence: ${index}`,
   );
 }
 

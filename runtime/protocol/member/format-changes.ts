@@ -57,7 +57,7 @@ export function rollbackRefusal({ replicated: { jobPort, service } }: MemberCont
   if (option === undefined && !jobPort.hasCustomKeys) return undefined;
   const problem =
     option === undefined
-      ? "jobs with own keys are unfinished: let them end or cancel them, and run code that adds no more"
+      ? "jobs with custom keys are unfinished: let them finish or cancel them, and run code that adds no more"
       : `${option} needs format 3: run code without it on all members first`;
   return new EngineError("ERR_STATE_MACHINE_VERSION", `the log cannot go back to format 2, because ${problem}`);
 }

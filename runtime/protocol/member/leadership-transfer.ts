@@ -27,7 +27,7 @@ export function* moveLeadership(parts: StoppingParts, move: Move): Procedure<Mem
   const isOver = () => member.role !== role || member.isStopping;
   const assertLeading = () => {
     member.assertLeader();
-    if (isOver()) throw new UnavailableError("this member stops, or has lost its term; ask the next leader");
+    if (isOver()) throw new UnavailableError("this member is stopping, or has lost its term; ask the next leader");
     if (member.replicated.service.isRetired) throw new InvalidArgumentError("the service has moved to another store");
     if (leadership.isPreparing) throw new UnavailableError("this leader does not serve yet; try again");
   };
@@ -69,16 +69,16 @@ function* candidatesOf({ member, notes }: StoppingParts, { from, to }: Move): Pr
     throw new InvalidArgumentError("this server's engine cannot move the leadership");
   if (to === undefined) return others;
   if (others.includes(to)) return [to];
-  throw new InvalidArgumentError(`${JSON.stringify(to)} is no member; the other members are ${others.join(", ")}`);
+  throw new InvalidArgumentError(`${JSON.stringify(to)} is not a member; the other members are ${others.join(", ")}`);
 }
 
 /** Why the member that posted a note must not lead; `undefined` if it may. */
 function obstacleIn(note: MemberNote | undefined, { replicated }: MemberContext): string | undefined {
   if (note === undefined) return SILENT;
   if (note.divergedIndex !== undefined) return `has diverged at entry ${note.divergedIndex}`;
-  if (note.isStopped) return "stops or has stopped";
+  if (note.isStopped) return "is stopping or has stopped";
   const { version } = replicated.service;
-  return version < note.oldestVersion ? `cannot run version ${version}, which is in force` : undefined;
+  return version < note.oldestVersion ? `cannot run version ${version}, which is active` : undefined;
 }
 
 function* invite(

@@ -93,7 +93,7 @@ export function refuseUnless({ unable, silent }: Roll, change: string): void {
   const problem = unable.length > 0 ? `${unable.join(", ")} cannot run it` : `no answer came from ${silent.join(", ")}`;
   throw new EngineError(
     "ERR_MEMBERS_NOT_READY",
-    `${change} cannot begin, because ${problem}: run the new release on all members first`,
+    `${change} cannot be activated, because ${problem}: run the new release on all members first`,
   );
 }
 

@@ -110,14 +110,14 @@ export class VersionChanges {
     const problems = thrown ? [`versionChanged has thrown: ${textOfThrown(thrown.error)}`] : yield* this.#outcome();
     if (problems.length === 0 && logFormat === 2) yield* rollBackFormat(this.#parts);
     if (problems.length === 0) return upgraded;
-    const text = `version ${version} is in force, but its change is not complete: ${problems.join(". Also, ")}`;
+    const text = `version ${version} is active, but its migration is incomplete: ${problems.join(". Also, ")}`;
     throw errorOf({ text, cause: thrown?.error });
   }
 
   /** Throws the `EngineError` that `upgrade` would throw after its dry run. */
   *try(call: MemberCall & { readonly type: "tryVersion" }): Procedure<Answers["tryVersion"]> {
     const to = this.#runnable(call.version);
-    if (this.#migrator === undefined) throw new InvalidArgumentError("only the changes of a service can be tried");
+    if (this.#migrator === undefined) throw new InvalidArgumentError("only a service supports a dry run");
     yield* this.#earlierChange(to);
     const change = { to, acceptsLoss: call.acceptsLoss, mode: this.#modeOf(to) };
     return yield* this.#parts.commits.alone(this.#afterDryRun(change, yield* this.#startDryRun(change), undefined));
@@ -280,7 +280,7 @@ export class VersionChanges {
     const { role, replicated } = member;
     yield* until(() => !replicated.isRewriting || member.role !== role || member.isStopping || givesUp());
     if (replicated.isRewriting && !givesUp())
-      throw new UnavailableError("this member has stopped leading while rows are written anew; ask the next leader");
+      throw new UnavailableError("this member has stopped leading while rows are being rewritten; ask the next leader");
   }
 
   /** Waits for the end of the rewriting, reports it once, and returns the problems that remain. */

@@ -38,7 +38,7 @@ export function refusalOfVersion(
 ): Refusal | undefined {
   const { replicated } = parts;
   const from = replicated.service.version;
-  const start = `version ${version} cannot begin, so version ${from} stays in force`;
+  const start = `version ${version} cannot be activated, so version ${from} stays active`;
   const context = dryRunContext(parts, version, atUnixMs);
   const { tablesBytesMax } = replicated.limits.own;
   try {

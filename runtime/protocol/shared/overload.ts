@@ -17,7 +17,7 @@ export const refusalsCapability = "hawser-refusals";
 
 /** Describes the cause and the time to wait. Clients parse the time from the end of the text. */
 export function overloadText({ limit, isQuota, retryAfterMs }: Overload): string {
-  const who = isQuota ? "this caller has used up its share of" : "all callers together have used up";
+  const who = isQuota ? "this caller has used up its quota of" : "all callers together have used up";
   return `${who} ${limit}; try again in ${Math.ceil(retryAfterMs)} ms`;
 }
 

@@ -20,14 +20,14 @@ export class ClaimMapping {
       const isLenient = item[at - 1] === "?";
       const [name, path] = [item.slice(0, isLenient ? at - 1 : at).trim(), item.slice(at + 1).trim()];
       if (at === -1 || path === "")
-        throw new InvalidArgumentError(`${setting} has ${JSON.stringify(item)}, which is no NAME=PATH`);
+        throw new InvalidArgumentError(`${setting} has ${JSON.stringify(item)}, which is not of the form NAME=PATH`);
       if (!names.includes(name)) {
         const rule = `${type === undefined ? "without caller in the schema " : ""}it can name ${names.join(", ")}`;
         throw new InvalidArgumentError(`${setting} names ${JSON.stringify(name)}, ${rule}`);
       }
       if (this.#paths.has(name)) throw new InvalidArgumentError(`${setting} names ${name} twice`);
       if (isLenient && !isOptionalEnum(type, name))
-        throw new InvalidArgumentError(`${setting} has ${name}?=, but ${name} is no optional enum of the schema`);
+        throw new InvalidArgumentError(`${setting} has ${name}?=, but ${name} is not an optional enum of the schema`);
       this.#paths.set(name, path);
       if (isLenient) this.#lenient.add(name);
     }

@@ -20,7 +20,7 @@ export class Issuers {
         : undefined;
       if (problem !== undefined)
         throw new InvalidArgumentError(
-          `${setting} has ${JSON.stringify(name)}, which is no token's iss: ${problem[1]}`,
+          `${setting} has ${JSON.stringify(name)}, which cannot be a token's iss: ${problem[1]}`,
         );
     }
     this.#templates = this.names.filter((name) => name.includes(TENANT)).map(withoutSlash);

@@ -176,7 +176,7 @@ function problemOf({ audiences, toleranceMs, mapping }: JwtRules, payload: Jose.
     return `its ${mapping.pathOf("aud")} is ${shown(audience)}, expected ${audiences.map(shown).join(" or ")}`;
   if (typeof subject === "string" ? subject === "" || !subject.isWellFormed() : !Number.isSafeInteger(subject))
     return `its ${mapping.pathOf("sub")} names no user`;
-  if (typeof exp !== "number") return `its exp is ${shown(exp)}, expected the time of its end`;
+  if (typeof exp !== "number") return `its exp is ${shown(exp)}, expected its expiry time`;
   if (typeof nbf !== "number" || nbf * 1000 > Date.now() + toleranceMs)
     return `its nbf is ${shown(nbf)}, and the clock of this machine says ${Math.floor(Date.now() / 1000)}`;
   return undefined;

@@ -65,7 +65,7 @@ function requirementOf(item: string, setting: string): Requirement {
   const isMistyped = (value: string) => value === "" || /^=|[\s;]!|[\s;][\w.?]+=/.test(value);
   if (path === undefined || (values === undefined ? optional !== "" : not !== "" || values.some(isMistyped)))
     throw new InvalidArgumentError(
-      `${setting} has ${JSON.stringify(item)}, which is no PATH, !PATH, PATH=A|B or PATH?=A|B`,
+      `${setting} has ${JSON.stringify(item)}, which is not of the form PATH, !PATH, PATH=A|B or PATH?=A|B`,
     );
   if (isScopes(path) && values?.some((value) => value.includes(" ")))
     throw new InvalidArgumentError(`${setting} has ${JSON.stringify(item)}: write ${path}=A,${path}=B for two scopes`);

@@ -41,7 +41,7 @@ function jwksOfJson(text: string, what: string): readonly JsonWebKey[] {
   if (Array.isArray(json["keys"])) return json["keys"].map(Object);
   if ("kty" in json) return [json];
   const advice = "jwks_uri" in json ? ", but a provider's configuration: give the URL in its jwks_uri" : "";
-  throw new InvalidArgumentError(`${what} is no JWKS${advice}`);
+  throw new InvalidArgumentError(`${what} is not a JWKS${advice}`);
 }
 
 function jwksOfPem(text: string, what: string): readonly JsonWebKey[] {
@@ -52,7 +52,7 @@ function jwksOfPem(text: string, what: string): readonly JsonWebKey[] {
     try {
       return createPublicKey(block).export({ format: "jwk" });
     } catch {
-      throw new InvalidArgumentError(`PEM block ${index + 1} of ${what} is no public key or certificate for JWTs`);
+      throw new InvalidArgumentError(`PEM block ${index + 1} of ${what} is not a public key or certificate for JWTs`);
     }
   });
 }

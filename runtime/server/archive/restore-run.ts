@@ -28,7 +28,7 @@ export async function restoreState(
       return { ...reached, damagedCount: damaged.size };
     } catch (error) {
       if (error instanceof NotLeaderError && ++lostClaimCount < CLAIMS_MAX) {
-        say("The restore has lost its claim on the store, and begins again.");
+        say("The restore has lost its claim on the store, and starts over.");
         continue;
       }
       if (!(error instanceof DamagedFileError) || damaged.has(error.path)) throw error;

@@ -181,7 +181,7 @@ function described(thrown: unknown): S3Error {
   const status = statusOf(error);
   const [message = ""] = error.message.split("\n");
   if (status === undefined) return new S3Error(message, error.name !== "CredentialsProviderError", error);
-  if (error.Code === undefined) return new S3Error(`status ${status}, and no whole answer of S3`, true, error);
+  if (error.Code === undefined) return new S3Error(`status ${status}, and no complete answer from S3`, true, error);
   const isPassing = status >= 500 || status === 408 || status === 429 || error.Code === "RequestTimeout";
   return new S3Error(`status ${status}, ${error.Code}: ${message}`, isPassing, error);
 }

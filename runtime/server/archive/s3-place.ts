@@ -54,7 +54,7 @@ function partsOf(
   // The address is not repeated, because people put credentials into it.
   if (bucket === undefined || Object.keys(others).length > 0 || !/^https?:\/\/[^@]+$/.test(endpoint ?? "http://-")) {
     throw new InvalidArgumentError(
-      "an archive in S3 has the address s3://BUCKET/PREFIX, and optionally ?endpoint=https://HOST&region=NAME. Credentials belong into AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
+      "an archive in S3 has the address s3://BUCKET/PREFIX, and optionally ?endpoint=https://HOST&region=NAME. Credentials belong in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
     );
   }
   const prefix = path.split("/").filter((part) => part !== "");

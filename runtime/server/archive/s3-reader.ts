@@ -66,7 +66,7 @@ export class S3Reader {
           const found = await client.send(watch(new sdk.ListObjectsV2Command(input)), options);
           // Any other document, or none, would look like an empty archive.
           if ((found.IsTruncated ?? found.Name ?? found.Contents ?? found.CommonPrefixes) !== undefined) return found;
-          throw new S3Error("the answer is no listing of S3", true);
+          throw new S3Error("the answer is not an S3 listing", true);
         },
       );
       const keys =

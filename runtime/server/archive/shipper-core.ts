@@ -140,7 +140,7 @@ export class ShipperCore {
     term.wantsChain = true;
     term.hasGap = true;
     this.#drop(entry.index);
-    const problem = `the archive is too slow or away, so it will lack the entries ${oldest?.entry.index} to ${entry.index}; the next snapshot has their effects`;
+    const problem = `the archive is too slow or unreachable, so it will lack the entries ${oldest?.entry.index} to ${entry.index}; the next snapshot has their effects`;
     effects.push({ type: "backupFailed", problem });
   }
 
@@ -344,7 +344,7 @@ function costOf({ payload }: ShippedEntry): number {
 
 const RIVAL =
   "another server writes to this archive, such as a copy of this store: stop it, or give it another place. Until some minutes after that, a restore asks for --chain";
-const LOSS = "files that this server has written are gone from the archive, so it begins a new chain";
+const LOSS = "files that this server has written are gone from the archive, so it starts a new chain";
 const NEVER = Number.POSITIVE_INFINITY;
 const LOG_FILE_BYTES = 4 * 1024 * 1024;
 const ENTRY_COST_BYTES = 256;

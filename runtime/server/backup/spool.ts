@@ -65,7 +65,7 @@ async function unnamedFile(): Promise<FileHandle> {
 
 function unusable(cause: Error): never {
   const problem = `the server's temporary file in ${tmpdir()} cannot be used (${cause.message})`;
-  throw new UnavailableError(`${problem}: set its TMPDIR to a directory with room for one backup`, { cause });
+  throw new UnavailableError(`${problem}: set its TMPDIR to a directory with space for one backup`, { cause });
 }
 
 const PIECE_BYTES = 256 * 1024;

@@ -49,7 +49,7 @@ function copyOf(report: ServerReport): ServerReport {
 
 function subjectOf({ timer, workId, capability }: ServerReport & { readonly type: "stateMachineError" }): string {
   if (timer !== undefined) return ` at the timer ${loggedText(timer)}`;
-  return workId === undefined ? "" : ` at the end of work ${workId} (${capability})`;
+  return workId === undefined ? "" : ` at the end of job ${workId} (${capability})`;
 }
 
 /** Describes a problem of the server itself; undefined for ordinary events. */
@@ -62,7 +62,7 @@ function problemOf(report: ServerReport): string | undefined {
     case "snapshotFailed":
       return `a snapshot could not be stored, and the log grows: ${textOfThrown(report.error)}`;
     case "stateMachineError":
-      return `the state machine has a mistake${subjectOf(report)}: ${loggedText(textOfThrown(report.error))}${report.isKept ? ` (${keptAdvice(report)})` : ""}`;
+      return `the state machine has a bug${subjectOf(report)}: ${loggedText(textOfThrown(report.error))}${report.isKept ? ` (${keptAdvice(report)})` : ""}`;
     case "diverged":
       return `the state machine diverges at entry ${report.index}: clients got other outcomes`;
     case "memberDiverged":
@@ -100,11 +100,11 @@ function problemOf(report: ServerReport): string | undefined {
     case "loadingStalls":
       return `the server is still loading, and the step "${report.step}" has not advanced for ${report.idleMs} ms`;
     case "heapFillsUp":
-      return `the heap has ${report.bytes} bytes, and no room for state beyond ${report.bytesMax}: ${RAISE_HEAP}`;
+      return `the heap has ${report.bytes} bytes, and cannot hold state beyond ${report.bytesMax}: ${RAISE_HEAP}`;
     case "storageFillsUp":
       return `the store has ${report.storageBytes} bytes, and refuses all commands at ${report.storageQuotaBytes}`;
     case "storageStalls":
-      return `a write to the store has not ended after ${report.waitedMs} ms, and commands wait for it`;
+      return `a write to the store has not finished after ${report.waitedMs} ms, and commands wait for it`;
     case "compactionDenied":
       return `the history of the store cannot be deleted, so the store grows: ${report.message}`;
     case "cleanupFailed":

@@ -29,7 +29,7 @@ export function viewOf({ replicated, stateMachine, versions }: MemberState): Sna
   const isStable = stateMachine.snapshotView !== undefined;
   const { version, format } = replicated.service;
   if (version < versions.oldestVersion) {
-    throw new Error(`version ${version} is still in force, and this state machine can no longer write its snapshots`);
+    throw new Error(`version ${version} is still active, and this state machine can no longer write its snapshots`);
   }
   const application = stateMachine.snapshotView?.({ version }) ?? stateMachine.snapshot({ version });
   refusePromise(application, isStable ? "snapshotView" : "snapshot");
@@ -137,7 +137,7 @@ async function restoreRecords(state: MemberState, snapshot: SnapshotRef, records
   const version = record?.type === "Service" ? record.version : 1;
   if (version > state.versions.version) {
     const problem = `the snapshot of entry ${start.appliedIndex} needs version ${version} of the state machine`;
-    const advice = "start the newer code; to go back, let it put the older version in force first";
+    const advice = "start the newer code; to go back, let it activate the older version first";
     throw new EngineError(
       "ERR_STATE_MACHINE_VERSION",
       `${problem}, and this code has ${state.versions.version}: ${advice}`,

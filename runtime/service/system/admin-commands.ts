@@ -87,7 +87,7 @@ function payloadOf(message: OrderMessage): Uint8Array {
   const payload = encodeOrderMessage(message, message.type === "ChangeJobs" && message.action === "Split" ? 3 : 2);
   if (payload.length <= sharedLimits.payloadBytesMax) return payload;
   throw new AdminCommandError(
-    `the order is ${payload.length} bytes, the limit is ${sharedLimits.payloadBytesMax}: divide it`,
+    `the admin command is ${payload.length} bytes, the limit is ${sharedLimits.payloadBytesMax}: split it`,
   );
 }
 

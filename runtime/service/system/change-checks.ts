@@ -27,7 +27,9 @@ export function changeProblems({ code, database, system }: Transactions, from: n
   return versionsBetween(migrations, from, to).flatMap((version) =>
     to > from || migrations?.[version]?.down !== undefined
       ? []
-      : [`migrations.${version} has no way back: write its down, which may be {} if the rows can stay as they are`],
+      : [
+          `migrations.${version} cannot be rolled back: write its down, which may be {} if the rows can stay as they are`,
+        ],
   );
 }
 
@@ -38,12 +40,12 @@ export function rowsLeftIn({ tables, since, isStalled }: SystemRules): readonly 
     "failed jobs": failedJobs,
     // A stalled migration ends with the rollback that cancels it.
     "failed timers": failedTimers - (isStalled ? 1 : 0),
-    "lines of jobs": lines,
-    "own keys of jobs": lines === 0 ? tables.jobDetails.size : 0,
+    "ordered queues of jobs": lines,
+    "custom keys of jobs": lines === 0 ? tables.jobDetails.size : 0,
     "repeating timers": repeatingTimers,
   };
   const left = Object.entries(counts).flatMap(([what, count]) => (count > 0 ? [`${what} (${count})`] : []));
   if (left.length === 0) return [];
   const advice = "wait for their end, or cancel them with hawser jobs and hawser timers";
-  return [`only versions from ${since} on have a place for ${left.join(", ")}: ${advice}`];
+  return [`only versions from ${since} on can hold ${left.join(", ")}: ${advice}`];
 }

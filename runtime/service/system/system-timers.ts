@@ -143,7 +143,7 @@ export class SystemTimers {
     }
     if (name === REWRITE_TIMER)
       throw new Error(
-        "a migration cannot be given up: repair its row or its code and retry it, or call it off with hawser upgrade --to",
+        "a migration cannot be dropped: repair its row or its code and retry it, or cancel it with hawser upgrade --to",
       );
     if (!hasFailed && (action === "Drop" || !name.startsWith("["))) return false;
     const schedule = action === "Drop" ? this.#tables.schedules.get(name) : undefined;

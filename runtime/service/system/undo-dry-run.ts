@@ -45,7 +45,7 @@ export async function tryUndo(
       const { database } = present();
       const system = present().system as SystemRules;
       if (system.migrations.undoesTo !== to || system.migrations.undoLog.newestBatch !== newestBatch)
-        return ["the migration has gone on during the dry run: try again"];
+        return ["the migration has advanced during the dry run: try again"];
       const copy = database.copy();
       for (const [position, table] of copy.stored.entries())
         if (database.stored[position]?.isClosed) table.copyFrom(undone.database.stored[position] as StoredTable);

@@ -64,7 +64,7 @@ function refusalIn({ type, error }: ZeromqEvent): string | undefined {
         : `the handshake failed (${error?.code ?? "libzmq gives no reason"})`;
     case "handshake:error:other":
     case "disconnect":
-      return "the server ended the handshake: it refuses this client, has another key than expected, or is no such server";
+      return "the server ended the handshake: it refuses this client, has another key than expected, or is not such a server";
     default:
       return undefined;
   }

@@ -165,7 +165,8 @@ export class FrameWalk {
       const verdict = isConfirmed ? "whole" : this.#judge(outcome.size, end);
       if (verdict === "whole") this.#take(outcome.reading, outcome.size);
       else if (verdict === "overrun") this.lose(false, overrun);
-      else if (verdict === "chance") this.lose(true, "no frame follows the short one there, which may be chance");
+      else if (verdict === "chance")
+        this.lose(true, "no frame follows the short one there, which may be a coincidence");
       return verdict !== "open";
     }
     if (this.#host.recognizes?.() === true) return true;

@@ -75,7 +75,7 @@ describe("a greedy tenant beside a modest one", () => {
     withLimits({ sessionsMax: 4 });
     const { open } = await start();
     for (const name of ["ann", "bob"]) await open(`acme.${name}`);
-    await expect(open("acme.cy", 400)).rejects.toThrow("share of sessionsMax");
+    await expect(open("acme.cy", 400)).rejects.toThrow("quota of sessionsMax");
     await open("other.eve");
   });
 
@@ -275,7 +275,7 @@ function bearer(token: string): Record<string, string> {
 }
 
 function shareOf(cause: string): unknown {
-  return expect.stringMatching(new RegExp(`its share of .*${cause}`));
+  return expect.stringMatching(new RegExp(`its quota of .*${cause}`));
 }
 
 function many<Result>(length: number, call: (n: number) => Promise<Result>): Promise<Result[]> {

@@ -156,7 +156,7 @@ test("a call without a rule neither compiles nor starts", () => {
   };
   expect(() => service(definition, { ...handlers, ...lacking } as never)).toThrow("allow.Deposit is missing");
   expect(() => service(definition, { ...handlers, ...rules } as never, { oldestVersion: 3 })).toThrow(
-    "callers begin in version 4",
+    "callers were added in version 4",
   );
 });
 

@@ -355,7 +355,7 @@ describe("the list of workers", () => {
   });
 
   test("is refused beside rules, and so are claims without them", async () => {
-    await expect(start(guarded, { workers: ["max"] })).rejects.toThrow("the rules in `allow` say who may work");
+    await expect(start(guarded, { workers: ["max"] })).rejects.toThrow("the rules in `allow` say who may run jobs");
     await expect(start(plain, { claims: () => ({}) })).rejects.toThrow("has no `caller`");
   });
 });

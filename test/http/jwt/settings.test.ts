@@ -35,7 +35,7 @@ test("settings that contradict each other or cannot work are refused by name", a
     [{ httpJwtSecret: signer.pem }, /httpJwtSecret has a key and no secret/],
     [{ httpJwtKeys: fileWith('{"keys": []}') }, /the file of settings.httpJwtKeys has no key/],
     [{ ...secret, httpJwtToleranceMs: "5s" }, /httpJwtToleranceMs is "5s"/],
-    [{ ...secret, httpJwtClaims: "role" }, /httpJwtClaims has "role", which is no NAME=PATH/],
+    [{ ...secret, httpJwtClaims: "role" }, /httpJwtClaims has "role", which is not of the form NAME=PATH/],
     [
       { ...secret, httpJwtClaims: "org=tenant" },
       /httpJwtClaims names "org", it can name sub, aud, role, roles, tenant/,
@@ -67,9 +67,10 @@ test("settings that contradict each other or cannot work are refused by name", a
     [{ ...secret, httpJwtRequire: "iss=other" }, /names iss/],
     [{ ...secret, httpJwtRequire: "scp=read write" }, /write scp=A,scp=B/],
     ...["typ=", "typ!=ID", "typ==ID", "!typ=ID", "sts?", "a=1 b=2", "a=1|"].map(
-      (httpJwtRequire) => [{ ...secret, httpJwtRequire }, /httpJwtRequire has .*, which is no PATH/] as const,
+      (httpJwtRequire) =>
+        [{ ...secret, httpJwtRequire }, /httpJwtRequire has .*, which is not of the form PATH/] as const,
     ),
-    [{ ...secret, httpJwtClaims: "tenant?=org" }, /tenant is no optional enum/],
+    [{ ...secret, httpJwtClaims: "tenant?=org" }, /tenant is not an optional enum/],
     ...(
       [
         [{}, /must be an object with at least one provider/],
@@ -154,14 +155,14 @@ describe("the log says for each door who can do what without proof", () => {
       .filter(({ event }) => event === "door")
       .map(({ level, msg }) => `${level} ${msg}`.replace(/127.0.0.1:\d+/, "here"));
   }
-  const everything = "needs no proof: every program of this machine can make every call and take every job";
+  const everything = "needs no credentials: every program of this machine can make every call and take every job";
 
   test("by default", async () => {
     expect(await lines({ adminAddress: "http://127.0.0.1:0" })).toEqual([
       `info tcp://here ${everything}`,
       `info http://here ${everything}`,
       `info ws://here/hawser ${everything}`,
-      "info http://here needs no proof: every program of this machine can read the status, the sessions and the metrics",
+      "info http://here needs no credentials: every program of this machine can read the status, the sessions and the metrics",
     ]);
   });
 
@@ -174,7 +175,7 @@ describe("the log says for each door who can do what without proof", () => {
   });
 
   test("with rules, the line says whether they admit a caller without claims", async () => {
-    const opening = "tcp://here needs no proof: every program of this machine can";
+    const opening = "tcp://here needs no credentials: every program of this machine can";
     expect((await lines(secret, {}))[0]).toBe(
       `info ${opening} connect, but the service admits no caller without claims`,
     );
@@ -190,7 +191,9 @@ describe("the log says for each door who can do what without proof", () => {
 
   test("HTTP that gives claims to every caller is a warning, because a proxy may stand before it", async () => {
     const [, http] = await lines({}, { claims: () => ({ roles: [], groups: [] }) });
-    expect(http).toMatch(/^warn http:..here needs no proof.* So can everybody who reaches a proxy that adds no header/);
+    expect(http).toMatch(
+      /^warn http:..here needs no credentials.* So can everybody who reaches a proxy that adds no header/,
+    );
   });
 
   test("devClaims give nothing outside hawser dev, and the log says that nobody can call", async () => {
@@ -241,7 +244,7 @@ describe("the log says for each door who can do what without proof", () => {
       name: "a",
       force: false,
     });
-    const open = "needs no proof: everybody who reaches it can make every call and take every job";
+    const open = "needs no credentials: everybody who reaches it can make every call and take every job";
     expect(await lines({ curveKeys: secretPath, httpProxies: 1, insecure: true })).toEqual([
       "info tcp://here needs a listed key",
       `warn http://here ${open}`,
@@ -260,7 +263,7 @@ describe("the log says for each door who can do what without proof", () => {
     };
     logEndpoints(endpoints, "a", { debug() {}, info() {}, error() {}, warn: (_, message) => warnings.push(message) });
     expect(warnings).toEqual([
-      "tcp://192.0.2.1:7000 needs no proof: everybody who reaches it can act for any user, because the members have no keys",
+      "tcp://192.0.2.1:7000 needs no credentials: everybody who reaches it can act for any user, because the members have no keys",
     ]);
   });
 });

@@ -72,7 +72,7 @@ describe("the environment", () => {
     expect(attempt).toThrow(invalid("variable HAWSER_SECRET_KEY has 39 characters"));
     expect(attempt).not.toThrow(broken);
     const cut = () => keyPairFromEnvironment({ HAWSER_SECRET_KEY: secretKey.slice(0, 13) });
-    expect(cut).toThrow(invalid("has 13 characters.* single quotes in env files and shells, where # begins a remark"));
+    expect(cut).toThrow(invalid("has 13 characters.* single quotes in env files and shells, where # starts a comment"));
   });
 
   test("may keep the quotes and the line break that a key came with", () => {

@@ -201,7 +201,7 @@ export const accounts: Feature<Seen> = {
     "the dry run passes a healthy change": {
       find: ({ failedUpgrades }) => failedUpgrades.filter(({ text }) => isRefusedDryRun(text)),
       corrupt: ({ failedUpgrades }) =>
-        failedUpgrades.push(finding(0, "version 1 cannot begin, so version 2 stays in force")),
+        failedUpgrades.push(finding(0, "version 1 cannot be activated, so version 2 stays active")),
     },
     "a stalled migration shows, and can be called off": {
       find: ({ stalls }) =>
@@ -302,7 +302,10 @@ async function showsStall({ arena, last }: EventContext): Promise<boolean> {
 
 /** A change may be refused because the one before it is not complete. */
 function isRefusedDryRun(errors: string): boolean {
-  return /cannot begin, so version/.test(errors) && !/versionComplete|not complete/.test(errors);
+  return (
+    /cannot be activated, so version/.test(errors) &&
+    !/versionComplete|not complete|migration is incomplete/.test(errors)
+  );
 }
 
 async function deploy({ arena }: EventContext, release: "old" | "new"): Promise<void> {

@@ -81,5 +81,5 @@ export class KnownStore {
 
 function replaced(problem: string): EngineError {
   const cause = "etcd was emptied, or an older backup was restored";
-  return new EngineError("ERR_STORE_REPLACED", `${problem}. ${cause}; start the member again to use the present store`);
+  return new EngineError("ERR_STORE_REPLACED", `${problem}. ${cause}; start the member again to use the current store`);
 }

@@ -134,7 +134,7 @@ export class LogAppender {
    * Notes that the application received a snapshot in place of the entries up to `index`. Their contents are unknown.
    */
   skipped(index: number): void {
-    if (this.#append !== undefined && index > this.#append.head) this.#doubt("a snapshot has taken its place");
+    if (this.#append !== undefined && index > this.#append.head) this.#doubt("a snapshot has replaced it");
   }
 
   /** Settles all proposals, because the member has ended and sends nothing more. */

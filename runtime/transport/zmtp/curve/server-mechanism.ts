@@ -62,7 +62,7 @@ export class CurveServer implements Mechanism {
     const sodium = this.#sodium;
     const { clientTransientKey, nonce: helloNonce, box: helloBox } = readCommand("Hello", command);
     const key = boxKey(sodium, clientTransientKey, this.#proven.secretKey);
-    if (key === undefined) throw new ZmtpError("the transient key of the client is none");
+    if (key === undefined) throw new ZmtpError("the transient key of the client is invalid");
     const hello = { box: helloBox, nonce: shortNonce("CurveZMQHELLO---", helloNonce), key };
     if (openContent(sodium, hello, "HelloContent") === undefined) {
       sodium.sodium_memzero(key);
@@ -102,7 +102,7 @@ export class CurveServer implements Mechanism {
   #prove(kept: CookieContent, nonce: number, box: Uint8Array): MechanismStep {
     const sodium = this.#sodium;
     const key = boxKey(sodium, kept.clientTransientKey, kept.serverTransientSecretKey);
-    if (key === undefined) throw new ZmtpError("the transient key of the client is none");
+    if (key === undefined) throw new ZmtpError("the transient key of the client is invalid");
     const sealed = { box, nonce: shortNonce("CurveZMQINITIATE", nonce), key };
     const initiate = openContent(sodium, sealed, "InitiateContent");
     if (initiate !== undefined && this.#isVouchedFor(initiate, kept)) return this.#admit(initiate, nonce, key);
