@@ -16,7 +16,10 @@ export interface InputFile {
   close(): void;
 }
 
-/** `-` is standard input. With `endsAtInterrupt`, Ctrl+C ends a pipe or a serial port like a file, and not the process. */
+/**
+ * `-` is standard input. With `endsAtInterrupt`, Ctrl+C ends a pipe or a serial port like a file, instead of stopping
+ * the process.
+ */
 export function inputFile(
   path: string,
   { endsAtInterrupt = false }: { readonly endsAtInterrupt?: boolean } = {},

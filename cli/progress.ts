@@ -2,7 +2,7 @@ import type { BackupInfo } from "../runtime/server/backup/backup-file.ts";
 import { CommandError, type CommandOutput } from "./command.ts";
 import { escaped } from "./store/log-lines.ts";
 
-/** Shows how far a step has come: a line on standard error every two seconds, so short work prints nothing. */
+/** Shows the progress of a step: one line on standard error every two seconds, so a short step prints nothing. */
 export class Progress {
   #doneBytes = 0;
   readonly #timer: NodeJS.Timeout;

@@ -69,7 +69,10 @@ Example:
   },
 });
 
-/** Whose backup a file is; `undefined` if it is missing, is no backup, or does not say. Only its beginning is read. */
+/**
+ * The store that a backup file belongs to; `undefined` if the file is missing, is not a backup, or names no store. Only
+ * its beginning is read.
+ */
 async function identityInFile(path: string): Promise<BackupInfo["identity"]> {
   const { readBackup } = await import("../../runtime/server/backup/backup-file.ts");
   try {

@@ -10,7 +10,7 @@ export type Write = (bytes: Uint8Array) => Promise<void>;
 /** Where a backup goes. */
 export interface BackupPlace {
   readonly write: Write;
-  /** Shows that the place takes what `fill` writes, as far as that is possible. Later writes replace those bytes. */
+  /** Tests, as far as possible, that the destination accepts what `fill` writes. Later writes replace those bytes. */
   rehearse(fill: (write: Write) => Promise<unknown>): Promise<void>;
 }
 
@@ -20,14 +20,17 @@ export function intoPlace<Result>(out: string, fill: (place: BackupPlace) => Pro
   return fstatSync(STANDARD_OUTPUT).isFile() ? intoRedirection(fill) : fill(pipe());
 }
 
-/** Whether standard output is a device that drops what it gets. */
+/** Whether standard output is a device that discards its input. */
 export function dropsOutput(): boolean {
   const output = fstatSync(STANDARD_OUTPUT);
   const isOutput = (path: string) => statSync(path, { throwIfNoEntry: false })?.rdev === output.rdev;
   return output.isCharacterDevice() && ["/dev/null", "/dev/zero"].some(isOutput);
 }
 
-/** Follows symbolic links, also to a file that is missing. A file in place of such a link would be on the wrong disk. */
+/**
+ * Follows symbolic links, even to a missing file. Replacing such a link with a file would put the backup on the wrong
+ * disk.
+ */
 async function targetOf(path: string): Promise<string> {
   try {
     return await realpath(path);
@@ -39,7 +42,7 @@ async function targetOf(path: string): Promise<string> {
   }
 }
 
-/** The file keeps its former content unless `fill` succeeds, also if the power fails. */
+/** The file keeps its former content unless `fill` succeeds, even if the power fails. */
 async function atomically<Result>(out: string, fill: (place: BackupPlace) => Promise<Result>): Promise<Result> {
   const path = await targetOf(out);
   if ((await stat(path).catch(() => undefined))?.isFile() === false || /[/\\]$/.test(path) || /[/\\]$/.test(out)) {
@@ -57,7 +60,7 @@ async function atomically<Result>(out: string, fill: (place: BackupPlace) => Pro
   for (const signal of SIGNALS) process.once(signal, interrupted);
   let result: Result;
   try {
-    // The backup overwrites the trial, so no other program takes its room meanwhile.
+    // The backup overwrites the test write, so no other program can take that disk space in between.
     const writer = new FileWriter(file.fd, 0);
     result = await fill({ write: writer.write, rehearse: (trial) => new FileWriter(file.fd, 0).flushed(trial) });
     await file.truncate(writer.writtenBytes);
@@ -93,7 +96,7 @@ async function intoRedirection<Result>(fill: (place: BackupPlace) => Promise<Res
   return result;
 }
 
-/** A pipe takes nothing back, so its trial is only the first bytes, which are the same in every backup. */
+/** A write to a pipe cannot be undone, so the test writes only the first bytes, which are the same in every backup. */
 function pipe(): BackupPlace {
   const send: Write = (bytes) =>
     new Promise((resolve, reject) => process.stdout.write(bytes, (error) => (error ? reject(error) : resolve())));
@@ -135,7 +138,7 @@ class FileWriter {
     }
   };
 
-  /** Some file systems report a lack of room only when a file is flushed. */
+  /** Some file systems report a lack of space only when a file is flushed. */
   async flushed(fill: (write: Write) => Promise<unknown>): Promise<void> {
     await fill(this.write);
     await flush(this.#descriptor);

@@ -101,7 +101,7 @@ async function restore(args: readonly string[], output: CommandOutput): Promise<
     output.print("The store has data, so nothing is restored.");
     return 0;
   };
-  // The archive is not asked, so that a server can restart while it is away.
+  // The archive is not read, so that a server can restart while the archive is unreachable.
   if (values["if-empty"] && (await target?.hasData())) return skip();
   try {
     if (!(await isArchive(source, values))) return await restoreFile(source, engine, values, output);
@@ -181,7 +181,7 @@ function checkKind({ isFinal }: BackupInfo, move: boolean, endsSessions: boolean
 
 /** The engine would refuse the state only after it has marked the store. */
 function checkSize({ byteLength }: BackupInfo, { snapshotBytesMax = Number.POSITIVE_INFINITY }: ConsensusEngine): void {
-  // A backup is longer than its snapshot by the heads of its frames. Near the limit the engine decides.
+  // A backup is longer than its snapshot by the headers of its frames. Near the limit the engine decides.
   if (byteLength <= 1.01 * snapshotBytesMax) return;
   const problem = `the backup has ${sizeOf(byteLength)}, and etcd takes a state of up to ${sizeOf(snapshotBytesMax)}`;
   throw usageError("restore", `${problem}: keep it on a member's disk, with --snapshots`);

@@ -16,7 +16,7 @@ export async function verifyArchive(archive: Archive, output: CommandOutput): Pr
   if (newest === undefined) throw new CommandError(`${archive.name} has no state of a continuous backup`);
   const spans = await restorableSpans(all, unusable);
   output.print(`Read ${fileCount} files with ${sizeOf(archive.readBytes)}, in ${all.length - unread.length} chains.`);
-  // What lies in an unread chain is not known to be lost.
+  // Data in an unread chain is not known to be lost.
   const isKnown = unread.length === 0;
   for (const span of spans) if (isKnown || span.refusal === undefined) output.print(describeSpan(span));
   if (!(newest instanceof Error))

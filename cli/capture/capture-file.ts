@@ -6,10 +6,10 @@ import { ByteQueue } from "../../runtime/wire/stream/byte-queue.ts";
 import { CaptureError, type PacketRef } from "./findings.ts";
 import type { CaptureLimits } from "./limits.ts";
 
-/** A packet as a file has it. */
+/** A packet as it is stored in a capture file. */
 export interface CapturedPacket {
   readonly stamp: PacketRef;
-  /** Says with which header the data begins. */
+  /** Says which header the data begins with. */
   readonly linkType: number;
   readonly data: Uint8Array;
   /** The size of the packet before the capture cut it. */
@@ -28,7 +28,7 @@ export class CaptureFile {
   /** Set in a pcap file. */
   #header: PcapHeader | undefined;
   #interfaces: Link[] = [];
-  /** What is left of a block that nobody needs. */
+  /** The remaining bytes of a block that is being skipped. */
   #unwanted = 0;
 
   constructor(receive: (packet: CapturedPacket) => void, limits: CaptureLimits) {
@@ -142,7 +142,7 @@ export class CaptureFile {
   }
 }
 
-/** What an interface of pcapng says about its packets. */
+/** What a pcapng interface block says about its packets. */
 interface Link {
   readonly linkType: number;
   readonly snapLength: number;

@@ -9,7 +9,7 @@ import type { SidedFormat } from "./side-choice.ts";
 import { type StreamStart, TcpConnections } from "./tcp-connections.ts";
 import type { StreamReceiver } from "./tcp-stream.ts";
 
-/** The end that sends something. `either` if both ends have the same port, and nothing else tells them apart. */
+/** The sending end of a connection. `either` if both ends have the same port, and nothing else tells them apart. */
 export type Side = "client" | "server" | "either";
 
 /** Which traffic of a capture is read, and as what. A side without formats is left out. */
@@ -28,7 +28,7 @@ export class CaptureReader {
   readonly #file: CaptureFile;
   readonly #layers: PacketLayers;
   readonly #connections: TcpConnections;
-  /** Segments that were read, and are kept back so that earlier ones can look ahead. */
+  /** Segments that were read, and are held back so that earlier ones can look ahead. */
   readonly #ahead: Segment[] = [];
   #newestAtTick = 0;
 

@@ -38,6 +38,6 @@ function severalFrames(bytes: Uint8Array, formats: readonly StreamFormat[]): rea
     readings.push(outcome.reading);
     offset += outcome.size;
   }
-  // A frame that is no message is believed only beside one that is.
+  // A frame that is not a valid message is trusted only next to one that is.
   return readings.some(isListed) ? readings : undefined;
 }

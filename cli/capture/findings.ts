@@ -1,6 +1,6 @@
 import { type FrameFormat, isListed, type Reading, readAs } from "../../runtime/wire/stream/frame-format.ts";
 
-/** Which packet of a capture something is in. */
+/** Identifies a packet of a capture. */
 export interface PacketRef {
   /** Counts from 1, as Wireshark does. */
   readonly packet: number;
@@ -8,7 +8,7 @@ export interface PacketRef {
   readonly timeNs: bigint | undefined;
 }
 
-/** The way of a datagram, or of one direction of a connection. */
+/** The source and destination of a datagram, or of one direction of a connection. */
 export interface Route {
   readonly transport: "tcp" | "udp";
   /** Address and port: `192.0.2.1:53`, `[2001:db8::1]:53`. */
@@ -37,7 +37,7 @@ export interface Findings extends Omissions {
   frame(place: Place, reading: Reading): void;
   /** Whether to try the other families on a frame that one has read, which costs time. */
   wantsRivals(): boolean;
-  /** The next frame is given as a message of `family`, but `rival` reads it too. */
+  /** The next frame is reported as a message of `family`, but `rival` reads it too. */
   guessed(place: Place, family: string, rival: string): void;
 }
 

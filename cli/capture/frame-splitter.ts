@@ -19,11 +19,14 @@ export interface SplitterOptions {
   readonly formats: readonly SidedFormat[];
   /** Set for a direction of a connection, whose pieces are its segments. */
   readonly route?: Route;
-  /** Whether the first byte is known to begin a frame. */
+  /** Whether the first byte is known to be the start of a frame. */
   readonly isComplete: boolean;
 }
 
-/** Cuts a stream into frames. It adds to the walk of the readers what only captures have: segments, gaps, sides and TLS. */
+/**
+ * Splits a stream into frames. It extends the stream readers' frame walk with what only captures have: segments, gaps,
+ * sides and TLS.
+ */
 export class FrameSplitter implements StreamReceiver {
   readonly #route: Route | undefined;
   readonly #findings: Findings;
@@ -32,11 +35,11 @@ export class FrameSplitter implements StreamReceiver {
   #formats: readonly SidedFormat[];
   /** The segments of the walk's bytes. */
   #segments: { readonly start: number; readonly stamp: PacketRef }[] = [];
-  /** The packet in which the bytes begin that the walk is searching through. */
+  /** The packet that contains the start of the bytes that the walk is searching. */
   #lossStamp: PacketRef | undefined;
   /** Set until the usual frames begin. */
   #openings: Openings | undefined;
-  /** Whether the walk's first byte is known to begin a frame. */
+  /** Whether the walk's first byte is known to be the start of a frame. */
   #isComplete: boolean;
   /** The frames before this offset do not show which side has sent them. */
   #surveyedUpTo = 0;
@@ -81,7 +84,7 @@ export class FrameSplitter implements StreamReceiver {
     walk.shrink();
   }
 
-  /** Decides what waits for more bytes of a raw stream. `isSilent`: none have come for a while. */
+  /** Resolves the decisions that wait for more bytes of a raw stream. `isSilent`: none have come for a while. */
   tick(isSilent: boolean): void {
     this.#split(isSilent ? "pause" : "tick");
   }
@@ -138,7 +141,7 @@ export class FrameSplitter implements StreamReceiver {
     };
   }
 
-  /** A capture can miss the handshake of TCP and still have the first bytes, which an opening shows. */
+  /** A capture can miss the handshake of TCP and still have the first bytes. An opening frame shows that. */
   #beginAnywhere(bytes: Uint8Array, stamp: PacketRef | undefined): void {
     this.#isComplete = true;
     if (typeof this.#openings?.find(bytes, this.#formats, "stream") === "object") return;

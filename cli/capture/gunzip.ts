@@ -1,7 +1,9 @@
 import { createGunzip } from "node:zlib";
 import { CaptureError } from "./findings.ts";
 
-/** Unpacks gzip. Unlike a pipeline of streams, it yields all that comes before a fault, and then throws CaptureError. */
+/**
+ * Decompresses gzip. Unlike a pipeline of streams, it yields everything before an error, and then throws CaptureError.
+ */
 export async function* gunzipped(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const gunzip = createGunzip({ chunkSize: 64 * 1024 });
   const unpacked: Uint8Array[] = [];

@@ -9,16 +9,16 @@ export interface IpFragment {
   readonly offset: number;
   readonly bytes: Uint8Array;
   readonly isLast: boolean;
-  /** Is called if the packet never becomes whole, with the bytes from its start up to the first hole. */
+  /** Called if the packet is never completed, with its bytes up to the first hole. */
   readonly onLoss: (start: Uint8Array) => void;
 }
 
-/** Joins the fragments of IP packets, in any order. Where fragments overlap, the later one counts. */
+/** Reassembles the fragments of IP packets, in any order. Where fragments overlap, the later one counts. */
 export class IpFragments {
   readonly #limits: CaptureLimits;
   /** Oldest first. */
   readonly #packets = new Map<string, Unfinished>();
-  /** The last packets that became whole. A capture can have their fragments twice. */
+  /** The most recently completed packets. A capture can contain their fragments twice. */
   readonly #joined = new Set<string>();
 
   constructor(limits: CaptureLimits) {

@@ -8,13 +8,16 @@ export interface CaptureLimits extends SearchLimits {
   readonly interfacesMax: number;
   /** Headers before TCP or UDP in one packet. A tunnel within a tunnel has fewer than ten. */
   readonly layersMax: number;
-  /** Packets that are read ahead, in which a segment can still turn up that the capture has too late. */
+  /** Packets that are read ahead, to find a segment that the capture has out of order. */
   readonly packetsAhead: number;
   /** Bytes of one direction that wait for a missing segment. It is above the largest usual window of TCP. */
   readonly waitingBytesMax: number;
   /** Segments of one direction that wait for a missing one. Each costs memory, however short it is. */
   readonly waitingSegmentsMax: number;
-  /** Open connections. Beyond it the quietest are forgotten, and count as begun before the capture if they go on. */
+  /**
+   * Open connections. Beyond this limit the least active are forgotten. If they continue, they count as opened before
+   * the capture.
+   */
   readonly connectionsMax: number;
   /** Closed connections that are remembered, so that their repeated segments do not count as new ones. */
   readonly closedConnectionsMax: number;
@@ -26,9 +29,12 @@ export interface CaptureLimits extends SearchLimits {
   readonly fragmentsWaitMs: number;
   /** Segments that are remembered among the bytes that are not yet frames, for their packets and their starts. */
   readonly boundariesMax: number;
-  /** Bytes of a direction without any frame in which every place is tried. That is slow, and it may be another protocol. */
+  /**
+   * Bytes of a direction without any frame in which every offset is tried. That is slow, and the data may be another
+   * protocol.
+   */
   readonly foreignBytesMax: number;
-  /** How often a pipe shows what waits for later bytes. A message waits at most twice as long. */
+  /** How often the bytes of a pipe are decided without waiting for more. A message waits at most twice as long. */
   readonly idleMs: number;
 }
 

@@ -19,19 +19,19 @@ import type { SidedFormat } from "./side-choice.ts";
 import type { StreamReceiver } from "./tcp-stream.ts";
 import { beginsWithHello, tlsText } from "./tls.ts";
 
-/** Cuts a stream into frames. A raw stream has no stamps, and says when its bytes have waited long enough. */
+/** Cuts a stream into frames. A raw stream has no packets, and says when its bytes have waited long enough. */
 export interface Splitter extends StreamReceiver {
   data(bytes: Uint8Array, stamp?: PacketRef): void;
   tick?(isSilent: boolean): void;
 }
 
-/** All families of a schema lie on the same line, or on none. */
+/** All families of a schema use the same line, or none. */
 export function splitterFor(options: SplitterOptions, findings: Findings, limits: CaptureLimits): Splitter {
   const line = options.formats[0]?.line;
   return line === undefined ? new FrameSplitter(options, findings, limits) : new LineSplitter(line, options, findings);
 }
 
-/** Cuts a line into frames. After damage the next frame begins behind the next delimiter. */
+/** Cuts a line into frames. After damage the next frame begins after the next delimiter. */
 class LineSplitter implements Splitter {
   readonly #formats: readonly SidedFormat[];
   readonly #route: Route | undefined;
@@ -97,7 +97,7 @@ class LineSplitter implements Splitter {
     }
     const opening = doubt === undefined ? this.#opening(frame) : undefined;
     const reading = opening ?? (likeliestReading(frame, this.#formats) as Reading);
-    // Without a checksum the tail of a frame can look like a whole one.
+    // Without a checksum the tail of a frame can look like a complete frame.
     const isChecked = this.#formats.every(({ framing }) => framing.checkedBits >= sureBits / 2);
     if (doubt !== undefined && !(isChecked && isListed(reading))) {
       skip(doubt);

@@ -59,7 +59,10 @@ export class Openings {
 
 type OpeningList = Pick<SidedFormat, "side" | "openings">;
 
-/** A lone byte can also begin a usual frame. So what follows must confirm a frame that is tiny, refused, or a usual one too. */
+/**
+ * A lone byte can also begin a usual frame. So the following bytes must confirm an opening that is tiny, invalid, or
+ * also a usual frame.
+ */
 function judge(
   own: Outcome & { readonly kind: "frame" },
   usual: Outcome,
@@ -79,5 +82,5 @@ function isListedFrame(outcome: Outcome): boolean {
   return outcome.kind === "frame" && isListed(outcome.reading);
 }
 
-/** So many bytes tell the first message of TLS. */
+/** This many bytes identify the first message of TLS. */
 const helloBytes = 10;

@@ -18,7 +18,7 @@ export interface Segment {
   readonly tcp: Tcp | undefined;
 }
 
-/** Takes the headers off captured packets, down to TCP or UDP. */
+/** Strips the headers from captured packets, down to TCP or UDP. */
 export class PacketLayers {
   readonly #isSelected: (fromPort: number, toPort: number) => boolean;
   readonly #omissions: Omissions;

@@ -18,11 +18,11 @@ export interface OpenedInput {
 
 export interface ReadOptions extends Selection {
   rawFormats(): readonly FrameFormat[];
-  /** Called after each chunk. The reading waits for it, and stops if it gives false. */
+  /** Called after each chunk. The reading waits for it, and stops if it returns false. */
   proceed(): Promise<boolean>;
 }
 
-/** Looks at the first bytes of an input, and unpacks gzip. With `isRaw` it takes any bytes as a raw stream. */
+/** Looks at the first bytes of an input, and decompresses gzip. With `isRaw` it takes any bytes as a raw stream. */
 export async function openInput(
   source: AsyncIterable<Uint8Array>,
   isRaw: boolean,
@@ -40,7 +40,7 @@ export async function openInput(
   }
 }
 
-/** Reads an input to its end. A damaged or cut file is reported as skipped, after all that came before. */
+/** Reads an input to its end. A damaged or truncated file is reported as skipped, after all that came before. */
 export async function readInput(
   { kind, chunks }: OpenedInput,
   options: ReadOptions,
@@ -70,7 +70,7 @@ export async function readInput(
   if (fault !== undefined) findings.skipped({}, fault.message);
 }
 
-/** Reads as many bytes as tell the kinds of files apart, and gives all chunks again. */
+/** Reads enough bytes to identify the file type, and then yields all chunks from the start. */
 async function peeked(source: AsyncIterable<Uint8Array>): Promise<Omit<OpenedInput, "kind">> {
   const iterator = source[Symbol.asyncIterator]();
   let start: Uint8Array = new Uint8Array(0);

@@ -22,8 +22,9 @@ export function hasBothSides(formats: readonly SidedFormat[]): boolean {
 }
 
 /**
- * Looks at the first frames of some bytes, and keeps the families of the side that has sent them. Only frames that one side
- * alone can read show it. A few of the other side are damage. With more, or with none of either, all families stay.
+ * Inspects the first frames of some bytes, and keeps the families of the side that sent them. Only frames that just one
+ * side can read are evidence. A few frames of the other side count as damage. If there are more, or none of either
+ * side, all families stay.
  */
 export function surveySides(
   bytes: Uint8Array,

@@ -44,7 +44,7 @@ export class TcpConnections {
       this.#live.set(key, connection);
     }
     connection.lastPacket = stamp.packet;
-    // What the segment answers comes before its own bytes.
+    // The data that this segment acknowledges is delivered before the segment's own bytes.
     const answered = tcp.isAck ? connection.streams.get(route.to) : undefined;
     if (answered !== undefined) {
       skipAcknowledgedHoles(answered, segment, tcp, ahead);
@@ -83,7 +83,7 @@ export class TcpConnections {
     stream.add(piece);
   }
 
-  /** Notes what a segment has changed, and keeps the limits. */
+  /** Notes what a segment has changed, and enforces the limits. */
   #settle(connection: Connection, { isReset }: Tcp): void {
     let heldBytes = 0;
     let ended = 0;
@@ -93,7 +93,7 @@ export class TcpConnections {
     }
     this.#heldBytes += heldBytes - connection.heldBytes;
     connection.heldBytes = heldBytes;
-    // A reset can overtake data, so the streams of a closed connection go on until it is forgotten.
+    // A reset can overtake data, so the streams of a closed connection stay open until it is forgotten.
     if (!connection.isClosed && (isReset || ended === 2)) {
       connection.isClosed = true;
       this.#live.delete(connection.key);
@@ -203,7 +203,7 @@ function byAge(connections: Connection[]): Connection[] {
   return connections.sort((a, b) => a.lastPacket - b.lastPacket);
 }
 
-/** Sequence numbers that are further apart hardly belong to segments that were under way together. */
+/** Sequence numbers that are further apart are unlikely to belong to segments that were in flight together. */
 const nearBytes = 2 ** 24;
 /** The largest window that TCP allows (RFC 7323, 2.3). */
 const windowBytesMax = 2 ** 30;

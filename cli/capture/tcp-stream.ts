@@ -3,9 +3,9 @@ import type { CaptureLimits } from "./limits.ts";
 
 /** Receives the bytes of one direction of a connection, in their order. */
 export interface StreamReceiver {
-  /** The bytes that it keeps. */
+  /** The bytes that the receiver holds. */
   readonly heldBytes: number;
-  /** `stamp` is the packet with which these bytes and all before them are there. */
+  /** `stamp` is the packet that completes these bytes and all earlier ones. */
   data(bytes: Uint8Array, stamp: PacketRef): void;
   /** The next bytes are not in the capture. `cause` completes the sentence "5 bytes are missing, because …". */
   gap(count: number, stamp: PacketRef, cause: string): void;
@@ -18,7 +18,7 @@ export interface Piece {
   /** From the first byte of the stream. */
   readonly offset: number;
   readonly bytes: Uint8Array;
-  /** The bytes behind these that the capture has cut off. */
+  /** The bytes after these that the capture has cut off. */
   readonly missing: number;
   readonly isFin: boolean;
 }
@@ -31,7 +31,7 @@ export class TcpStream {
   readonly #limits: CaptureLimits;
   /** How many bytes the receiver has got, or has been told to be missing. */
   #position = 0;
-  /** Pieces behind a hole, by their offsets. */
+  /** Pieces after a hole, by their offsets. */
   readonly #waiting: Piece[] = [];
   #waitingBytes = 0;
   #newest: PacketRef | undefined;
@@ -63,7 +63,7 @@ export class TcpStream {
     return first === undefined || last === undefined ? undefined : { end: first.offset, lastEnd: endOf(last) };
   }
 
-  /** Sequence numbers wrap, so this is the offset nearest to the present position. */
+  /** Sequence numbers wrap, so this is the offset nearest to the current position. */
   offsetOf(sequence: number): number {
     return this.#position + ((sequence - this.firstSequence - this.#position) | 0);
   }
@@ -98,7 +98,7 @@ export class TcpStream {
   end(): void {
     while (this.#waiting.length > 0) this.skipHole();
     const { offset = 0, stamp } = this.#acknowledged ?? {};
-    // One more than the bytes can be the answer to a FIN that the capture lacks.
+    // An acknowledgement of one more byte can be the answer to a FIN that the capture lacks.
     if (stamp !== undefined && !this.#isOver && offset > this.#position + 1)
       this.#receiver.gap(offset - this.#position, stamp, "the capture lacks a segment that was acknowledged");
     this.#close();

@@ -23,7 +23,7 @@ export interface Leader {
   readonly isRetired: boolean;
   /** The newest version of the state machine that the code of any member has; 0 if none has said it. */
   readonly newestVersion: number;
-  /** The version of the state machine that was in force when the member was found. Earlier releases do not say it. */
+  /** The version of the state machine that was active when the member was found. Earlier releases do not say it. */
   readonly version: number | undefined;
   /** Why some endpoints have not said to which store they belong. */
   readonly problems: readonly string[];
@@ -37,7 +37,7 @@ export interface Leader {
 export class Refusal extends CommandError {
   readonly status: number | undefined;
   readonly reason: string;
-  /** The line of an order that was refused, from 0. */
+  /** The line of an admin command that was refused, from 0. */
   readonly position: number | undefined;
 
   constructor(
@@ -46,7 +46,7 @@ export class Refusal extends CommandError {
     { error, reason: ofProbe, position }: Readonly<Record<string, unknown>>,
   ) {
     const reason = escaped(String(error ?? ofProbe));
-    // A command uses the right methods, so the server has the path from a time in which it did less.
+    // Commands use the right methods, so this server has an older form of the path that does less.
     const cause = status === 405 ? ". That server runs an earlier hawser, which cannot do this" : "";
     super(`${origin} answers: ${reason}${cause}`);
     this.status = status;
@@ -96,7 +96,8 @@ export async function findLeader(
     const members = outcomes.filter((outcome) => typeof outcome !== "string");
     assertOneStore(members);
     const [leader, ...others] = members.filter(leads);
-    // Endpoints of an earlier release name no store. A deposed leader learns of its successor soon, and a stranger never.
+    // A former leader soon learns who replaced it. A server of another cluster never does. Endpoints of an earlier
+    // release name no store.
     const rival = others.find(
       ({ logId, memberId }) => !logId || logId !== leader?.logId || memberId !== leader.memberId,
     );
@@ -239,7 +240,7 @@ async function jsonOf(body: AsyncIterable<Uint8Array>, endpoint: URL): Promise<R
   }
 }
 
-/** What answers at a URL does not know a path of the admin endpoint. */
+/** The server at a URL does not know a path of the admin endpoint. */
 export class UnknownPath extends CommandError {}
 
 export function noEndpoint({ origin }: URL): CommandError {

@@ -29,7 +29,7 @@ Example:
     const leader = await findLeader("leader", positionals, values);
     const { memberId, endpoints, problems } = leader;
     const names = [...endpoints.keys()];
-    // After a misspelt --from a script would stop the member that still leads. One that is down does not lead.
+    // After a misspelt --from, a script would stop the member that still leads. A member that is down does not lead.
     const needed = to ?? (problems.length === 0 ? from : undefined);
     if (needed !== undefined && !endpoints.has(needed)) {
       const problem = `${needed} is not among the members that have answered: ${names.join(", ")}`;

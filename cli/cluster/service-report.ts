@@ -55,7 +55,10 @@ interface Problem {
   readonly text: string;
 }
 
-/** Puts the answers of all endpoints together. The leader speaks for the service, or else the member that has come furthest. */
+/**
+ * Combines the answers of all endpoints. The service's state comes from the leader, or else from the member that has
+ * applied the most entries.
+ */
 export function reportOf(asked: readonly Asked[]): ServiceReport {
   const answers = asked.flatMap((each) => ("answer" in each ? [each.answer] : []));
   const [speaker] = answers.toSorted(

@@ -63,7 +63,7 @@ Example:
     printSteps(steps as readonly MigrationStep[], output);
     if (values.try)
       output.print(`version ${version} has passed its dry run with the state of entry ${index}; nothing has changed`);
-    // Each upgrade writes an entry, also one that finds its version in force.
+    // Each upgrade writes an entry, even if its version is already active.
     else if (leader.version === undefined) output.print(`version ${version} is active at entry ${index}`);
     else if (leader.version === version) output.print(`version ${version} is already active`);
     else output.print(`version ${version} is active from entry ${index} on`);

@@ -9,7 +9,10 @@ import type { ShortFormWords } from "./short-form-words.ts";
 /** The families whose layouts and JSON a catalog has. */
 export type StoredFamily = "row" | "work" | "workResult";
 
-/** Writes what one state of a schema has stored as another state of that schema stores it. Its methods throw if that cannot be done. */
+/**
+ * Converts data that one revision of a schema has stored to the format of another revision. Its methods throw if that
+ * cannot be done.
+ */
 export class FrameCarrier {
   readonly words: ShortFormWords | undefined;
   readonly #from: ServiceDefinition;
@@ -50,7 +53,7 @@ export class FrameCarrier {
     return family === "row" ? (this.#from.tables.find(({ message }) => message === type)?.name ?? type) : type;
   }
 
-  /** Carries a frame of the table or message `name` to its successor. */
+  /** Converts a frame of the table or message `name` to its successor. */
   stored(family: StoredFamily, frame: Uint8Array, name: string, successor: string): Uint8Array {
     const { message, version } = this.#decoded(family, frame);
     const type = family === "row" ? this.#to.tables.find((table) => table.name === successor)?.message : successor;
@@ -67,19 +70,21 @@ export class FrameCarrier {
     return carried;
   }
 
-  /** Carries a frame of a family that the catalog does not describe, so a new field must be optional or have a default. */
+  /**
+   * Converts a frame of a family that the catalog does not describe, so a new field must be optional or have a default.
+   */
   plain(family: ServiceFamily, frame: Uint8Array): Uint8Array {
     const { message, version } = this.#decoded(family, frame);
     return codecOf(this.#to, family).encode(message, version);
   }
 
-  /** A draft of the short form ends when its last change is taken back, so its frames go into the release before. */
+  /** A draft of the short form ends when its last change is reverted, so its frames go into the release before. */
   #decoded(family: ServiceFamily, frame: Uint8Array): { readonly message: Message; readonly version: number } {
     const { message, version } = codecOf(this.#from, family).decode(frame);
     return { message, version: this.words ? Math.min(version, this.#to.versions.at(-1) ?? 1) : version };
   }
 
-  /** The new name of one of the schema's timers; `undefined` if its kind is removed. */
+  /** The new name of one of the schema's timers; `undefined` if its type is removed. */
   timer(name: string): string | undefined {
     const { kind, key } = timerNamed(name, this.#from.timers);
     const named = (own: string | undefined) => this.#to.timers.find((one) => one.name === own);
@@ -101,7 +106,7 @@ export class FrameCarrier {
     return this.#renames.get(stored);
   }
 
-  /** Layouts have neither the head of a frame nor constraints. */
+  /** Layouts describe neither the header of a frame nor constraints. */
   #readsAs(family: StoredFamily, frame: Uint8Array, type: string | undefined): boolean {
     try {
       return codecOf(this.#to, family).decode(frame).message.type === type;
@@ -138,7 +143,10 @@ export class FrameCarrier {
     });
   }
 
-  /** Only the encoder knows all constraints, so trials find out which of the fields that `write` has `filled` need their examples. */
+  /**
+   * Only the encoder knows all constraints, so test encodings find out which of the fields that `write` has `filled`
+   * need their examples.
+   */
   #withExamples(
     filled: ReadonlySet<FitField>,
     write: (exampleFields: ReadonlySet<FitField>) => Uint8Array,
@@ -147,7 +155,7 @@ export class FrameCarrier {
       return write(this.#exampleFields);
     } catch {
       const needed = new Set([...this.#exampleFields, ...filled]);
-      // An error of this trial is about the stored values.
+      // An error in this test encoding is about the stored values.
       write(needed);
       for (const field of filled) {
         needed.delete(field);

@@ -14,20 +14,23 @@ import { jobOfTimer, versionIn } from "./snapshot-facts.ts";
 /** A snapshot for the new schema, and how it differs from the old one. */
 export interface Carried {
   readonly records: readonly SnapshotRecord[];
-  /** What the change of the schema asks for, such as a field that is gone. Each text has the number of its cases. */
+  /** The intended effects of the schema change, such as a removed field. Each text includes how often it occurred. */
   readonly changes: readonly string[];
-  /** What the new schema still has a place for, but cannot hold. The records lack it. */
+  /** Data that the new schema still describes, but cannot hold. The records leave it out. */
   readonly misfits: readonly string[];
 }
 
-/** The new state of the schema. */
+/** The new revision of the schema. */
 export interface CarryTarget {
   readonly definition: ServiceDefinition;
   readonly version: number;
   schemaVersionOf(version: number): number;
 }
 
-/** Writes a snapshot of the schema `from` for another state of that schema. Sessions, ids and indexes stay as they are. */
+/**
+ * Converts a snapshot of the schema `from` to another revision of that schema. Sessions, ids and indexes stay as they
+ * are.
+ */
 export async function carrySnapshot(
   records: readonly SnapshotRecord[],
   from: ServiceDefinition,
@@ -186,7 +189,7 @@ class Carry {
     return this.#droppedJobs.has(workId);
   }
 
-  /** The head of a line can be a failed job, so it is asked for twice. */
+  /** The first job of an ordered queue can be a failed job, so it is looked up twice. */
   #failedJob(row: SystemMessage & { readonly type: "FailedJob" }): SystemMessage | undefined {
     const { workId, end } = row;
     if (this.#failedJobs.has(workId)) return this.#failedJobs.get(workId);
@@ -246,7 +249,7 @@ class Carry {
       }
       case "Key":
       case "Response": {
-        // The record stays without its answer, so that a repetition is still not applied.
+        // The record stays without its answer, so that a retry is still not applied.
         const kept = record.type === "Key" ? "idempotency keys" : "commands of sessions";
         const lost = `${kept} lose their stored answers, so a retry gets an error`;
         const own = record.type === "Key" ? this.#key(record) : record;
@@ -263,8 +266,8 @@ class Carry {
   }
 
   /**
-   * A key knows its command only by a hash of the bytes, which another command may have now. The kept answer tells which commands it
-   * can be from. If one of them has changed, the key gets a hash that matches nothing.
+   * A key knows its command only by a hash of the bytes, which another command may have now. The stored answer tells
+   * which commands it can be from. If one of them has changed, the key gets a hash that matches nothing.
    */
   #key(key: SnapshotRecord & { readonly type: "Key" }): SnapshotRecord & { readonly type: "Key" } {
     if (this.#doubtfulAnswers.size === 0 || key.fingerprint === NO_COMMAND) return key;
@@ -275,7 +278,7 @@ class Carry {
   }
 
   #plain(family: "result" | "serverRequest", frame: Uint8Array, change: string): Uint8Array | undefined {
-    // The answer to a worker's report is hawser's own, and no message of the schema.
+    // The answer to a worker's report is hawser's own, and not a message of the schema.
     if (this.#oldMessages.tryDecode(family, frame) === undefined) return frame;
     try {
       return this.#frames.plain(family, frame);

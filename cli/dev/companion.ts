@@ -12,12 +12,12 @@ import type { Serving } from "./server-messages.ts";
 import { checkTypes } from "./type-check.ts";
 
 /**
- * A module that runs beside the server, such as a worker. It is built after the server is ready, so that it delays no save. It
- * starts again only when its own code has changed, or at the next save after it has ended.
+ * A module that runs beside the server, such as a worker. It is built after the server is ready, so that it delays no
+ * save. It restarts only when its own code has changed, or at the next save after it has exited.
  */
 export class Companion {
   readonly #entry: string;
-  /** Tells its files in `.hawser` from those of the others. */
+  /** Distinguishes its files in `.hawser` from those of the other companions. */
   readonly #number: number;
   readonly #output: CommandOutput;
   readonly #watch: FileWatch;
@@ -101,5 +101,5 @@ export class Companion {
   }
 }
 
-/** A worker may finish its jobs for so long. The server then gives them to the next one. */
+/** A worker has this long to finish its jobs. The server then gives them to the next worker. */
 const STOP_MAX_MS = 3_000;

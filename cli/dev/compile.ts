@@ -41,7 +41,10 @@ export async function compile(entry: string, isColourful: boolean): Promise<Omit
   }
 }
 
-/** The files that these modules may mean by their relative imports, also missing ones. A failed build has no list of its own. */
+/**
+ * The files that the relative imports of these modules may refer to, including missing ones. A failed build provides no
+ * such list.
+ */
 export function possibleImports(modules: readonly string[]): readonly string[] {
   const found = new Set(modules);
   for (const module of found) {

@@ -16,13 +16,15 @@ export const devFolder: Readonly<
   carried: resolve(ROOT, "data-carried"),
   /** The store as it was, until a server has started on the copy. */
   uncarried: resolve(ROOT, "data-uncarried"),
-  /** An empty file that is there from the creation of a store until its seed is in it. */
+  /** An empty marker file that exists from the creation of a store until its seed is loaded. */
   unseeded: resolve(ROOT, "unseeded"),
   tsconfig: resolve(ROOT, "tsconfig.json"),
   token: resolve(ROOT, "operator-token"),
 };
 
-/** Makes or takes the folder. Throws a CommandError if something else has made it, or another `hawser dev` uses it. */
+/**
+ * Creates or locks the folder. Throws a CommandError if something else has made it, or another `hawser dev` uses it.
+ */
 export async function claimDevFolder(): Promise<DirectoryLock> {
   const mark = join(devFolder.root, ".gitignore");
   mkdirSync(devFolder.root, { recursive: true });

@@ -51,7 +51,7 @@ export async function prepareStore(
   const former = storedProgram(data);
   const from = former && service && (await changedDefinition(former, program, service.definition));
   const stored = former && (await readStore(from !== undefined));
-  // The same program needs the replay too, because the last entry may be the one that has ended it.
+  // The same program needs the replay too, because the last entry may be the one that crashed it.
   if (stored?.lastChange !== undefined) return { type: "needsReplay" };
   const version = versionIn(stored?.records ?? []);
   const isDraftGone = from?.shortForm?.isReleased === false && version === (service?.version ?? 0) + 1;
@@ -82,7 +82,9 @@ export async function prepareStore(
   return { ...ready, changes, misfits, stalled: stalledIn(records) };
 }
 
-/** Ends a carry when the server serves. The store from before stays if the carry has made `changes`. */
+/**
+ * Completes a store conversion once the server serves. The previous store is kept if the conversion has made `changes`.
+ */
 export function keepStore(changes: readonly string[]): Previous | undefined {
   const { uncarried, root, carried } = devFolder;
   if (!existsSync(uncarried)) return undefined;
@@ -134,7 +136,7 @@ async function readStore(needsRows: boolean) {
       if (!needsRows && record.type === "State") break;
       records.push(record);
     }
-    // The engine of a carried store counts from 1, and its snapshot names the index that the service has.
+    // The engine of a converted store counts from 1, and its snapshot names the index that the service has.
     const base = records[0]?.type === "Start" ? records[0].appliedIndex - index : 0;
     const tail: Entry[] = [];
     while (index + tail.length < source.lastIndex) {

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 
 /**
- * Notices saves by looking at a list of files again and again. Events of the system would be a little faster, but they do not
- * arrive through the mounts of containers, and they lose a file whose folder is replaced, as by a change of branch.
+ * Detects saves by polling a list of files. File system events would be a little faster, but they do not cross
+ * container mounts, and they lose track of a file whose folder is replaced, as by a change of branch.
  */
 export class FileWatch {
   readonly #onSave: () => void;
@@ -37,7 +37,10 @@ export class FileWatch {
     clearTimeout(this.#timer);
   }
 
-  /** A save counts when one more look finds no change, because editors write in several steps, and formatters follow them. */
+  /**
+   * A save counts when one more poll finds no change, because editors write in several steps, and formatters follow
+   * them.
+   */
   #poll(): void {
     const began = performance.now();
     const { length } = this.#required;
@@ -75,7 +78,7 @@ function statOf(path: string) {
   try {
     return statSync(path, { throwIfNoEntry: false });
   } catch {
-    // A part of the path is no folder, or may not be read. The build says so.
+    // A part of the path is not a folder, or may not be read. The build says so.
     return undefined;
   }
 }
@@ -83,5 +86,5 @@ function statOf(path: string) {
 const POLL_MS = 50;
 const POLL_MAX_MS = 500;
 const SETTLING_MS = 25;
-/** The looks at a large project take a fiftieth of a processor. */
+/** Polling a large project takes a fiftieth of a processor. */
 const REST_PER_WORK = 50;

@@ -21,9 +21,9 @@ export interface FitListener {
 }
 
 /**
- * Gives the JSON of a value the fields of another shape, by their names. A new field stays absent if it is optional or has a
- * default, and otherwise gets the empty value of its type, or else its example. Whatever else does not fit stays, so that the reader of
- * JSON names it.
+ * Converts the JSON of a value to another shape, matching fields by name. A new field stays absent if it is optional or
+ * has a default, and otherwise gets the empty value of its type, or else its example. Anything else that does not fit
+ * is left unchanged, so that the JSON reader reports it.
  */
 export function fitted(json: unknown, shape: JsonShape, shapes: JsonShapes, listener: FitListener, path = ""): unknown {
   const inner = (value: unknown, own: JsonShape | undefined, step = "") =>
@@ -93,7 +93,7 @@ function fittedRecord(
   );
 }
 
-/** `undefined` if the type has no value that stands for nothing. */
+/** `undefined` if the type has no empty value. */
 function emptyOf(shape: JsonShape | undefined, shapes: JsonShapes): unknown {
   switch (shape?.kind) {
     case undefined:

@@ -2,9 +2,9 @@
 export type ProgramId = number;
 
 /**
- * Why a process runs. `serve`: as the server. `replay`: the program that has left the store without a clean shutdown applies its own
- * log once more and stops, because other code could give other results. `replayButLast`: the same without the last entry, which may
- * be the one that has ended the process.
+ * Why a process runs. `serve`: as the server. `replay`: the program that has left the store without a clean shutdown
+ * applies its own log once more and stops, because other code could give other results. `replayButLast`: the same
+ * without the last entry, which may be the one that crashed the process.
  */
 export type Purpose = "serve" | "replay" | "replayButLast";
 
@@ -44,7 +44,7 @@ interface Running {
   readonly program: ProgramId | "stored";
   readonly purpose: Purpose;
   stage: "loading" | "loaded" | "starting" | "serving" | "stopping" | "killed";
-  /** The last sign of life, or the moment at which the process was told to start or stop. */
+  /** The last heartbeat, or the moment at which the process was told to start or stop. */
   heardAt: number;
   /** Whether the process runs the last good program in place of a newer one, or after a crash. */
   readonly isFallback: boolean;
@@ -66,7 +66,7 @@ export class LoopCore {
   #build: "idle" | "running" | "outdated" = "idle";
   #isQuitting = false;
   #processCount = 0;
-  /** When servers have ended by themselves since the last save. */
+  /** When servers have crashed since the last save. */
   #crashes: number[] = [];
   #effects: LoopEffect[] = [];
   #now = 0;
@@ -95,7 +95,7 @@ export class LoopCore {
     return this.#good === undefined;
   }
 
-  /** Whether a process has this program, or may get it again. */
+  /** Whether a process runs this program, or may run it again. */
   needs(program: ProgramId): boolean {
     return [this.#good, this.#owner?.program, this.#next?.program].includes(program);
   }
@@ -103,7 +103,7 @@ export class LoopCore {
   #saved(): void {
     if (this.#isQuitting) return;
     this.#crashes = [];
-    // A process for which the server is already stopping goes on, or there would be no server if the next build fails.
+    // A process for which the server is already stopping is kept, or there would be no server if the next build fails.
     if (this.#next?.stage === "loading" && !this.#next.isFallback) this.#dropNext();
     if (this.#build === "idle") this.#effects.push({ type: "build" });
     this.#build = this.#build === "idle" ? "running" : "outdated";
@@ -199,7 +199,7 @@ export class LoopCore {
     if (this.#good !== undefined) this.#launchNext(this.#good, true);
   }
 
-  /** Hands the store on as soon as a process is ready for it. */
+  /** Hands the store over as soon as a process is ready for it. */
   #advance(): void {
     const [owner, next] = [this.#owner, this.#next];
     if (owner === undefined) {
@@ -254,7 +254,7 @@ export class LoopCore {
   }
 }
 
-/** A process gives a sign of life each second. One that is silent for this long is taken to be in an endless loop. */
+/** A process sends a heartbeat each second. One that is silent for this long is assumed to be in an endless loop. */
 export const SILENCE_MAX_MS = 8_000;
 export const CRASHES_MAX = 3;
 const CRASH_WINDOW_MS = 60_000;

@@ -29,7 +29,7 @@ export interface LoopOptions {
   readonly inspect: boolean;
 }
 
-/** Runs the loop of editing in the working directory, until a signal ends it. */
+/** Runs the edit-and-restart loop in the working directory, until a signal stops it. */
 export async function runLoop(options: LoopOptions, output: CommandOutput): Promise<ExitCode> {
   checkProject(options);
   const lock = await claimDevFolder();
@@ -94,7 +94,7 @@ class Loop {
   constructor(options: LoopOptions, output: CommandOutput) {
     this.#options = options;
     this.#output = output;
-    // Ctrl+C also ends the compilers of a build, which is no error of the project.
+    // Ctrl+C also kills the compilers of a build, which is not an error in the project.
     const printError = (line: string) => this.#firstSignalAt === undefined && output.printError(line);
     this.#builder = new Builder(options.entry, { ...output, printError });
     this.#reporter = new Reporter(output, this.#tokenOptions);
@@ -228,7 +228,7 @@ class Loop {
     });
   }
 
-  /** A process that has just ended cannot be told anything, and its end is an event of its own. */
+  /** A process that has just exited cannot receive messages, and its exit is reported as a separate event. */
   #tell(process: number, order: ServerRequest): void {
     this.#processes.get(process)?.send(order, () => {});
   }

@@ -10,7 +10,10 @@ export interface Previous {
   readonly earlier: readonly { readonly field: string; readonly store: string }[];
 }
 
-/** Moves a store into `folder` under the next number, and deletes the oldest ones. `changes` are those of the carry that has replaced it. */
+/**
+ * Moves a store into `folder` under the next number, and deletes the oldest ones. `changes` are those of the conversion
+ * that has replaced it.
+ */
 export function keepAsPrevious(store: string, folder: string, changes: readonly string[]): Previous {
   const numbers = readdirSync(folder)
     .flatMap((name) => /^previous-([1-9]\d*)$/.exec(name)?.[1] ?? [])

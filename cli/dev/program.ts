@@ -14,7 +14,7 @@ export interface Program {
   readonly othersDigest: string;
 }
 
-/** The program that has last run on the store in this directory. Only it can read the rows and repeat the log. */
+/** The program that has last run on the store in this directory. Only it can read the rows and replay the log. */
 export function storedProgram(directory: string): Program | undefined {
   const path = join(directory, PROGRAM_FILE);
   return existsSync(path) ? JSON.parse(readFileSync(path, "utf8")) : undefined;

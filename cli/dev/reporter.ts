@@ -5,7 +5,7 @@ import type { Ready } from "./dev-store.ts";
 import { CRASHES_MAX, type News, SILENCE_MAX_MS } from "./loop-core.ts";
 import type { ServerNotice, Serving } from "./server-messages.ts";
 
-/** Words what happens in the loop. It says each lasting fact once. */
+/** Prints what happens in the loop. It prints each lasting fact only once. */
 export class Reporter {
   readonly #output: CommandOutput;
   readonly #tokenOptions: readonly string[];
@@ -25,7 +25,7 @@ export class Reporter {
     this.#savedAt = performance.now();
   }
 
-  /** A process has ended. A signal leaves no code. */
+  /** A process has exited. There is no code if a signal killed it. */
   ended(exitCode: number | null): void {
     this.#exitCode = exitCode;
   }

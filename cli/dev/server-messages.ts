@@ -3,7 +3,7 @@ import type { Purpose } from "./loop-core.ts";
 import type { Previous } from "./previous-stores.ts";
 import type { Program } from "./program.ts";
 
-/** What `hawser dev` tells a process of its own. */
+/** The messages from `hawser dev` to one of its processes. */
 export type ServerRequest =
   | LoadRequest
   | { readonly type: "start"; readonly purpose: Purpose; readonly acceptsLoss: boolean }

@@ -102,7 +102,7 @@ function useDevStore(settings: Settings, token: string): readonly string[] {
   return names;
 }
 
-/** A server that only repeats its log takes no calls, and needs no free port. */
+/** A server that only replays its log takes no calls, and needs no free port. */
 async function useNoAddress(settings: Settings, refusesLast: boolean): Promise<void> {
   undoCarry();
   const refused = refusesLast ? await lastChangeInStore() : undefined;
@@ -138,7 +138,10 @@ function endChildrenAtExit(): void {
   });
 }
 
-/** Windows has no signal for a clean shutdown, so this calls the handlers itself. A second call would end the shutdown. */
+/**
+ * Windows has no signal for a clean shutdown, so this calls the handlers itself. A second call would abort the
+ * shutdown.
+ */
 function stop(): void {
   if (stage === "waiting") process.exit(0);
   if (stage === "serving") process.emit("SIGTERM", "SIGTERM");

@@ -2,10 +2,10 @@ import type { SchemaDocument, SchemaValue } from "../../codegen/schema/document.
 import { type Matched, matchMembers, outlineOf } from "../../codegen/schema/short/outline.ts";
 import { own } from "../../codegen/schema/short/short-document.ts";
 
-/** A save that could mean two things. The store waits until the schema says which. */
+/** An ambiguous change of the schema. The store waits until the schema resolves it. */
 export class OpenQuestion extends Error {}
 
-/** What `was`, `fallback` and `replaces` say about two states of a short file. Nothing else makes a rename. */
+/** What `was`, `fallback` and `replaces` say about two revisions of a short file. Nothing else makes a rename. */
 export class ShortFormWords {
   readonly #from: SchemaDocument;
   readonly #to: SchemaDocument;
@@ -38,7 +38,10 @@ export class ShortFormWords {
     return successor;
   }
 
-  /** The question whether a new member is the one that is gone, unless the file or the kinds answer it. */
+  /**
+   * The question whether a new member is a removed one under a new name, unless the file or the members' kinds answer
+   * it.
+   */
   questionAbout(owner: string, former: string, name: string): OpenQuestion | undefined {
     const { added, gone, before, after } = this.#membersOf(owner);
     const [was, is] = [before.get(former), after.get(name)];

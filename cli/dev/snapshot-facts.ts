@@ -2,12 +2,12 @@ import type { SnapshotRecord } from "../../runtime/engine/inspection/index.ts";
 import { NEVER } from "../../runtime/service/system/failures.ts";
 import { jobTimer } from "../../runtime/service/system/system-jobs.ts";
 
-/** The version of the service that is in force. */
+/** The version of the service that is active. */
 export function versionIn(records: readonly SnapshotRecord[]): number {
   return records.find((record) => record.type === "Service")?.version ?? 1;
 }
 
-/** The timers and jobs whose handlers have ended the process. Only an operator starts their next try. */
+/** The timers and jobs whose handlers have crashed the process. Only an operator starts their next try. */
 export interface Stalled {
   readonly timers: readonly string[];
   readonly jobs: readonly number[];

@@ -81,7 +81,7 @@ async function compilerCommand(): Promise<readonly string[]> {
   }
 }
 
-/** A linked hawser is no part of the project, although its path has no node_modules. */
+/** A linked hawser is not part of the project, although its path has no node_modules. */
 function isOwn(file: string): boolean {
   return !file.split(sep).includes("node_modules") && !file.startsWith(LINKED_HAWSER);
 }

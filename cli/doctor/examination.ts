@@ -175,7 +175,7 @@ class MemberCheck {
   }
 }
 
-/** If the members send a client back to each other, none of them leads. */
+/** If the members redirect a client in a loop, none of them leads. */
 function withoutCircles(
   outcome: Outcome<CreatedSession | Redirection>,
   visited: ReadonlySet<string>,

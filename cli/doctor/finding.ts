@@ -34,7 +34,7 @@ export const findingCodes = [
 
 export type FindingCode = (typeof findingCodes)[number];
 
-/** Something that is not as it should be, with its solution. */
+/** A problem or a warning, with its solution. */
 export interface Finding {
   readonly code: FindingCode;
   /**

@@ -54,7 +54,7 @@ async function speaksTls({ host, port }: Recheck, time: StepTime): Promise<boole
 }
 
 /**
- * Gets the server's greeting without sending a whole one. libzmq closes the connection when it reads the name of a
+ * Gets the server's greeting without sending a complete one. libzmq closes the connection when it reads the name of a
  * mechanism that it does not support, before it sends its own.
  */
 async function slowGreeting({ host, port }: Recheck, time: StepTime): Promise<Buffer> {

@@ -39,7 +39,7 @@ class LinePrinter implements TrafficListener {
   readonly #codecs: FamilyCodecs;
   readonly #isText: boolean;
   readonly #output: CommandOutput;
-  /** Lines are printed together, because each write costs a call of the system. */
+  /** Lines are printed together, because each write costs a system call. */
   #lines: string[] = [];
   #characters = 0;
   #isReaderThere = true;

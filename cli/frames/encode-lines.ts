@@ -12,7 +12,7 @@ export interface EncodeOptions {
   readonly isHex: boolean;
 }
 
-/** Writes the frames of JSON lines, up to the first line that is no message. */
+/** Writes the frames of JSON lines, up to the first line that is not a message. */
 export async function writeFrames(
   file: InputFile,
   codecs: FamilyCodecs,

@@ -6,8 +6,8 @@ import { WireError } from "../../runtime/wire/wire-error.ts";
 import { frameHex } from "./frame-hex.ts";
 
 /**
- * The frames that the bytes of a line carry, or `undefined` if the bytes are rather a frame itself. The last delimiter may be
- * missing, as it often is in a log.
+ * The frames that the bytes of a line carry, or `undefined` if the bytes are more likely a bare frame. The last
+ * delimiter may be missing, as it often is in a log.
  */
 export function piecesOfLine(
   line: Line,
@@ -29,7 +29,7 @@ export function piecesOfLine(
   return isLikely || frames.some(isMessage) ? pieces : undefined;
 }
 
-/** For bytes that are no valid frame: says how they were read, and what is wrong if they come from the line. */
+/** For bytes that are not a valid frame: says how they were read, and what is wrong if they come from the line. */
 export function lineDamageText(line: Line, bytes: Uint8Array): string {
   const cutter = new LineCutter(line, bytes.length);
   cutter.push(Buffer.concat([bytes, Buffer.from(delimiterOf(line))]));
@@ -48,7 +48,7 @@ export function onLineText(line: Line, frame: Uint8Array): string {
   return sent instanceof WireError ? `The line cannot carry it: ${sent.message}` : `On the line: ${frameHex(sent)}`;
 }
 
-/** Says where the frames of a family stand, if they open a conversation. */
+/** Says where the frames of a family occur, if they open a conversation. */
 export function openingText({ openings = {} }: Model, family: string): string | undefined {
   const opened = Object.keys(openings).filter((usual) => openings[usual]?.includes(family));
   if (opened.length === 0) return undefined;

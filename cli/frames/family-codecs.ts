@@ -21,7 +21,7 @@ export interface FamilyCodec {
   readonly end: wire.FrameEnd | { readonly reason: string };
   readonly checkedBits: number;
   readonly json: wire.JsonCodec<unknown>;
-  /** The JSON in which bytes that are text are text. */
+  /** The JSON that shows bytes as text where they are valid text. */
   toTextJson(message: unknown): string;
   decode(frame: Uint8Array): Decoded;
   /** Writes the newest version unless another is given. */

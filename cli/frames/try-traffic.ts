@@ -11,7 +11,7 @@ import { frameHex } from "./frame-hex.ts";
 import { ignoredLines, placeText, readTraffic, type TrafficListener } from "./traffic.ts";
 import type { TrafficOptions } from "./traffic-options.ts";
 
-/** Decodes and encodes every frame of a capture or raw stream, and says how many come back whole. */
+/** Decodes and encodes every frame of a capture or raw stream, and says how many round-trip unchanged. */
 export async function tryTraffic(
   input: OpenedInput,
   codecs: FamilyCodecs,
@@ -159,5 +159,5 @@ function isFine({ total, whole, skipped }: Counts): boolean {
   return total > 0 && whole === total && skipped === 0;
 }
 
-/** Nobody reads more before mending the schema. */
+/** Nobody reads more before fixing the schema. */
 const examplesMax = 20;

@@ -150,7 +150,7 @@ function differenceText({ path, problem, byte }: NonNullable<Trial["difference"]
   return `${path} ${problem}${byte === undefined ? "" : ` (byte ${byte})`}`;
 }
 
-/** The fields that the file calls otherwise than the schema, each once. */
+/** The fields whose names in the file differ from those in the schema, each once. */
 function otherNames(trials: readonly Trial[]): string[] {
   const names = new Set(
     trials.flatMap(({ renamed }) =>

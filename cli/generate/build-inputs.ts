@@ -24,8 +24,9 @@ export class BuildInputs {
   }
 
   /**
-   * Writes a depfile whose target is the depfile itself. Generated files keep their time if their content stays, so a rule for them
-   * would run at every build. Each input also gets an empty rule, so that Make goes on if the input is deleted.
+   * Writes a depfile whose target is the depfile itself. Generated files keep their time if their content stays, so a
+   * rule for them would run at every build. Each input also gets an empty rule, so that Make continues if the input is
+   * deleted.
    */
   async writeDepfile(path: string, outputs: readonly string[]): Promise<void> {
     if ([...this.#paths, ...outputs].some((other) => resolve(other) === resolve(path)))

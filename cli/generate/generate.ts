@@ -94,7 +94,7 @@ export interface GenerateTask extends Omit<GenerateOptions, "sourceName" | "func
   readonly withoutVersions?: readonly number[] | undefined;
   /** Replaces the schema's byte order, for a format that exists in both orders. */
   readonly byteOrder?: "big" | "little" | undefined;
-  /** Files that nobody reads there. */
+  /** Output files that are not needed there. */
   readonly leaveOut?: string | readonly string[] | undefined;
 }
 
@@ -155,7 +155,10 @@ export async function generateFiles(task: GenerateTask, output: CommandOutput): 
   return changes.length === 0 ? 0 : 1;
 }
 
-/** What a language cannot do is a fault of the command's input. Any other error is printed at the messages that cause it. */
+/**
+ * What a language cannot do is an error in the command's input. Any other error is printed at the messages that cause
+ * it.
+ */
 async function orDiagnostics<Result>(
   { document, text, file }: Omit<ProvenSchema, "source">,
   output: CommandOutput,

@@ -5,8 +5,8 @@ import { isHandWritten } from "../../codegen/output.ts";
 import { readTextFile } from "../schema/schema-file.ts";
 
 /**
- * A copy of a schema's own functions, if they are TypeScript in an installed package. The compiler writes no JavaScript for
- * files in `node_modules`, so generated code that imported them there would compile and then not start.
+ * A copy of a schema's custom functions, if they are TypeScript in an installed package. The compiler writes no
+ * JavaScript for files in `node_modules`, so generated code that imported them there would compile and then not start.
  */
 export async function copyOfInstalledFunctions(
   schema: string,

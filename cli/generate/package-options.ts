@@ -21,8 +21,9 @@ interface Target extends Pick<GenerateOptions, "emit"> {
 }
 
 /**
- * What the packages for other languages depend on besides the schema: the output directory, and the schema's own functions.
- * `onInput` gets each file of functions that is needed, also a missing one, so that a build notices when somebody writes it.
+ * What the packages for other languages depend on besides the schema: the output directory, and the schema's custom
+ * functions. `onInput` gets each file of functions that is needed, also a missing one, so that a build notices when
+ * somebody writes it.
  */
 export function packageOptions(
   document: SchemaDocument,

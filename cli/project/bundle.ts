@@ -35,7 +35,10 @@ interface Manifest {
   readonly imports: Readonly<Record<string, unknown>>;
 }
 
-/** Each load splits chunks further. With one for each entry point, a server would start from 120 files. */
+/**
+ * Each set of modules that are imported together splits chunks further. With one for each entry point, a server would
+ * start from 120 files.
+ */
 function loadsOf(modules: Modules, manifest: Manifest): readonly (readonly string[])[] {
   // A page must not get a module of Node.
   const portable = modulesIn(manifest.exports).filter((path) => isPortable(modules, [path]));
@@ -84,7 +87,7 @@ function readModules(manifest: Manifest): ReadonlyMap<string, ModuleWithExports>
   return new Map(modules.sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** Leads imports to the chunks, and notes what each chunk must export for that. */
+/** Redirects imports to the chunks, and notes what each chunk must export for that. */
 class Links {
   /** The modules that another file imports by `import * as`. */
   readonly namespaces = new Set<string>();
@@ -105,7 +108,7 @@ class Links {
     return this.#chunkOf.has(path);
   }
 
-  /** The text of a module, with each import from another chunk led there. */
+  /** The text of a module, with each import from another chunk redirected to that chunk. */
   redirected(path: string): string {
     return (this.#texts.get(path) ?? "").replace(
       DECLARATION,
@@ -119,12 +122,12 @@ class Links {
     );
   }
 
-  /** The text that takes the place of a module which is in a chunk. */
+  /** The stub that replaces a module which has moved into a chunk. */
   stub(path: string): string {
     return `${this.#fromChunk("export", this.#namesOf(path), path, path)}\n`;
   }
 
-  /** A module that imports all members of a chunk which others need, as if it stood at the root of the package. */
+  /** A module that imports all members of a chunk which others need, as if it were at the root of the package. */
   exportsOf(chunk: string): string {
     const exports = [...(this.#exports.get(chunk) ?? [])];
     return exports.map(([alias, { path, name }]) => `export { ${name} as ${alias} } from "./${path}";`).join("\n");

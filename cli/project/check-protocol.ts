@@ -14,8 +14,8 @@ Usage:
   npm run verify -- protocol --against git:REF    compare with the schemas as they are at a commit as well`;
 
 /**
- * The released formats that peers speak and stores hold, each with a digest of its bytes. A lock file can be written
- * anew, so it alone does not prove that a format is unchanged.
+ * The released formats that peers speak and stores hold, each with a digest of its bytes. A lock file can be
+ * regenerated, so it alone does not prove that a format is unchanged.
  */
 const releasedFormats: readonly ReleasedFormat[] = [
   {

@@ -60,7 +60,7 @@ function pathOf(members: readonly string[], count: number): string {
   return `dist/chunks/${name}${count > 1 ? `-${count}` : ""}.js`;
 }
 
-/** In a circle of files, one would run before what it imports. */
+/** If files imported each other in a cycle, one would run before what it imports. */
 function refuseCircles(modules: Modules, chunks: ReadonlyMap<string, readonly string[]>): void {
   const files = new Map([...chunks].flatMap(([chunk, members]) => members.map((path) => [path, chunk] as const)));
   const done = new Set<string>();

@@ -9,8 +9,8 @@ import { etcdDefinition, etcdDefinitionModule } from "./etcd-definition.ts";
 import { projectTasks } from "./tasks.ts";
 
 /**
- * Generates everything in this repository that a schema or the sources of the admin page give, or only compares it. The
- * working directory is the root of the repository.
+ * Generates everything in this repository that is derived from a schema or from the sources of the admin page, or only
+ * compares it. The working directory is the root of the repository.
  */
 export async function generateProject(check: boolean, output: CommandOutput): Promise<ExitCode> {
   let exitCode: ExitCode = 0;

@@ -62,7 +62,7 @@ Examples:
 interface CheckTask {
   /** Path of the schema. */
   readonly schema: string;
-  /** Other states of the schema to compare with, besides its lock: files, or `git:REF`. */
+  /** Other revisions of the schema to compare with, besides its lock: files, or `git:REF`. */
   readonly older: readonly string[];
   readonly permissions: Permissions;
   /** Leaves out the report on old clients, for a check at each save. */
@@ -70,7 +70,7 @@ interface CheckTask {
   readonly mustBeReleased?: boolean | undefined;
 }
 
-/** Checks a schema against the rules of the language, its lock and its older states, and prints the problems. */
+/** Checks a schema against the rules of the language, its lock and its older revisions, and prints the problems. */
 export async function checkSchema(task: CheckTask, output: CommandOutput): Promise<ExitCode> {
   const loaded = await loadSchemaText(await readTextFile(task.schema), task.schema, output);
   return loaded === undefined ? 1 : checkLoaded(loaded, task, output);
@@ -146,7 +146,7 @@ async function draftReport({ document, short }: LoadedSchema): Promise<string | 
   return short.history && `Not released yet:\n${notesText(releaseNotes(short.history, document))}`;
 }
 
-/** What goes wrong when the codec of a schema is generated and run. */
+/** The problems that appear when the codec of a schema is generated and run. */
 export async function prove(schema: LoadedSchema): Promise<readonly Diagnostic[]> {
   const { proveSchema } = await import("../../codegen/proof/prove-schema.ts");
   return proveSchema(schema, await import("../../runtime/wire/index.ts"));
@@ -210,7 +210,7 @@ async function findingsAgainstLock(
   const { unlockedVersions } = await import("../../codegen/evolution/unlocked-versions.ts");
   const compared = lock === undefined ? [] : compareSchemas(lockBaseline(lock), { document, source });
   const unlocked = unlockedVersions(document, lock, file);
-  // Indexes are not stored, so they concern no promise of the lock.
+  // Indexes are not stored, so the lock does not cover them.
   return [...compared.filter(({ rule }) => rule !== "C071"), ...(lock === undefined && hasOther ? [] : unlocked)];
 }
 

@@ -70,7 +70,7 @@ async function freezeVersion(number: number, schema: string, write: boolean, out
   return 0;
 }
 
-/** The text with a frozen version. A schema that leaves its versions out gets the one that it has. */
+/** The schema's text with the version frozen. A schema without a list of versions gets one, with its only version. */
 function withFrozenVersion(text: string, number: number, { source }: LoadedSchema): string {
   const pointer = `/versions/${number}/status`;
   if (source.has(pointer)) {
@@ -118,7 +118,7 @@ async function findingsAgainst(lock: Lock, schema: LoadedSchema): Promise<readon
   return compareSchemas(lockBaseline(lock), schema);
 }
 
-/** The versions that have changed, and only in harmless ways. */
+/** The versions that have only harmless changes. */
 function onlyNoted(findings: readonly Finding[]): readonly number[] {
   const versions = new Set(findings.flatMap(({ version }) => version ?? []));
   return [...versions].filter((one) => findings.every(({ version, verdict }) => version !== one || verdict === "note"));

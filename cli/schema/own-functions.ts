@@ -3,7 +3,7 @@ import type { OwnFunctions } from "../../codegen/interpret/functions.ts";
 import { reasonOf } from "../../codegen/output.ts";
 import { CommandError } from "../command.ts";
 
-/** Loads the module with a schema's own functions, if it has one. `module` is its path from the schema's folder. */
+/** Loads the module with a schema's custom functions, if it has one. `module` is its path from the schema's folder. */
 export async function ownFunctions(schema: string, module: string | undefined): Promise<OwnFunctions> {
   if (module === undefined) return {};
   const { loadFunctions } = await import("../../codegen/interpret/load-functions.ts");

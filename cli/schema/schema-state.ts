@@ -31,7 +31,7 @@ export async function loadSchemaText(
 }
 
 /**
- * Loads the state of a schema that an operand names: a file, `git:REF:PATH` with a path from the root of the
+ * Loads the revision of a schema that an operand names: a file, `git:REF:PATH` with a path from the root of the
  * repository, or `git:REF`, which means the file `beside` at that commit. Its imports come from the same commit.
  */
 export async function loadSchemaState(
@@ -44,7 +44,7 @@ export async function loadSchemaState(
   const path = rest.join(":") || beside;
   if (path === undefined) throw new CommandError(`${operand} does not name a file; write git:${ref || "REF"}:PATH`);
   const directory = rest.join(":") === "" ? dirname(path) : undefined;
-  // Git takes a path from the present directory if it begins with "./", and any other from the root of the repository.
+  // Git takes a path from the current directory if it begins with "./", and any other from the root of the repository.
   const inGit = (file: string) => {
     const name = (directory === undefined ? file : relative(directory, file)).replaceAll(sep, "/");
     return directory === undefined && !/^\.\.?\//.test(path) ? name : `./${name.replace(/^\.\//, "")}`;

@@ -62,7 +62,7 @@ Examples:
   },
 };
 
-/** A lock that can be read is the judge of an edited history, so it is not overwritten then. */
+/** A readable lock is the reference for checking an edited history, so it is not overwritten. */
 async function fitsLock(file: string, history: string, output: CommandOutput): Promise<boolean> {
   const { compareSchemas } = await import("../../codegen/evolution/compare-schemas.ts");
   const { lockBaseline } = await import("../../codegen/evolution/lock.ts");

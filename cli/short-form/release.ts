@@ -140,7 +140,7 @@ export async function writeRelease(
     (all, [number]) => withVersion(all, loaded.document, Number(number), []),
     undefined,
   );
-  // A kill between these writes leaves files that do not fit together. `check` then says how to go on.
+  // A kill between these writes leaves files that do not fit together. `check` then says how to continue.
   await writeTextFile(historyPath, history);
   if (lock !== undefined && !keepsLock) await writeTextFile(lockPath, lockText(lock));
   await writeTextFile(file, withReleaseLine(text, Object.keys(released.versions).length));

@@ -5,13 +5,13 @@ import { findLeader, type Leader, Refusal } from "../cluster/admin-client.ts";
 import { type CommandOutput, usageError } from "../command.ts";
 import type { Source, StateValues } from "./source.ts";
 
-/** One line of an order. `name` says where it is from, in errors. */
+/** One line of an admin command. `name` says where it is from, in errors. */
 export interface AdminCommandLine {
   readonly name: string;
   readonly text: string;
 }
 
-/** The service has refused a line, or the order that begins with it. */
+/** The service has refused a line, or the admin command that begins with it. */
 export class RefusedLine extends Error {
   readonly line: AdminCommandLine | undefined;
 
@@ -26,7 +26,7 @@ export class AdminCommands {
   /** The lines that the service has applied, and how many of them have changed something. */
   doneCount = 0;
   changedCount = 0;
-  /** Is set once an order has moved `context.id`. */
+  /** Set once an admin command has moved `context.id`. */
   lastId: number | undefined;
   leader: Leader;
   readonly #find: () => Promise<Leader>;
@@ -98,7 +98,8 @@ export async function inBatches<Line extends AdminCommandLine>(
   lines: Iterable<Line | readonly Line[]>,
   send: (batch: readonly Line[]) => Promise<void>,
 ): Promise<void> {
-  // A refusal without a line may be about the size of the order, or come from a handler `changed`. Halves find the cause.
+  // A refusal without a line may be about the size of the admin command, or come from a `changed` handler. Bisecting
+  // finds the cause.
   const sendInParts = async (groups: readonly (readonly Line[])[]): Promise<void> => {
     try {
       await send(groups.flat());
@@ -135,5 +136,5 @@ function userName(): string {
 
 export const BATCH_LINES = 500;
 const BATCH_CHARACTERS = 128 * 1024;
-/** An order goes to a new leader if the former one has refused it. */
+/** An admin command is retried at a new leader if the former one has refused it. */
 const TRIES_MAX = 3;

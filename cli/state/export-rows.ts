@@ -25,7 +25,7 @@ export function exportRows(request: ListRequest, options: ExportOptions, output:
     const columns = csv && (await (await import("./csv/columns.ts")).columnsOf(await source.schema(), table, known));
     if (before === undefined && hasVersion) throw new CommandError("the server does not say its version");
     const batches = await source.lines("rows", request.parameters);
-    // The service has taken the rows between these two questions.
+    // The service has read the rows between these two requests.
     const version = await versionOf(source, options).then(
       (after) => (after === before ? after : changed(batches)),
       () => changed(batches),
@@ -47,7 +47,7 @@ export function exportRows(request: ListRequest, options: ExportOptions, output:
 
 type Version = number | typeof MIXED_VERSION;
 
-/** One row can always be read, because a migration that has stopped may need it repaired. */
+/** A single row can always be read, because a stalled migration may need that row repaired. */
 async function versionOf(source: OpenSource, options: ExportOptions): Promise<Version | undefined> {
   const { table, keyParts, mayBeMixed } = options;
   const version = await source.version();

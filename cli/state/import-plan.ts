@@ -6,7 +6,10 @@ export interface RowLine extends AdminCommandLine {
   readonly number: number;
 }
 
-/** Finds the conflicts between the rows of an import, and an order in which no row meets a unique value that a later one gives up. */
+/**
+ * Finds the conflicts between the rows of an import, and an order in which no row takes a unique value before another
+ * row has released it.
+ */
 export class ImportPlan {
   readonly #table: string;
   readonly #onlyNew: boolean;
@@ -27,7 +30,7 @@ export class ImportPlan {
   /** Throws `RefusedLine` if an earlier line has the row's key, or one of its unique values. */
   add(line: RowLine, { key, isStored, uniques: given }: Omit<RowFacts, "ids">): void {
     const first = this.#byKey.get(key);
-    // A row that is there twice loses nothing.
+    // A row that appears twice with the same values loses nothing.
     if (first?.text === line.text) return;
     if (first !== undefined) throw new RefusedLine(`line ${first.number} has the key ${key} too`, line);
     this.#byKey.set(key, line);

@@ -48,7 +48,7 @@ export async function importRows(
     if (options.was === undefined && (isRefused || orders.doneCount > 0)) {
       const done = orders.doneCount === 0 ? "No row is" : `${orders.doneCount} of the rows are`;
       const next = isRefused ? ". Fix the cause, and" : " for sure. You can";
-      // An upgrade may be what has cut the import, and the same rows would then replace converted ones.
+      // An upgrade may be what interrupted the import, and the same rows would then replace converted ones.
       const version = orders.doneCount > 0 && (orders.leader.newestVersion ?? 1) > 1 && rowImport.assumedVersion;
       const checked = version ? `, with --rows-version ${version} in case the service was upgraded meanwhile` : "";
       output.printError(`${done} imported${next} repeat the whole import${checked}.`);
@@ -63,7 +63,7 @@ export async function importRows(
   return 0;
 }
 
-/** What the leader has said before the import. */
+/** What the leader reported before the import. */
 interface Target {
   /** False if it runs a release that can neither check rows nor move ids. */
   readonly canCheck: boolean;
@@ -206,14 +206,14 @@ function saysVersion(text: string): boolean {
   return /\$|\\u0024/.test(text) && parsed(text)[VERSION_PROPERTY] !== undefined;
 }
 
-/** A line without a whole key gets one of its own. */
+/** A line without a complete key gets a unique placeholder. */
 function keyIn({ text, number }: RowLine, fields: readonly string[]): string {
   const row = parsed(text);
   const parts = fields.map((name) => row[name]);
   return parts.length === 0 || parts.includes(undefined) ? String(number) : JSON.stringify(parts);
 }
 
-/** The server says what is wrong with a line that is no JSON. */
+/** The server says what is wrong with a line that is not JSON. */
 function parsed(text: string): Readonly<Record<string, unknown>> {
   try {
     return JSON.parse(text);

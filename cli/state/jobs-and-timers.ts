@@ -68,7 +68,7 @@ interface Subject {
   readonly command: string;
   readonly list: "jobs" | "timers";
   readonly noun: string;
-  /** The line of an order for an operand. */
+  /** The line of an admin command for an operand. */
   named(operand: string): string;
   /** The same for a line of the list of failures; `undefined` if the action does not apply. */
   listed(line: string, action: Action): string | undefined;

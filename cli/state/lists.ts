@@ -22,7 +22,7 @@ export interface OpenSource {
   version(): Promise<number | undefined>;
   /** The schema, as a store keeps it; `undefined` if the service's release does not say it. */
   schema(): Promise<string | undefined>;
-  /** The list has the state of a moment before this resolves. */
+  /** The list shows the state at some moment before this resolves. */
   lines(name: ListName, parameters: URLSearchParams): Promise<AsyncIterable<string[]> | Iterable<string[]>>;
 }
 

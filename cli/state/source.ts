@@ -1,7 +1,7 @@
 import { operatorOptions, operatorUsage } from "../cluster/admin-client.ts";
 import { usageError } from "../command.ts";
 
-/** The options that `hawser rows`, `work` and `timers` share, for `parseOptions`. */
+/** The options that `hawser rows`, `jobs` and `timers` share, for `parseOptions`. */
 export const stateOptions: typeof operatorOptions & Readonly<Record<"limit" | "as" | "functions", { type: "string" }>> =
   {
     ...operatorOptions,

@@ -25,7 +25,7 @@ export class LineSplitter {
   #encoding: "utf-8" | "utf-16le" | "utf-16be" | undefined;
   /** The first byte of the file, or half of a unit of UTF-16. */
   #rest: Buffer = Buffer.alloc(0);
-  /** The start of the present line, with one character for each unit of the encoding. */
+  /** The start of the current line, with one character for each unit of the encoding. */
   #units = "";
   #isAfterReturn = false;
   #number = 1;
@@ -103,7 +103,10 @@ export async function* inUtf8(chunks: AsyncIterable<Uint8Array>, encoding: strin
   yield checked(decoder.decode());
 }
 
-/** JSON and the names of columns begin with a character of ASCII, so a zero tells UTF-16 without a byte order mark. */
+/**
+ * JSON and the names of columns begin with a character of ASCII, so a zero byte reveals UTF-16 without a byte order
+ * mark.
+ */
 function encodingOf([first, second]: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" {
   if ((first === 0xff && second === 0xfe) || second === 0) return "utf-16le";
   return (first === 0xfe && second === 0xff) || first === 0 ? "utf-16be" : "utf-8";

@@ -60,7 +60,7 @@ Example:
   },
 };
 
-/** No line repeats a text, because the output may go into a log. */
+/** No line quotes a search text, because the output may go into a log. */
 function lineOf(finding: Finding, isMemberNamed: boolean): string {
   switch (finding.type) {
     case "snapshot":

@@ -5,7 +5,7 @@ import type { LogItem, LogRecord, SnapshotRecord } from "../../runtime/engine/in
 import { identityIn, identityValues } from "../../runtime/protocol/replicated/store-identity.ts";
 import { callerParts } from "../../runtime/protocol/shared/caller-context.ts";
 
-/** One line of `hawser log`: where a record stands, and what it says. */
+/** One line of `hawser log`: the position of a record, and its content. */
 export interface LogLine {
   readonly place: ValueRecord;
   readonly type: string;
@@ -114,7 +114,7 @@ export async function* linesOfSnapshot(
   }
 }
 
-/** An order or a system row, with the frames of the service within it as messages. */
+/** An admin command or a system row, with the service's frames in it decoded as messages. */
 function opened(value: unknown, read: PayloadReader, name = ""): Value {
   if (value instanceof Uint8Array) {
     const reading = read(value, name === "piece" ? "work" : name === "result" ? "workResult" : "row");
@@ -208,20 +208,23 @@ function lineOf(place: ValueRecord, { type, ...fields }: { readonly type: string
   return { place, type, fields };
 }
 
-/** The decoded message. Without one: the bytes, their text if they are one, and why the schema refuses them. */
+/** The decoded message. If there is none: the bytes, their text if they are text, and why the schema refuses them. */
 function payloadFields(payload: Uint8Array, kind: PayloadKind, read: PayloadReader): ValueRecord {
   const reading = read(payload, kind);
   if (reading !== undefined && "message" in reading) return reading;
   return { ...reading, payload, text: textIn(payload) };
 }
 
-/** The text that a payload is; `undefined` if it can be shown only in hexadecimal. */
+/** A payload as text; `undefined` if it can be shown only in hexadecimal. */
 export function textIn(payload: Uint8Array): string | undefined {
   const text = isUtf8(payload) ? Buffer.from(payload).toString() : undefined;
   return text === undefined || /[^\P{Cc}\t\n\r]/u.test(text) ? undefined : text;
 }
 
-/** A value much as a program writes it. Every text is in quotes, so that none can pass for another field or line. */
+/**
+ * Formats a value much as source code would. Every text is quoted, so that none can be mistaken for another field or
+ * line.
+ */
 function valueText(value: Value | undefined): string {
   if (typeof value === "string") return JSON.stringify(value);
   if (value instanceof Uint8Array) return `0x${hexOf(value)}`;
@@ -231,7 +234,10 @@ function valueText(value: Value | undefined): string {
   return `{${fields.map(([name, item]) => `${/^\w+$/.test(name) ? name : JSON.stringify(name)}: ${valueText(item)}`).join(", ")}}`;
 }
 
-/** Writes characters that a terminal would obey, or that reverse a line, as escapes of JSON. So JSON keeps its meaning. */
+/**
+ * Replaces terminal control characters, and those that reverse a line, by JSON escapes. JSON keeps its meaning that
+ * way.
+ */
 export function escaped(line: string): string {
   return line.replace(controlCharacters, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }

@@ -201,7 +201,7 @@ async function* backupLines(path: string, readerFor: ReaderChoice): AsyncIterabl
   }
   let isFirst = true;
   try {
-    // The catalog comes after the work and the kept answers, and a pipe can be read only once.
+    // The catalog comes after the jobs and the stored answers, and a pipe can be read only once.
     const read = await readerFor((await stat(path)).isFile() ? records() : undefined);
     for await (const line of linesOfSnapshot(records(), read, inspection)) {
       if (isFirst) yield { place: {}, type: "Backup", fields: { takenAt } };

@@ -73,7 +73,7 @@ export function fileOf(option: string, path: string | undefined): string | undef
   try {
     return path === undefined ? undefined : readFileSync(path, "utf8");
   } catch (error) {
-    // The path is not repeated, because it may be the secret itself.
+    // The path is not shown, because it may be the secret itself.
     const code = error instanceof Error && "code" in error ? String(error.code) : "unknown error";
     throw new CommandError(`the file of --${option} cannot be read (${code})`, { cause: error });
   }

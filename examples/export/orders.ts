@@ -54,7 +54,7 @@ export function orders(): Service {
 
 function exportChange(id: number, order: Order | undefined, context: Context): void {
   const { tables, jobs, timers, atUnixMs } = context;
-  // A change that the database refuses would hold up all later ones, so its command fails instead.
+  // A change that the database refuses would block all later ones, so its command fails instead.
   if (order?.item.includes("\0")) throw new Error("PostgreSQL cannot store the character U+0000");
   const serial = (tables.feeds.get("orders")?.serial ?? 0) + 1;
   tables.feeds.put({ name: "orders", serial });

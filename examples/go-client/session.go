@@ -14,8 +14,8 @@ import (
 	"example.com/hawser-client/generated/zraft"
 )
 
-// Session outlives its connection: when the server comes back, the session goes on, and requests without an answer are sent again.
-// Any number of goroutines may use it.
+// Session outlives its connection: when the server comes back, the session continues, and requests without an answer
+// are sent again. Any number of goroutines may use it.
 type Session struct {
 	ID string
 
@@ -58,10 +58,12 @@ type rejected struct{ reason zraft.RejectionReason }
 
 func (r rejected) Error() string { return "the server refuses the session: " + r.reason.String() }
 
-// ErrForbidden is within the error of a call that a rule of the service forbids for this caller. It was not applied.
+// ErrForbidden is wrapped in the error of a call that a rule of the service forbids for this caller. It was not
+// applied.
 var ErrForbidden = errors.New("forbidden")
 
-// ErrShare is within the error of a call whose caller has used up its share of a limit. It was not applied, and may succeed later.
+// ErrShare is wrapped in the error of a call whose caller has used up its quota. It was not applied, and may succeed
+// later.
 var ErrShare = errors.New("quota exceeded")
 
 // The detail of an InvalidRequest can begin with one of these.
@@ -85,8 +87,8 @@ func Open(address string, handle func(payload []byte)) (*Session, error) {
 	return OpenWorker(address, nil, func(_ *Session, payload []byte) { handle(payload) })
 }
 
-// OpenWorker creates a session that gets work for its capabilities. handle runs on a goroutine of its own, so it may take
-// long, and may call the session. A request is acknowledged when handle returns.
+// OpenWorker creates a session that gets jobs for its capabilities. handle runs on a goroutine of its own, so it may
+// take long, and may call the session. A request is acknowledged when handle returns.
 func OpenWorker(address string, capabilities map[string]string, handle func(*Session, []byte)) (*Session, error) {
 	s := &Session{
 		address:  address,
@@ -306,8 +308,8 @@ func (s *Session) stayAlive() {
 	}
 }
 
-// work hands the server's requests to the handler. It hands over none once the session has ended, because the server then gives
-// the work to another session.
+// work hands the server's requests to the handler. It hands over none once the session has ended, because the server
+// then gives the jobs to another session.
 func (s *Session) work(handle func(*Session, []byte)) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
@@ -366,7 +368,7 @@ func (s *Session) take(message zraft.ServerMessage) {
 			s.send(&zraft.ServerRequestAck{RequestID: s.lastHandled})
 		}
 	case *zraft.SessionClosed:
-		// The next connection finds out whether the session goes on.
+		// The next connection finds out whether the session still exists.
 		s.socket.close()
 	}
 }

@@ -161,7 +161,8 @@ func (s *socket) write(flags byte, body []byte) error {
 	}
 	s.writing.Lock()
 	defer s.writing.Unlock()
-	// A server that reads nothing must not hold up the sender for ever. Each piece that goes out is a sign of life.
+	// A server that reads nothing must not block the sender forever. Each piece that is sent shows that the server is
+	// alive.
 	for piece := range slices.Chunk(append(head, body...), 64<<10) {
 		s.connection.SetWriteDeadline(time.Now().Add(silenceMax))
 		if _, err := s.connection.Write(piece); err != nil {

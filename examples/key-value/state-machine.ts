@@ -62,7 +62,7 @@ export class KeyValueStore implements TypedStateMachine<typeof storeCodec> {
     }
   }
 
-  /** Commands go on during a snapshot, because the messages refer to strings only. */
+  /** Commands continue during a snapshot, because the messages refer to strings only. */
   snapshotView(): readonly SnapshotMessage[] {
     return [...this.snapshot()];
   }

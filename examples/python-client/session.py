@@ -14,7 +14,7 @@ from zmtp_client import ZmtpClient
 Answer = TypeVar("Answer")
 Refusal = TypeVar("Refusal")
 
-# The server keeps the answers of so many commands, which can be sent again. It ends a session that asks for 65,536.
+# The server keeps the answers of this many commands, which can be sent again. It ends a session that asks for 65,536.
 ANSWERS_KEPT = 16
 
 
@@ -93,7 +93,7 @@ class Session:
     def server_requests(self) -> Iterator[bytes]:
         """Yields the server's requests, each once and in order. One is acknowledged when the loop asks for the next."""
         while True:
-            # What has arrived meanwhile may say that the session is over, and its work belongs to another one.
+            # What has arrived meanwhile may say that the session is over, and its jobs belong to another one.
             while self._receive(0 if self._inbox else self._keep_alive_seconds) is not None or not self._inbox:
                 pass
             request_id = self._last_arrived_id - len(self._inbox) + 1

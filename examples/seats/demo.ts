@@ -1,6 +1,7 @@
 /**
- * `npm start` runs the service of the README, kills it in the middle of its commands, and checks that each was applied once. In a
- * terminal the server then goes on until Ctrl+C. Without one, or with `--once`, the program exits with 0, or with 1 if a check fails.
+ * `npm start` runs the service of the README, kills it in the middle of its commands, and checks that each was applied
+ * once. In a terminal the server then runs until Ctrl+C. Without one, or with `--once`, the program exits with 0, or
+ * with 1 if a check fails.
  */
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";

@@ -12,7 +12,7 @@ await run(tickets(), {
   // Here a customer's name is the token. A real shop leaves this out, and gives the settings for JWTs.
   user: ({ token: name }) =>
     /^[\w-]{1,64}$/.test(name) ? { name, claims: { role: "Customer", name } satisfies Caller } : undefined,
-  // Only the TCP address has callers who are no users: programs of this machine, or those with a listed key.
+  // Only the TCP address has callers who are not users: programs of this machine, or those with a listed key.
   claims: ({ user }): Caller | undefined => (user === undefined ? { role: "Worker", name: "worker" } : undefined),
   onRequest: await pageServer(),
   defaults: { data: "tickets-data" },

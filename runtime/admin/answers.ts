@@ -31,7 +31,7 @@ export interface MemberStatus {
   readonly role: "leader" | "follower";
   /** The leader; `null` if none is known. */
   readonly leader: string | null;
-  /** The present term; `null` on a follower, which does not know it. */
+  /** The current term; `null` on a follower, which does not know it. */
   readonly term: number | null;
   readonly appliedIndex: number;
   /** `null` if the engine cannot tell. */
@@ -190,7 +190,7 @@ export interface SessionsAnswer {
   readonly rows: readonly SessionRow[];
 }
 
-/** The present state of a session. `unknown`: this member does not lead. */
+/** The current state of a session. `unknown`: this member does not lead. */
 export type SessionState = "connected" | "detached" | "ending" | "unknown";
 
 /** One session. */

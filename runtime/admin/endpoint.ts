@@ -86,7 +86,7 @@ export class AdminEndpoint implements AsyncDisposable {
     this.#options.server.stopped.then(stop, stop);
   }
 
-  /** Accepts no more requests, finishes the present answers, and closes every connection. You may call it twice. */
+  /** Accepts no more requests, finishes the answers in progress, and closes every connection. You may call it twice. */
   stop(): Promise<void> {
     this.#stopping ??= this.#stop();
     return this.#stopping;

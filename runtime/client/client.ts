@@ -57,7 +57,7 @@ import { type Subscription, Watches, type WatchState } from "./watches.ts";
 import { Worker, type WorkerOptions } from "./worker.ts";
 
 /**
- * Connects to a cluster and begins a session, or continues the session of an earlier process.
+ * Connects to a cluster and starts a session, or continues the session of an earlier process.
  *
  * Rejects with `InvalidArgumentError` for a wrong option. Rejects with `SessionError` otherwise: `ERR_SESSION_REJECTED`
  * when the cluster refused the session, `ERR_SESSION_EXPIRED` when the session to continue has ended,
@@ -173,8 +173,8 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
 
   /**
    * Whether the service runs a newer version of its schema than this client's codec, so that a newer release of the
-   * client should exist. Calls go on as long as the codec can decode their answers. The option `onOutdated` reports
-   * changes.
+   * client should exist. Calls keep working as long as the codec can decode their answers. The option `onOutdated`
+   * reports changes.
    */
   get isOutdated(): boolean {
     return this.#isOutdated;
@@ -254,7 +254,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
 
   /**
    * Calls `listener` with the state of a query at each change, until you call `stop` or close the client. Unlike a loop
-   * over `watch` it goes on after an error: the query runs again when something changes that the query or its access
+   * over `watch` it continues after an error: the query runs again when something changes that the query or its access
    * rule has read.
    *
    * Throws `InvalidArgumentError` for a wrong query, and without the option `consistentWatches`.
@@ -295,7 +295,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   }
 
   /**
-   * Reports the life of the connection and the session: first the present status, with the cluster's members if they
+   * Reports the life of the connection and the session: first the current status, with the cluster's members if they
    * are known, then each change. Every call returns its own stream, which ends with the client or when its reader
    * leaves. A reader that does not keep up loses the oldest statuses.
    */

@@ -9,7 +9,7 @@ export class ClientLimits {
   /** Greatest `workConcurrency`. The reports of so many jobs still fit among a client's calls. */
   readonly workConcurrencyMax: number = 9_999;
   /**
-   * Number of statuses kept for a slow reader. The oldest are dropped, so that the newest one still tells the present
+   * Number of statuses kept for a slow reader. The oldest are dropped, so that the newest one still tells the current
    * state.
    */
   readonly statusEventsBufferedMax: number = 100;

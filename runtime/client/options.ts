@@ -61,9 +61,9 @@ export interface ConnectOptions<Codec extends ClientCodec = BytesCodec> extends 
   readonly saveSession?: ((token: Uint8Array) => Promise<void> | void) | undefined;
   /**
    * Whether the client begins a new session when the cluster has ended its session, or the one of `session`. Commands
-   * that the old session may have applied fail with `ERR_SESSION_EXPIRED`, unless they have an `idempotencyKey`. All other
-   * calls and the watches go on in the new session, which has another `sessionId`. Default: false, and the client ends with
-   * its session.
+   * that the old session may have applied fail with `ERR_SESSION_EXPIRED`, unless they have an `idempotencyKey`. All
+   * other calls and the watches continue in the new session, which has another `sessionId`. Default: false, and the
+   * client ends with its session.
    */
   readonly renewSession?: boolean | undefined;
   /**

@@ -12,7 +12,7 @@ import { Stream } from "./stream.ts";
 export interface WatchState<Answer> {
   /** The newest answer. There is none while the first one loads, and none after an error. */
   readonly data: Answer | undefined;
-  /** Why there is no answer: the query has failed or is forbidden, or the connection has failed for good. */
+  /** Why there is no answer: the query has failed or is forbidden, or the connection has failed permanently. */
   readonly error: Error | undefined;
   /** Whether the first answer to this query is still to come. */
   readonly isLoading: boolean;

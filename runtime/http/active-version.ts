@@ -7,7 +7,7 @@ import type { ClusterLink } from "./cluster-link.ts";
 import type { CheckedHttpApiOptions } from "./options.ts";
 import { Problem, unknownVersion, versionChanged } from "./problem.ts";
 
-/** Says which version of the schema is in force, as far as this member has applied the log. */
+/** Says which version of the schema is active, as far as this member has applied the log. */
 export class ActiveVersion {
   readonly #options: CheckedHttpApiOptions;
   readonly #machine: GatewayRoute["stateMachine"] & { schemaVersionOf?(machineVersion: number): number };
@@ -30,7 +30,7 @@ export class ActiveVersion {
     this.#link = link;
   }
 
-  /** `undefined` while the member starts. A state machine that `service()` has not made gets the newest version. */
+  /** `undefined` while the member starts. A custom state machine gets the newest version. */
   get known(): number | undefined {
     const { versions } = this.#options.api.definition;
     if (versions.length === 1 || this.#machine.schemaVersionOf === undefined) return versions.at(-1);
@@ -40,8 +40,9 @@ export class ActiveVersion {
   }
 
   /**
-   * Answers a request that is encoded for the active version. If it is refused because that was another one, it runs again.
-   * `isResult`: this member itself refuses a result that the version cannot hold, whereas it passes other messages on.
+   * Answers a request that is encoded for the active version. If the request is refused because the active version has
+   * changed, it runs again. `isResult`: this member itself refuses a result that the version cannot hold, whereas it
+   * passes other messages on.
    */
   async run<Result>(
     caller: Caller,
@@ -56,7 +57,7 @@ export class ActiveVersion {
       if (!isRefused || !(await this.#hasChanged(caller, activeVersion))) throw error;
     }
     const { denial, caller: text, version } = this.#gate.enter(caller.client, caller.proven);
-    // The next request meets the refusal when it is admitted.
+    // The next request is refused when it is admitted.
     if (denial !== undefined) throw versionChanged();
     return await answer({ ...caller, caller: text, version }, this.known ?? (await this.learn()));
   }
@@ -93,7 +94,7 @@ export class ActiveVersion {
   }
 }
 
-/** Whether the cluster has refused a request, whose caller would then not repeat it. */
+/** Whether the cluster has refused a request, whose caller would then not retry it. */
 function isRefusal(error: unknown): boolean {
   if (!isRequestError(error) || error.outcome !== "not-applied" || error.cause === "Migrating") return false;
   return error.code === "ERR_INVALID_REQUEST" || error.code === "ERR_FORBIDDEN";

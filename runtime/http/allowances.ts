@@ -8,7 +8,7 @@ import { limits } from "./limits.ts";
 import { overloaded } from "./problem.ts";
 import { CallerRates, Quota, RefusalPace } from "./quotas.ts";
 
-/** The rates and quotas of one API. Whatever would pass one of them throws a `Problem`, and takes nothing. */
+/** The rates and quotas of one API. A request that would exceed one of them throws a `Problem`, and is not charged. */
 export class Allowances {
   readonly requests: Quota;
   readonly watches: Quota;
@@ -16,7 +16,7 @@ export class Allowances {
   readonly refusals: RefusalPace = new RefusalPace();
   readonly #route: GatewayRoute;
   readonly #rates: CallerRates;
-  /** The room of the session that all callers share. */
+  /** The capacity of the one session that all callers use. */
   readonly #calls: Quota;
   readonly #frames: Quota;
   readonly #hasRateQuotas: boolean;
@@ -36,7 +36,7 @@ export class Allowances {
     this.#rates = new CallerRates(route, "httpRequestsPerSecond", "requests", requestsPerSecond);
   }
 
-  /** Counts a request against the rates that its caller has at all doors, and against the API's own. */
+  /** Counts a request against the rates that its caller has on all transports, and against the API's own. */
   charge(caller: Caller, byteLength = 0): void {
     const now = performance.now();
     this.#rates.check(caller.account, now);
@@ -44,7 +44,10 @@ export class Allowances {
     this.#rates.count(caller.account, now);
   }
 
-  /** Counts requests that were served whatever the rates said. Later requests wait until the rates have made up for them. */
+  /**
+   * Charges requests that were served regardless of the rates. Later requests wait until the rates have made up for
+   * them.
+   */
   overdraw(caller: Caller, count: number): void {
     if (this.#hasRateQuotas) this.#route.charge(caller, caller.rates, { requestsPerSecond: count }, true);
     this.#rates.count(caller.account, performance.now(), count);
@@ -55,9 +58,9 @@ export class Allowances {
     this.#chargeOnAllTransports(caller, { bytesPerSecond: byteLength });
   }
 
-  /** Counts a frame against its caller's share of the session, for as long as `call` takes. */
+  /** Counts a frame against its caller's quota of the session, for as long as `call` takes. */
   async counted<Result>({ length }: Uint8Array, { account }: Caller, call: () => Promise<Result>): Promise<Result> {
-    // A frame that no server takes gets the status 413 from the call, and not the advice to repeat it.
+    // A frame that is too large for any server gets the status 413 from the call, and not the advice to retry.
     const amount = Math.min(length, sharedLimits.payloadBytesMax);
     let taken = 0;
     this.#calls.take(account, 1);

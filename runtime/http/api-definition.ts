@@ -8,13 +8,18 @@ export interface ApiDefinition {
   readonly json: { readonly [Family in ServiceFamily]?: FamilyJson };
   /** For each query, the fields whose JSON is a string. The URL of a watch has their values without quotes. */
   readonly textFields: Readonly<Record<string, readonly string[]>>;
-  /** For each query, the lists whose items a URL can have one by one. Code from older generators has none. */
+  /**
+   * For each query, the lists whose items a URL can give as separate parameters. Code from older generators has none.
+   */
   readonly listFields?: Readonly<Record<string, readonly ListField[]>>;
   /** The document in OpenAPI 3.1, as JSON. */
   readonly openApi: string;
-  /** The API serves each version of the schema by these differences. Older generators do not write them. */
+  /**
+   * The differences between the versions of the schema, from which the API serves each version. Older generators do not
+   * write them.
+   */
   readonly versions?: Readonly<Record<number, ApiVersion>>;
-  /** The changes between versions that go wrong for callers who name no version, in plain words. */
+  /** Describes, in plain words, the changes between versions that would break callers who name no version. */
   readonly unversionedRisks?: readonly string[];
 }
 
@@ -28,7 +33,7 @@ export interface ApiVersion {
 /** A field of a query that is a list. */
 export interface ListField {
   readonly name: string;
-  /** Whether the JSON of an item is a string. */
+  /** Whether an item is a string in JSON. */
   readonly hasTexts: boolean;
   /** A required list is empty if the URL has no item of it. */
   readonly isRequired: boolean;

@@ -20,7 +20,7 @@ export interface ReportItem {
   readonly report: Report;
 }
 
-/** The jobs of a reservation that a worker begins. */
+/** The jobs of a reservation that a worker wants to start. */
 export interface Beginning {
   readonly reservation: string;
   readonly workIds: readonly unknown[];
@@ -78,7 +78,7 @@ function fieldsOf(json: unknown, what: string, names: readonly string[]): Fields
   const field = isObject ? Object.keys(json).find((name) => !names.includes(name)) : undefined;
   if (isObject && field === undefined) return json as Fields;
   const detail = `${what} must be an object with no other fields than ${names.join(", ")}`;
-  // The name comes from outside, and goes into the answer.
+  // The name is untrusted input, and goes into the answer.
   throw new Problem(400, "ERR_BAD_REQUEST", detail, { field: field?.slice(0, NAME_CHARACTERS_MAX) });
 }
 

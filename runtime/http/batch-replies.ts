@@ -6,7 +6,9 @@ import { mediaTypes } from "./headers.ts";
 /** The JSON of one item in a list. */
 type Item = string | Buffer;
 
-/** The JSON of one item's outcome. It says what the reply to a single request says by its status, headers and body. */
+/**
+ * The JSON of one item's outcome. It carries the same information as the status, headers and body of a single reply.
+ */
 export function outcomeOf({ status, headers, body }: Reply): Item {
   let fields = `"status":${status}`;
   for (const [header, field] of HEADER_FIELDS) if (header in headers) fields += `,"${field}":${headers[header]}`;

@@ -41,14 +41,14 @@ interface Item {
   answer(caller: Caller): Reply | Promise<Reply>;
 }
 
-/** When an item counts against the rates. */
+/** Says when an item is charged against the rates. */
 type Payment = "paid" | "now" | "later";
 
 /** Answers batches. Each item is charged, answered and counted by the same code as the single request that it stands for. */
 export class Batches {
   readonly #parts: BatchParts;
   readonly #commandFlows: ReadonlyMap<unknown, FlowDefinition>;
-  /** The accounts and keys of the commands that were answered in batches of which a part was refused. */
+  /** The accounts and keys of the commands that were answered in partly refused batches. */
   readonly #answered = new RecentMap<string, true>(limits.httpRepeatedKeysLengthMax, (name) => name.length);
 
   constructor(parts: BatchParts) {
@@ -74,7 +74,7 @@ export class Batches {
           const sent = messages.read(content, "command", [flow.ask], activeVersion);
           return await commands.answer({ flow, sent, key, messages }, caller, content.format);
         } catch (error) {
-          // A second try would come after the later commands of the batch.
+          // A retry would be applied after the later commands of the batch.
           throw (await version.explains(error, caller, activeVersion)) ? versionChanged() : error;
         }
       };
@@ -99,8 +99,8 @@ export class Batches {
   }
 
   /**
-   * A caller may send a whole batch again after a part was refused. If the items that were answered before used up its rate each
-   * time, the others would never be applied. So these repetitions are charged last, and may overdraw the rate.
+   * A caller may resend a whole batch after a part was refused. If the items that were already answered used up its
+   * rate each time, the others would never be applied. So these duplicates are charged last, and may overdraw the rate.
    */
   async #answer(batch: Batch, jsons: readonly unknown[], read: (json: unknown) => Item): Promise<Reply> {
     const { allowances } = this.#parts;
@@ -149,7 +149,7 @@ function noSuchCommand(type: unknown): Problem {
   return new Problem(400, "ERR_BAD_REQUEST", `type must name a command of this service${given}`, { field: "type" });
 }
 
-/** An item that cannot be read is charged and counted all the same. */
+/** An item that cannot be read is still charged and counted. */
 function itemOf(json: unknown, read: (json: unknown) => Item): Item {
   try {
     return read(json);

@@ -8,8 +8,8 @@ import { limits } from "./limits.ts";
 import { noLeader } from "./problem.ts";
 
 /**
- * Brings this member up to date before it refuses a caller because of its own state. One barrier is under way at a time, and
- * later requests share the next one, so a flood of refused requests costs the cluster little.
+ * Brings this member up to date before it refuses a caller because of its own state. One barrier is in progress at a
+ * time, and later requests share the next one, so a flood of refused requests costs the cluster little.
  */
 export class CatchUp {
   readonly #server: Server;
@@ -46,7 +46,10 @@ export class CatchUp {
     return (await withTimeout(passed, timeoutMs)) === true;
   }
 
-  /** For an engine without barriers on followers. The answer to an empty request says how far the log goes. */
+  /**
+   * The fallback for an engine without barriers on followers. The answer to an empty request gives the index to wait
+   * for.
+   */
   async #reachesLeader(timeoutMs: number): Promise<boolean> {
     const endsAt = performance.now() + timeoutMs;
     const gateway = await this.#link.gateway();

@@ -7,7 +7,7 @@ import { withTimeout } from "../shell/with-timeout.ts";
 import { limits } from "./limits.ts";
 import { noLeader, stopping } from "./problem.ts";
 
-/** What a link tells the parts that keep something in the cluster. */
+/** Callbacks for the parts that hold state in the cluster through this link. */
 export interface LinkHandlers {
   work(job: TakenJob): void;
   /** The link has a new connection, perhaps with a new session. */
@@ -15,8 +15,8 @@ export interface LinkHandlers {
 }
 
 /**
- * The one session by which a member passes its callers' requests to the leader. It begins at the first request, or at a follower's
- * first probe, so an API that nobody calls writes nothing to the log.
+ * The one session by which a member passes its callers' requests to the leader. The session starts at the first
+ * request, or at a follower's first probe, so an API that nobody calls writes nothing to the log.
  */
 export class ClusterLink {
   readonly #route: GatewayRoute;
@@ -25,7 +25,7 @@ export class ClusterLink {
   #opening: Promise<Gateway | undefined> | undefined;
   #probing: Promise<Gateway | undefined> | undefined;
   #gateway: Gateway | undefined;
-  /** Since when the link has no connection, in monotonic milliseconds. */
+  /** When the link lost its connection, in monotonic milliseconds. */
   #lostAt: number | undefined;
   #problem: string | undefined;
   /** Why the last attempt to connect has failed. It names addresses, so it is for the log and not for callers. */
@@ -99,7 +99,7 @@ export class ClusterLink {
   }
 
   async #follow({ client }: Gateway): Promise<void> {
-    // Callers over HTTP have no way to get what a state machine sends to their session. Taking it acknowledges it.
+    // HTTP callers cannot receive what a state machine sends to their session. Taking such a request acknowledges it.
     void (async () => {
       for await (const _ of client.serverRequests);
     })().catch(() => {});
@@ -119,8 +119,8 @@ export class ClusterLink {
 }
 
 /**
- * The session of a member that has died must end soon, because it may still be given work. An attempt to connect is short, so
- * that the pauses between its rounds stay short while the cluster starts.
+ * The session of a member that has died must end soon, because it may still be given jobs. An attempt to connect is
+ * short, so that the pauses between its rounds stay short while the cluster starts.
  */
 const SESSION = {
   capabilities: { client: gatewayClient },
@@ -132,5 +132,5 @@ const SESSION = {
 /** Kubernetes gives a probe one second. */
 const PROBE_WAIT_MS = 800;
 const RETRY_MS = 250;
-/** The second note in a row counts, and by then an attempt to connect has ended with its reason. */
+/** Only the second note in a row counts. By then an attempt to connect has failed and given its reason. */
 const NOTE_EVERY_MS = 3_500;

@@ -39,7 +39,7 @@ export class Commands {
     try {
       submitted = await this.#allowances.counted(sent.frame, caller, () => this.#submit(command, caller));
     } catch (error) {
-      // The cluster knows better than this member which version is in force.
+      // The cluster knows better than this member which version is active.
       const version = isRequestError(error) && sent.format === "json" ? versionInRefusal(error.message) : undefined;
       if (version === undefined) throw messages.explained(error, "command", sent.frame);
       const older = { ...sent, frame: messages.commandUpTo(sent.frame, version) };
@@ -55,8 +55,8 @@ export class Commands {
   }
 
   /**
-   * A leader of an earlier release, or with a state machine that is no `service()`, compares only the bytes of two commands. So
-   * all frames that say the same are tried before the key counts as misused.
+   * A leader of an earlier release, or one whose state machine is not a `service()`, compares only the bytes of two
+   * commands. So all equivalent frames are tried before the key counts as reused.
    */
   async #submit({ sent, key, messages }: Command, caller: Caller): Promise<Submitted> {
     const gateway = this.#link.connected ?? (await this.#link.gateway());

@@ -1,6 +1,6 @@
 import type { Incoming, Reply } from "./exchange.ts";
 
-/** Answers the question that a browser asks before a page of an admitted origin may call; `undefined` for other requests. */
+/** Answers a browser's CORS preflight request from an admitted origin; `undefined` for other requests. */
 export function preflightReply({ method, headers }: Incoming): Reply | undefined {
   if (method !== "OPTIONS" || headers.origin === undefined || !("access-control-request-method" in headers))
     return undefined;
@@ -20,7 +20,7 @@ export function withCommonHeaders(reply: Reply, origin: string | undefined): Rep
   return { status: reply.status, headers: Object.assign({}, COMMON, forPage, reply.headers), body: reply.body };
 }
 
-/** An answer belongs to one caller, and its text is never a page. */
+/** An answer is private to one caller, and must never be rendered as a page. */
 const COMMON = { "cache-control": "no-store, no-transform", "x-content-type-options": "nosniff" } as const;
 
 const FOR_PAGES = {

@@ -15,11 +15,11 @@ export interface Incoming {
   readonly target: string;
   readonly headers: IncomingHttpHeaders;
   readonly peer: Peer;
-  /** Whether the caller left before its address was known. */
+  /** Whether the caller disconnected before its address was known. */
   readonly wasReset?: boolean;
   /** Rejects with a `Problem` if the body is cut short. `arrived` gets the length of each piece, and may throw to end the reading. */
   body(arrived: (byteLength: number) => void): Promise<Uint8Array>;
-  /** Calls `gone` when the caller has gone, at once if it has already. */
+  /** Calls `gone` when the caller disconnects, or at once if it already has. */
   whenGone(gone: () => void): void;
 }
 
@@ -30,7 +30,7 @@ export interface Reply {
   readonly body?: string | Uint8Array | AsyncIterableIterator<string | Uint8Array> | undefined;
 }
 
-/** A reply that still counts against its caller's quota. Whoever gets it must call `sending.end` in the end. */
+/** A reply that still counts against its caller's quota. Its receiver must eventually call `sending.end`. */
 export interface Answered {
   readonly reply: Reply;
   readonly sending: Sending;
@@ -42,7 +42,10 @@ export interface Sending {
   begin(byteLength: number, outlet: Outlet): boolean;
   /** The caller has taken a piece, so the time limit starts again. */
   progressed(): void;
-  /** The bytes have left, or never will. `byteLength`: their number, if `begin` was not needed. You may call it twice. */
+  /**
+   * Notes that the bytes were sent, or never will be. `byteLength`: their number, if `begin` was not needed. You may
+   * call it twice.
+   */
   end(byteLength?: number): void;
 }
 

@@ -16,7 +16,7 @@ export async function exchangeByFetch(
     peer: { address: peer?.address, isEncrypted: peer?.isEncrypted ?? url.protocol === "https:" },
     body: (arrived) => bodyOf(request, arrived),
     whenGone(gone) {
-      // Servers report a caller's end by the request's signal, or by cancelling the body of the response.
+      // Servers report a disconnect through the request's signal, or by cancelling the body of the response.
       cancelled = gone;
       if (request.signal.aborted) gone();
       else request.signal.addEventListener("abort", gone, { once: true });
@@ -30,7 +30,8 @@ export async function exchangeByFetch(
   const byteLength = body === undefined ? 0 : Buffer.byteLength(body);
   const isHead = request.method === "HEAD";
   const withLength = () => ({ status, headers: { ...headers, "content-length": `${byteLength}` } });
-  // Only a stream tells when its server has sent it. A short answer is cheaper than its stream, and is left to that server.
+  // Only a stream reveals when the server has sent the answer. A short answer costs less than a stream would, so it is
+  // left to the server.
   if (body !== undefined && byteLength > pieceBytes && !isHead)
     return new Response(streamOf(body, undefined, sending, cancelled), withLength());
   sending.end(byteLength);
@@ -58,7 +59,7 @@ async function bodyOf(request: Request, arrived: (byteLength: number) => void): 
   return Buffer.concat(pieces);
 }
 
-/** Gives out `first` and then the `events`, piece by piece as they are read. */
+/** Yields `first` and then the `events`, piece by piece as they are read. */
 function streamOf(
   first: string | Uint8Array,
   events: AsyncIterator<string | Uint8Array> | undefined,
@@ -94,7 +95,7 @@ function streamOf(
     }
     controller.enqueue(rest.subarray(0, pieceBytes));
     rest = rest.length > pieceBytes ? rest.subarray(pieceBytes) : NOTHING;
-    // Short events, such as heartbeats, must not pass for the progress of a caller's other answers.
+    // Short events, such as heartbeats, must not count as progress of a caller's other answers.
     if (rest.length > 0) return sending.progressed();
     if (events !== undefined) return;
     sending.end();

@@ -21,7 +21,7 @@ export class FrameVersions {
     this.#isNamed = isNamed;
   }
 
-  /** A caller that is ahead falls back to the active version, if that can say all of its message. */
+  /** A caller with a newer version falls back to the active version, if that can represent its whole message. */
   named(message: Message, version: number, activeVersion: number): Uint8Array {
     const codec = this.#codec;
     const frame = codec.encode(message, version);
@@ -31,8 +31,8 @@ export class FrameVersions {
   }
 
   /**
-   * The frame for JSON without a version. Only versions count that have a place for all of the `versioned` values. What only a newer one
-   * can say is passed on too, because this member may not have heard yet that it has begun.
+   * The frame for JSON without a version. Only versions that can hold all `versioned` values are considered. A message
+   * that needs a newer version is passed on too, because this member may not know yet that this version is active.
    */
   guessed(message: Message, versioned: readonly VersionedValue[], activeVersion: number): Uint8Array {
     const all = this.#versions;
@@ -52,7 +52,7 @@ export class FrameVersions {
     return this.#firstFrame(message, older.concat(newer));
   }
 
-  /** Throws a `Problem` unless the active version, or an older one, can say all of a message. */
+  /** Throws a `Problem` unless the active version, or an older one, can represent the whole message. */
   upTo(given: Decoded, activeVersion: number): Uint8Array {
     const codec = this.#codec;
     let refusal: { readonly path: string | undefined; readonly message: string } | undefined;
@@ -74,8 +74,9 @@ export class FrameVersions {
   }
 
   /**
-   * Throws the `WireError` of the first version if none can say the message. If a version finds it invalid, another one must keep
-   * all of it, because a caller who has only forgotten a field would lose the `ignorable` ones.
+   * Throws the `WireError` of the first version if none can represent the message. If one version finds the message
+   * invalid, another is used only if it loses nothing. Otherwise a caller who merely forgot a field would lose the
+   * `ignorable` ones.
    */
   #firstFrame(message: Message, versions: readonly number[]): Uint8Array {
     let error: WireError | undefined;
@@ -91,7 +92,10 @@ export class FrameVersions {
     throw error ?? unknownVersion();
   }
 
-  /** The frames that say the same in other versions. What the caller has left out may be absent in one frame and a default in another. */
+  /**
+   * The equivalent frames in other versions. What the caller has left out may be absent in one frame and a default in
+   * another.
+   */
   others(frame: Uint8Array, message: Message, isJson: boolean): readonly Uint8Array[] {
     const codec = this.#codec;
     const given = codec.decode(frame);
@@ -113,7 +117,10 @@ function inVersion(codec: FamilyCodec, message: Message, version: number): Uint8
   }
 }
 
-/** The path of the first part of a given value that a decoded one lacks. It may have defaults besides. */
+/**
+ * The path of the first part of a given value that the decoded value lacks. The decoded value may have additional
+ * defaults.
+ */
 function firstLost(read: unknown, given: unknown, path: string): string | undefined {
   if (given instanceof Uint8Array)
     return read instanceof Uint8Array && Buffer.compare(read, given) === 0 ? undefined : path;

@@ -10,7 +10,7 @@ export const mediaTypes: Readonly<Record<Format, string>> = {
   bytes: "application/octet-stream",
 };
 
-/** The length of the longest idempotency key. The protocol has room for no more. */
+/** The length of the longest idempotency key. The protocol allows no more. */
 export const keyCharactersMax = 255;
 
 /**
@@ -85,7 +85,9 @@ export function refuseUselessKey(headers: IncomingHttpHeaders, advice: string): 
   throw new Problem(400, "ERR_BAD_REQUEST", detail, { field });
 }
 
-/** Finds X-Idempotency-Key, Idempotency_Key, Idempotence-Key, Idempotent-Key and the usual slips of spelling, in lower case. */
+/**
+ * Finds X-Idempotency-Key, Idempotency_Key, Idempotence-Key, Idempotent-Key and the usual misspellings, in lower case.
+ */
 export function looksLikeKey(name: string): boolean {
   return /[mn]pot[aei]n|idemp/.test(name);
 }

@@ -12,8 +12,8 @@ import { type CheckedHttpApiOptions, checkHttpApiOptions, type HttpApiOptions } 
 import { Responder } from "./responder.ts";
 
 /**
- * Serves a service as an HTTP API, from its schema alone. `runService` does this by its option `api`; call this function to put
- * the API into a server of your own.
+ * Serves a service as an HTTP API, from its schema alone. `runService` does this by its option `api`; call this
+ * function to mount the API in your own server.
  *
  * On a cluster every member needs it, and passes commands on to the leader. Throws `InvalidArgumentError`.
  *
@@ -62,8 +62,8 @@ export class HttpApi implements AsyncDisposable {
   readonly isLinked = (): Promise<boolean> => this.#responder.isLinked();
 
   /**
-   * Serves the API by an HTTP server of its own. Resolves with the address, which has the actual port. Rejects with `ListenError`,
-   * or with `InvalidArgumentError`, also if other machines could call without users or without TLS.
+   * Starts an HTTP server for the API. Resolves with the address, which has the actual port. Rejects with
+   * `ListenError`, or with `InvalidArgumentError`, also if other machines could call without users or without TLS.
    */
   async listen(options: ListenOptions): Promise<string> {
     checkKeys(options, ["address", "tls"], "the options of listen");

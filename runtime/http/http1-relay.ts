@@ -5,10 +5,12 @@ import type { TLSSocket } from "node:tls";
 import { headersOf } from "./node-exchange.ts";
 
 /**
- * Repeats a request of HTTP/2 in HTTP/1.1, over a connection in memory whose far end `serve` gets, and passes the answer back.
+ * Relays an HTTP/2 request as HTTP/1.1, over an in-memory connection whose other end `serve` gets, and passes the
+ * answer back.
  *
- * Programs are promised a real `IncomingMessage` and `ServerResponse`. Those of Node's compatibility API only look alike: Express
- * replaces their prototypes and then ends the process, `Host` is missing, and a header such as `Keep-Alive` throws.
+ * Programs are promised a real `IncomingMessage` and `ServerResponse`. Those of Node's compatibility API only look
+ * alike: Express replaces their prototypes and then crashes the process, `Host` is missing, and a header such as
+ * `Keep-Alive` throws.
  */
 export function relayAsHttp1(
   request: IncomingMessage,
@@ -17,7 +19,7 @@ export function relayAsHttp1(
   serve: (socket: Duplex) => void,
 ): void {
   const [near, far] = duplexPair();
-  // The two ends do not learn of each other's end by themselves.
+  // Closing one end does not close the other by itself.
   far.on("error", () => {}).once("close", () => near.push(null));
   near.once("close", () => far.destroy());
   serve(likeSocket(far, request.socket as TLSSocket, stream));
@@ -32,11 +34,11 @@ export function relayAsHttp1(
   });
   if (hasBody) inner.flushHeaders();
 
-  // A stream that is cut off ends its body like a whole one.
+  // A truncated stream ends its body just like a complete one.
   const isCutOff = (): boolean => stream.closed && (!response.writableEnded || stream.rstCode !== NGHTTP2_NO_ERROR);
   const pass = (piece: Buffer) => inner.write(piece) || request.pause();
   request.on("data", pass).once("end", () => isCutOff() || inner.end());
-  // `pipe` would stall: once it has its answer, Node's client no longer reports that its connection has room.
+  // `pipe` would stall: once it has its answer, Node's client no longer reports that its connection has drained.
   for (const each of [inner, near]) each.on("drain", () => request.resume());
   stream.once("close", () => isCutOff() && far.destroy());
 
@@ -75,7 +77,10 @@ function forHttp2(headers: OutgoingHttpHeaders): OutgoingHttpHeaders {
   return Object.fromEntries(Object.entries(headers).filter(([name]) => !ONLY_HTTP1.includes(name)));
 }
 
-/** Gives a connection in memory what programs read from a request's socket. Its settings are those of the shared connection. */
+/**
+ * Gives an in-memory connection the properties that programs read from a request's socket. Their values come from the
+ * shared connection.
+ */
 function likeSocket(duplex: Duplex, socket: TLSSocket, stream: ServerHttp2Stream): Duplex {
   stream.on("timeout", () => duplex.emit("timeout"));
   return Object.assign(duplex, Object.fromEntries(OF_SOCKET.map((name) => [name, Reflect.get(socket, name)])), {
@@ -95,7 +100,7 @@ const OF_SOCKET = [
   ...["encrypted", "authorized", "servername", "getCipher", "getPeerCertificate", "getProtocol"],
 ];
 
-/** The headers of a connection, which HTTP/2 forbids (RFC 9113, section 8.2.2). */
+/** The connection-specific headers, which HTTP/2 forbids (RFC 9113, section 8.2.2). */
 const ONLY_HTTP1 = [
   "connection",
   "http2-settings",

@@ -56,7 +56,7 @@ export class Http2Connections {
     this.#server.once("session", (session) => {
       const connection: Connection = { session, socket, streamCount: 0, idle: closeWhenIdle(session, socket) };
       this.#connections.set(session, connection);
-      // After its last frame Node would wait without end for the caller to hang up.
+      // After its last frame Node would wait forever for the caller to hang up.
       socket.once("finish", () => socket.destroy());
       socket.once("close", () => {
         clearTimeout(connection.idle);
@@ -66,12 +66,12 @@ export class Http2Connections {
     this.#server.emit("connection", socket);
   }
 
-  /** Tells the present callers to send no more requests over their connections. */
+  /** Tells the connected callers to send no more requests over their connections. */
   shed(): void {
     for (const { session } of this.#connections.values()) session.close();
   }
 
-  /** Tells callers to send no more requests, and resolves when the present ones are answered. */
+  /** Tells callers to send no more requests, and resolves when the open ones are answered. */
   async close(): Promise<void> {
     this.#isClosed = true;
     const connections = [...this.#connections.values()];
@@ -111,7 +111,7 @@ interface Connection {
   idle: NodeJS.Timeout;
 }
 
-/** A session's own timeout would not do: pings put it off, and it fires during a long poll. */
+/** A session's own timeout would not work: pings postpone it, and it fires during a long poll. */
 function closeWhenIdle(session: ServerHttp2Session, socket: Socket): NodeJS.Timeout {
   const close = (): void => {
     session.close();

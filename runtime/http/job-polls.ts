@@ -6,28 +6,29 @@ import type { ClusterLink } from "./cluster-link.ts";
 import { limits } from "./limits.ts";
 import type { RequestLifetime } from "./request-lifetime.ts";
 
-/** Writes a job in the best of these versions of the schema; `undefined` if none says it without loss. */
+/** Writes a job in the best of these versions of the schema; `undefined` if none can represent it without loss. */
 export type Transcode = (frame: Uint8Array, versions: readonly number[]) => Uint8Array | undefined;
 
 /** What a worker asks for. */
 export interface PollRequest {
   /** The versions of the schema that the worker has named. */
   readonly versions: readonly number[] | undefined;
-  /** The most jobs that it takes. */
+  /** The greatest number of jobs that the worker takes. */
   readonly count: number;
   readonly waitMs: number;
 }
 
 interface Poll extends Pick<PollRequest, "versions"> {
-  /** Starts the poll's own time. Until the cluster knows of a poll, "no work" would not be true. */
+  /** Starts the poll's timeout. Until the cluster knows of the poll, the answer "no jobs" could be wrong. */
   known(): void;
   give(job: TakenJob): void;
   fail(error: unknown): void;
 }
 
 /**
- * The workers that wait for one kind of work. The cluster is asked for as many jobs as their polls want. Each change of that
- * number is an entry of the log, so a worker that polls again at once changes nothing, and an idle service writes nothing.
+ * The workers that wait for one job type. The cluster is asked for as many jobs as their polls want. Each change of
+ * that number is an entry of the log, so a worker that polls again at once changes nothing, and an idle service writes
+ * nothing.
  */
 export class JobPolls {
   readonly #capability: string;
@@ -43,9 +44,12 @@ export class JobPolls {
   #asked: number | undefined = 0;
   /** What the leader knows about the versions that the polls read; `undefined` if that is not known. */
   #declared: string | undefined;
-  /** The jobs that are kept from a leader of an earlier release for a while. */
+  /** The jobs that are held back for a while from a leader of an earlier release. */
   readonly #kept = new Set<TakenJob>();
-  /** Whether a poll for several jobs has left with fewer. The cluster still sends the others, and its worker polls again soon. */
+  /**
+   * Whether a poll for several jobs has returned with fewer. The cluster still sends the others, and its worker polls
+   * again soon.
+   */
   #expectsPoll = false;
   /** The jobs that wait for that poll, with the instants of their arrival. */
   readonly #spare = new Map<TakenJob, number>();
@@ -61,8 +65,8 @@ export class JobPolls {
   }
 
   /**
-   * Resolves with the first jobs that arrive together, and with none after `waitMs` without work or when `lasting` ends. Rejects
-   * if the cluster cannot be asked.
+   * Resolves with the first jobs that arrive together, and with none after `waitMs` without a job or when `lifetime`
+   * ends. Rejects if the cluster cannot be asked.
    */
   take({ versions, count, waitMs }: PollRequest, lifetime: RequestLifetime): Promise<readonly TakenJob[]> {
     return new Promise((resolve, reject) => {
@@ -117,7 +121,7 @@ export class JobPolls {
 
   /** Gives a job to the oldest poll that reads it, or hands it back. */
   arrived(job: TakenJob): void {
-    // An attempt that is over has used up a part of the number all the same.
+    // An attempt that is already over has still used up one of the requested jobs.
     if (job.timeout === 0) {
       this.askAgain();
       return;
@@ -138,7 +142,7 @@ export class JobPolls {
     void this.#ask();
   }
 
-  /** Returns jobs that no worker has begun, which does not count as an attempt. Never rejects. */
+  /** Returns jobs that no worker has started to the cluster. This does not count as an attempt. Never rejects. */
   async handBack(jobs: readonly TakenJob[]): Promise<void> {
     this.#asked = undefined;
     try {
@@ -146,7 +150,7 @@ export class JobPolls {
       // Requests of a session keep their order, so the jobs come straight back only if polls want them.
       await Promise.all([this.#tell(gateway), ...jobs.map((job) => gateway.finishWork(job, { type: "Returned" }))]);
     } catch {
-      // The jobs come again after their time limits.
+      // The jobs are delivered again after their timeouts.
     }
   }
 
@@ -162,7 +166,10 @@ export class JobPolls {
     this.askAgain();
   }
 
-  /** Call this after the last poll has ended. Resolves when the cluster sends no more jobs, and has got back those without a poll. */
+  /**
+   * Call this after the last poll has ended. Resolves when the cluster sends no more jobs, and has taken back those
+   * that no poll took.
+   */
   async stop(gateway: Gateway): Promise<void> {
     if (this.#kept.size > 0) void this.handBack([...this.#kept]);
     this.#handBackSpare();
@@ -282,9 +289,12 @@ export class JobPolls {
 
 /** A worker that has got no job, or a quick one, polls again within this time. */
 const WITHDRAW_AFTER_MS = 1_000;
-/** How long a job that no poll reads stays here, if the leader cannot keep it. */
+/** How long a job that no poll reads stays here, if the leader cannot hold it back. */
 const UNREAD_KEPT_MS = 1_000;
-/** How long a job waits here for the next poll of a worker. Jobs with less time than the second number do not wait. */
+/**
+ * How long a job waits here for the next poll of a worker. Jobs with less time left than the second constant do not
+ * wait.
+ */
 const SPARE_KEPT_MS = 50;
 const SPARE_TIMEOUT_MIN_MS = 1_000;
 /** A job that waits follows the cluster's answer within this time. */

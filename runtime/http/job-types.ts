@@ -4,8 +4,8 @@ import type { CatchUp } from "./catch-up.ts";
 import { Problem } from "./problem.ts";
 
 /**
- * Sees to it that a report is about a job of the kind that its route names, because its sender was admitted for that kind. The
- * message `FinishWork` has no field for the kind, so this member looks the job up in its own state.
+ * Ensures that a report is about a job of the type that its route names, because its sender was admitted only for that
+ * type. The message `FinishWork` has no field for the type, so this member looks the job up in its own state.
  */
 export class JobTypes {
   readonly #route: GatewayRoute;
@@ -19,13 +19,14 @@ export class JobTypes {
   /** Rejects with the error for the worker if the report must not be passed on. */
   async check(workId: number, named: string): Promise<void> {
     const { kindOf, authorize } = this.#route;
-    // Only `authorize` tells kinds apart here alone: the leader asks the service's rules, and `workers` holds for all kinds.
+    // Only `authorize` needs this member to check the job type: the leader applies the service's rules itself, and
+    // `workers` applies to all types.
     const kind = kindOf(workId) ?? (authorize === undefined ? named : await this.#kindAtLeader(workId));
     if (kind === undefined) throw attemptOver();
     if (kind !== named) throw new Problem(403, "ERR_FORBIDDEN", `job ${workId} is not of the type ${named}`);
   }
 
-  /** This member may lag behind the one that has given the job out. */
+  /** This member may lag behind the one that handed out the job. */
   async #kindAtLeader(workId: number): Promise<string | undefined> {
     await this.#catchUp.hasAdvanced();
     return this.#route.kindOf(workId);

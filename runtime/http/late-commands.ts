@@ -2,17 +2,17 @@ import { askedSecondsOf } from "../protocol/replicated/keys/key-time.ts";
 import { noLeader } from "./problem.ts";
 
 /**
- * Refuses commands with short keys just after this process has stood still. Such a request may have waited in its socket
- * while another attempt was applied and the key expired. A caller that still waits repeats it.
+ * Refuses commands with short-lived idempotency keys just after this process has stalled. Such a request may have
+ * waited in its socket while another attempt was applied and the key expired. A caller that is still waiting retries.
  */
 export class LateCommands {
   readonly #timer = setInterval(() => this.#check(), CHECK_EVERY_MS).unref();
-  /** By the wall clock, which also advances while the machine is suspended. */
+  /** Measured by the wall clock, which also advances while the machine is suspended. */
   #checkedAtUnixMs = Date.now();
   #pauseMs = 0;
   #refusesUntil = 0;
 
-  /** Throws a `Problem` if the pause took more than a quarter of the key's time. */
+  /** Throws a `Problem` if the pause took more than a quarter of the key's lifetime. */
   check(key: string): void {
     this.#check();
     if (this.#pauseMs > 0 && 4 * this.#pauseMs > 1_000 * (askedSecondsOf(key) ?? Number.POSITIVE_INFINITY))

@@ -1,6 +1,9 @@
 /** Limits of the HTTP API. A caller is a user or its group, or an address if the API has no users. */
 export class HttpLimits {
-  /** Greatest length of a request's body. JSON has two characters for each byte of the longest payload, and names for fields. */
+  /**
+   * Greatest length of a request's body. JSON has two characters for each byte of the longest payload, plus the field
+   * names.
+   */
   readonly httpBodyBytesMax: number = 4 * MiB;
   /** Bytes of the bodies of all requests that are in progress. */
   readonly httpBodiesBytesMax: number = 256 * MiB;
@@ -46,7 +49,7 @@ export class HttpLimits {
   readonly httpRepeatedKeysLengthMax: number = 4 * MiB;
   /** Bytes of one caller's messages that wait for the cluster. All callers of a member share `requestBytesInFlightMax`. */
   readonly httpCallerMessagesBytesMax: number = 4 * MiB;
-  /** Number of requests that wait for their answers, with the long polls of workers. */
+  /** Number of requests that wait for their answers, including the long polls of workers. */
   readonly httpRequestsMax: number = 20_000;
   /** Number of one caller's requests that wait for their answers. */
   readonly httpCallerRequestsMax: number = 4_000;
@@ -81,15 +84,17 @@ export class HttpLimits {
    */
   readonly httpLeaderWaitMs: number = 5_000;
   /**
-   * How long a worker's poll waits for a job, unless it asks for another time. Clients for Java often give up after 10
-   * s.
+   * How long a worker's poll waits for a job, unless it asks for another time. Java clients often give up after 10 s.
    */
   readonly httpPollMs: number = 8_000;
   /** Longest time that a worker's poll may ask for. */
   readonly httpPollMaxMs: number = 300_000;
   /** Number of the commands, jobs or reports of one batch. Each counts as a request against the other limits too. */
   readonly httpBatchItemsMax: number = 256;
-  /** How long a reserved job waits for its worker to begin it, before it goes to another. At most half of its own time limit is used. */
+  /**
+   * How long a reserved job waits for its worker to begin it, before it goes to another worker. A job waits at most
+   * half of its own time limit.
+   */
   readonly httpReservationMs: number = 5_000;
   /**
    * @internal Number of started jobs of one type that a member remembers, for workers that repeat their request. Each

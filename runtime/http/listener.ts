@@ -97,7 +97,7 @@ export class HttpListener {
     });
     check({ isLocal: isLoopback(place.host), isEncrypted: this.isEncrypted });
     await listenOn(this.#http, place, this.#address);
-    // A failed accept, as for lack of file descriptors, costs one request. It must not end the server.
+    // A failed accept, as for lack of file descriptors, costs one request. It must not crash the server.
     this.#http.on("error", () => {});
     const { address: host, port } = this.#http.address() as AddressInfo;
     this.#address = formatHttpAddress({ host, port }).replace("http", this.isEncrypted ? "https" : "http");
@@ -114,7 +114,8 @@ export class HttpListener {
       };
       const earlier = this.#newest.get(socket);
       if (earlier === undefined || earlier.closed) return proceed();
-      // Node gives the connection up at once, with its handler of errors, even if earlier requests wait for their answers.
+      // Node releases the connection at once and removes its error handler, even if earlier requests wait for their
+      // answers.
       socket.on("error", () => {});
       earlier.once("close", proceed);
     });
@@ -136,8 +137,9 @@ export class HttpListener {
   }
 
   /**
-   * Java's client and `curl --http2` offer an upgrade with ordinary requests. Versions of Node without `shouldUpgradeCallback`
-   * give all of them to the listeners of `upgrade`, so the connection begins again with the same request, without that offer.
+   * Java's client and `curl --http2` offer an upgrade with ordinary requests. Versions of Node without
+   * `shouldUpgradeCallback` give all of them to the listeners of `upgrade`, so the connection is restarted with the
+   * same request, without that offer.
    */
   #withoutUpgrade({ method, url, httpVersion, rawHeaders }: IncomingMessage, socket: Duplex, head: Buffer): void {
     const headers = rawHeaders.flatMap((name, at) => {
@@ -161,7 +163,7 @@ export class HttpListener {
     for (const response of this.#newest.values()) response.shouldKeepAlive = false;
   }
 
-  /** Accepts no more connections, and waits at most `limits.httpStopTimeoutMs` for the present answers. */
+  /** Accepts no more connections, and waits at most `limits.httpStopTimeoutMs` for the answers in progress. */
   async stop(): Promise<void> {
     this.#http.close();
     this.shedConnections();

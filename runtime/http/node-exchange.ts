@@ -43,7 +43,7 @@ function bodyOf(
 ): Promise<Uint8Array> {
   return new Promise((resolve, reject) => {
     const cutShort = () => reject(new Problem(400, "ERR_BAD_REQUEST", "the body was cut short"));
-    // Over HTTP/2 a body that is cut short ends like a whole one, but its stream is closed before the answer.
+    // Over HTTP/2 a truncated body ends like a complete one, but its stream is closed before the answer.
     if (stream?.closed) return cutShort();
     if (request.readableEnded) {
       const detail = "another handler has read the body; the program must put the API before its parsers of bodies";
@@ -56,7 +56,7 @@ function bodyOf(
         arrived(piece.length);
         pieces.push(piece);
       } catch (error) {
-        // The stream goes on and drops the rest, so that the caller can read the answer.
+        // The stream stays open and discards the rest, so that the caller can read the answer.
         request.off("data", take);
         pieces.length = 0;
         reject(error);

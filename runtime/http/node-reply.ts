@@ -9,7 +9,7 @@ import { whenOver } from "./response-end.ts";
 /** Writes a reply at the pace of its caller. Resolves when Node has the last piece. */
 export async function sendToNode({ reply, sending }: Answered, response: ServerResponse): Promise<void> {
   const { status, body } = reply;
-  // A middleware that limits the time of requests has answered meanwhile.
+  // A timeout middleware has answered meanwhile.
   if (response.headersSent) return sending.end();
   const headers = headersFor(response, reply);
   const outlet = new NodeOutlet(response, sending);
@@ -117,5 +117,8 @@ class NodeOutlet implements Outlet {
   }
 }
 
-/** For each session of HTTP/2. Its streams share the link, so one may wait for long while the caller reads the others. */
+/**
+ * Kept for each HTTP/2 session. Its streams share the connection, so one may wait a long time while the caller reads
+ * the others.
+ */
 const longAnswerMovedAt = new WeakMap<object, number>();

@@ -12,13 +12,15 @@ import { overloaded } from "./problem.ts";
 export interface QuotaLimits {
   /** A plural, for messages. */
   readonly what: string;
-  /** The name of the limit for all, under which refusals are reported. */
+  /** The name of the overall limit, under which refusals are reported. */
   readonly limit: string;
   readonly totalMax: number;
   readonly callerMax: number | undefined;
 }
 
-/** An amount that callers take and give back, with a limit for all, and for each caller a limit and a share. */
+/**
+ * A resource that callers acquire and release. It has an overall limit, and each caller has a fixed limit and a quota.
+ */
 export class Quota {
   readonly #limits: QuotaLimits;
   readonly #report: GatewayRoute["report"];
@@ -31,7 +33,7 @@ export class Quota {
     this.#quotas = new Quotas(holders);
   }
 
-  /** Throws a `Problem`, and takes nothing, if that would pass a limit. */
+  /** Throws a `Problem`, and takes nothing, if that would exceed a limit. */
   take(account: string, amount: number): void {
     const { what, totalMax, callerMax = Number.POSITIVE_INFINITY } = this.#limits;
     const free = totalMax - this.#total;
@@ -58,8 +60,8 @@ export class Quota {
 }
 
 /**
- * Limits how many wrong tokens one address may try. Many users can have one address, so a token that was valid lately is
- * still checked. That helps no guesser, who would have to know the token already.
+ * Limits how many wrong tokens one address may try. Many users can have one address, so a token that was valid recently
+ * is still checked. That does not help an attacker, who would have to know the token already.
  */
 export class WrongTokens {
   readonly #rates: CallerRates;
@@ -72,7 +74,7 @@ export class WrongTokens {
 
   /** Throws a `Problem` if the token may not be checked. Otherwise returns its hash, for `valid` or `wrong`. */
   check(address: string, { token, headers }: Visitor, now: number): string {
-    // Without a token, `user` may find the proof in a cookie.
+    // Without a token, `user` may find the credentials in a cookie.
     const digest = hash("sha256", token || String(headers["cookie"] ?? ""), "base64");
     if (this.#validDigests.get(digest) === undefined) this.#rates.check(address, now);
     return digest;
@@ -89,8 +91,8 @@ export class WrongTokens {
 }
 
 /**
- * Holds back the refusals of a caller who ignores them. A refusal costs nearly as much as an answer, so a caller who repeats
- * at once would keep the member busy. Its connections now rest between their requests.
+ * Delays the refusals of a caller who ignores them. A refusal costs nearly as much as an answer, so a caller who
+ * retries at once would keep the member busy. The delay leaves its connections idle between requests.
  */
 export class RefusalPace {
   readonly #buckets = new CallerBuckets(limits.httpRefusalsPerSecond);
@@ -99,7 +101,7 @@ export class RefusalPace {
   async refused(account: string, count: number, now: number): Promise<void> {
     const bucket = this.#buckets.of(account, now);
     if (bucket.waitMs(now) === 0) bucket.take(count);
-    // Equal pauses would bring all of the caller's connections back together.
+    // Equal pauses would make all of the caller's connections retry at the same moment.
     else await delay(limits.httpRefusalPauseMs * (0.5 + Math.random()));
   }
 }
@@ -135,7 +137,7 @@ export class CallerRates {
   }
 }
 
-/** A bucket for each caller of the last seconds. */
+/** A token bucket for each caller that was active in the last seconds. */
 class CallerBuckets {
   readonly #perSecond: number;
   readonly #buckets = new Map<string, TokenBucket>();

@@ -4,8 +4,8 @@ import type { Problem } from "./problem.ts";
 type Refusal = Problem | Promise<Problem>;
 
 /**
- * The life of a watch or a poll. An `AbortController` would make a signal, an event, and an error with a stack, which cost more
- * than the rest of a poll.
+ * The lifetime of a watch or a poll. An `AbortController` would make a signal, an event, and an error with a stack,
+ * which cost more than the rest of a poll.
  */
 export class RequestLifetime {
   #listeners: (() => void)[] | undefined = [];
@@ -15,12 +15,12 @@ export class RequestLifetime {
     return this.#listeners === undefined;
   }
 
-  /** Why it was ended, if its caller must be told. */
+  /** Why the watch or poll was ended, if its caller must be told. */
   get refusal(): Refusal | undefined {
     return this.#refusal;
   }
 
-  /** Calls `ended` at the end, or at once if that has come. */
+  /** Calls `ended` when the watch or poll ends, or at once if it already has. */
   whenOver(ended: () => void): void {
     if (this.#listeners === undefined) ended();
     else this.#listeners.push(ended);

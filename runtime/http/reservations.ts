@@ -4,26 +4,26 @@ import { RecentMap } from "../protocol/collections/recent-map.ts";
 import { limits } from "./limits.ts";
 import type { Attempt } from "./routes.ts";
 
-/** What becomes of reserved jobs. */
+/** Callbacks for reserved jobs. */
 export interface ReservationHandlers {
-  /** Returns jobs to the cluster, which does not count as an attempt. */
+  /** Returns jobs to the cluster. This does not count as an attempt. */
   handBack(jobs: readonly TakenJob[]): void;
-  /** So many jobs of an account are not reserved any more. */
+  /** Called when this many jobs of an account are no longer reserved. */
   released(account: string, count: number): void;
 }
 
 /**
- * The jobs of one kind that workers have reserved at this member.
+ * The jobs of one type that workers have reserved at this member.
  *
- * Theory of operation. Nobody knows whether an answer has reached its worker, or how far a dead worker has come. So a worker may
- * begin a reserved job only after this member has agreed. What it has not asked for in time has certainly not been begun, and
- * is handed back. The cluster then gives it out with the same number of its attempt, so only the name of the reservation tells
- * a late worker from the present one.
+ * Theory of operation. The server cannot know whether an answer has reached its worker, or how far a dead worker got.
+ * So a worker may start a reserved job only after this member has agreed. A job that the worker has not asked to start
+ * in time has certainly not started, and is handed back. The cluster then hands it out with the same attempt number, so
+ * only the reservation's name distinguishes a late worker from the current one.
  */
 export class Reservations {
   readonly #handlers: ReservationHandlers;
   readonly #open = new Map<string, Reservation>();
-  /** The begun jobs, for a worker that repeats its request. */
+  /** The started jobs, remembered for a worker that retries its request. */
   readonly #begun = new RecentMap<WorkId, Begun>(limits.httpBegunJobsMax);
 
   constructor(handlers: ReservationHandlers) {
@@ -37,14 +37,17 @@ export class Reservations {
     this.#lapse(name, 0);
   }
 
-  /** Returns the milliseconds that the attempt has left; `undefined` if the worker must not begin. A repetition is safe. */
+  /**
+   * Returns the milliseconds that the attempt has left; `undefined` if the worker must not start the job. The call is
+   * idempotent.
+   */
   begin(name: string, workId: WorkId): number | undefined {
     const now = performance.now();
     const reservation = this.#open.get(name);
     const job = reservation?.waiting.get(workId);
     if (reservation !== undefined && job !== undefined) {
       const endsAt = reservation.madeAt + (job.timeout ?? 0);
-      // The timer is late if this process has stood still.
+      // The timer is late if this process has stalled.
       if (endsAt - now < 1) return undefined;
       this.#begun.set(workId, { name, attempt: job.attempt, endsAt });
       reservation.waiting.delete(workId);
@@ -55,17 +58,20 @@ export class Reservations {
     return begun?.name === name && begun.endsAt - now >= 1 ? Math.floor(begun.endsAt - now) : undefined;
   }
 
-  /** Forgets an attempt that has ended. The next one at the job may have begun already. */
+  /** Forgets an attempt that has ended. The job's next attempt may have started already. */
   reported({ workId, attempt }: Attempt): void {
     if (this.#begun.get(workId)?.attempt === attempt) this.#begun.delete(workId);
   }
 
-  /** Hands back all jobs that have not been begun. */
+  /** Hands back all jobs that have not started. */
   stop(): void {
     for (const name of this.#open.keys()) this.#lapse(name, Number.POSITIVE_INFINITY);
   }
 
-  /** Hands back the jobs that may wait no longer than `ageMs`. Each has its own time, so that a short one takes no other with it. */
+  /**
+   * Hands back the jobs that may wait no longer than `ageMs`. Each job has its own deadline, so a short one does not
+   * affect the others.
+   */
   #lapse(name: string, ageMs: number): void {
     const reservation = this.#open.get(name) as Reservation;
     const { account, waiting, madeAt, longestMs } = reservation;
@@ -90,7 +96,7 @@ export class Reservations {
 /** Instants are monotonic milliseconds. */
 interface Reservation {
   readonly account: string;
-  /** The jobs that have not been begun. */
+  /** The jobs that have not started. */
   readonly waiting: Map<WorkId, TakenJob>;
   readonly madeAt: number;
   readonly longestMs: number;

@@ -2,8 +2,8 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 
 /**
- * Calls `over` when a response has been sent, or its connection has ended. A caller may send several requests without waiting
- * for the answers, and Node tells only the first response of the connection's end.
+ * Calls `over` when a response has been sent, or its connection has ended. A caller may send several requests without
+ * waiting for the answers, and Node notifies only the first response when the connection closes.
  */
 export function whenOver({ socket }: IncomingMessage, response: ServerResponse, over: () => void): void {
   const queued = response.socket === null ? queuedOn(socket) : undefined;

@@ -3,7 +3,7 @@ import { RecentMap } from "../protocol/collections/recent-map.ts";
 import { type FlowDefinition, namesOf } from "../service/definition.ts";
 import { Problem, tooNew, tooOld } from "./problem.ts";
 
-/** One try of a worker at a job. */
+/** One attempt of a worker at a job. */
 export interface Attempt {
   readonly workId: number;
   readonly attempt: number;
@@ -142,7 +142,9 @@ const FOLDERS = {
   work: { type: "take", kind: "work" },
 } as const;
 
-/** The parameters of a target's query. Throws a `Problem` for one that is given twice, or whose escapes are no UTF-8. */
+/**
+ * The parameters of a target's query. Throws a `Problem` for one that is given twice, or whose escapes are not UTF-8.
+ */
 export function parametersOf(target: string): ReadonlyMap<string, string> {
   const parameters = new Map<string, string>();
   for (const [name, value] of pairsOf(target)) {
@@ -152,7 +154,7 @@ export function parametersOf(target: string): ReadonlyMap<string, string> {
   return parameters;
 }
 
-/** The names and values in a target's query, in their order. Throws a `Problem` for escapes that are no UTF-8. */
+/** The names and values in a target's query, in their order. Throws a `Problem` for escapes that are not UTF-8. */
 export function pairsOf(target: string): readonly (readonly [name: string, value: string])[] {
   const start = target.indexOf("?");
   const pairs = start === -1 ? [] : target.slice(start + 1).split("&");
@@ -166,7 +168,7 @@ export function givenTwice(field: string): Problem {
   return new Problem(400, "ERR_BAD_REQUEST", "a parameter is given twice", { field });
 }
 
-/** `URLSearchParams` would replace wrong escapes silently, and so ask for another thing. */
+/** `URLSearchParams` would replace wrong escapes silently, and so change the query. */
 function unescaped(text: string): string {
   try {
     return decodeURIComponent(text.replaceAll("+", " "));

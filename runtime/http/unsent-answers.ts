@@ -66,7 +66,7 @@ export class UnsentAnswers {
     return unsent === 0 || unsent < Math.min(factor * limits.httpCallerAnswersBytesMax, free);
   }
 
-  /** Negative amounts are given back. */
+  /** A negative amount releases bytes. */
   add(name: string, reservedBytes: number, unsentBytes: number): void {
     if (reservedBytes === 0 && unsentBytes === 0) return;
     let account = this.#accounts.get(name);
@@ -85,7 +85,7 @@ export class UnsentAnswers {
     this.#accounts.get(name)?.timer?.refresh();
   }
 
-  /** A caller holds no more than its quota, and no more than is free. Its first answer always fits. */
+  /** A caller holds at most its quota, and at most as much as is still free. Its first answer always fits. */
   #fits({ heldBytes }: Account, byteLength: number): boolean {
     const free = limits.httpAnswersBytesMax - this.#heldBytes;
     return heldBytes === 0 || heldBytes + byteLength <= Math.min(limits.httpCallerAnswersBytesMax, free);
@@ -127,7 +127,7 @@ export class UnsentAnswers {
   }
 }
 
-/** What one request holds of its caller's quota: first a reservation, and then the answer or the present event. */
+/** What one request holds of its caller's quota: first a reservation, and then the answer or the current event. */
 export class HeldAnswer implements Sending {
   /** The caller's account. It must not change after `reserve` or `begin`. */
   account = "";

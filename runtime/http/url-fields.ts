@@ -38,7 +38,7 @@ function jsonOf(text: string, isText: boolean): unknown {
   try {
     return isText ? text : parseJson(text);
   } catch {
-    // The name of an enum's value, or NaN, is no JSON without its quotes.
+    // The name of an enum's value, or NaN, is not JSON without its quotes.
     return text;
   }
 }

@@ -7,14 +7,14 @@ import type { Quota } from "./quotas.ts";
 import type { Attempt, Route } from "./routes.ts";
 
 /**
- * Keeps attempts alive whose workers must report again, because the rules that admit a worker read a table that a migration has
- * closed. This member asks for the time in its own name, since it cannot judge the worker.
+ * Keeps attempts alive whose workers must report again, because the rules that admit a worker read a table that a
+ * migration has locked. This member requests the extension in its own name, because it cannot authorize the worker.
  */
 export class WaitingReports {
   readonly #route: GatewayRoute;
   readonly #link: ClusterLink;
   readonly #bodies: Quota;
-  /** The jobs that have got more time since `#periodBeganAt`, so that repeated reports cost few entries. */
+  /** The jobs that were extended since `#periodBeganAt`, so that repeated reports cost few entries. */
   readonly #extended = new Set<number>();
   #periodBeganAt = 0;
 
@@ -63,6 +63,6 @@ export class WaitingReports {
 
 /** These callers share one account for their bodies, because the rules that would name their own cannot run. */
 const ACCOUNT = "waiting reports";
-/** Longer than the pause of a worker that doubles it a few times. */
+/** Longer than the pause of a worker whose backoff has doubled a few times. */
 const EXTENSION_MS = 30_000;
 const PERIOD_MS = 5_000;

@@ -47,7 +47,7 @@ export interface Polling {
   readonly messages: Messages;
 }
 
-/** The polls and reservations of one kind of work. */
+/** The polls and reservations of one job type. */
 interface JobTypeQueue {
   readonly polls: JobPolls;
   readonly reservations: Reservations;
@@ -65,7 +65,7 @@ export class WorkerRoutes {
 
   constructor(parts: WorkerRouteParts) {
     const frames = new ServiceMessages(parts.definition);
-    // A worker answers in the version of its job, so the best one is the newest that is in force.
+    // A worker answers in the version of its job, so the best one is the newest that is active.
     this.#transcode = (frame, versions) => {
       const activeVersion = parts.version.known ?? Number.POSITIVE_INFINITY;
       const older = versions.filter((version) => version <= activeVersion).reverse();
@@ -114,7 +114,7 @@ export class WorkerRoutes {
         void polls.handBack(jobs);
         return NO_CONTENT;
       }
-      // Only the worker that gets the name can begin the jobs.
+      // Only the worker that gets the name can start the jobs.
       const name = this.#prefix + randomUUID();
       const readable = this.#readable(jobs, format, polling.messages);
       reservations.add(name, account, [...readable.keys()]);
@@ -128,7 +128,10 @@ export class WorkerRoutes {
     }
   }
 
-  /** A job that this member cannot decode is left out, so it costs its attempt and holds up no other. Throws if none is left. */
+  /**
+   * A job that this member cannot decode is left out, so it costs its attempt and blocks no other job. Throws if none
+   * is left.
+   */
   #readable(jobs: readonly TakenJob[], format: Format, messages: Messages): ReadonlyMap<TakenJob, Reply> {
     const readable = new Map<TakenJob, Reply>();
     let failure: unknown;
@@ -143,7 +146,7 @@ export class WorkerRoutes {
     return readable;
   }
 
-  /** Returns the function that begins a job of this reservation. Throws a `Problem` if only another member can. */
+  /** Returns the function that starts a job of this reservation. Throws a `Problem` if only another member can. */
   beginningIn(kind: string, reservation: string): (workId: number) => Reply {
     if (!reservation.startsWith(this.#prefix)) {
       const detail = "another member has made the reservation, or this one before it has restarted";
@@ -189,7 +192,7 @@ export class WorkerRoutes {
         true,
       );
     } catch (error) {
-      // The leader has refused the result. Workers take 409 for the end of their attempt.
+      // The leader has refused the result. Workers treat 409 as the end of their attempt.
       if (isRequestError(error) && error.code === "ERR_INVALID_REQUEST")
         throw new Problem(400, "ERR_BAD_REQUEST", error.message);
       throw error;
@@ -214,7 +217,10 @@ export class WorkerRoutes {
     this.#queues.get(job.capability)?.polls.arrived(job);
   }
 
-  /** Hands back the jobs that no worker has begun. After the end of the session, a leader that stops too could not. */
+  /**
+   * Hands back the jobs that no worker has started. Once the session has ended, a leader that is stopping too could not
+   * take them back.
+   */
   async stop(): Promise<void> {
     const gateway = this.#parts.link.connected;
     if (gateway === undefined) return;
@@ -244,12 +250,12 @@ export class WorkerRoutes {
         if (versions === undefined) this.#named.delete(workId);
         else this.#named.set(workId, attempt);
       }
-      // In a busy process a job can arrive before the timer of the token's end has run.
+      // In a busy process a job can arrive before the timer for the token's expiry has run.
       if (jobs.length === 0 || !hasEnded(user)) return jobs;
       void polls.handBack(jobs);
       throw invalidToken();
     } catch (error) {
-      // A poll that has got no job has had no effect, whatever has become of the request for work.
+      // A poll that got no job had no effect, whatever happened to its request for jobs.
       throw (error as { readonly outcome?: unknown }).outcome === "unknown" ? noLeader() : error;
     }
   }

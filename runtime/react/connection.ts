@@ -8,7 +8,7 @@ import { type DroppableTransport, droppable } from "./droppable-transport.ts";
 import { SharedWatches } from "./shared-watches.ts";
 
 /**
- * - `connecting`: there is no client yet. The attempts go on until a server answers.
+ * - `connecting`: there is no client yet. The attempts continue until a server answers.
  * - `connected`: the client has a connection.
  * - `reconnecting`: the client has lost its connection, and gets another by itself. Calls wait meanwhile.
  * - `failed`: the server has refused the client, or the client was closed. A new token or `reconnect()` tries again.

@@ -7,7 +7,7 @@ import type { Connection } from "./connection.ts";
 import type { Hooks } from "./hooks.ts";
 import { partsOf } from "./use-shared.ts";
 
-/** How a command has ended. A `refusal` is an answer that the schema lists under `refuses`. */
+/** The outcome of a command. A `refusal` is an answer that the schema lists under `refuses`. */
 export type CommandOutcome<Result, Refusal> =
   | { readonly result: Result; readonly refusal: undefined; readonly error: undefined }
   | ([Refusal] extends [never]

@@ -23,13 +23,14 @@ export interface RestoringServer {
   readonly oldestVersion: number;
 }
 
-/** Resolves when the server may start. A store with data is left alone, and the archive is not asked then. */
+/** Resolves when the server may start. A store with data is left alone, and the archive is not read. */
 export async function autoRestore(
   { to, key }: ContinuousBackupOptions,
   { settings, certificates, log, signal, oldestVersion }: RestoringServer,
 ): Promise<void> {
   const target = targetOf(settings, certificates);
-  // The start itself waits longer for a store that is away, and says better what is wrong. But it must not create one then.
+  // The server's own start waits longer for an unreachable store, and gives a better error. But it must not create a
+  // store then.
   if (await target.hasData().catch((error) => mustExist(settings) || Promise.reject(error))) return;
   const say = (text: string) => log.info({ event: "restoring" }, text);
   const archive = new Archive(to, key, (problem) => say(`Trying again: ${problem}`));
@@ -65,7 +66,7 @@ function targetOf(settings: Settings, certificates: Certificates): RestoreTarget
   };
 }
 
-/** A mistyped place of the store looks like a lost one. A restore into it would split the service in two. */
+/** A mistyped location of the store looks like a lost store. Restoring into it would split the service in two. */
 async function signOfLife(archive: Archive, settings: Settings): Promise<string | undefined> {
   const newest = async () => {
     const [chain] = await archive.chains();

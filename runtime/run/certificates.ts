@@ -9,7 +9,7 @@ type Use = "http" | "etcd" | "snapshots";
 
 type Pem = Pick<TlsPair, "cert" | "key">;
 
-/** Reads the server's certificates for TLS, and reports those that end soon. */
+/** Reads the server's certificates for TLS, and reports those that expire soon. */
 export class Certificates {
   readonly #settings: Settings;
   readonly #logger: Logger;
@@ -34,7 +34,7 @@ export class Certificates {
     if (settings.text(certName) === undefined) return undefined;
     const pair = parseTlsPair(settings.namedFile(certName), settings.namedFile(keyName));
     const pem = { cert: pair.cert, key: pair.key };
-    // Members trust each other's snapshots by etcd, so the dates of that certificate mean nothing.
+    // Members authenticate each other's snapshots through etcd, so the dates of that certificate do not matter.
     if (use === "snapshots") return pem;
     this.#checkValid(use, pair);
     install?.(pem);
@@ -49,7 +49,7 @@ export class Certificates {
     return settings.text("etcdCa") && parseCertificates(settings.namedFile("etcdCa")).join("");
   }
 
-  /** Reports from now on until `stop`. */
+  /** Reports expiring certificates from now until `stop`. */
   watch(member: string, telemetry: Telemetry | undefined): void {
     if (this.#inUse.size === 0) return;
     this.#recorder = telemetry?.attach({
@@ -63,7 +63,7 @@ export class Certificates {
     this.#report();
   }
 
-  /** The certificates that have ended, or end soon. */
+  /** The certificates that have expired, or expire soon. */
   ending(): readonly { readonly text: string; readonly untilUnixMs: number }[] {
     return [...this.#inUse].flatMap(([use, { untilUnixMs }]) => {
       const leftMs = untilUnixMs - Date.now();
@@ -107,5 +107,5 @@ function dateOf(unixMs: number): string {
 }
 
 const REPORT_EVERY_MS = 6 * 3_600_000;
-/** A new certificate begins by its authority's clock. */
+/** A new certificate's validity starts by its authority's clock, which may be ahead. */
 const CLOCKS_DIFFER_MS = 300_000;

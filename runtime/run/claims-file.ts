@@ -4,11 +4,11 @@ import { WireError } from "../wire/index.ts";
 import type { ClaimsType } from "./claims-type.ts";
 import { parseJsonObject } from "./json-file.ts";
 
-/** What a file of claims says. */
+/** The contents of a claims file. */
 export interface ListedClaims {
   /** By `user NAME` or a public key. */
   readonly byOwner: ReadonlyMap<string, unknown>;
-  /** Why entries were left out. A mistake in one entry must not undo another entry, which may take access away. */
+  /** Why entries were skipped. An error in one entry must not discard the others, because they may revoke access. */
   readonly misfits: readonly string[];
 }
 
@@ -19,7 +19,7 @@ export function parseClaims(bytes: Uint8Array, fileName: string, type: Pick<Clai
   const entries = Object.entries(parseJsonObject(bytes, fileName, '{"user ann": {"role": "Admin"}}'));
   for (const [index, [owner, json]] of entries.entries()) {
     const isUser = /^user \S/.test(owner);
-    // Other names are not repeated, because they may be tokens or secret keys.
+    // Other names are not shown, because they may be tokens or secret keys.
     const entry = `entry ${isUser ? JSON.stringify(owner) : index + 1} of ${fileName}`;
     if (!isUser && (owner.length !== 40 || decodeZ85(owner) === undefined))
       throw new InvalidArgumentError(`${entry} must be named "user NAME", or by the 40 characters of a public key`);

@@ -16,7 +16,7 @@ export function withDevClaims(
   return (client) => claims?.(client) ?? (ownerOf(client) === undefined ? devClaims : undefined);
 }
 
-/** A server with users may listen for other machines, whose callers must not get the login of development. */
+/** A server with users may listen for other machines, whose callers must not get the development login. */
 export function onlyLocal(devUser: FindUser | undefined): FindUser | undefined {
   return devUser && ((visitor) => (isLoopback(visitor.address ?? "") ? devUser(visitor) : undefined));
 }

@@ -2,9 +2,12 @@ import type { ProgramOptions } from "./options.ts";
 import type { Settings } from "./settings.ts";
 import type { RunningService } from "./start-service.ts";
 
-/** What `hawser dev` does within `runService`. */
+/** The hook through which `hawser dev` takes part in `runService`. */
 export interface Development {
-  /** Resolves with the options for the server when the former one has stopped. It points the settings at a store of its own. */
+  /**
+   * Resolves with the options for the server when the previous server has stopped. It points the settings at the
+   * development store.
+   */
   prepare(options: ProgramOptions, settings: Settings): Promise<ProgramOptions>;
   serves(service: RunningService): void;
 }

@@ -6,13 +6,13 @@ import type { Logger } from "../telemetry/logging.ts";
 import type { ProgramOptions } from "./options.ts";
 import type { Settings } from "./settings.ts";
 
-/** Where a server listens, and what protects it. */
+/** The endpoints at which a server listens, and what protects them. */
 export interface Endpoints {
   readonly program: ProgramOptions;
   readonly settings: Settings;
   /** Whether the server runs under `hawser dev`. */
   readonly isDev?: boolean;
-  /** That of `ADDRESS`, then those of the program's option `alsoAt`, then that of WebSocket. */
+  /** The place of `ADDRESS`, then those of the program's option `alsoAt`, then the one for WebSocket. */
   readonly addresses: readonly string[];
   readonly http: { readonly address: string; readonly hasUsers: boolean; readonly hasProxy: boolean } | undefined;
   readonly adminAddress: string | undefined;
@@ -32,9 +32,9 @@ export function logEndpoints(doors: Endpoints, member: string, logger: Logger): 
       needs === undefined
         ? `needs no credentials: ${can}`
         : `needs ${needs}${open === undefined ? "" : `; without that ${can}`}`;
-    // A local door is a risk too if it leads past the proof that another door asks for.
+    // A local endpoint is a risk too if it bypasses the authentication that another endpoint requires.
     const isBypass = door !== "admin" && asksForProof;
-    // A proxy that adds no header looks like a local program, and its visitors would get a role.
+    // A proxy that adds no header looks like a local program, and its clients would get a role.
     const givesRole = door !== "clients" && open?.startsWith(WITH_CLAIMS) === true && !doors.isDev;
     const isRisk =
       needs === undefined && open !== OWN_ROUTES && open !== NOTHING && (!isLocal || isBypass || givesRole);
@@ -59,11 +59,11 @@ export function logEndpoints(doors: Endpoints, member: string, logger: Logger): 
 interface Endpoint {
   readonly door: "clients" | "http" | "webSocket" | "admin";
   readonly address: string;
-  /** The proof that a caller must show. */
+  /** The credentials that a caller must show. */
   readonly needs?: string | undefined;
-  /** What a caller can do without it. */
+  /** What a caller can do without credentials. */
   readonly open?: string | undefined;
-  /** How others can read the proof. */
+  /** How others can read the credentials. */
   readonly exposure?: string | undefined;
   readonly hasProxy?: boolean;
 }
@@ -130,7 +130,7 @@ function isLocalAddress(address: string): boolean {
   return isOnLoopback(address) || namesThisMachine(address.split("/")[2]);
 }
 
-/** What a caller without proof can do behind a door that admits it. */
+/** What a caller without credentials can do at an endpoint that admits it. */
 function callsOf({ program, isDev }: Endpoints): string {
   const guard = guardOf(program.stateMachine);
   const condition = program.authorize === undefined ? "" : ", if authorize admits it";

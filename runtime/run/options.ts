@@ -8,7 +8,7 @@ import { describe, flag } from "../shell/check-options.ts";
 import { type SettingName, settingNames } from "./setting-table.ts";
 import type { SettingDefaults, SettingValues } from "./settings.ts";
 
-/** The options of `startServer` that are settings of `runService` and `startService`. */
+/** The options of `startServer` that `runService` and `startService` take from their settings. */
 export type OptionsFromSettings =
   | "memberId"
   | "address"
@@ -21,7 +21,7 @@ export type OptionsFromSettings =
   | "acceptDivergence"
   | "refuseEntries";
 
-/** Options of `runService`: what belongs to the program, and not to the place where it runs. */
+/** Options of `runService`. They describe the program. Whatever depends on the deployment is a setting instead. */
 export interface RunOptions
   extends Omit<ServerOptions, OptionsFromSettings>,
     Pick<HttpApiOptions, "basePath" | "requestsPerSecond" | "jsonVersion"> {
@@ -32,20 +32,20 @@ export interface RunOptions
   /** Finds the user of a token, for HTTP and WebSocket. Default: the users of `--http-users` and of JWTs, if settings give them. */
   readonly user?: FindUser | undefined;
   /**
-   * For a schema with `caller`: the claims of callers without a key or a token, under `hawser dev` only. At every other start the
+   * For a schema with `caller`: the claims of callers without a key or a token, under `hawser dev` only. Otherwise the
    * option has no effect.
    */
   readonly devClaims?: object | undefined;
   /**
-   * Takes the place of `user` for callers on this machine, under `hawser dev` only, and only if neither `user` nor a setting gives
-   * users. So a page can have a login that takes any name.
+   * Replaces `user` for callers on this machine, under `hawser dev` only, and only if neither `user` nor a setting
+   * gives users. So a page can have a login that takes any name.
    */
   readonly devUser?: FindUser | undefined;
-  /** Answers all other requests at the HTTP address, such as those for a page. An application of Express fits. */
+  /** Answers all other requests at the HTTP address, such as those for a page. You can pass an Express application. */
   readonly onRequest?: ((request: IncomingMessage, response: ServerResponse) => unknown) | undefined;
-  /** Other defaults for settings: `{ data: "shop-data", adminAddress: "off" }`. */
+  /** Overrides the defaults of settings: `{ data: "shop-data", adminAddress: "off" }`. */
   readonly defaults?: SettingDefaults | undefined;
-  /** The command line, for a program that takes its own flags out first. Default: that of the process. */
+  /** The command-line arguments, for a program that removes its own flags first. Default: those of the process. */
   readonly args?: readonly string[] | undefined;
 }
 
@@ -58,7 +58,10 @@ export interface StartServiceOptions extends Omit<RunOptions, "defaults" | "args
 /** The options that `runService` and `startService` share. */
 export type ProgramOptions = Omit<StartServiceOptions, "settings">;
 
-/** Checks the options that `createServer` does not get. `cure` says how to give a setting. Throws `InvalidArgumentError`. */
+/**
+ * Checks the options that `createServer` does not get. `cure` explains how to give a setting. Throws
+ * `InvalidArgumentError`.
+ */
 export function checkOptions(options: ProgramOptions, caller: string, cure: string): void {
   if (typeof options !== "object" || options === null) {
     throw new InvalidArgumentError(`the options of ${caller} are ${describe(options)}, they must be an object`);
@@ -76,7 +79,7 @@ export function servesHttp({ api, webSocket, onRequest }: RunOptions): boolean {
   return api !== undefined || webSocket === true || onRequest !== undefined;
 }
 
-/** The settings that mean something to this program. */
+/** The settings that apply to this program. */
 export function settingsFor(options: RunOptions): readonly SettingName[] {
   return settingNames.filter((name) => servesHttp(options) || !name.startsWith("http"));
 }

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import type { Logger } from "../telemetry/logging.ts";
 
-/** Calls `stop` at the first signal that asks for it. A later one ends the process at once. */
+/** Calls `stop` at the first signal that asks for it. A second signal exits the process at once. */
 export function handleSignals(logger: Logger, stop: () => void, reload: () => void): void {
   let stoppedAt: number | undefined;
   const end = (signal: NodeJS.Signals): void => {
@@ -27,7 +27,10 @@ export function tellReady(logger: Logger): void {
   });
 }
 
-/** Describes why the server ends. An error with a code is explained by its message; any other is a bug, and needs its stack. */
+/**
+ * Describes why the server exits. An error with a code is explained by its message; any other is a bug, and needs its
+ * stack.
+ */
 export function problemOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if (!("code" in error)) return error.stack ?? error.message;

@@ -10,11 +10,12 @@ import { Settings } from "./settings.ts";
 import { prepareService, type RunningService } from "./start-service.ts";
 
 /**
- * Runs one server as the job of this process. It reads its settings from flags and environment variables, which `--help`
- * lists; logs JSON; serves probes, metrics, backups and the admin page; and handles signals and systemd.
+ * Runs one server, and takes over the process for it. The server reads its settings from flags and environment
+ * variables, which `--help` lists; logs JSON; serves probes, metrics, backups and the admin page; and handles signals
+ * and systemd.
  *
- * Resolves when the server serves, and never rejects. It ends the process when the server ends: with the code 0 after a stop,
- * with 1 after a failure, and with 2 if the server did not start. The reason is the last line on standard error.
+ * Resolves when the server serves, and never rejects. The process exits when the server stops: with code 0 after a
+ * stop, with 1 after a failure, and with 2 if the server did not start. The reason is the last line on standard error.
  *
  * @example
  * ```ts
@@ -40,7 +41,7 @@ export async function runService(options: RunOptions): Promise<RunningService> {
 }
 
 async function run(options: ProgramOptions, settings: Settings): Promise<RunningService> {
-  // A reader of the log that has gone away must not end the service.
+  // The service must not crash when the reader of its log goes away.
   if (options.logger === undefined) process.stdout.on("error", () => {});
   const { logger, start, stop, reload } = await prepareService(options, settings, development.current !== undefined);
   const failed = (error: unknown) => exit(1, process.stderr, problemOf(error));
@@ -59,7 +60,7 @@ async function run(options: ProgramOptions, settings: Settings): Promise<Running
   return { server, logger, httpAddress, adminAddress };
 }
 
-/** Ends the process after its output has left, which for a pipe can take a moment. */
+/** Exits the process after its output is flushed, which can take a moment for a pipe. */
 function exit(code: number, output: NodeJS.WriteStream, text?: string): Promise<never> {
   return new Promise(() => {
     output.write(text === undefined ? "" : `${text}\n`, () => process.exit(code));

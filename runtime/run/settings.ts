@@ -10,7 +10,7 @@ import { cleaned, shellProblem, variablesOf } from "./variables.ts";
 /** Values for settings that neither a flag nor a variable gives, written as on a command line. */
 export type SettingDefaults = Readonly<Partial<Record<SettingName, string | undefined>>>;
 
-/** The settings of `startService`. A list is one text with commas, as on a command line. */
+/** The settings of `startService`. A list is one comma-separated string, as on a command line. */
 export type SettingValues = Readonly<Partial<Record<SettingName, string | number | boolean | undefined>>>;
 
 /** The setting that gives each option. */
@@ -22,10 +22,12 @@ interface Given {
   readonly by: string;
 }
 
-/** The values of flags, else of variables, else of defaults. All methods throw `InvalidArgumentError`. */
+/**
+ * The settings, from flags, or else from variables, or else from defaults. All methods throw `InvalidArgumentError`.
+ */
 export class Settings {
   readonly asksForHelp: boolean;
-  /** All variables, also those that are no settings. */
+  /** All variables, including those that are not settings. */
   readonly variables: ReadonlyMap<string, string>;
   /** The start logs these texts, which name flags and variables that have no effect. */
   readonly warnings: string[] = [];
@@ -49,7 +51,8 @@ export class Settings {
       this.#given.set(name, given);
       // `PORT` may belong to the program, so it is checked only where the server uses it.
       const problem = flag === "" || name === "httpPort" ? undefined : shellProblem(given.text);
-      // A store that was begun under such a name must still open: a directory as it is, and a prefix in etcd by its flag.
+      // A store that was created under such a name must still open: a directory as it is, and a prefix in etcd by its
+      // flag.
       const isMeant = () => existsSync(given.text) || (name === "etcdPrefix" && values !== undefined);
       if (problem !== undefined && !isMeant()) throw this.wrong(name, `but ${problem}`);
     }
@@ -76,7 +79,7 @@ export class Settings {
     return settings;
   }
 
-  /** Puts these values in the place of flags, variables and defaults. `undefined` takes a setting back. */
+  /** Overrides flags, variables and defaults with these values. `undefined` unsets a setting. */
   override(values: SettingDefaults): void {
     for (const name of settingNames) if (name in values) this.#given.delete(name);
     this.#defaults = { ...this.#defaults, ...values };
@@ -132,7 +135,7 @@ export class Settings {
     throw this.wrong(name, "it must be whole numbers with commas between them");
   }
 
-  /** The content of the file that the setting names, and the words by which messages call it. */
+  /** The content of the file that the setting names, and the name that messages use for it. */
   namedFile(name: SettingName): [bytes: Uint8Array, fileName: string] {
     return [readFile(this.text(name) ?? "", this.nameOf(name)), `the file of ${this.nameOf(name)}`];
   }
@@ -194,7 +197,7 @@ function parseFlags(args: readonly string[]): Readonly<Record<string, readonly u
   }
 }
 
-/** An empty variable counts as not set, because that is how files of units and containers take one back. */
+/** An empty variable counts as not set, because that is how unit files and containers unset one. */
 function variableOf(name: SettingName, variables: ReadonlyMap<string, string>): Given | undefined {
   const { flag, variable } = settingOf(name);
   const written = variables.get(variable) ?? "";
@@ -202,7 +205,7 @@ function variableOf(name: SettingName, variables: ReadonlyMap<string, string>): 
   const text = name === "etcdPassword" ? written.replace(/\r$/, "") : cleaned(written);
   const by = `${variable}_FILE`;
   const path = flag === undefined ? cleaned(variables.get(by) ?? "") : "";
-  // Any text passes as one of these secrets, so the mistake would show only at a restore, or never.
+  // Any text is accepted as one of these secrets, so the mistake would show only at a restore, or never.
   const problem = name === "backupKey" || name === "httpJwtSecret" ? shellProblem(text) : undefined;
   if (problem !== undefined)
     throw new InvalidArgumentError(`${variable} cannot be used: ${problem}. The file of ${by} can have any secret`);
@@ -215,7 +218,7 @@ function readFile(path: string, by: string): Buffer {
   try {
     return readFileSync(path);
   } catch (cause) {
-    // The path is not repeated, because it may be the secret itself.
+    // The path is not shown, because it may be the secret itself.
     const { code } = cause as NodeJS.ErrnoException;
     throw new InvalidArgumentError(`the file of ${by} cannot be read (${code})`, { cause });
   }

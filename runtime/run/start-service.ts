@@ -40,15 +40,15 @@ export interface StartedService extends RunningService, AsyncDisposable {
   /** Reads the keys, the users, the claims and the certificate again. A file that cannot be used changes nothing, and is logged. */
   reload(): void;
   /**
-   * Turns unready, serves on for `shutdownDelayMs`, finishes the HTTP requests under way, and then stops the server and the admin
-   * endpoint. You may call it twice.
+   * Shuts down gracefully: reports that it is not ready, keeps serving for `shutdownDelayMs`, finishes the HTTP
+   * requests in progress, and then stops the server and the admin endpoint. You may call it twice.
    */
   stop(): Promise<void>;
 }
 
 /**
- * Starts the same server as `runService`, but leaves the process to the program: it takes no settings from flags or variables,
- * handles no signals, and never exits.
+ * Starts the same server as `runService`, but does not take over the process: it takes no settings from flags or
+ * variables, handles no signals, and never exits.
  *
  * Resolves when the server serves. Rejects as `startServer` does, and nothing is left running then.
  *
@@ -160,7 +160,7 @@ async function restoreIfLost(server: Server, restoring: Omit<RestoringServer, "s
   await Promise.race([stopped, autoRestore(backup, { ...restoring, signal: stopping.signal })]);
 }
 
-/** A load balancer learns only by its next probes that a member is leaving, and sends requests until then. */
+/** A load balancer learns only from its next probes that a member is leaving, and sends requests until then. */
 async function leave(server: Server, probes: Probes, web: WebFront | undefined, delayMs: number): Promise<void> {
   probes.isLeaving = true;
   if (delayMs > 0 && server.status().phase === "serving") {
@@ -182,7 +182,10 @@ function requestLoggerOf(settings: Settings, { logger }: ProgramOptions): Logger
   return logger ?? lineLogger(Settings.of({}, DEFAULTS), process.stdout);
 }
 
-/** The operator knows the rate and the memory of this place, so the settings of keys win over the program's options. */
+/**
+ * The operator knows the rate and the memory of this deployment, so the settings for idempotency keys override the
+ * program's options.
+ */
 function optionsFrom(settings: Settings, program: ProgramOptions): Partial<ServerOptions> {
   const [keptMs, bytesMax] = (["idempotencyKeptMs", "idempotencyKeysBytesMax"] as const).map((name) => {
     if (settings.number(name) === 0) throw settings.wrong(name, "it must be at least 1");

@@ -10,8 +10,9 @@ export interface Users {
 }
 
 /**
- * Reads a file with a line `NAME TOKEN` for each token. A user may have several, so that a token can be replaced without a
- * pause. `#` begins a line of comment. Throws `InvalidArgumentError`, whose message has nothing of the file's text.
+ * Reads a file with a line `NAME TOKEN` for each token. A user may have several, so that a token can be replaced
+ * without a pause. `#` begins a line of comment. Throws `InvalidArgumentError`, whose message quotes nothing from the
+ * file.
  */
 export function parseUsers(bytes: Uint8Array, fileName: string): Users {
   const names = new Map<string, string>();

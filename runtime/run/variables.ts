@@ -2,8 +2,9 @@ import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { type SettingName, settingNames, settingOf } from "./setting-table.ts";
 
 /**
- * The environment by the names that its author has meant. `node --env-file` leaves a byte-order mark, a shell's keyword, and
- * whole lines without `=` in the next variable's name. Throws `InvalidArgumentError` if a setting cannot be recovered.
+ * The environment, with the variable names that its author intended. `node --env-file` leaves a byte-order mark, a
+ * shell keyword, and whole lines without `=` in the next variable's name. Throws `InvalidArgumentError` if a setting
+ * cannot be recovered.
  */
 export function variablesOf(environment: NodeJS.ProcessEnv): ReadonlyMap<string, string> {
   const variables = new Map<string, string>();
@@ -31,7 +32,7 @@ export function cleaned(text: string): string {
   return text.trim().replace(/^(["'])(.*)\1$/, "$2");
 }
 
-/** Why a value looks as if its author had counted on a shell; `undefined` if it does not. */
+/** Why a value looks as if its author expected a shell to expand it; `undefined` if it does not. */
 export function shellProblem(text: string): string | undefined {
   if (/(^|\s)#/.test(text)) return "a comment must have a line of its own";
   if (/^(["'])(?!.*\1)/.test(text)) return "its quote is not closed";
@@ -81,5 +82,5 @@ const STEMS: ReadonlyMap<string, SettingName> = new Map<string, SettingName>([
 ]);
 /** These belong to an etcd on the same machine, and to Kubernetes if it has a service with the name hawser. */
 const OF_OTHERS = /^(ETCD_(NAME|ID|DIR|PATH)|HAWSER_PORT)$/;
-/** Shorter names are one slip away from other words: DATA from DATE. */
+/** Shorter names are one typo away from other words: DATA from DATE. */
 const MISTYPED_LENGTH_MIN = 7;

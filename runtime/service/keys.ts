@@ -8,8 +8,9 @@ import { textOf } from "./row-text.ts";
 export type TreeKey = string | number;
 
 /**
- * Converts the parts of keys to values that sort in the order of the parts. A key of one string or number stays as it is,
- * which saves memory. Other keys become one string, in which no part is the beginning of another value of that part.
+ * Converts the parts of keys to values that sort in the order of the parts. A key of one string or number stays as it
+ * is, which saves memory. Other keys become one string, in which no encoded part is a prefix of another value of that
+ * part.
  */
 export class KeyForm {
   readonly fields: readonly KeyField[];
@@ -50,7 +51,10 @@ export class KeyForm {
     return parts[0] as TreeKey;
   }
 
-  /** A value that is below all keys which begin with these parts, or is that key. There is at least one part. */
+  /**
+   * A lower bound for all keys that begin with these parts, or the key itself if the parts are complete. There is at
+   * least one part.
+   */
   ofFirstParts(parts: readonly unknown[]): TreeKey {
     let key = "";
     for (const [position, part] of parts.entries()) {
@@ -63,7 +67,10 @@ export class KeyForm {
     return key;
   }
 
-  /** A value above all keys that begin like a result of `ofFirstParts`, and below all later keys or equal to the first. */
+  /**
+   * An exclusive upper bound for all keys that begin with a result of `ofFirstParts`. It is at most the first later
+   * key.
+   */
   above(key: TreeKey): TreeKey {
     if (typeof key === "number") return key + 1;
     if (this.#plain !== undefined) return `${key}\0`;

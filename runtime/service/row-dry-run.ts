@@ -10,23 +10,23 @@ import type { StoredTable } from "./stored-table.ts";
 /** Runs `versionChanged` on a database, and gives the handler these tables. */
 export type RunHandler = (database: Database, tables: Database["tables"]) => void;
 
-/** A table as the first step has seen it. */
+/** A table as the first step saw it. */
 interface SeenTable {
   readonly table: StoredTable;
-  /** The keys of the rows that speak against the change. The handler may still mend them. */
+  /** The keys of the rows that would prevent the change. The handler may still fix them. */
   readonly misfits: Set<TreeKey>;
 }
 
 /**
- * Tries a change of version on copies of the tables, in two steps. `prepare` takes time in proportion to all rows, and
- * commands go on meanwhile. No entry may come between `finish` and the change, so it looks only at the rows that differ
- * from those of the first step. The tables that passes get are left to `StepDryRun`.
+ * The dry run of a version change, on copies of the tables, in two steps. `prepare` takes time in proportion to all
+ * rows, and commands continue meanwhile. No entry may come between `finish` and the change, so `finish` checks only the
+ * rows that have changed since the first step. Tables with migration steps have a separate dry run.
  */
 export class RowDryRun {
   readonly #target: RowTarget;
   readonly #migrated: ReadonlySet<string>;
   readonly #seen: SeenTable[];
-  /** By how many bytes the rows grow when they are written anew. */
+  /** By how many bytes the rows grow when they are rewritten. */
   #growth = 0;
 
   constructor(database: Database, target: RowTarget, passed: ReadonlySet<string>) {
@@ -46,7 +46,7 @@ export class RowDryRun {
     }
   }
 
-  /** `passGrowth`: the bytes that passes add to the tables of the new version. */
+  /** `passGrowth`: the bytes that migration steps add to the tables of the new version. */
   finish(
     database: Database,
     change: SchemaChange,
@@ -54,7 +54,7 @@ export class RowDryRun {
     passGrowth: number,
     run: RunHandler,
   ): readonly string[] {
-    // The change itself needs the heap of the rows that it replaces, so the trial must not keep them.
+    // The change itself needs the heap of the rows that it replaces, so the dry run must not keep them.
     const seen = this.#seen.splice(0);
     const copy = database.copy();
     const findings = new Findings();
@@ -91,7 +91,10 @@ export class RowDryRun {
     table.rows.differences(seen.table.rows, (key) => seen.misfits.has(key) || look(key));
   }
 
-  /** The rows of a removed table are deleted after the change. Those of a table that is too new would stay, unless a pass takes them. */
+  /**
+   * The rows of a removed table are deleted after the change. Those of a table that is too new would stay, unless a
+   * migration step converts them.
+   */
   #leave(table: StoredTable, findings: Findings): void {
     const { version } = this.#target;
     const { name, since } = table.definition;

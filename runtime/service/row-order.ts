@@ -17,7 +17,10 @@ export class RowOrder {
   readonly keys: KeyForm;
   /** Change it only by the methods of this class. */
   tree: sortedBtree.default<TreeKey, RowText>;
-  /** The last key that was read or written, and its row. Most handlers read a row and then replace it, which needs the old row again. */
+  /**
+   * Caches the last key that was read or written, and its row. Most handlers read a row and then replace it, which
+   * needs the old row again.
+   */
   #lastKey: TreeKey | undefined;
   #lastText: RowText | undefined;
 
@@ -49,14 +52,14 @@ export class RowOrder {
     this.#lastKey = undefined;
   }
 
-  /** Adds rows whose keys are sorted, and above all that the order has. */
+  /** Appends rows whose keys are sorted, and greater than all existing keys. */
   append(keys: TreeKey[], texts: RowText[]): void {
     const added = bulkLoad(keys, texts, NODE_KEYS, compareKeys);
     this.tree = union<typeof added, TreeKey, RowText>(this.tree, added, (_, text) => text);
     this.#lastKey = undefined;
   }
 
-  /** Returns the rows of a range, and tells a query which keys it has looked at. */
+  /** Returns the rows of a range, and records the scanned keys as dependencies of a query. */
   scan(range: Range<unknown[]>, query: RuleReader | undefined): RowText[] {
     const limit = limitOf(range);
     const rows: RowText[] = [];
@@ -67,8 +70,8 @@ export class RowOrder {
   }
 
   /**
-   * Visits the rows of a range that are from the first of `within` on, and below the second. Returns true if `each` has refused a
-   * row by returning false. A query then depends on no later one.
+   * Visits the rows of a range that are also within the bounds `within`, the first inclusive and the second exclusive.
+   * Returns true if `each` has stopped the scan by returning false. A query then depends on no later row.
    */
   visit(
     range: Omit<Range<unknown[]>, "limit">,
@@ -94,7 +97,7 @@ export class RowOrder {
     }
   }
 
-  /** The number of rows in a range. It looks at the leaves of the tree, and at no row. */
+  /** The number of rows in a range. It counts the leaves of the tree, and reads no row. */
   count(range: Range<unknown[]>, query: RuleReader | undefined): number {
     const limit = limitOf(range);
     const { low, high } = this.#bounds(range);
@@ -126,7 +129,7 @@ export class RowOrder {
     });
   }
 
-  /** The range has the keys from `low` and below `high`. */
+  /** The bounds of a range: `low` is inclusive, and `high` exclusive. */
   #bounds({ prefix, from, to, after, before }: Range<unknown[]>): {
     low?: TreeKey | undefined;
     high?: TreeKey | undefined;

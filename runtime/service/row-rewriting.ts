@@ -4,7 +4,7 @@ import type { TreeKey } from "./keys.ts";
 import { bytesOf, type RowText } from "./row-text.ts";
 import { rowIn, type StoredTable } from "./stored-table.ts";
 
-/** A row to look at. */
+/** A row to visit. */
 interface Place {
   readonly table: StoredTable;
   readonly key: TreeKey;
@@ -12,8 +12,8 @@ interface Place {
 }
 
 /**
- * Looks at up to `countMax` rows after `database.rewrittenUpTo`, and moves that mark. It writes each row in the version
- * that is in force, so that a later release can retire the old one, and deletes the rows of removed tables.
+ * Visits up to `countMax` rows after `database.rewrittenUpTo`, and advances that cursor. It rewrites each row in the
+ * active version, so that a later release can retire the old one, and deletes the rows of removed tables.
  *
  * A row that this version cannot hold stays as it is, and can still be read. The result is the error for such rows.
  */
@@ -30,7 +30,7 @@ export function rewriteRows(
     const { removed = Number.POSITIVE_INFINITY } = place.table.definition;
     const own = rewriteRow(database, place, version, version >= removed);
     problem ??= own;
-    // Nothing undoes a way back, and the heap may not hold all rows in both versions.
+    // A rollback is never undone, and the heap may not hold all rows in both versions.
     if (countMax === Number.POSITIVE_INFINITY) database.keepChanges();
     count += 1;
     if (count < countMax) continue;

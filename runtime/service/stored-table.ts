@@ -23,14 +23,14 @@ export class StoredTable {
   readonly uniques: readonly UniqueIndex[];
   /** The topic of watches that read the number of rows. */
   readonly sizeTopic: string;
-  /** The most heap that new rows take for each byte that they count against `limits.tablesBytesMax`. */
+  /** The greatest amount of heap that new rows take for each byte that they count against `limits.tablesBytesMax`. */
   readonly heapRatios: { readonly usual: number; readonly worst: number };
   readonly sums: RowSums;
-  /** Whether the table is one of hawser's own. */
+  /** Whether the table is a system table. */
   readonly isSystem: boolean;
   /** This table's part of `sums.bytes`. */
   bytes = 0;
-  /** Whether only a migration may use the table. */
+  /** Whether the table is locked, so that only a migration may use it. */
   isClosed = false;
   /** Whether the table has a handler `changed`. */
   isFollowed = false;
@@ -82,7 +82,7 @@ export class StoredTable {
     return this.rows.keys.ofRow(row) as TreeKey;
   }
 
-  /** Adds a row of a snapshot to a table that was empty. The trees lack it until `finishLoading`. */
+  /** Adds a row of a snapshot to a table that was empty. The row is not in the trees until `finishLoading`. */
   load(row: Row, text: RowText): void {
     this.#loader ??= new IndexLoader([this.rows, ...this.indexes.values()]);
     this.bytes += weightOf(text);

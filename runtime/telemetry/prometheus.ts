@@ -13,7 +13,7 @@ export type { Attributes, CollectedName, Figure, HistogramName };
 
 /** A telemetry whose metrics Prometheus can read. */
 export interface PrometheusTelemetry extends Telemetry {
-  /** Returns the answer to a scrape: every series with its present value. */
+  /** Returns the answer to a scrape: every series with its current value. */
   text(): string;
   /** The media type of the answer. */
   readonly contentType: string;
@@ -27,7 +27,7 @@ export interface PrometheusFigures {
   readonly histograms: ReadonlyMap<HistogramName, readonly HistogramFigure[]>;
 }
 
-/** The present state of one histogram. */
+/** The current state of one histogram. */
 export interface HistogramFigure {
   readonly attributes: Attributes;
   /**

@@ -20,7 +20,7 @@ export interface Telemetry {
 export interface MetricSource {
   /** Attributes that all metrics of this source have, besides their own. */
   readonly attributes: Attributes;
-  /** Reports the present value of every metric except histograms, which go to the recorder. */
+  /** Reports the current value of every metric except histograms, which go to the recorder. */
   collect(observe: Observe): void;
 }
 

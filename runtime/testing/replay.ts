@@ -40,7 +40,7 @@ export interface Replayed {
   readonly comparedEntries: number;
 }
 
-/** A state machine under test that has the state of a store. Its clock stands at the time of the last entry. */
+/** A state machine under test that has the state of a store. Its clock is set to the time of the last entry. */
 export interface Replay<Codec extends ClientCodec = BytesCodec> extends TestMachine<Codec> {
   readonly replayed: Replayed;
 }

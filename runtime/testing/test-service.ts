@@ -64,7 +64,7 @@ export interface TestOperator<Types extends ServiceTypes> {
    * With `split`, a combined job that has failed is replaced by its parts instead.
    */
   retry(what: JobOrTimer | { readonly workId: number; readonly split: true }): Promise<boolean>;
-  /** Ends a job or a timer in any state, with its repetition. */
+  /** Cancels a job or a timer in any state, including a timer's repetition. */
   cancel(what: JobOrTimer): Promise<boolean>;
   /** Discards a failure. The job's ordered queue, or the timer's schedule, continues. */
   drop(what: JobOrTimer): Promise<boolean>;

@@ -1,9 +1,6 @@
 /** Limits of the transports. */
 export class TransportLimits {
-  /**
-   * Longest frame that a transport accepts from a peer: a payload of the greatest length, and room for all other
-   * fields.
-   */
+  /** Longest frame that a transport accepts from a peer: a payload of the greatest length, plus all other fields. */
   readonly frameBytesMax: number = 1 * MiB + 256 * KiB;
   /**
    * Longest frame that a server skips after reading its beginning, so that a client of version 1, which knows no limit,
@@ -52,8 +49,8 @@ export class TransportLimits {
    */
   readonly connectionsMax: number = 100_000;
   /**
-   * Number of connections whose handshake is under way. For a new one beyond this number, the oldest is closed. Honest
-   * peers need only milliseconds, but all clients may return at the same time, and all of them must fit.
+   * Number of connections whose handshake is in progress. For a new one beyond this number, the oldest is closed.
+   * Honest peers need only milliseconds, but all clients may return at the same time, and all of them must fit.
    */
   readonly handshakesMax: number = 32_768;
   /** Time limit for the handshake of the transport. */

@@ -1,9 +1,10 @@
 import { limits } from "./limits.ts";
 
 /**
- * Decides when one end of a connection sends a ping, and when it gives up a silent peer. A ping is due when either end has
- * been silent for one interval, so a proxy never sees a connection idle for longer. The peer is given up after
- * `limits.silentHeartbeatsMax` intervals of silence. Time in which this process stood still and sent no ping does not count.
+ * Decides when one end of a connection sends a ping, and when it gives up a silent peer. A ping is due when either end
+ * has been silent for one interval, so a proxy never sees a connection idle for longer. The peer is given up after
+ * `limits.silentHeartbeatsMax` intervals of silence. Time in which this process was stalled and sent no ping does not
+ * count.
  *
  * Units: instants are monotonic milliseconds.
  */
@@ -12,7 +13,7 @@ export class Heartbeat {
   #heardAt: number;
   #saidAt: number;
   #pingedAt: number;
-  /** When the peer is given up; infinite while no ping waits for a sign of life. */
+  /** When the peer counts as lost; infinite while no ping waits for an answer. */
   #lostAt = Number.POSITIVE_INFINITY;
 
   constructor(intervalMs: number, now: number) {
@@ -28,7 +29,7 @@ export class Heartbeat {
     return Math.min(pingAt, this.#lostAt);
   }
 
-  /** Notes a sign of life of the peer. */
+  /** Notes that something was received from the peer. */
   heard(now: number): void {
     this.#heardAt = now;
     this.#lostAt = Number.POSITIVE_INFINITY;
@@ -59,7 +60,7 @@ export function heartbeatStepMs(intervalMs: number): number {
 export class FrameProgress {
   #reportAt: number | undefined;
 
-  /** Notes that a whole frame has arrived. */
+  /** Notes that a complete frame has arrived. */
   completed(): void {
     this.#reportAt = undefined;
   }

@@ -28,7 +28,7 @@ export function writeIpv4(target: Target, offset: number, value: string, path: s
     throw invalidValue(path, offset, value, "an IPv4 address");
 }
 
-/** Writes the address that begins at a character. Returns whether it is one. */
+/** Writes the address that begins at a character. Returns whether the text is a valid address. */
 function setIpv4(bytes: Uint8Array, offset: number, text: string, first: number): boolean {
   let count = 0;
   let number = -1;

@@ -90,8 +90,8 @@ function readUpToEight(bytes: Uint8Array, at: number, length: number): string | 
 }
 
 /**
- * Reads 9 to 24 characters. One call for all of them takes half of the time of joined pieces. Each length has its own way
- * out, which the processor mispredicts only once.
+ * Reads 9 to 24 characters. One call for all of them takes half of the time of joined pieces. Each length has its own
+ * exit, which the processor mispredicts only once.
  */
 function readLonger(bytes: Uint8Array, at: number, length: number): string | undefined {
   const a = bytes[at] as number;

@@ -12,7 +12,7 @@ export function continuedCrc32(bytes: Uint8Array, soFar: number): number {
   return ~rest >>> 0;
 }
 
-/** What a byte does to the rest of the division. */
+/** The lookup table: each byte's effect on the remainder of the division. */
 const table = Int32Array.from({ length: 256 }, (_, byte) => {
   let rest = byte;
   for (let bit = 0; bit < 8; bit++) rest = rest & 1 ? (rest >>> 1) ^ 0xedb8_8320 : rest >>> 1;

@@ -6,7 +6,7 @@ import { invalidText, invalidValue, lengthOutOfRange } from "./wire-error.ts";
 
 export interface Encoding {
   readonly name: string;
-  /** Returns `undefined` if the bytes are no text. */
+  /** Returns `undefined` if the bytes are not valid in this encoding. */
   read(bytes: Uint8Array, start: number, end: number): string | undefined;
   /** Returns the end of the bytes, or `undefined` if the encoding lacks a character. */
   write(bytes: Uint8Array, start: number, text: string): number | undefined;
@@ -72,7 +72,10 @@ export function utf16Encoding(name: "utf-16le" | "utf-16be"): Encoding {
   };
 }
 
-/** UTF-8 that takes any bytes. A byte that is no part of a character is read as U+10FE00 plus the byte, and written as the byte again. */
+/**
+ * UTF-8 that accepts any bytes. A byte that is not part of a character is read as U+10FE00 plus the byte, and written
+ * as the byte again.
+ */
 export const escapedUtf8: Encoding = {
   name: "utf-8-escaped",
   read(bytes, start, end) {
@@ -158,8 +161,8 @@ export function writeText(
 }
 
 /**
- * Writes a text, and `fill` behind it up to `size` bytes. `endsAtZero`: readers take
- * the first zero for its end.
+ * Writes a text, padded with `fill` up to `size` bytes. `endsAtZero`: readers treat the first zero as the end of the
+ * text.
  */
 export function writeFilledText(
   target: Target,
@@ -213,5 +216,5 @@ const escapeBase = 0x10_fe00;
 /** The first code unit of each character that stands for a byte. */
 const lastPlaneUnit = "\udbff";
 
-/** So many code units become a string at once. They are arguments of a call, and the stack limits their number. */
+/** This many code units become a string at once. They are arguments of a call, and the stack limits their number. */
 const pieceMax = 4_096;

@@ -3,7 +3,7 @@ import { isBytes, readBytes, readString, writeBytes, writeLongString, writeStrin
 import type { Target } from "./target.ts";
 import { invalidValue, lengthOutOfRange, truncatedValue } from "./wire-error.ts";
 
-/** Values that a certain byte ends, or that fill a fixed number of bytes. */
+/** Reads and writes values that end with a terminator byte, or that fill a fixed number of bytes. */
 
 /** The first bytes are searched in a loop, because a call into the engine would take longer. */
 const searchedMax = 12;
@@ -27,7 +27,7 @@ export function readStopped(bytes: Uint8Array, start: number, end: number, stop:
   return readString(bytes, start, findByte(bytes, start, end, stop, path), path, start);
 }
 
-/** Where the bytes of a text end that was read, with the byte that ends it. */
+/** The offset after a text that was read, including its terminator. */
 export function afterStopped(bytes: Uint8Array, start: number, text: string, end: number, stop: number): number {
   // A text has at least as many bytes as characters, and none of them is the stop.
   const likely = start + text.length;
@@ -47,7 +47,7 @@ export function isStop(
   return bytes[offset] === stop;
 }
 
-/** Where the content ends that `fill` follows up to `end`. */
+/** The end of the content that is padded with `fill` up to `end`. */
 export function endOfFilled(bytes: Uint8Array, start: number, end: number, fill: number): number {
   let last = end;
   while (last > start && bytes[last - 1] === fill) last--;
@@ -75,7 +75,7 @@ export function writeZeroFilled(
   writeFilled(target, start, value, size, 0, path, at);
 }
 
-/** Writes a text, and `fill` behind it up to `size` bytes. */
+/** Writes a text, padded with `fill` up to `size` bytes. */
 export function writeFilled(
   target: Target,
   start: number,
@@ -92,7 +92,7 @@ export function writeFilled(
   target.bytes.fill(fill, end, start + size);
 }
 
-/** Writes bytes, and `fill` behind them up to `size` bytes. */
+/** Writes bytes, padded with `fill` up to `size` bytes. */
 export function writeFilledBytes(
   target: Target,
   start: number,
@@ -109,7 +109,7 @@ export function writeFilledBytes(
   target.bytes.fill(fill, end, start + size);
 }
 
-/** Writes a text and the byte that ends it, and returns the offset behind them. */
+/** Writes a text and its terminator, and returns the offset after them. */
 export function writeStoppedString(
   target: Target,
   start: number,
@@ -144,7 +144,7 @@ export function writeStoppedString(
 /** Up to this number of characters a loop is faster than a call into the engine. */
 const shortTextMax = 40;
 
-/** Writes the byte that ends the bytes from `start` to `end`, and returns the offset behind it. */
+/** Writes the terminator of the bytes from `start` to `end`, and returns the offset after it. */
 export function writeStop(
   { bytes }: Target,
   start: number,

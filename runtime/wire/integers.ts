@@ -274,7 +274,7 @@ function splitUnsigned(value: bigint, offset: number, path: string): void {
 
 // ---------------------------------------------------------------- refusals
 
-/** Returns an integer of a program that fits between two others. */
+/** Returns the caller's integer, after checking that it is within two bounds. */
 export function checkInteger(value: number, min: number, max: number, path: string, offset: number): number {
   if (Number.isInteger(value) && value >= min && value <= max) return value;
   throw badInteger(path, offset, value, min, max);

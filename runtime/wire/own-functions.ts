@@ -2,20 +2,23 @@ import type { Checksum, WrittenFrame } from "./own-type.ts";
 import type { Target } from "./target.ts";
 import { invalidValue, WireError, wrongBytes } from "./wire-error.ts";
 
-/** Serves codecs whose schema has functions of its own. */
+/** Helpers for codecs whose schema has custom functions. */
 
-/** What a function throws, as an error of the value. */
+/** Converts what a custom function has thrown into a `WireError` of the value. */
 export function refused(error: unknown, path: string, offset: number): WireError {
   return new WireError("ERR_WIRE_INVALID_VALUE", path, offset, error instanceof Error ? error.message : String(error));
 }
 
-/** Returns the end that a function has given. A value of the wrong type can make it compute nonsense, such as NaN. */
+/**
+ * Validates the end offset that a custom function has returned. A value of the wrong type can make the function compute
+ * nonsense, such as NaN.
+ */
 export function writtenEnd({ bytes }: Target, start: number, end: number): number {
   if (end >= start && end <= bytes.length) return end;
   throw new Error(`is not written: its function gives the end ${end} for the start ${start}`);
 }
 
-/** The frame that is being written. Functions remember in it where they have put something. */
+/** The frame that is being written. Custom functions use it to remember where they have written something. */
 export class FrameMemory implements WrittenFrame {
   start = 0;
   memory: Map<string, number> = new Map();
@@ -44,7 +47,7 @@ export function sumOf(
   }
 }
 
-/** Refuses a checksum that is not that of the bytes. */
+/** Throws if a checksum does not match the bytes. */
 export function requireSum(
   found: number | bigint,
   sum: number | bigint | Uint8Array,
@@ -77,7 +80,7 @@ export function sumBigint(sum: number | bigint | Uint8Array, path: string, offse
   return typeof sum === "bigint" ? sum : BigInt(sumNumber(sum, path, offset));
 }
 
-/** Refuses a value that is there although an earlier part says that there is none, or the reverse. */
+/** Throws if a value is present although an earlier part says that it is absent, or the reverse. */
 export function requirePresence(value: unknown, isSaid: boolean, part: string, path: string, offset: number): void {
   if ((value !== undefined) === isSaid) return;
   throw invalidValue(path, offset, value, `${isSaid ? "a" : "no"} value, as ${part} says`);

@@ -4,7 +4,8 @@
  */
 export interface OwnType<Value> {
   /**
-   * Reads the value that begins at `start`. It can look at the whole frame, but must end by `end`, where the bytes around it end.
+   * Reads the value that begins at `start`. The function may look at the whole frame, but the value must end by `end`,
+   * where the enclosing bytes end.
    */
   read(frame: Uint8Array, start: number, end: number): { readonly value: Value; readonly end: number };
   /** An upper bound for the number of bytes that `write` needs. It must not throw. */
@@ -17,7 +18,7 @@ export interface OwnType<Value> {
 export interface WrittenFrame {
   /** Where the frame begins in the target. */
   readonly start: number;
-  /** Is empty when a frame begins, and remembers what functions put into it until the frame ends. */
+  /** Storage for custom functions. It is empty when a frame begins, and keeps its entries until the frame ends. */
   readonly memory: Map<string, number>;
 }
 

@@ -23,8 +23,9 @@ export class Scale {
   }
 
   /**
-   * The raw number that an encoder writes for a physical value: the nearest, and of two that are equally near the one further from 0.
-   * For a decoded value it is the number that the frame had. Throws WireError for NaN, infinities and values that are out of range.
+   * The raw number that an encoder writes for a physical value. It rounds to the nearest, with ties away from 0. For a
+   * decoded value it is the number that the frame had. Throws WireError for NaN, infinities and values that are out of
+   * range.
    */
   toRaw(value: number, path = "value", offset = 0): number {
     if (!Number.isFinite(value)) throw invalidValue(path, offset, value, "a finite number");

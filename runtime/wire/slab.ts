@@ -26,7 +26,9 @@ export class Slab implements Target {
   readonly #givesCopies: boolean;
   #used = 0;
 
-  /** `isShared`: whether the slab is for the results of several callers, which must not take them from each other. */
+  /**
+   * `isShared`: whether the slab holds the results of several callers, so that none of them may transfer its memory.
+   */
   constructor(size: number, isShared = false) {
     // The memory need not be filled with zeros, because every byte of a result is written before the result is returned.
     this.bytes = newMemory(size);

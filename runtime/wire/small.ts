@@ -40,7 +40,7 @@ class Frame {
     this.view = new DataView(buffer, byteOffset, byteLength);
   }
 
-  /** Passes over so many bytes and returns where they begin. They belong to the value that begins at `owner`. */
+  /** Skips this many bytes and returns where they begin. They belong to the value that begins at `owner`. */
   take(size: number, owner: number = this.at): number {
     const start = this.at;
     const left = this.end - start;
@@ -125,7 +125,7 @@ export function limited(form: Form<number>, min: number, max?: number): Form<num
   return checked(form, (at, value) => requireRange(at, value, min, max));
 }
 
-/** Reading takes others too, for peers that send them. */
+/** Limits only the values that are written. Reading accepts others too, for peers that send them. */
 export function limitedWhenWritten(form: Form<number>, min: number, max?: number): Form<number> {
   return { read: form.read, write: limited(form, min, max).write };
 }
@@ -157,7 +157,7 @@ function checked<Value>(form: Form<Value>, check: (at: number, value: Value) => 
   };
 }
 
-/** A size that stands nowhere in the frame. */
+/** A constant size, which is not in the frame. */
 export function always(size: number): Form<number> {
   return {
     read: () => size,
@@ -205,7 +205,7 @@ export function text(size: Form<number>): Form<string> {
 const decoder = /* @__PURE__ */ new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 const encoder = /* @__PURE__ */ new TextEncoder();
 
-/** A value behind a flag that says whether it is there. */
+/** A value after a presence flag. */
 export function optional<Value>(form: Form<Value>): Form<Value | undefined> {
   const flag = limited(u8, 0, 1);
   return {
@@ -251,7 +251,7 @@ export function record<Value>(
   };
 }
 
-/** A value behind its length in bytes, which ends it. */
+/** A value with a length prefix in bytes. */
 export function sized<Value>(size: Form<number>, form: Form<Value>): Form<Value> {
   return {
     read(frame) {
@@ -363,7 +363,7 @@ function mapped<From, To>(
   return Object.fromEntries(Object.entries(from).map(([name, value]) => [name, map(value, name)]));
 }
 
-/** What stands before the tag of each message. */
+/** The header before the tag of each message. */
 export function header(magic: string, version: number): Form<number> {
   return {
     read(frame) {
@@ -393,7 +393,7 @@ export function encode<Message>(head: Form<number>, form: Form<Message>, message
   return frame.bytes.subarray(0, frame.at);
 }
 
-/** `isComplete`: bytes behind the last field are refused. */
+/** `isComplete`: bytes after the last field are refused. */
 export function decode<Message extends Tagged>(
   head: Form<number>,
   form: Form<Message>,
@@ -411,10 +411,10 @@ export function decode<Message extends Tagged>(
   }
 }
 
-/** Room for most messages without a payload. */
+/** Enough for most messages without a payload. */
 const FRAME_BYTES = 64;
 
-/** Runs what reads or writes an inner value, and puts the path to it into an error. */
+/** Runs a function that reads or writes an inner value, and adds the value's path to any error. */
 function inside<Result>(path: string, run: () => Result): Result {
   try {
     return run();

@@ -116,7 +116,7 @@ export function writeString(target: Target, start: number, value: string, path: 
 /** Writes a text that is long or not ASCII. */
 export function writeLongString(target: Target, start: number, value: string, path: string, at: number): number {
   const size = encodeUtf8(value, target.bytes, start);
-  // As many bytes as characters are ASCII, and need no closer look.
+  // If there are as many bytes as characters, the text is ASCII and needs no further check.
   if (size !== value.length && !value.isWellFormed())
     throw invalidValue(path, at, value, "a string without lone surrogates");
   return start + size;

@@ -43,14 +43,14 @@ export function hasV(bytes: Uint8Array, offset: number, sizeMax: number): boolea
   return false;
 }
 
-/** Where a number ends that was read. */
+/** The offset after a number that was read. */
 export function afterV(bytes: Uint8Array, offset: number): number {
   let last = offset;
   while ((bytes[last] as number) >= 0x80) last++;
   return last + 1;
 }
 
-/** Reads a number of any length that may have at most so many bits. */
+/** Reads a number of any length that may have at most this many bits. */
 function readLong(bytes: Uint8Array, offset: number, end: number, bits: number, path: string): bigint {
   let number = 0n;
   for (let index = 0; ; index++) {
@@ -100,8 +100,8 @@ function setV64({ bytes }: Target, offset: number, value: bigint): number {
 }
 
 /**
- * Writes the length of the bytes that stand from `offset + 1` up to `end`. If it needs more than one byte, the bytes move. `more` is what
- * the number says beyond their length. Returns where they end.
+ * Writes the length of the bytes from `offset + 1` up to `end`. If it needs more than one byte, the bytes move. `more`
+ * is what the number says beyond their length. Returns where they end.
  */
 export function setLengthV32(target: Target, offset: number, end: number, more: number): number {
   return insertV32(target, offset, end, end - offset - 1 + more);

@@ -57,8 +57,8 @@ export function fromFrameStart(error: unknown, frameStart: number): unknown {
 }
 
 /**
- * Replaces the offset in an error. A number can stand behind other bytes of its value, or behind single bits; the error then names the
- * byte at which the whole value begins. Errors other than WireError are returned unchanged.
+ * Replaces the offset in an error. A number can follow other bytes of its value, or single bits; the error then names
+ * the byte at which the whole value begins. Errors other than WireError are returned unchanged.
  */
 export function beginningAt(error: unknown, offset: number): unknown {
   return error instanceof WireError ? new WireError(error.code, error.path, offset, error.problem) : error;
@@ -147,12 +147,12 @@ export function invalidUtf8(path: string, offset: number): WireError {
   return new WireError("ERR_WIRE_INVALID_UTF8", path, offset, "is not valid UTF-8");
 }
 
-/** The error for bytes that are no text in another encoding than UTF-8. */
+/** The error for bytes that are invalid in an encoding other than UTF-8. */
 export function invalidText(path: string, offset: number, encoding: string): WireError {
   return new WireError("ERR_WIRE_INVALID_TEXT", path, offset, `is not valid ${encoding}`);
 }
 
-/** The error for a value inside `depth` others of its type. A value that contains itself gets there too. */
+/** The error for a value that is nested inside `depth` others of its type. A cyclic value causes it too. */
 export function tooDeep(path: string, offset: number, depth: number): WireError {
   return new WireError("ERR_WIRE_TOO_DEEP", path, offset, `is nested more than ${depth} deep`);
 }
@@ -164,18 +164,18 @@ export function invalidValue(path: string, offset: number, value: unknown, expec
   return new WireError("ERR_WIRE_INVALID_VALUE", path, offset, `is ${describe(value)}, expected ${expected}`);
 }
 
-/** The error for bytes that are always others. */
+/** The error for bytes that differ from a constant. */
 export function wrongBytes(path: string, offset: number, found: Uint8Array, expected: Uint8Array): WireError {
   return new WireError("ERR_WIRE_INVALID_VALUE", path, offset, `is ${hex(found)}, expected ${hex(expected)}`);
 }
 
-/** The error for a length or count that is not the one which others need in the same field. */
+/** The error for a length or count that conflicts with the one that other values need in the same field. */
 export function otherNumber(path: string, offset: number, field: string, number: number, others: number): WireError {
   const problem = `needs ${number} as ${field}, others need ${others}`;
   return new WireError("ERR_WIRE_INVALID_VALUE", path, offset, problem);
 }
 
-/** The error for a length or count that is not the one which a field of the message gives. */
+/** The error for a length or count that differs from the one in a field of the message. */
 export function otherSize(
   path: string,
   offset: number,

@@ -22,7 +22,7 @@ export interface Column {
 
 /** What the whole file says about its cells. */
 export interface CellRules {
-  /** No spreadsheet has had the file, so apostrophes are data, and no number was rounded. */
+  /** No spreadsheet has edited the file, so apostrophes are data, and no number was rounded. */
   readonly isRaw: boolean;
   /** The decimal mark, and what shows it; `undefined` if nothing does. */
   readonly decimal: { readonly mark: DecimalMark; readonly source: string } | undefined;
@@ -101,7 +101,7 @@ function numberJson(column: Column, cell: string, rules: CellRules): string {
     throw new CellError(`${shown(cell)} may be a spreadsheet's number for a day: ${INSTANT_FORM}`);
   const [, digits] = /^(-?\d+)(?:\.0+)?$/.exec(number) ?? [];
   if (digits === undefined) throw new CellError(`${shown(cell)} is not a whole number`);
-  // A round number, such as 10^18, is more likely meant than rounded.
+  // A round number, such as 10^18, is more likely intended than rounded.
   const looksRounded = /^-?\d{12}(?!000)\d{3}0+$/.test(digits) && !rules.exactColumns.has(column);
   if (looksRounded && !isUntouched) throw roundedError(cell);
   return quoted(digits === "-0" ? "0" : digits);
@@ -127,7 +127,7 @@ function nameOf(text: string, names: readonly string[]): string {
   throw new CellError(`${shown(text)} is not one of ${names.join(", ")}`);
 }
 
-/** The text goes on as it is, because parsing would round its numbers. Only one whole value may get into the row. */
+/** The text is passed on unchanged, because parsing would round its numbers. It must be exactly one JSON value. */
 function checkedJson(text: string): string {
   try {
     parseJson(text);

@@ -8,7 +8,7 @@ export interface Reading {
   readonly mark: DecimalMark | undefined;
 }
 
-/** No reading if the text is no number, and two if it depends on the locale, as 1,234 does. */
+/** Returns no reading if the text is not a number, and two if it depends on the locale, as 1,234 does. */
 export function readingsOf(text: string): readonly Reading[] {
   if (/^(?:0|-?[1-9]\d*)$/.test(text)) return [{ number: text, mark: undefined }];
   const [withPoint, withComma] = [numberOf(text, "."), numberOf(text, ",")];
@@ -19,7 +19,9 @@ export function readingsOf(text: string): readonly Reading[] {
   ];
 }
 
-/** An instant in ISO 8601, in a unit with so many digits after the second; `undefined` outside the years 0 to 9999. */
+/**
+ * An instant in ISO 8601, in a unit with this many digits after the second; `undefined` outside the years 0 to 9999.
+ */
 export function instantText(value: bigint, digits: number): string | undefined {
   const perSecond = 10n ** BigInt(digits);
   const fraction = ((value % perSecond) + perSecond) % perSecond;

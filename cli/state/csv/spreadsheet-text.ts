@@ -1,5 +1,6 @@
-// A spreadsheet runs a cell that looks like a formula, and rewrites one that looks like a number or a date, even in quotes. An
-// apostrophe before the cell prevents both. Exported files depend on `isAtRisk`: a change would make their imports keep or lose one.
+// A spreadsheet runs a cell that looks like a formula, and rewrites one that looks like a number or a date, even in
+// quotes. An apostrophe before the cell prevents both. Exported files depend on `isAtRisk`: a change would make their
+// imports keep or lose an apostrophe.
 
 /** Puts an apostrophe before a text that a spreadsheet would change, and before such a text that has apostrophes already. */
 export function protect(text: string): string {

@@ -1,13 +1,15 @@
 import { type Stats, statSync } from "node:fs";
 
 /**
- * Spares repeated checks of the files in a directory. Making, removing or replacing a file changes the directory's time, so
- * one system call tells that none of this has happened.
+ * Avoids repeated checks of the files in a directory. Creating, removing or replacing a file changes the directory's
+ * modification time, so one system call shows that none of this has happened.
  */
 export class DirectoryWatch {
   readonly #directory: string;
   #seen: Stats | undefined;
-  /** A file system's clock has steps. A change after this instant certainly gets another time than the one that was seen. */
+  /**
+   * File times are coarse. A change after this instant is certain to get a different time than the one that was seen.
+   */
   #certainAt = 0;
   #hasPassed = false;
   /** When the last call of `passes` began, and how many calls in a row have followed each other closely. */
@@ -35,7 +37,7 @@ export class DirectoryWatch {
     return this.#hasPassed && this.#closeCalls >= closeCallsMin && now - this.#askedAt < justNowMs;
   }
 
-  /** Makes the next call check, whatever the directory shows. */
+  /** Forces the next call to check, even if the directory looks unchanged. */
   forget(): void {
     this.#hasPassed = false;
   }
@@ -57,7 +59,7 @@ export class DirectoryWatch {
   }
 }
 
-/** More than a step of the clock, on file systems whose times have only whole seconds, and on all others. */
+/** More than one tick of the file system's clock: for file systems with whole-second times, and for all others. */
 const coarseStepMs = 2_100;
 const fineStepMs = 30;
 const justNowMs = 2;

@@ -4,9 +4,10 @@ import { problemOf } from "../data-directory.ts";
 import type { OwnHome } from "../single-member-engine.ts";
 
 /**
- * Tells a copied directory by an empty file that is named after its own inode and time of birth. A copy of that file has others. Each
- * start makes a new one, so that an old copy is also noticed if it was written over the original. The name ends with the term of that
- * start, which shows an older file of the store that was put back alone.
+ * Detects a copied directory through an empty marker file that is named after its own inode and birth time. A copy of
+ * that file has a different inode and birth time. Each start creates a new marker, so that an old copy is also noticed
+ * if it was written over the original. The name ends with the term of that start, which reveals an older data file that
+ * was put back alone.
  *
  * A snapshot of a whole disk keeps both numbers, and is not noticed.
  */
@@ -43,7 +44,7 @@ export class HomeMark implements OwnHome {
       await writeFile(path(DRAFT), "");
       const [full, short] = await this.#namesFor(DRAFT);
       await rename(path(DRAFT), path(full));
-      // Where Node cannot get the time of birth, it gives that of the last change, such as this new name.
+      // Where Node cannot get the birth time, it returns the time of the last change, such as this rename.
       const name = (await this.#namesFor(full)).includes(full) ? full : short;
       await rename(path(full), path(name));
       for (const old of former) if (old !== name) await rm(path(old), { force: true });

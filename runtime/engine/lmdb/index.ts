@@ -30,8 +30,8 @@ export interface LmdbEngineOptions {
  * Each entry is flushed to the disk before its proposal resolves. If the process is killed or the power fails, the next
  * start finds every acknowledged entry, once and in the same order. Every start begins a new term.
  *
- * New entries are in write-ahead files first, up to 12 MiB. A clean shutdown moves them into LMDB, so that released
- * versions of hawser can use the directory.
+ * New entries are in write-ahead files first, up to 12 MiB. A clean shutdown moves the entries into LMDB, so that
+ * released versions of hawser can use the directory.
  *
  * If the disk is full except for `limits.diskReserveBytes`, proposals fail with `UnavailableError` until there is space
  * again, and the engine asks for a snapshot that replaces the log. The engine stops and calls `onFatal` if a write

@@ -17,12 +17,13 @@ export class LmdbLimits {
    */
   readonly diskReserveBytes: number = 16 * MiB;
   /**
-   * Length of a write-ahead file. It must have room for the longest entry. There are one or two of them, and a third for
-   * a moment, so the disk needs up to three times this. A longer file is replaced less often, and takes longer to make.
+   * Length of a write-ahead file. It must be able to hold the longest entry. There are one or two such files, and
+   * briefly a third, so the disk needs up to three times this length. A longer file is replaced less often, and takes
+   * longer to make.
    */
   readonly aheadFileBytes: number = 4 * MiB;
   /**
-   * Entries and bytes that the store takes from the write-ahead files in one transaction. Its preparation holds up the
+   * Entries and bytes that the store takes from the write-ahead files in one transaction. Its preparation blocks the
    * event loop, and new entries wait while the disk flushes it.
    */
   readonly transferEntriesMax: number = 256;
@@ -35,7 +36,7 @@ export class LmdbLimits {
   readonly flushOnLoopBytesMax: number = 16_384;
   readonly flushOnLoopMaxMs: number = 0.5;
   /**
-   * How often the embedded store looks at its files while nothing is written, and tries again to make a write-ahead file.
+   * How often the embedded store checks its files while nothing is written, and tries again to make a write-ahead file.
    * A write that takes longer is reported.
    */
   readonly diskCheckIntervalMs: number = 1_000;

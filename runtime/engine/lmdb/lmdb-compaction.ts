@@ -16,8 +16,9 @@ import { WriteAheadStore } from "./write-ahead-store.ts";
  * Replaces the store of a directory by a new one that has only the snapshot and the entries after it. The records are
  * copied one by one. LMDB's own compaction copies whole pages, whose unused parts can have bytes of deleted records.
  *
- * The new store is written into a folder, read back, and put in place by one rename. So a kill leaves one of the two stores,
- * and the next opening removes the folder. Returns how many other names the former file has, under which it stays.
+ * The new store is written into a folder, read back, and put in place by one rename. So a kill leaves one of the two
+ * stores, and the next opening removes the folder. Returns the number of other hard links to the former file, which
+ * keep it on disk.
  *
  * Errors: `EngineError`, as at the start of the engine.
  */
@@ -154,7 +155,8 @@ async function readBack(folder: string, expectedIndex: number): Promise<void> {
 }
 
 async function putInPlace(folder: string, directory: string): Promise<void> {
-  // The lock file names the newest transaction for as long as a reader has it open, so it must never meet the other data file.
+  // The lock file names the newest transaction for as long as a reader has it open, so it must never be used with the
+  // other data file.
   await rm(join(directory, lockFile));
   for (const name of [dataFile, lockFile]) await rename(join(folder, name), join(directory, name));
   // The former store may need the write-ahead files until its replacement is durable.

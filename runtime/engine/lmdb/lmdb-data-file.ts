@@ -13,11 +13,11 @@ import { unusableDirectory } from "../data-directory.ts";
  * hold consecutive numbers, and the higher one is valid.
  */
 export interface DataFileFacts {
-  /** The file's present length in bytes. */
+  /** The file's current length in bytes. */
   readonly size: number;
   /** The length of a file with all of its pages. A valid file may be shorter if its last pages are free. */
   readonly fullSize: number;
-  /** Whether the store has its tables, because each of the first transactions has made one. */
+  /** Whether the store has its tables, because each of the first transactions has created one. */
   readonly hasTables: boolean;
 }
 
@@ -92,7 +92,7 @@ export class TransactionWatch {
 
   /** Whether the file is older than at an earlier call. */
   hasGoneBack(): boolean {
-    // A number can be read while a transaction writes it, so only a second look is certain.
+    // A number can be read while a transaction writes it, so only a second read is certain.
     return this.#isOlder() && this.#isOlder();
   }
 
@@ -106,13 +106,13 @@ export class TransactionWatch {
     return this.#numbers.some(({ at, greatest }) => start.getBigUint64(at, isLittleEndian) < greatest);
   }
 
-  /** Remembers the numbers that the last call has read. No transaction may have been under way then. */
+  /** Remembers the numbers that the last call has read. No transaction may have been in progress then. */
   remember(): void {
     for (const number of this.#numbers) number.greatest = this.#start.getBigUint64(number.at, isLittleEndian);
   }
 }
 
-/** Creates the error for a directory that shows by `sign` that it had a data file. */
+/** Creates the error for a directory whose data file is lost. `sign` is the evidence that it had one. */
 export function lost(directory: string, sign: string): EngineError {
   const advice = "restore the directory from a backup, or empty it to create a new service";
   return new EngineError(
@@ -132,7 +132,7 @@ export const dataFile = "data.mdb";
 
 /** Returns `undefined` for another format, which the store itself will report. */
 function factsOf(path: string, start: Buffer, magicAt: number): Omit<DataFileFacts, "size"> | undefined {
-  // If the first page is damaged, this may be the magic number of the second page, which lies further behind.
+  // If the first page is damaged, this may be the magic number of the second page, which lies further on.
   if (magicAt > pageHeaderBytesMax) throw corrupt(path, "its first page is not one of a store");
   const view = new DataView(start.buffer, start.byteOffset, start.length);
   if (start.length < magicAt + metaBytes)

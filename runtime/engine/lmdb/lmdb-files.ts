@@ -97,7 +97,7 @@ export class LmdbFiles {
     }
   }
 
-  /** Makes the next reads see the present contents of the store, including writes of other processes. */
+  /** Makes the next reads see the current contents of the store, including writes of other processes. */
   refresh(): void {
     this.#root.resetReadTxn();
   }
@@ -111,8 +111,9 @@ export class LmdbFiles {
   }
 
   /**
-   * Throws a final `StoreWriteError` if the files were removed, replaced or cut. Later writes would be lost, and a new lock
-   * file would let a second process write at the same time. The error is not final if this user may not look.
+   * Throws a final `StoreWriteError` if the files were removed, replaced or truncated. Later writes would be lost, and
+   * a new lock file would let a second process write at the same time. The error is not final if this user may not
+   * inspect the files.
    */
   assertInPlace(): void {
     for (const opened of this.#opened) {
@@ -145,7 +146,7 @@ export class LmdbFiles {
     this.#usage = { logBytes, snapshotBytes, unusedBytes: fileBytes - logBytes - snapshotBytes };
   }
 
-  /** How the space is used. Throws `StoreWriteError` if the disk cannot be asked. */
+  /** How the space is used. Throws `StoreWriteError` if the file system does not answer. */
   space(): Space {
     const { logBytes, snapshotBytes, unusedBytes } = this.#usage;
     const roomBytes = this.#asking(() => freeBytes(this.directory)) + unusedBytes - lmdbLimits.diskReserveBytes;
@@ -153,12 +154,12 @@ export class LmdbFiles {
   }
 
   /**
-   * Throws a `StoreWriteError` if the disk has no room for `bytes`. No write may meet a disk that is really full, so each
-   * purpose stops at a certain part of the reserve:
+   * Throws a `StoreWriteError` if the disk has no space for `bytes`. No write may hit a disk that is really full, so
+   * each purpose stops at a certain part of the reserve:
    *
    * - entries at the whole reserve, because they only make the file longer;
-   * - upkeep at three eighths, because it makes room inside the file, which never gets shorter;
-   * - cleanup at an eighth, because it frees space at once, and nothing else could make room then;
+   * - upkeep at three eighths, because it frees space inside the file, which never gets shorter;
+   * - cleanup at an eighth, because it frees space at once, and nothing else could free any then;
    * - if the write is likely to use free pages of the file, entries at a quarter and upkeep at an eighth. Entries may use
    *   only half of the file, so that the other half is left for the snapshot that replaces them.
    */
@@ -173,12 +174,15 @@ export class LmdbFiles {
     throw new StoreWriteError("not-written", false, message, { cause: diskFull });
   }
 
-  /** Bytes of a snapshot for the next transaction. It is short on a full disk, because `assertFreeSpace` expects the worst of it. */
+  /**
+   * Bytes of a snapshot for the next transaction. It is short on a full disk, because `assertFreeSpace` assumes the
+   * worst case.
+   */
   pieceBytes(): number {
     return Math.min(lmdbLimits.transactionChunkBytes, this.#asking(() => freeBytes(this.directory)) / 8);
   }
 
-  /** Asks the file system. A failure ends the store unless it can pass. */
+  /** Queries the file system. A failure stops the store, unless it is temporary. */
   #asking<T>(ask: () => T): T {
     try {
       return ask();
@@ -188,7 +192,7 @@ export class LmdbFiles {
     }
   }
 
-  /** Begins a new read transaction, because statistics come from the present one and only a read begins one. */
+  /** Begins a new read transaction, because statistics come from the current one and only a read begins one. */
   #renewReading(): void {
     this.log.doesExist(0);
   }
@@ -258,7 +262,7 @@ interface TableInternals {
   readonly env: { info(): { readonly lastPageNumber: number } };
 }
 
-/** Whether there is a lock file. Throws if this user may not use it, because LMDB would end the process then. */
+/** Whether there is a lock file. Throws if this user may not use it, because LMDB would crash the process then. */
 async function hasLockFile(directory: string): Promise<boolean> {
   try {
     // The file is not opened, because closing it would release the locks that this process has on it.
@@ -270,7 +274,7 @@ async function hasLockFile(directory: string): Promise<boolean> {
   }
 }
 
-/** Throws unless `count` descriptors are free. LMDB ends the process if it cannot open one of its files. */
+/** Throws unless `count` descriptors are free. LMDB crashes the process if it cannot open one of its files. */
 function assertDescriptors(directory: string, count: number): void {
   const descriptors: number[] = [];
   try {
@@ -333,7 +337,7 @@ const partsKept: Readonly<Record<WritePurpose, Readonly<Record<"growing" | "inFr
   upkeep: { growing: 3 / 8, inFreePages: 1 / 8 },
   cleanup: { growing: 1 / 8, inFreePages: 1 / 8 },
 };
-/** The data file has three, the lock file one, and the directory one while it is flushed. */
+/** File descriptors: three for the data file, one for the lock file, and one for the directory while it is flushed. */
 const descriptorsOfOpening = 5;
 /** Node reads the modules of a package at the same time. */
 const descriptorsOfLoading = 32;

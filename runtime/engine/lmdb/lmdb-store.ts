@@ -21,9 +21,9 @@ import { RestoreMark } from "./restore-mark.ts";
  * - `chunks`: [snapshot index, number] → StoredChunk.
  * - `member`: "claim" → AheadMember, or StoredMember if there are no write-ahead files; "snapshot" → StoredSnapshot.
  *
- * The chunks of a snapshot are written first, a few in each transaction. Then one record makes them the present snapshot, and the
- * data that it replaces is deleted piece by piece. If the process dies meanwhile, it leaves either chunks without such
- * a record, or entries that the snapshot contains. The next claim deletes both.
+ * The chunks of a snapshot are written first, a few in each transaction. Then one record makes them the current
+ * snapshot, and the data that it replaces is deleted piece by piece. If the process dies meanwhile, it leaves either
+ * chunks without such a record, or entries that the snapshot contains. The next claim deletes both.
  *
  * The LMDB file is copy-on-write, so a killed process cannot leave half a record, and damage is never the result of a
  * crash. If the store finds damage, it serves nothing and changes nothing.
@@ -80,7 +80,8 @@ export class LmdbStore {
     await prepareDataDirectory(this.#directory);
     this.#lock = await this.#takeLock(this.#directory);
     try {
-      // A killed compaction has left rows there that may be deleted later. The next compaction reports a folder that stays.
+      // A killed compaction has left a copy of rows there, which would outlive their deletion. The next compaction
+      // reports a folder that stays.
       await rm(join(this.#directory, compactionFolder), { recursive: true, force: true }).catch(() => {});
       await this.#mark.dropBeginnings();
       this.#files = await LmdbFiles.open(this.#directory, lmdb);
@@ -202,12 +203,12 @@ export class LmdbStore {
     this.#writeAheadFiles = ids;
   }
 
-  /** Throws a `StoreWriteError` if the disk has no room for entries of this length. */
+  /** Throws a `StoreWriteError` if the disk has no space for entries of this length. */
   assertFreeSpace(bytes: number): void {
     this.#opened().assertFreeSpace("entries", bytes);
   }
 
-  /** How the space is used. Throws `StoreWriteError` if the disk cannot be asked. */
+  /** How the space is used. Throws `StoreWriteError` if the file system does not answer. */
   space(): Space {
     return this.#opened().space();
   }

@@ -27,9 +27,9 @@ export class LmdbWriter {
   }
 
   /**
-   * Runs `change`, which puts and removes records, in a transaction. `bytes`: the approximate length of the written data.
-   * `purpose`: decides how much of the disk's reserve the write may use, because entries only make the log grow, while
-   * upkeep makes room on a full disk.
+   * Runs `change`, which puts and removes records, in a transaction. `bytes`: the approximate length of the written
+   * data. `purpose`: decides how much of the disk's reserve the write may use, because entries only make the log grow,
+   * while upkeep frees space on a full disk.
    *
    * Errors: `StoreWriteError`. After a final one every later write fails, and is certainly not in the store.
    */
@@ -70,7 +70,7 @@ export class LmdbWriter {
   }
 
   /**
-   * Determines the outcome of a failed transaction. The disk had room, so the cause is serious, and the failed write
+   * Determines the outcome of a failed transaction. The disk had space, so the cause is serious, and the failed write
    * may have done more harm than its error shows. So no later write is attempted.
    */
   async #explain(error: unknown): Promise<StoreWriteError> {

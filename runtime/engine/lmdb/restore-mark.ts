@@ -6,8 +6,9 @@ import { dataFile } from "./lmdb-data-file.ts";
 import { lockFile } from "./lmdb-files.ts";
 
 /**
- * An empty file which says that a restore is creating the store of a directory. It is the restore's first write, and goes when
- * the store has its first entry, which says the same. Beside a store that was claimed it has no meaning.
+ * An empty marker file which says that a restore is creating the store of a directory. It is the restore's first write,
+ * and is removed when the store has its first entry, which carries the same information. It has no meaning beside a
+ * store that was claimed.
  */
 export class RestoreMark {
   readonly #directory: string;
@@ -31,7 +32,10 @@ export class RestoreMark {
     });
   }
 
-  /** Removes the files of a marked store that LMDB had only begun, because they look like damage. It needs the lock. */
+  /**
+   * Removes the files of a marked store that LMDB had only started to write, because they look like damage. It needs
+   * the lock.
+   */
   async dropBeginnings(): Promise<void> {
     if ((await this.#sizeOf(MARK)) === undefined || ((await this.#sizeOf(dataFile)) ?? 0) > 0) return;
     for (const name of [lockFile, dataFile]) await this.#remove(name);

@@ -4,7 +4,7 @@ import type { StoreListener } from "../log-store.ts";
 import { lmdbLimits } from "./limits.ts";
 import type { Space } from "./lmdb-files.ts";
 
-/** Draws the conclusions from the space that a store has: its figures, a warning, and the wish for an early snapshot. */
+/** Monitors a store's disk space: it provides the metrics, warns, and asks for an early snapshot. */
 export class SpaceWatch {
   readonly #listener: StoreListener;
   #figures: EngineFigures = {};
@@ -30,7 +30,7 @@ export class SpaceWatch {
     // safe moment comes long before the disk is full.
     const isLastChance = roomBytes < snapshotBytes + logBytes;
     const canFit = roomBytes + lmdbLimits.diskReserveBytes / 2 > snapshotBytes;
-    // A disk needs room for only `snapshotBytes` of log, although the log of a large state grows longer where it can.
+    // A disk needs space for only `snapshotBytes` of log, although the log of a large state grows longer where it can.
     const worthwhileBytes = Math.min(snapshotBytes / 8, memberLimits.snapshotBytes / 2);
     const isWorthwhile = logBytes >= Math.max(lmdbLimits.aheadFileBytes / 2, worthwhileBytes);
     if (isLastChance && canFit && isWorthwhile) this.#listener.onShortOfSpace();

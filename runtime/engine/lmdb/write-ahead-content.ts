@@ -12,10 +12,11 @@ import {
  * The bytes of one write-ahead file, without any I/O. Its records follow one another from its beginning. The rest of the
  * file is unwritten space, which has a pattern that only this file has.
  *
- * A record is answered only after it was flushed, and only then the next one is written. So a crash can leave at most one
- * incomplete record, which is the last one and was never answered. A disk writes whole sectors, so an incomplete record
- * lacks at least one piece, where the pattern still stands. A record that is complete but wrong is damaged, and so is an
- * incomplete one before others. The pattern and the mark of the records are random, so no payload can look like them.
+ * A record is answered only after it was flushed, and only then the next one is written. So a crash can leave at most
+ * one incomplete record, which is the last one and was never answered. A disk writes whole sectors, so an incomplete
+ * record lacks at least one piece, where the pattern is still intact. A record that is complete but wrong is damaged,
+ * and so is an incomplete one before others. The pattern and the mark of the records are random, so no payload can look
+ * like them.
  */
 export class WriteAheadContent {
   readonly id: string;
@@ -89,5 +90,8 @@ function sectorEnd(at: number): number {
 
 const headFields: ReadonlySet<string> = new Set(["AheadEntry.mark", "AheadEntry.length", "AheadEntry.headChecksum"]);
 const headBytes = 16;
-/** No disk writes less than this at once, so a crash leaves each piece of this length as it was, or as it should be. */
+/**
+ * No disk writes less than this at once, so after a crash each piece of this length is either entirely old or entirely
+ * new.
+ */
 const sectorBytes = 512;

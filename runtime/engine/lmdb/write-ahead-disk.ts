@@ -143,7 +143,7 @@ function writeByThread(handle: FileHandle, bytes: Uint8Array, position: number):
     const writeFrom = (done: number): void =>
       write(handle.fd, bytes, done, bytes.length - done, position + done, (error, count) => {
         if (error) reject(error);
-        // A write that meets a limit is short, and only the next one tells the reason.
+        // A write that hits a limit is short, and only the next write reports the reason.
         else if (done + count < bytes.length) writeFrom(done + count);
         else resolve(flushingFlag === 0 ? handle.datasync() : undefined);
       });

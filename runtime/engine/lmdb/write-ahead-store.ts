@@ -23,9 +23,9 @@ import { WriteAheadContent } from "./write-ahead-content.ts";
  * A log whose newest entries are in write-ahead files, and all others in a store. An entry is durable after one flush of one
  * place on the disk, where the store needs two flushes of several places. The store gets the entries later, many at a time.
  *
- * Files: one takes the new entries. When a quarter of it is used, the store gets what older files have, the next file is
- * made, and the older ones are removed. The store names every file that can have entries which it lacks. So a file that is
- * missing is noticed, and one that is not named is a remainder without a meaning.
+ * Files: one takes the new entries. When a quarter of it is used, the store gets what older files have, the next file
+ * is made, and the older ones are removed. The store names every file that can have entries which it lacks. So a file
+ * that is missing is noticed, and one that is not named is a meaningless leftover.
  *
  * Recovery: entries that the store has are skipped, and all others must follow them without a gap.
  *
@@ -45,7 +45,10 @@ export class WriteAheadStore implements LogStore {
   readonly #directory: DirectoryWatch;
   #listener: StoreListener | undefined;
   #space: SpaceWatch | undefined;
-  /** Entries that the store lacks, oldest first. The application never sees their memory, because it may change what it gets. */
+  /**
+   * Entries that the store lacks, oldest first. The application never sees their memory, because it may change what it
+   * receives.
+   */
   #unsettled: SummedEntry[] = [];
   #lastIndex = 0;
   /** The files of this process that the store names, by their ids. */
@@ -62,7 +65,7 @@ export class WriteAheadStore implements LogStore {
   #spareImage: Buffer | undefined;
   /** Resolves when the last requested transfer into the store is settled. */
   #transferring: Promise<void> = Promise.resolve();
-  /** The last append, and its beginning while it is under way. */
+  /** The last append, and its beginning while it is in progress. */
   #appended: Promise<void> | undefined;
   #writing: { readonly since: number; isReported: boolean } | undefined;
   /** Runs the regular check, from the claim on. Appends wait while it saves the entries of a displaced file. */
@@ -187,7 +190,7 @@ export class WriteAheadStore implements LogStore {
     } catch (error) {
       if (error instanceof DamagedRecordError) throw corrupt(this.#disk.pathOf(id), error.message, error);
       if (errorCodeOf(error) !== "ENOENT") throw unusableDirectory(this.#disk.directory, error);
-      // A former process that still runs may have removed the file just now. The claim tells the present ones.
+      // A former process that still runs may have removed the file just now. The claim names the current files.
       if (!this.#store.stillNames(id)) return undefined;
       throw corrupt(this.#disk.pathOf(id), "it is missing", error);
     }
@@ -199,8 +202,8 @@ export class WriteAheadStore implements LogStore {
 
   /**
    * Writes the recovered entries again before anything is answered from them. The last one may be only in the system's
-   * cache: its writer was killed before the flush, or the flush failed. A mere flush would not do, because Linux takes a
-   * page for written after a failed one.
+   * cache: its writer was killed before the flush, or the flush failed. A mere flush is not enough, because Linux marks
+   * a page as clean after a failed flush.
    */
   async #secureRecovered(): Promise<void> {
     try {
@@ -224,7 +227,7 @@ export class WriteAheadStore implements LogStore {
     try {
       if (this.#rescuing !== undefined) await this.#rescuing;
       if (this.#failure !== undefined) throw this.#failure;
-      // The fence is the look after the write. This one spares the entry an unknown outcome.
+      // The check after the write is the fence. This earlier check only saves the entry from an unknown outcome.
       const displaced = this.#directory.hasJustPassed(since) ? undefined : this.#displacedFile();
       if (displaced !== undefined) await this.#rescue(displaced).catch(notWritten);
       let current = this.#current;
@@ -316,7 +319,7 @@ export class WriteAheadStore implements LogStore {
     this.#listener?.onReport({ type: "engineProblem", problem });
   }
 
-  /** Finds what no append would, because none comes or the present one does not end. */
+  /** Finds problems that no append would notice, because no append comes or the current one hangs. */
   #check(): void {
     if (this.#writing !== undefined) {
       this.#reportStall();
@@ -357,13 +360,16 @@ export class WriteAheadStore implements LogStore {
     try {
       this.#space?.measured(this.#store.space());
     } catch {
-      // The next write meets the same problem, and reports it.
+      // The next write hits the same problem, and reports it.
     }
   }
 
   // ---------------------------------------------------------------- making and removing files
 
-  /** Makes the next file the current one, because the present one is full or missing. Returns none if the store must do. */
+  /**
+   * Makes the next file the current one, because the current one is full or missing. Returns none if the entry must go
+   * straight to the store.
+   */
   async #turnOver(): Promise<CurrentFile | undefined> {
     if (this.#waitsToRetry() && storeCanDoWithout(this.#noFile?.error)) return undefined;
     let next: NamedFile;
@@ -402,7 +408,7 @@ export class WriteAheadStore implements LogStore {
       this.#noFile = { error, retryAt: performance.now() + lmdbLimits.diskCheckIntervalMs };
       throw error;
     });
-    // An entry that needs the file gets the error. Until then the present file has room.
+    // An entry that needs the file gets the error. Until then the current file has space.
     this.#next.catch(ignore);
     return this.#next;
   }
@@ -411,7 +417,7 @@ export class WriteAheadStore implements LogStore {
     await this.#transfer(current?.lastIndexBefore ?? this.#lastIndex, "entries");
     this.#measure();
     const content = new WriteAheadContent(WriteAheadContent.newId());
-    // Entries can need twice their length in the store, and there must be room for all that the files can hold.
+    // Entries can need twice their length in the store, and there must be space for all that the files can hold.
     this.#store.assertFreeSpace(2 * lmdbLimits.aheadFileBytes);
     this.#spareImage ??= Buffer.allocUnsafeSlow(lmdbLimits.aheadFileBytes);
     const image = content.unwritten(this.#spareImage);
@@ -524,10 +530,10 @@ export interface WriteAheadDisk {
   read(id: string): Promise<Buffer>;
   /** Creates a file. Its content and its name are durable when the promise resolves. */
   create(id: string, content: Buffer): Promise<WriteAheadFile>;
-  /** Writes and flushes the present content of a file once more. */
+  /** Writes and flushes the current content of a file once more. */
   rewrite(id: string): Promise<void>;
   remove(id: string): Promise<void>;
-  /** Notes that the server answers queries, which a flush must not hold up. */
+  /** Notes that the server answers queries, which a flush must not block. */
   queried(): void;
 }
 
@@ -570,8 +576,9 @@ function notWritten(error: unknown): never {
 }
 
 /**
- * Whether the store may take an entry that got no file because of `error`. The store looks at the free space itself, but
- * a quota does not show there, and a write of LMDB must not fail. A file that cannot even be opened lacks only an inode.
+ * Whether the store may take an entry that got no file because of `error`. The store checks the free space itself, but
+ * that does not reveal a quota, and a write of LMDB must not fail. A file that cannot even be opened lacks only an
+ * inode.
  */
 function storeCanDoWithout(error: unknown): boolean {
   if (!(error instanceof StoreWriteError) || error.isFinal) return false;

@@ -1,8 +1,8 @@
 import type { ClientSessionLimits } from "./limits.ts";
 
 /**
- * Whether the client tries a member. `closed`: yes. `open`: not until a pause has passed. `half-open`: one trial
- * attempt is in progress.
+ * Whether the client tries a member. `closed`: yes. `open`: not until a pause has passed. `half-open`: one test attempt
+ * is in progress.
  */
 export type CircuitState = "closed" | "half-open" | "open";
 
@@ -48,7 +48,7 @@ export class CircuitBreaker {
     return now >= this.#openUntil;
   }
 
-  /** Notes an attempt at the member. Returns true if this is the trial attempt after a pause. */
+  /** Notes an attempt at the member. Returns true if this is the test attempt after a pause. */
   attempt(): boolean {
     if (this.#state !== "open") return false;
     this.#state = "half-open";

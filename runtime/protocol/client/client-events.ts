@@ -276,7 +276,7 @@ export type ClientStatus =
    */
   | { readonly type: "disconnected"; readonly reason: string; readonly retryInMs?: number }
   /**
-   * The client now skips a member (`open`), makes one trial attempt at it (`half-open`), or uses it normally again
+   * The client now skips a member (`open`), makes one test attempt at it (`half-open`), or uses it normally again
    * (`closed`).
    */
   | {

@@ -30,7 +30,7 @@ export class ClientOutput {
     this.#version = openingVersion;
   }
 
-  /** Returns the collected effects and begins anew. */
+  /** Returns the collected effects and clears the list. */
   take(): readonly ClientEffect[] {
     const effects = this.#effects;
     this.#effects = [];

@@ -82,7 +82,7 @@ export class MemberContext {
     this.#requests.delete(requestId);
   }
 
-  /** Returns the collected effects and begins anew. */
+  /** Returns the collected effects and clears the list. */
   take(): MemberEffect[] {
     const effects = this.#effects;
     this.#effects = [];

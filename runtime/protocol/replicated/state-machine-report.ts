@@ -28,7 +28,10 @@ export type StateMachineReport =
       readonly event?: "versionChanged" | "timerFired" | "workDone" | "workFailed";
       /** In a service: the name of the command or query. */
       readonly request?: string;
-      /** The name of the timer that has fired. In a service it is the kind and the parts of the key, as an array in JSON. */
+      /**
+       * The name of the timer that has fired. In a service it is the timer's type and the parts of the key, as an array
+       * in JSON.
+       */
       readonly timer?: string;
       /** The job that has ended. */
       readonly workId?: number;

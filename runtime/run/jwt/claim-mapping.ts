@@ -4,11 +4,11 @@ import type { JsonField, JsonShape } from "../../wire/json/shapes.ts";
 import type { ClaimsType } from "../claims-type.ts";
 import { isMoved, isObject, isScopes, scopesIn, valueAt } from "./token-values.ts";
 
-/** Finds claims in the payload of a JWT, and brings them from the forms of providers into that of the schema. */
+/** Finds claims in the payload of a JWT, and converts them from the provider's format to the schema's. */
 export class ClaimMapping {
   readonly #type: ClaimsType | undefined;
   readonly #paths = new Map<string, string>();
-  /** The enums for which a name that the schema lacks counts as none. */
+  /** The enums for which a name that the schema lacks counts as absent. */
   readonly #lenient = new Set<string>();
 
   /** `items`: `NAME=PATH` or `NAME?=PATH`, from the setting `setting`. Throws `InvalidArgumentError`. */
@@ -55,7 +55,10 @@ export class ClaimMapping {
     return paths.filter((path) => valueAt(payload, path) === undefined && isMoved(payload, path));
   }
 
-  /** The value of the schema's struct. Claims that do not fit are returned as they are, so the gate refuses them with the reason. */
+  /**
+   * Returns the value of the schema's struct. Claims that do not fit are returned as they are, so the gate refuses them
+   * with the reason.
+   */
   claimsOf(payload: object): unknown {
     const type = this.#type;
     if (type === undefined) return undefined;
@@ -115,7 +118,9 @@ function namesAmong(values: readonly unknown[], names: readonly string[]): reado
   return names.filter((name) => found.includes(name));
 }
 
-/** Only the spelling of whole words may differ, so a role `ad-min` that a tenant has made up is no `Admin`. */
+/**
+ * Only the spelling of whole words may differ, so a role `ad-min` that a tenant has made up does not count as `Admin`.
+ */
 function wordsOf(name: string): string {
   return name
     .replace(/(?<=[a-z\d])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])|[-_:.]/g, " ")

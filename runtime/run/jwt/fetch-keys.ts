@@ -4,7 +4,7 @@ import { parseSigningKeys, type SigningKey } from "./signing-keys.ts";
 /** The keys at a URL. */
 export interface FetchedKeys {
   readonly keys: readonly SigningKey[];
-  /** Why they have come directly although `HTTPS_PROXY` is set. */
+  /** Why the keys were fetched directly although `HTTPS_PROXY` is set. */
   readonly proxyProblem?: string;
 }
 
@@ -77,7 +77,7 @@ async function download(ask: Ask, stopped: AbortSignal): Promise<readonly Signin
   const timer = setTimeout(end, limits.jwtKeysTimeoutMs);
   stopped.addEventListener("abort", end);
   try {
-    // A redirection could lead away from TLS.
+    // A redirect could lead away from TLS.
     const { status, body } = await ask({ signal: ended.signal, redirect: "manual" });
     if (status !== 200 || body === null) throw new Error(`the answer has the status ${status}`);
     const chunks: Uint8Array[] = [];

@@ -2,7 +2,7 @@ import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 
 /** The values of `iss` that one provider signs with its keys. */
 export class Issuers {
-  /** As they were written. */
+  /** The issuers as the setting spells them. */
   readonly names: readonly string[];
   readonly #exact: ReadonlySet<string>;
   readonly #templates: readonly string[];
@@ -27,7 +27,7 @@ export class Issuers {
     this.#exact = new Set([text, ...this.names].filter((name) => !name.includes(TENANT)).map(withoutSlash));
   }
 
-  /** Whether all have `{tenantid}`. */
+  /** Whether all issuers contain `{tenantid}`. */
   get needTid(): boolean {
     return this.#exact.size === 0;
   }
@@ -44,8 +44,8 @@ export class Issuers {
   }
 
   /**
-   * Why a token whose issuer is named in full could pass for one of another tenant; `undefined` if it cannot. `keyIssuer`: the
-   * `issuer` of the key that has signed it.
+   * Why a token whose issuer is named in full could be mistaken for one of another tenant; `undefined` if it cannot.
+   * `keyIssuer`: the `issuer` of the key that has signed it.
    */
   problemBesideTenants(
     payload: Readonly<Record<string, unknown>>,
@@ -61,7 +61,7 @@ export class Issuers {
     return /^[\w-]+\//.test(subject) ? "its subject looks like that of a user of another tenant" : undefined;
   }
 
-  /** An issuer that both have. */
+  /** An issuer that both providers have. */
   sharedWith(other: Issuers): string | undefined {
     return this.names.find((name) => other.has(name) || other.#templates.includes(withoutSlash(name)));
   }

@@ -13,9 +13,9 @@ import { type Requirement, unmetRequirement } from "./requirements.ts";
 import type { SigningKey } from "./signing-keys.ts";
 import { SHOWN_LENGTH_MAX, shown } from "./token-values.ts";
 
-/** What the JWTs of one provider must be like. */
+/** The rules for the JWTs of one provider. */
 export interface JwtRules {
-  /** Begins the names of its users, because two providers may give the same subject to different people. */
+  /** The prefix of the provider's user names, because two providers may give the same subject to different people. */
   readonly prefix: string;
   readonly source: KeySource;
   readonly issuers: Issuers;
@@ -48,12 +48,14 @@ export class JwtVerifier {
     this.#logger = logger;
   }
 
-  /** Resolves with `undefined` for a wrong token. Rejects only if a token may be right, and the keys are not known. */
+  /**
+   * Resolves with `undefined` for an invalid token. Rejects only if a token may be valid, and the keys are not known.
+   */
   async find(token: string): Promise<WebSocketUser | undefined> {
     const known = this.#verified.get(token);
     if (known?.source.keys?.some((key) => key.fingerprint === known.fingerprint)) return known.user;
 
-    // What needs no key is checked first, so a wrong token is refused also while the provider is away.
+    // The checks that need no key come first, so an invalid token is refused even while the provider is unreachable.
     const parts = this.#partsOf(token);
     if (parts === undefined) return undefined;
     const { header, payload } = parts;
@@ -79,7 +81,7 @@ export class JwtVerifier {
     const disguise =
       tenant === undefined ? rules.issuers.problemBesideTenants(payload, subject, key.issuer) : undefined;
     if (disguise !== undefined) return this.#refuse(disguise);
-    // A subject is unique only within its issuer, and each tenant is one.
+    // A subject is unique only within its issuer, and each tenant is a separate issuer.
     const name = prefix + nameOf(tenant === undefined ? subject : `${tenant}/${subject}`);
     const owner = this.#providers.find((other) => other.prefix.length > prefix.length && name.startsWith(other.prefix));
     if (owner !== undefined)
@@ -93,7 +95,7 @@ export class JwtVerifier {
     return user;
   }
 
-  /** The one provider whose keys and rules count for a token, or why there is none. `tenant` fills its `{tenantid}`. */
+  /** The one provider whose keys and rules apply to a token, or why there is none. `tenant` fills its `{tenantid}`. */
   #providerOf(payload: Jose.JWTPayload): { readonly rules: JwtRules; readonly tenant?: string } | string {
     const named = this.#providers.find(({ issuers }) => issuers.has(payload.iss));
     if (named !== undefined) return { rules: named };
@@ -106,7 +108,7 @@ export class JwtVerifier {
     return `its iss is ${shown(payload.iss)}${tid}, expected ${expected}`;
   }
 
-  /** Returns `undefined` for a token that is no signed JWT. */
+  /** Returns `undefined` for a token that is not a signed JWT. */
   #partsOf(
     token: string,
   ): { readonly header: Jose.JWSHeaderParameters; readonly payload: Jose.JWTPayload } | undefined {
@@ -158,7 +160,8 @@ export class JwtVerifier {
 
   /** The caller learns only that the token is not valid, but an operator needs the reason to find a wrong setting. */
   #refuse(problem: string): undefined {
-    // The first two words are never the token's, and one client's wrong token must not hide another's problem.
+    // The first two words of a problem never come from the token. They are the key, so that one client's invalid token
+    // does not hide another client's problem.
     this.#warn(problem.split(" ", 2).join(), { event: "jwtRefused", problem }, "a JWT was refused");
   }
 
@@ -197,5 +200,5 @@ function nameOf(subject: string): string {
   return `sha256:${createHash("sha256").update(subject).digest("base64url")}`;
 }
 
-/** From an `until` that has passed, a client learns that a new token will help. */
+/** An `until` in the past tells the client that a new token will help. */
 const ENDED: WebSocketUser = { name: "ended", until: new Date(0) };

@@ -4,7 +4,7 @@ import { limits } from "../limits.ts";
 import { fetchKeys } from "./fetch-keys.ts";
 import { parseSigningKeys, type SigningKey } from "./signing-keys.ts";
 
-/** The keys that count at present. */
+/** Provides the keys that are currently valid. */
 export interface KeySource {
   /** Is `undefined` while the keys are not known. */
   readonly keys: readonly SigningKey[] | undefined;
@@ -28,8 +28,9 @@ export class FileKeys implements KeySource {
 }
 
 /**
- * The keys at a provider's URL. They are fetched in the background, so a token with a known key never waits for the provider. jose's
- * own remote set does not fit: while the provider is away it asks again for each token, and refuses all once its keys are old.
+ * The keys at a provider's URL. They are fetched in the background, so a token with a known key never waits for the
+ * provider. jose's own remote set is unsuitable: while the provider is unreachable it asks again for each token, and
+ * refuses all tokens once its keys are old.
  */
 export class ProviderKeys implements KeySource {
   readonly #url: URL;
@@ -69,7 +70,7 @@ export class ProviderKeys implements KeySource {
 
   /** Fetches the keys now, and from then on regularly. Never rejects. */
   async refresh(): Promise<void> {
-    // The answer to a fetch that is under way may be older than the reason for this call.
+    // The answer to a fetch that is in progress may be older than the reason for this call.
     if (this.#fetching !== undefined) await this.#fetching;
     await this.#fetchOrJoin();
   }

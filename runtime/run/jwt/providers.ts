@@ -6,7 +6,9 @@ import type { SettingName } from "../setting-table.ts";
 import { Settings } from "../settings.ts";
 import { isObject } from "./token-values.ts";
 
-/** One source of JWTs. Each property is written like the setting that it names, so a list is one text with commas. */
+/**
+ * One source of JWTs. Each property is written like the setting that it names, so a list is one comma-separated string.
+ */
 export interface JwtProvider {
   /** `HTTP_JWT_KEYS`: the URL of a JWKS, or a file with public keys. */
   readonly keys?: string | undefined;

@@ -1,9 +1,9 @@
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { isMoved, isScopes, scopesIn, shown, valueAt } from "./token-values.ts";
 
-/** What one claim, or one parameter of the header, must be like. */
+/** A condition on one claim, or on one parameter of the header. */
 export interface Requirement {
-  /** That of a parameter begins with `header.`. */
+  /** The path of a header parameter begins with `header.`. */
   readonly path: string;
   readonly mayBeAbsent: boolean;
   /** A token that has the claim needs one of these. `undefined` stands for any value. */
@@ -27,7 +27,7 @@ export function parseRequirements(
       throw new InvalidArgumentError(
         `${setting} has !${path}, but every token needs ${path}, so none would be admitted`,
       );
-    // A token can have two scopes. For another claim the author has meant one of the values.
+    // A token can have two scopes. For any other claim, the author meant that either value is allowed.
     if (!isScopes(path) && requirements.findIndex((other) => other.path === path) < index)
       throw new InvalidArgumentError(`${setting} names ${path} twice: write ${path}=A|B to admit either value`);
   }
@@ -61,7 +61,7 @@ function requirementOf(item: string, setting: string): Requirement {
           .slice(at + 1)
           .split("|")
           .map((value) => value.trim());
-  // `a=1 b=2` lacks a comma, and `a==1` is another language.
+  // `a=1 b=2` lacks a comma, and `a==1` is the syntax of another language.
   const isMistyped = (value: string) => value === "" || /^=|[\s;]!|[\s;][\w.?]+=/.test(value);
   if (path === undefined || (values === undefined ? optional !== "" : not !== "" || values.some(isMistyped)))
     throw new InvalidArgumentError(

@@ -7,7 +7,7 @@ export interface SigningKey {
   /** A key without an id is tried for every token. */
   readonly id: string | undefined;
   readonly key: KeyObject;
-  /** The key decides these, because anybody can write the header of a token. */
+  /** The key determines the algorithms, because anybody can write the header of a token. */
   readonly algorithms: readonly string[];
   /** The `issuer` that Entra gives each of its keys. */
   readonly issuer?: string | undefined;
@@ -16,8 +16,9 @@ export interface SigningKey {
 }
 
 /**
- * Reads a JWKS, one JWK, or public keys and certificates in PEM. Keys that cannot check a JWT are left out, as RFC 7517, section 5
- * asks. `what` names the source. Throws `InvalidArgumentError`, whose message has nothing of the text.
+ * Reads a JWKS, one JWK, or public keys and certificates in PEM. Keys that cannot check a JWT are left out, as RFC
+ * 7517, section 5 asks. `what` names the source. Throws `InvalidArgumentError`, whose message quotes nothing from the
+ * text.
  */
 export function parseSigningKeys(bytes: Uint8Array, what: string): readonly SigningKey[] {
   const text = keyFileText(bytes).trim();

@@ -10,7 +10,7 @@ export interface ServedSession extends SessionStatus {
   readonly ageMs: number;
 }
 
-/** The present state of a member, for operators. */
+/** The current state of a member, for operators. */
 export interface ServerStatus {
   readonly memberId: MemberId;
   /** The address at which the member listens. */

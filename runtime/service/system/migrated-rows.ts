@@ -7,16 +7,16 @@ import { rowName } from "../row-fit.ts";
 import type { Row, StoredTable } from "../stored-table.ts";
 import type { StepDefinition } from "./migration-steps.ts";
 
-/** Where the passes of a change stand. */
+/** The progress of the migration steps of a version change. */
 export interface StepPosition {
   readonly migrationStep: StepDefinition;
-  /** The last key that this pass has got. */
+  /** The last key that this step has processed. */
   readonly after: TreeKey | undefined;
-  /** Whether the pass itself writes, and not `versionChanged`, `changed` or an operator. */
+  /** Whether the step itself writes, and not `versionChanged`, `changed` or an operator. */
   readonly isWriter: boolean;
 }
 
-/** The next pass that will get the row with this key. */
+/** The next migration step that will be called with the row that has this key. */
 export function stepAhead(
   { migrationStep, after }: StepPosition,
   table: TableDefinition,
@@ -37,8 +37,8 @@ export function losesFields(definition: ServiceDefinition, table: TableDefinitio
 }
 
 /**
- * The version in force may lack a field or a table that a pass has yet to convert. So until the passes have ended, a row is
- * stored in the nearest version that holds what they need. The rows are all written anew afterwards.
+ * The active version may lack a field or a table that a migration step has yet to convert. So until the steps have
+ * finished, a row is stored in the nearest version that holds what they need. All rows are rewritten afterwards.
  */
 export function rowVersionsAt(definition: ServiceDefinition, place: StepPosition): RowVersions {
   const { migrationStep, isWriter } = place;
@@ -47,12 +47,12 @@ export function rowVersionsAt(definition: ServiceDefinition, place: StepPosition
       isStoredAsUsual(definition, migrationStep, table.definition)
         ? undefined
         : storedVersion(definition, place, table, given),
-    // The later pass mends the rows that are alike.
+    // The later step fixes the duplicate rows.
     unique: (table) => (isWriter && laterStep(migrationStep, table.definition) ? migrationStep.to : undefined),
   };
 }
 
-/** A migration step asks this for each of its rows, so the answers are kept. */
+/** A migration step asks this for each of its rows, so the answers are cached. */
 function isStoredAsUsual(
   definition: ServiceDefinition,
   migrationStep: StepDefinition,
@@ -70,7 +70,10 @@ function isStoredAsUsual(
 
 const storedAsUsual = new WeakMap<StepDefinition, ReadonlySet<TableDefinition>>();
 
-/** Returns `undefined` if the row is to be written as usual, and throws if a pass would miss a value of it. */
+/**
+ * Returns `undefined` if the row is to be written as usual, and throws if a migration step would miss one of its
+ * values.
+ */
 function storedVersion(
   definition: ServiceDefinition,
   place: StepPosition,
@@ -99,11 +102,11 @@ function storedVersion(
     return stored ? firstLost(fieldsLost(definition, table.definition, version, versions), given, stored) : "values";
   };
   const holding = (versions: readonly number[]) => versions.find((version) => !lostIn(version, versions));
-  // A pass may drop what its own version removes, unless another pass of that version has yet to get the row.
+  // A step may drop what its own version removes, unless another step of that version has yet to process the row.
   const needed = back(
     isWriter && ahead?.version !== migrationStep.version ? migrationStep.to : (ahead?.from ?? target),
   );
-  // Passes also read rows that they do not get.
+  // Steps also read rows other than the one that they are called with.
   const version = (isWriter ? undefined : holding(back(migrationStep.from))) ?? holding(needed);
   if (version !== undefined) return version;
   // An invalid value also keeps a version from holding the row, and the encoder names it.

@@ -27,7 +27,7 @@ type Migration = SystemRow<"Migration">;
 /** Calls the handler of an event that has waited. */
 type Resume = (waiting: Waiting, context: ApplyContext) => void;
 
-/** A step that looks at each row of a table. */
+/** A step that visits each row of a table. */
 interface TableStep {
   readonly step: Step;
   readonly table: StoredTable;
@@ -35,12 +35,13 @@ interface TableStep {
 }
 
 /**
- * Changes the version in batches, forwards and back: `versionChanged`, then the passes, then all rows and kept jobs are written
- * anew. Each batch is one transaction, so one that throws is kept like a failed timer, and tried again.
+ * Migrates to another version in batches, for upgrades and rollbacks: first `versionChanged` runs, then the migration
+ * steps, and then all rows and stored jobs are rewritten. Each batch is one transaction, so a batch that throws is
+ * stored like a failed timer, and retried.
  *
- * The leader makes a migration with passes an ordered one if all members can run that. Events then wait for closed tables and run
- * after the passes, and an undo log lets an operator call the passes off. Without it the rules are those of 0.2.0, whose logs must
- * give the same digests.
+ * If all members support it, the leader makes a migration with steps an ordered one. Events that need a locked table
+ * then wait and run after the steps, and an undo log lets an operator cancel the steps. Otherwise the rules of 0.2.0
+ * apply, whose logs must give the same digests.
  */
 export class Migrations {
   readonly undoLog: UndoLog;
@@ -64,17 +65,17 @@ export class Migrations {
     return this.#tables.migration.first();
   }
 
-  /** Whether the present migration has yet to end its handlers. */
+  /** Whether the current migration still has handlers to run. */
   get isPassing(): boolean {
     return HANDLER_PHASES.has(this.present?.step.type);
   }
 
-  /** The version to which the present migration can be called off; `undefined` if it cannot. */
+  /** The version to which the current migration can be cancelled; `undefined` if it cannot be cancelled. */
   get undoesTo(): number | undefined {
     return this.isPassing && this.present?.isOrdered ? this.present.from : undefined;
   }
 
-  /** The present migration, if this code lacks the step at which it stands. */
+  /** The current migration, if this code lacks the step that it has reached. */
   get unknown(): Migration | undefined {
     const migration = this.present;
     if (migration === undefined) return undefined;
@@ -82,18 +83,18 @@ export class Migrations {
     return isTooNew || this.#stepsLeft(migration) === undefined ? migration : undefined;
   }
 
-  /** Whether a pass will still get the row with this key. */
+  /** Whether a migration step will still be called with the row that has this key. */
   isAhead(table: StoredTable, key: TreeKey): boolean {
     return this.stepAhead(table, key) !== undefined;
   }
 
-  /** The next pass that will get the row with this key. */
+  /** The next migration step that will be called with the row that has this key. */
   stepAhead(table: StoredTable, key: TreeKey): StepDefinition | undefined {
     const place = this.#placeOf(this.present);
     return place && stepAhead(place, table.definition, key);
   }
 
-  /** For the writes of others than a pass; `undefined` if no pass is left. */
+  /** Chooses row versions for writes that do not come from a migration step; `undefined` if no step is left. */
   rowVersions(migration: Migration | undefined = this.present): RowVersions | undefined {
     const place = this.#placeOf(migration);
     return place && rowVersionsAt(this.#calls.code.definition, place);
@@ -106,13 +107,13 @@ export class Migrations {
       this.#attempt({ ...(this.present as Migration), from, to, step: { type: "Undo" }, after: undefined }, context);
       return;
     }
-    // The migration before this one may have been cut short while it deleted its log.
+    // The previous migration may have been interrupted while it deleted its undo log.
     this.undoLog.clear(context);
     const migrationSteps = migrationStepsOf(code, from, to);
     const [before, after] = [code.schemaVersionOf(from), code.schemaVersionOf(to)];
     const isClosed = (table: TableDefinition) =>
       existsIn(before, table) !== existsIn(after, table) ||
-      // Any pass may read a field that a command would drop.
+      // Any migration step may read a field that a command would drop.
       migrationSteps.some(
         (migrationStep) => migrationStep.table === table || losesFields(code.definition, table, before, after),
       );
@@ -121,7 +122,7 @@ export class Migrations {
     this.#attempt({ from, to, step: { type: "Begin" }, after: undefined, closed, isOrdered }, context);
   }
 
-  /** Runs the next batch. Returns false if no migration is under way. */
+  /** Runs the next batch. Returns false if no migration is in progress. */
   goOn(context: ApplyContext): boolean {
     const migration = this.present;
     if (migration === undefined) return false;
@@ -131,8 +132,9 @@ export class Migrations {
   }
 
   /**
-   * Ends a transaction that may use closed tables: `follow` calls the handlers `changed`. A batch, or an operator's repair of a closed
-   * table, goes into the undo log and closes all that it has written. So no command sees a sum that `changed` has kept for half of the rows.
+   * Ends a transaction that may use locked tables: `follow` calls the `changed` handlers. A batch, or an operator's
+   * repair of a locked table, goes into the undo log and locks every table that it has written. So no command sees a
+   * sum that `changed` has updated for only half of the rows.
    */
   endTransaction(follow: () => void): void {
     const { database } = this.#calls;
@@ -153,14 +155,16 @@ export class Migrations {
     this.#closeTables();
   }
 
-  /** Runs a batch of the waiting events, each as a call of its own. `waitingCount`: how many the batch before has left. */
+  /**
+   * Runs a batch of the waiting events, each as a separate call. `waitingCount`: how many the previous batch has left.
+   */
   #resumeEvents(waitingCount: number, context: ApplyContext): void {
     const { database, code } = this.#calls;
     const { waiting } = this.#failures;
     const system = systemCallsOf(context);
     const schemaVersion = code.schemaVersionOf(context.version);
     for (const table of database.stored) table.isClosed &&= !existsIn(schemaVersion, table.definition);
-    // A batch also makes up for the events that have come meanwhile, so the queue gets shorter under any load.
+    // A batch also covers the events that have arrived meanwhile, so the queue shrinks under any load.
     let count = limitsOf(context).rowsRewrittenPerEntryMax + Math.max(0, this.#tables.waiting.size - waitingCount);
     waiting.isResuming = true;
     try {
@@ -237,7 +241,10 @@ export class Migrations {
     for (const written of this.#calls.database.replacedRows().keys()) close(written);
   }
 
-  /** Rows that are only written anew have not changed for the handlers `changed`. A removed table stays closed until it is empty. */
+  /**
+   * Rows that are merely rewritten do not count as changed for the `changed` handlers. A removed table stays locked
+   * until it is empty.
+   */
   #endSteps(own: Context, closed: Set<number>): void {
     const { database, schemaVersion } = this.#calls;
     database.rowVersions = undefined;
@@ -290,11 +297,11 @@ export class Migrations {
     );
   }
 
-  /** The steps from the migration's own on; `undefined` if this code lacks that one. */
+  /** The remaining steps, starting with the migration's current one; `undefined` if this code lacks that step. */
   #stepsLeft({ from, to, step }: Migration): readonly TableStep[] | undefined {
     const { code, database } = this.#calls;
     const { queued, failedJobs, handledJobs, jobParts, undoLog, undoTimers } = this.#tables;
-    // Format 2 has no parts, and its logs must not get a step for them.
+    // Format 2 stores no parts of combined jobs, so its logs must not get a step for them.
     const hasParts = jobParts.size > 0 || (step.type === "Reword" && step.table === jobParts.stored.definition.tag);
     const isAfterPasses = step.type === "Undo" || step.type === "Resume";
     const steps: readonly TableStep[] = [
@@ -332,8 +339,8 @@ function lastKey({ after }: Migration, table: StoredTable): TreeKey | undefined 
 }
 
 const HANDLER_PHASES: ReadonlySet<Step["type"] | undefined> = new Set(["Begin", "Pass"] as const);
-/** In these steps only the tables are closed that the version lacks. */
+/** During these steps, only the tables that the version lacks are locked. */
 const OPEN_STEPS: ReadonlySet<Step["type"] | undefined> = new Set(["Rewrite", "Reword", "Forget"] as const);
-/** Deleting a part of the undo log takes about as long as writing so many rows. */
+/** Deleting a part of the undo log takes about as long as writing this many rows. */
 const ROWS_PER_UNDO_PART = 25;
 const TIMER_FIRED = { event: "timerFired", timer: REWRITE_TIMER } as const;

@@ -12,10 +12,10 @@ import type { Transactor } from "../transactor.ts";
 import { laterStep, rowVersionsAt } from "./migrated-rows.ts";
 import type { StepDefinition } from "./migration-steps.ts";
 
-/** Hears of each row that a pass is about to write. */
+/** Called with each row that a migration step is about to write. */
 export type PutListener = (table: StoredTable, key: TreeKey, text: RowText, given: Row) => void;
 
-/** Gives one row to a pass. Throws if the pass does, or if it would lose a row. */
+/** Calls a migration step with one row. Throws if the step throws, or if it would lose a row. */
 export function runStep(
   calls: Transactor,
   migrationStep: StepDefinition,
@@ -31,7 +31,7 @@ export function runStep(
   const guard = new StepGuard(table, key, text, onPut);
   database.guard = guard;
   database.rowVersions = rowVersionsAt(definition, { migrationStep, after: key, isWriter: true });
-  // Jobs and timers of an older version can wait. After a way back, older code must be able to read them.
+  // Jobs and timers of an older version may still be pending. After a rollback, older code must be able to read them.
   if (migrationStep.to < schemaVersion && definition.versions.includes(migrationStep.to))
     calls.schemaVersion = migrationStep.to;
   try {
@@ -52,7 +52,7 @@ export function runStep(
   }
 }
 
-/** Follows the call of a pass for one row. */
+/** Observes the call of a migration step for one row. */
 class StepGuard implements RowGuard {
   hasPut = false;
   readonly #table: StoredTable;
@@ -76,7 +76,7 @@ class StepGuard implements RowGuard {
   }
 
   put(table: StoredTable, key: TreeKey, old: RowText | undefined, text: RowText, given: Row): void {
-    // The pass would meet a row with a later key again.
+    // The step would be called again with a row that has a later key.
     if (table === this.#table && key !== this.#key)
       throw new Error("it puts a row with another key into the same table: a new key needs a new table");
     if (old !== undefined && !this.#hasSeen(old)) {

@@ -15,34 +15,36 @@ import { rowVersionsAt } from "./migrated-rows.ts";
 import type { StepDefinition } from "./migration-steps.ts";
 import { type PutListener, runStep } from "./run-step.ts";
 
-/** Does some rows at each step. */
+/** A task that processes some rows at each step. */
 type Work = Generator<undefined, void, undefined>;
 
 /**
- * The dry run of the passes of a change. It runs them on a copy of the tables while commands go on, and then catches up with the rows
- * that these have changed, so that little is left for `finish`, during which commands wait.
+ * The dry run of the migration steps of a version change. It runs the steps on a copy of the tables while commands
+ * continue, and then catches up with the rows that those commands have changed. So little is left for `finish`, during
+ * which commands wait.
  *
- * Catching up repeats the passes for single rows. That is exact only if each row is converted by itself, and not if passes read
- * tables or `changed` keeps a sum. So a problem counts only when a whole run on one state has found it. For the same reason `finish`
- * repeats the whole run if the rows depend on each other, and are few enough for commands to wait.
+ * Catching up repeats the steps for single rows. That is exact only if each row is converted independently, and not if
+ * steps read tables or `changed` keeps a sum. So a problem counts only when a full run on one state has found it. For
+ * the same reason `finish` repeats the full run if the rows depend on each other, and are few enough for commands to
+ * wait.
  */
 export class StepDryRun {
-  /** The result of the last whole run. */
+  /** The result of the last full run. */
   steps: readonly MigrationStep[] = [];
   readonly #code: ServiceCode;
   readonly #steps: readonly StepDefinition[];
   readonly #change: DryRunInput;
   readonly #target: RowTarget;
   #findings = new Findings();
-  /** Whether a whole run has found a problem. */
+  /** Whether a full run has found a problem. */
   #isRefused = false;
   /** The names of the tables that `versionChanged` has used. */
   readonly #usedByHandler = new Set<string>();
   /** The tables as the dry run has last read them. */
   #seen: Database;
-  /** The same after the passes. */
+  /** The same tables after the migration steps. */
   #tried: Transactions;
-  /** By how many bytes the rows of the passed tables grow when they are written anew. */
+  /** By how many bytes the rows of the migrated tables grow when they are rewritten. */
   #growth = 0;
 
   constructor(
@@ -73,7 +75,7 @@ export class StepDryRun {
     }
   }
 
-  /** What speaks against the passes, and by how many bytes they let the tables of the new version grow. */
+  /** The problems of the migration steps, and by how many bytes the steps grow the tables of the new version. */
   finish(database: Database): { readonly problems: readonly string[]; readonly growth: number } {
     if (!this.#isRefused && !isSame(database, this.#seen)) {
       const isComplete = this.#repeatsWholeRun;
@@ -146,7 +148,10 @@ export class StepDryRun {
     }
   }
 
-  /** `versionChanged` runs once, before all passes. So it must keep apart from the passes of the skipped versions. */
+  /**
+   * `versionChanged` runs once, before all migration steps. So it must not use the tables of the steps of skipped
+   * versions.
+   */
   #checkOrder(migrationStep: StepDefinition, name: string): void {
     // A new store has only the rows of that handler.
     if (migrationStep.active === this.#change.to || !this.#usedByHandler.has(name) || this.#seen.sums.bytes === 0)
@@ -158,12 +163,12 @@ export class StepDryRun {
     );
   }
 
-  /** Takes back what the passes have made of the old form of each changed row, and gives them the new one. */
+  /** Undoes what the migration steps wrote for the old value of each changed row, and runs them on the new value. */
   *#catchUp(present: Database): Work {
     const earlier = new Transactions(this.#code, this.#seen);
     const [now, tried] = [present.copy(), this.#tried.database];
     this.#seen = now;
-    // What `changed` has written for the old form of a row cannot be taken back, so it would count twice.
+    // What `changed` has written for the old value of a row cannot be undone, so it would count twice.
     for (const table of tried.stored) table.isFollowed = false;
     const reset = (tag: number, key: TreeKey) => {
       const table = tried.tableTagged(tag) as StoredTable;
@@ -191,7 +196,7 @@ export class StepDryRun {
       yield* this.#inBatches(changed.get(table.definition.tag) ?? [], (key) => this.#checkFit(table, key));
   }
 
-  /** Finds the rows that a pass writes for a row, and changes nothing. */
+  /** Finds the rows that a migration step writes for a row, and changes nothing. */
   #probe(calls: Transactions, migrationStep: StepDefinition, key: TreeKey, onPut: PutListener): void {
     try {
       calls.run(this.#change.context, (own) => {
@@ -199,7 +204,7 @@ export class StepDryRun {
         throw UNDO;
       });
     } catch {
-      // A pass that needs the rows of an earlier one may throw here. Its rows stay as they are then.
+      // A step that needs the rows of an earlier one may throw here. Its rows stay as they are then.
     }
   }
 
@@ -207,7 +212,7 @@ export class StepDryRun {
     const { from, version: to, acceptsLoss } = this.#target;
     const check: PutListener = (table, _, text, given) => {
       if (to >= from || acceptsLoss) return;
-      // The row may be stored in a version in between. Those of tables with a pass are checked at the end.
+      // The row may be stored in an intermediate version. Rows of tables with a migration step are checked at the end.
       const isChecked = this.#steps.some((one) => one.table === table.definition);
       const fit = isChecked ? 0 : fitOf(table, text, this.#target);
       if (typeof fit === "string") throw new Error(`it writes ${rowName(table, given)}, and ${fit}`);
@@ -258,7 +263,7 @@ function isSame(database: Database, earlier: Database): boolean {
   return Buffer.compare(database.sums.digest(), earlier.sums.digest()) === 0;
 }
 
-/** A context that tells which tables a handler takes from it. */
+/** A context that records which tables a handler uses. */
 function watched(own: Context, onUse: (table: string) => void): Context {
   const tables = new Proxy(own.tables, {
     get(all, name) {
@@ -284,5 +289,5 @@ function* keysOf(tree: {
 const UNDO = new Error("the transaction is undone");
 const ROWS_PER_TURN = 500;
 const ROUNDS_MAX = 8;
-/** So many rows keep commands waiting for about half a second. */
+/** This many rows keep commands waiting for about half a second. */
 const REPEATED_ROWS_MAX = 50_000;

@@ -4,7 +4,7 @@ import type { ClientConnection, ConnectionHandlers } from "../transport.ts";
 import { closeCodes, framesProtocol, pieceBytes, piecesProtocol, tokenProtocol } from "./subprotocol.ts";
 import { type Tokens, tokenProblem } from "./tokens.ts";
 
-/** What a connection uses of the standard's `WebSocket`. */
+/** The part of the standard `WebSocket` that a connection uses. */
 export interface Socket {
   binaryType: string;
   readonly bufferedAmount?: number;
@@ -16,7 +16,7 @@ export interface Socket {
   onclose: unknown;
   send(data: Uint8Array<ArrayBuffer>): void;
   close(code?: number): void;
-  /** Only sockets of the package `ws` can end without the peer's consent. */
+  /** Only sockets of the package `ws` can be closed without a closing handshake. */
   terminate?(): void;
   /** Why the socket could not connect, if its event `error` does not say so. */
   readonly failure?: string | undefined;

@@ -16,8 +16,8 @@ function keyOf(socket: Socket): Key {
 }
 
 /**
- * The connections of one listener whose handshake is under way, oldest first: TCP, TLS, the HTTP request, and the check of
- * the token. Ends those that take too long, and the oldest one when there are too many.
+ * The connections of one listener whose handshake is in progress, oldest first: TCP, TLS, the HTTP request, and the
+ * check of the token. Ends those that take too long, and the oldest one when there are too many.
  */
 export class Handshakes {
   readonly #handshakes = new Map<Key, Handshake>();
@@ -59,7 +59,7 @@ export class Handshakes {
     this.#handshakes.delete(keyOf(socket));
   }
 
-  /** Ends every connection whose handshake is under way. */
+  /** Ends every connection whose handshake is in progress. */
   close(): void {
     this.#alarm.clear();
     for (const { socket } of this.#handshakes.values()) socket.destroy();

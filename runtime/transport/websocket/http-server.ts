@@ -34,7 +34,7 @@ export async function listenOnHttp(
   }
   servedPaths.set(http, paths.add(given.path));
   const bound = http.address();
-  // A Unix socket has neither host nor port, so the given address names the proxy before it.
+  // A Unix socket has neither host nor port, so the given address names the proxy in front of it.
   const actual =
     bound === null || typeof bound === "string" ? given : { ...given, host: bound.address, port: bound.port };
   const listener = new WebSocketListener(formatListeningAddress(actual), settings, handlers, async () => {
@@ -82,7 +82,7 @@ function attach(listener: WebSocketListener, http: Server, path: string, paths: 
   return () => void http.off("upgrade", upgrade).off("request", request).off("error", failed);
 }
 
-/** Does for the transport's own HTTP server what a program does for its own: limits, and answers to other requests. */
+/** Configures the transport's own HTTP server as a program would: it sets limits, and answers other requests. */
 function guard(listener: WebSocketListener, http: Server): void {
   http.maxConnections = limits.connectionsMax;
   http.on("connection", (socket) => listener.arrived(socket));

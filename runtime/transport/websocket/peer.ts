@@ -42,10 +42,10 @@ export class Peer {
   readonly #heartbeat = new Heartbeat(limits.heartbeatIntervalMs, performance.now());
   readonly #receipts = new Receipts();
   readonly #progress = new FrameProgress();
-  /** Whether the present piece of data has completed a message, a ping or a pong. */
+  /** Whether the current piece of data has completed a message, a ping or a pong. */
   #hasCompleted = false;
   #bytesSincePing = 0;
-  /** How many bytes the kernel had taken at the last look while reading is paused. */
+  /** How many bytes the kernel had taken at the last check while reading is paused. */
   #takenBytes = 0;
 
   constructor(socket: WebSocket, tcp: Socket, handlers: PeerHandlers) {

@@ -6,8 +6,8 @@ import { answer, ignoreErrors, type ListenerSettings, WebSocketListener } from "
 import { formatListeningAddress, parseListeningAddress } from "./listening-address.ts";
 
 /**
- * A listener without a socket, to which the program passes requests. Its address is the program's word for where clients
- * reach it, and the server judges by it whether other machines can.
+ * A listener without a socket, to which the program passes requests. The program declares the address at which clients
+ * reach it, and the server uses that address to judge whether other machines can.
  */
 export class RoutedUpgrades {
   readonly #settings: ListenerSettings;

@@ -13,9 +13,12 @@ export const framesProtocol = "hawser.1";
 export const piecesProtocol = "hawser.1.pieces";
 /** A piece takes less than three seconds at 50 kbit/s. */
 export const pieceBytes: number = 16 * 1024;
-/** Stands before the token. The server never chooses this subprotocol. */
+/** The prefix of the token. The server never chooses this subprotocol. */
 const tokenPrefix = "hawser.token.";
-/** Takes its place for a token with `/` or `=`, as Base64 has them. No subprotocol may have these, so they are percent-encoded. */
+/**
+ * Replaces that prefix for a token with `/` or `=`, as Base64 has them. No subprotocol may have these, so they are
+ * percent-encoded.
+ */
 const escapedTokenPrefix = "hawser.escaped-token.";
 
 /** The subprotocol that carries a token. */

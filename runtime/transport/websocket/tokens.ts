@@ -4,15 +4,15 @@ import { closeCodes, tokenEnded } from "./subprotocol.ts";
 type TokenSource = string | (() => string | Promise<string>) | undefined;
 
 /**
- * A client's source of tokens, and what servers have said about them. A function often keeps its token until that ends by the
- * client's clock, which may be behind the server's. So the refusal of such a token is not final until the function has had
- * time to renew it.
+ * A client's source of tokens, and what servers have said about them. A function often keeps its token until it expires
+ * by the client's clock, which may be behind the server's. So the refusal of such a token is not final until the
+ * function has had time to renew it.
  */
 export class Tokens {
   readonly source: TokenSource;
   #admitted: string | undefined;
   #ended: string | undefined;
-  /** When the present series of refusals began, in monotonic milliseconds. */
+  /** When the current series of refusals began, in monotonic milliseconds. */
   #refusedAt: number | undefined;
 
   constructor(source: TokenSource) {
@@ -25,7 +25,7 @@ export class Tokens {
     this.#refusedAt = undefined;
   }
 
-  /** Notes that the connection with this token was closed. Returns whether the client is refused for good. */
+  /** Notes that the connection with this token was closed. Returns whether the client is refused permanently. */
   closed(token: string | undefined, code: number, reason: string): boolean {
     if (reason === tokenEnded) this.#ended = token;
     if (code !== closeCodes.unauthorized) return false;

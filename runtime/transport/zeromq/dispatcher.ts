@@ -11,7 +11,7 @@ const sendBurstMax = 64;
  * it.
  */
 const eagerAttemptsMax = 2;
-/** First pause between attempts at pipes that stay full. libzmq does not report when there is room again. */
+/** First pause between attempts at pipes that stay full. libzmq does not report when a pipe has space again. */
 const retryMinMs = 1;
 /** Longest pause. The pause doubles while all attempts fail. */
 const retryMaxMs = 16;

@@ -191,8 +191,8 @@ class ZeromqListener implements Listener {
     const linger = new Linger(limits.closeLingerMs);
     await this.#dispatcher.finish(linger);
     await this.#socket.close(linger.remainingMs);
-    // The admission closes after the socket, so that clients whose handshake is under way are not told that their
-    // key is wrong.
+    // The admission closes after the socket, so that clients whose handshake is in progress are not told that their key
+    // is wrong.
     await this.#admission.close();
   }
 }

@@ -16,7 +16,7 @@ import type { Waiting } from "./socket.ts";
 const sendPipeFramesMax = 256;
 /**
  * 0 means no limit. With a limit, libzmq 4.3.5 can abort the whole process: this happens if a peer sends more frames
- * than fit, including a PING, and disconnects before they are read. So any client could end the process. Without a
+ * than fit, including a PING, and disconnects before they are read. So any client could crash the process. Without a
  * limit, a peer that sends too much costs memory while the event loop is behind.
  */
 const receivePipeFramesMax = 0;
@@ -38,7 +38,7 @@ export interface ZeromqSettings {
  */
 const curveOverheadBytes = 33;
 
-/** Options of both kinds of sockets. They set no heartbeats, because the protocol above has its own signs of life. */
+/** Options of both kinds of sockets. They set no heartbeats, because the protocol above has its own keep-alives. */
 function commonOptions() {
   return {
     linger: limits.closeLingerMs,

@@ -2,7 +2,7 @@ import { writeSync } from "node:fs";
 import { connect, type OnReadOpts, Socket, type TcpNetConnectOpts } from "node:net";
 
 /**
- * Sockets that read and write past Node's streams. They read into one shared buffer, by Node's option `onread`, and emit a copy of
+ * Sockets that bypass Node's streams. They read into one shared buffer, by Node's option `onread`, and emit a copy of
  * each piece as `data`.
  *
  * An ordinary socket allocates 64 KiB for each read, shrinks them, and passes them through a readable stream. Where every
@@ -34,8 +34,9 @@ export function acceptDirectly(accepted: Socket): Socket {
 }
 
 /**
- * Gives bytes straight to the kernel, which saves the stream and its request, and returns how many it has taken. Pass the rest to
- * `socket.write`, which waits for room and reports a broken connection. On Windows a socket has no descriptor.
+ * Gives bytes straight to the kernel, which saves the stream and its request, and returns how many it has taken. Pass
+ * the rest to `socket.write`, which waits for buffer space and reports a broken connection. On Windows a socket has no
+ * descriptor.
  */
 export function writeDirectly(socket: Socket, bytes: Uint8Array): number {
   if (!isNode || socket.connecting || socket.writableLength > 0) return 0;

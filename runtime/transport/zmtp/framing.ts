@@ -78,7 +78,7 @@ export class FrameReader {
   wholeBodyBytes = 0;
   /** Number of bytes of that message that must still be skipped. */
   #bytesToPass = 0;
-  /** The piece that is being read, and the present position in it. */
+  /** The piece that is being read, and the current position in it. */
   #piece: Buffer = nothing;
   #offset = 0;
   /** The memory of the piece. It is stored here because reading it for each frame would double the cost of a view. */

@@ -33,7 +33,7 @@ class ZmtpListener implements Listener {
   readonly #server: Server;
   readonly #settings: ZmtpSettings;
   readonly #handlers: ListenerHandlers;
-  /** Connections whose handshake is under way, oldest first. */
+  /** Connections whose handshake is in progress, oldest first. */
   readonly #handshaking = new Set<ZmtpSocket>();
   readonly #clients = new Map<RoutingId, ZmtpSocket>();
   readonly #connectionsMax = limits.connectionsMax;

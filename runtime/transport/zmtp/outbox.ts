@@ -4,8 +4,8 @@ import { headerBytesMax, sealedFrameOf, writeHeader } from "./framing.ts";
 import type { Seal } from "./mechanism.ts";
 
 /**
- * Frames that wait to be sent to one peer. Messages keep their order. Commands overtake them, because a sign of life
- * must not wait behind megabytes.
+ * Frames that wait to be sent to one peer. Messages keep their order. Commands overtake them, because a heartbeat must
+ * not wait behind megabytes.
  */
 export class Outbox {
   /** The limit of `bytes`. */

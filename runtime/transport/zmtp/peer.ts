@@ -28,7 +28,7 @@ export interface PeerEffects {
   write(bytes: Uint8Array): void;
   /** The handshake is complete, and messages may be sent. */
   ready(): void;
-  /** A long frame is under way, in either direction. */
+  /** A long frame is in transit, in either direction. */
   progressed?: (() => void) | undefined;
   /** Like `ConnectionHandlers.tooLong`. */
   tooLong?: ((frame: LongFrame) => boolean) | undefined;
@@ -58,7 +58,7 @@ export class Peer {
   #receipts: Receipts | undefined;
   /** Exists only while a frame is incomplete, to save memory. */
   #progress: FrameProgress | undefined;
-  /** When the handshake must be complete, or when to look at the heartbeat next. */
+  /** When the handshake must be complete, or when to check the heartbeat next. */
   #dueAt: number;
   /** When the connection ends if the peer sends nothing before, as the peer has requested. */
   #lifetimeEndsAt: number | undefined;
@@ -299,8 +299,8 @@ function ownProperties(socketType: SocketType): Properties {
 }
 
 /**
- * The lifetime that this side requests: how long the peer should wait for a sign of life. 0 stands for no limit, which
- * is used if the peer could not count that far.
+ * The lifetime that this side requests: how long the peer should wait for a heartbeat. 0 stands for no limit, which is
+ * used if the peer could not count that far.
  */
 function lifetimeTicks(heartbeatIntervalMs: number): number {
   const intervalTicks = heartbeatIntervalMs / millisecondsPerTick;

@@ -21,7 +21,7 @@ export interface ZmtpSocketHandlers {
   /** The handshake is complete. */
   ready(): void;
   received(message: Uint8Array): void;
-  /** A long frame is under way, in either direction. */
+  /** A long frame is in transit, in either direction. */
   readonly progressed?: (() => void) | undefined;
   /** Like `ConnectionHandlers.tooLong`. */
   readonly tooLong?: ((frame: LongFrame) => boolean) | undefined;
@@ -54,7 +54,7 @@ export class ZmtpSocket {
   #isBurstDue = false;
   /** Whether the kernel has not accepted all of the last write yet. */
   #isWriting = false;
-  /** How many bytes the kernel had taken at the last look during that write. */
+  /** How many bytes the kernel had taken at the last check during that write. */
   #takenBytes = 0;
   /** Whether reading is paused until the peer has read some of its waiting bytes. */
   #isThrottled = false;
@@ -367,7 +367,7 @@ const slab = new SendSlab();
 
 let flushes: (() => void)[] = [];
 
-/** Runs `flush` after the present callback, before the event loop continues. */
+/** Runs `flush` after the current callback, before the event loop continues. */
 function flushAtEndOfTurn(flush: () => void): void {
   if (flushes.push(flush) === 1) atEndOfTurn(flushAll);
 }

@@ -1,16 +1,22 @@
-/** Copies a message with some of its enum values or records changed. Whatever does not fit the schema stays, so that the encoder names it. */
+/**
+ * Copies a message with some of its enum values or records changed. Anything that does not fit the schema is left
+ * unchanged, so that the encoder reports it.
+ */
 import { isRecord } from "../values.ts";
 import { chosenShape, type Deciders, propertyOf, withConstants } from "./deciders.ts";
 import type { JsonRecordShape, JsonShape, JsonShapes } from "./shapes.ts";
 
-/** What a service in the short form has removed, and the shapes that lead there from each family. */
+/**
+ * The values and fields that a service in the short form has removed, and the shapes through which each family reaches
+ * them.
+ */
 export interface Removals {
   readonly shapes: JsonShapes;
-  /** By enum and value: what it becomes from a version on. */
+  /** For each enum and value: the value that replaces it from some version on. */
   readonly values: Readonly<
     Record<string, Readonly<Record<string, { readonly since: number; readonly name: string }>>>
   >;
-  /** By record and field: the first version without it, and its value for older ones. */
+  /** For each record and field: the first version without the field, and the value to use for older versions. */
   readonly fields: Readonly<
     Record<string, Readonly<Record<string, { readonly since: number; readonly value?: unknown }>>>
   >;

@@ -2,7 +2,7 @@ import { isObject, isUnknownTag } from "../values.ts";
 import { WireError } from "../wire-error.ts";
 import type { JsonChoiceShape, JsonField, JsonRecordShape, JsonShape } from "./shapes.ts";
 
-/** The earlier fields that decide on the types of later ones, from the nearest one outwards. */
+/** The earlier fields that select the types of later ones, from the nearest one outwards. */
 export type Deciders = { readonly name: string; readonly value: unknown; readonly outer: Deciders } | undefined;
 
 /** What the first field of a record can refer to. */

@@ -9,19 +9,24 @@ import type { JsonView, VersionedValue } from "./versions.ts";
 
 /** Turns the messages of a family into JSON, and JSON into messages. Its functions throw WireError, whose `path` names the field. */
 export interface JsonCodec<Message, Read = Message> {
-  /** One line of JSON. With a `version` it has the fields and names of that version, whose encoder must accept the message. */
+  /**
+   * Returns a message as one line of JSON. With a `version` the JSON has the fields and names of that version, whose
+   * encoder must accept the message.
+   */
   readonly toJson: ((message: Message, options: ToJsonOptions) => string) & ((message: Message) => string);
-  /** The message of a JSON text. The encoder of `options.version`, or else of some version, accepts the result. */
+  /**
+   * Parses a JSON text into a message. The encoder of `options.version`, or else of some version, accepts the result.
+   */
   readonly fromJson: (text: string | Uint8Array, options?: JsonOptions) => Read;
   /** The same for JSON that `parseJson` has parsed, or `JSON.parse`, which does not notice duplicate keys. */
   readonly fromJsonValue: (json: unknown, options?: Omit<JsonOptions, keyof JsonLimits>) => Read;
 }
 
 export interface ToJsonOptions {
-  /** Default: the JSON has the fields of all versions, under today's names. */
+  /** Default: the JSON has the fields of all versions, under their current names. */
   readonly version?: number | undefined;
   /**
-   * Shows a message that was decoded before, so no encoder checks it.
+   * Skips the check by an encoder. Use it to show a message that was already decoded.
    * @internal
    */
   readonly view?: JsonView | undefined;
@@ -31,18 +36,18 @@ export interface JsonOptions extends JsonLimits {
   /** The JSON has only the fields of this version, under the names that they have there. */
   readonly version?: number | undefined;
   /**
-   * Gets the values that only some versions have a place for. The JSON may then have the former names of fields.
+   * Receives the values that only some versions can hold. The JSON may then use the former names of fields.
    * @internal
    */
   readonly versioned?: VersionedValue[] | undefined;
   /** The only message to accept. The JSON may then leave `type` out. */
   readonly type?: string | undefined;
   /**
-   * Takes bytes as `hawser decode --text` prints them: as their text in UTF-8, or as `{"$bytes": "00ff"}`.
+   * Accepts bytes as `hawser decode --text` prints them: as their text in UTF-8, or as `{"$bytes": "00ff"}`.
    * @internal
    */
   readonly bytesAsText?: boolean | undefined;
-  /** Takes a missing field of the type `null<n, T>` for null, because some encoders never write null. */
+  /** Treats a missing field of the type `null<n, T>` as null, because some encoders never write null. */
   readonly missingAsNull?: boolean | undefined;
 }
 
@@ -52,7 +57,10 @@ export interface JsonCheck<Message> {
   readonly decode: (frame: Uint8Array) => Message;
 }
 
-/** Generated code calls this for each family. `versions` check what was read, and begin with the newest one, as `numbers` do. */
+/**
+ * Generated code calls this for each family. The codecs in `versions` validate what was read. `versions` and `numbers`
+ * list the newest version first.
+ */
 export function jsonCodec<Message, Read extends Message = Message>(
   shapes: JsonShapes,
   family: string,
@@ -101,8 +109,9 @@ export function jsonCodec<Message, Read extends Message = Message>(
 }
 
 /**
- * Encodes a message in the first version that accepts it. Returns a function that decodes the frame. An older version can accept
- * a wrong value by dropping it, so it overrules a refusal only if its own form of the message gets the same one.
+ * Encodes a message in the first version that accepts it. Returns a function that decodes the frame. An older version
+ * can accept a wrong value by dropping it, so it overrides a refusal only if its own form of the message gets the same
+ * refusal.
  */
 function encoded<Message>(message: Message, versions: readonly JsonCheck<Message>[]): () => Message {
   let refusal: WireError | undefined;

@@ -9,7 +9,7 @@ import { hexBytes } from "./scalar-texts.ts";
 import type { JsonField, JsonRecordShape, JsonShape, JsonShapes, JsonUnionShape } from "./shapes.ts";
 import { currentName, type JsonView, keyIn, type VersionedValue } from "./versions.ts";
 
-/** The value of one of the schema's own functions, and the keys that lead to it from the message. */
+/** The value of one of the schema's custom functions, and the keys that lead to it from the message. */
 export interface OwnPlace {
   readonly keys: readonly (string | number)[];
   readonly path: string;
@@ -28,7 +28,10 @@ export class JsonReader {
   #view: JsonView | undefined;
   #versioned: VersionedValue[] | undefined;
 
-  /** With `versioned` the reader also takes the former names of fields, and lists there what only some versions have. */
+  /**
+   * With `versioned` the reader also takes the former names of fields, and records in it the values that only some
+   * versions have.
+   */
   constructor(
     shapes: JsonShapes,
     bytesAsText: boolean,
@@ -43,7 +46,7 @@ export class JsonReader {
     this.#versioned = versioned;
   }
 
-  /** With `type` the JSON need not have one. */
+  /** If `type` is given, the JSON may leave it out. */
   message(json: unknown, family: JsonUnionShape, type: string | undefined): unknown {
     const object = objectOf(json, "json");
     const { type: written = type } = object;
@@ -203,7 +206,7 @@ export class JsonReader {
     return before === undefined || (this.#view?.version ?? before) < before ? defaultOf(field, deciders) : undefined;
   }
 
-  /** The text of a default has today's names and the fields of all versions. Its bytes are hexadecimal digits. */
+  /** The text of a default has the current names and the fields of all versions. Its bytes are hexadecimal digits. */
   #default(text: string, { name, shape }: JsonField, path: string, deciders: Deciders): unknown {
     const before = [this.#bytesAsText, this.#view, this.#versioned] as const;
     [this.#bytesAsText, this.#view, this.#versioned] = [false, undefined, undefined];

@@ -8,7 +8,7 @@ import { readText } from "./read-scalars.ts";
 import { floatText, floatWords, hexBytes, hexText, readableText } from "./scalar-texts.ts";
 
 /**
- * The values of a schema's own functions. The schema does not know their types, so their JSON names what JSON lacks:
+ * The values of a schema's custom functions. The schema does not know their types, so their JSON names what JSON lacks:
  * `{"$bytes": "00ff"}`, `{"$bigint": "1"}` and `{"$float": "NaN"}`.
  */
 

@@ -3,15 +3,15 @@ import { hasOwn, setEntry } from "../values.ts";
 import { invalidValue, WireError } from "../wire-error.ts";
 import { jsonDepthMax, jsonSizeMax, jsonValuesMax } from "./limits.ts";
 
-/** Past these limits a JSON text is refused with `ERR_WIRE_TOO_LARGE`. */
+/** Beyond these limits a JSON text is refused with `ERR_WIRE_TOO_LARGE`. */
 export interface JsonLimits {
-  /** The most bytes of the text, or characters of a string. Default: 256 MiB. */
+  /** The greatest size of the text, in bytes, or in characters if it is a string. Default: 256 MiB. */
   readonly sizeMax?: number | undefined;
-  /** The most elements and properties in the text. Default: 4,194,304. */
+  /** The greatest number of elements and properties in the text. Default: 4,194,304. */
   readonly valuesMax?: number | undefined;
 }
 
-/** A number whose digits a `number` does not hold, and which would look like another integer: `1.0000000000000000001`, 2^53 + 1. */
+/** A number that JavaScript would round to a different integer, such as `1.0000000000000000001` or 2^53 + 1. */
 export class RoundedNumber {
   readonly text: string;
 
@@ -44,7 +44,7 @@ export function tooDeepForJson(): WireError {
   return tooLarge(`is nested more than ${jsonDepthMax} deep`);
 }
 
-/** To make one takes longer than to parse a short text. */
+/** Creating one takes longer than parsing a short text. */
 let decoder: InstanceType<typeof TextDecoder> | undefined;
 
 function textOf(bytes: Uint8Array): string {
@@ -127,7 +127,7 @@ class Parser {
     return items;
   }
 
-  /** Passes over an opening bracket, and says whether a value follows. */
+  /** Skips an opening bracket, and says whether a value follows. */
   #opens(closing: string): boolean {
     if (this.#place.length === jsonDepthMax) throw tooDeepForJson();
     this.#count();
@@ -202,7 +202,7 @@ class Parser {
     return value;
   }
 
-  /** Passes over white space. */
+  /** Skips white space. */
   #next(): string | undefined {
     let next = this.#text[this.#at];
     while (next === " " || next === "\n" || next === "\r" || next === "\t") next = this.#text[++this.#at];

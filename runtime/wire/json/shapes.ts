@@ -1,9 +1,9 @@
-/** The JSON of a schema's types, cases, messages and families, by their names. The generator writes it. */
+/** Describes the JSON of a schema's types, cases, messages and families, by their names. The generator writes it. */
 export type JsonShapes = Readonly<Record<string, JsonShape>>;
 
 /** What a value looks like in JSON. Constraints are not here, because encoders check them. */
 export type JsonShape =
-  /** `own` is the value of one of the schema's functions. */
+  /** `own` is a value that one of the schema's custom functions reads and writes. */
   | { readonly kind: "boolean" | "text" | "bytes" | "uuid" | "ipv4" | "ipv6" | "own" }
   | JsonIntegerShape
   | { readonly kind: "bigint"; readonly min: string; readonly max: string }
@@ -35,7 +35,7 @@ export interface JsonIntegerShape {
 export interface JsonRecordShape {
   readonly kind: "record";
   readonly fields: readonly JsonField[];
-  /** Parts that decide on the types of fields, and are no fields themselves. */
+  /** Parts that select the types of fields, but are not fields themselves. */
   readonly constants?: Readonly<Record<string, number | string>>;
 }
 
@@ -45,7 +45,10 @@ export interface JsonField {
   readonly isOptional?: boolean;
   /** The JSON text that stands for the field if it is left out. */
   readonly default?: string;
-  /** The same for a field with `when`. It applies if the field that decides is there and `choice` has a case for it, or with `isNot` none. */
+  /**
+   * The default of a field with `when`. It applies if the deciding field is present and `choice` has a case for its
+   * value, or, with `isNot`, has none.
+   */
   readonly conditionalDefault?: {
     readonly text: string;
     readonly choice: JsonChoiceShape<unknown>;
@@ -70,9 +73,11 @@ export interface JsonFieldVersions extends JsonVersions {
   readonly isIgnorable?: boolean;
   /** The field is optional from this version on, so its `default` applies only to the JSON of an older one. */
   readonly defaultBefore?: number;
-  /** The field has got its `default` for its removal, so the JSON of a version with the field must have it. */
+  /** The field got its `default` only when it was removed, so JSON of a version that has the field must contain it. */
   readonly isRequired?: boolean;
-  /** The names in older versions, oldest first. Each holds from the `before` of the one before it. */
+  /**
+   * The field's names in older versions, oldest first. Each name applies from the `before` of the previous entry on.
+   */
   readonly formerNames?: readonly { readonly before: number; readonly name: string }[];
 }
 
@@ -88,10 +93,10 @@ export interface JsonUnionShape {
   readonly formerNames?: JsonFormerNames;
 }
 
-/** By today's name of a value or a message: its names in older versions, as in `JsonFieldVersions`. */
+/** For the current name of each value or message: its names in older versions, as in `JsonFieldVersions`. */
 export type JsonFormerNames = Readonly<Record<string, NonNullable<JsonFieldVersions["formerNames"]>>>;
 
-/** A value whose type an earlier field decides on. */
+/** A value whose type depends on an earlier field. */
 export interface JsonChoiceShape<Value = number | string | null> {
   readonly kind: "choice";
   /** The name of the field, then the properties that lead to the value which decides. */

@@ -1,6 +1,6 @@
 import type { JsonField, JsonFormerNames, JsonVersions } from "./shapes.ts";
 
-/** A value in a JSON text that only some versions have a place for. */
+/** A value in a JSON text that only some versions can hold. */
 export interface VersionedValue extends JsonVersions {
   readonly path: string;
 }

@@ -2,7 +2,7 @@ import { markAsUntransferable } from "node:worker_threads";
 
 export { readShortAscii, shortReadMax, writeShortAscii } from "../ascii.ts";
 
-/** What codecs use of the platform, where there is Node or something like it: Bun and Deno. `web.ts` is for all others. */
+/** The platform functions that codecs use in Node, Bun and Deno. `web.ts` is for all other platforms. */
 
 /**
  * The internal functions behind `toString` and `write` of Node's Buffer. Calling them directly saves half of the time.
@@ -18,7 +18,7 @@ export function decodeUtf8(bytes: Uint8Array, start: number, end: number): strin
   return utf8Slice.call(bytes, start, end);
 }
 
-/** Writes `text` at `start`, where it has room, and returns the number of bytes. */
+/** Writes `text` at `start`, where there must be space for it, and returns the number of bytes. */
 export function encodeUtf8(text: string, bytes: Uint8Array, start: number): number {
   return utf8Write.call(bytes, text, start);
 }
@@ -28,7 +28,7 @@ export function newMemory(size: number): Uint8Array {
   return Buffer.allocUnsafeSlow(size);
 }
 
-/** Prevents that memory goes to another thread. Returns false if the platform cannot prevent it. */
+/** Prevents memory from being transferred to another thread. Returns false if the platform cannot prevent it. */
 export function keepInThread(memory: ArrayBufferLike): boolean {
   markAsUntransferable(memory);
   return true;

@@ -1,4 +1,4 @@
-/** What codecs use of the platform, where there is no Node: the same functions as in `node.ts`, for browsers and others. */
+/** The platform functions that codecs use without Node, as in browsers. They are the same functions as in `node.ts`. */
 
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 const encoder = new TextEncoder();

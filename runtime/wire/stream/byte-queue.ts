@@ -29,7 +29,10 @@ export class ByteQueue {
     if (this.length === 0) this.#use(nothing, 0, false);
   }
 
-  /** Prepares the remaining bytes for a wait: they leave the piece, whose owner may reuse it, and memory that they do not need. */
+  /**
+   * Prepares the remaining bytes for a wait. They are copied out of the piece, whose owner may reuse it, and unneeded
+   * memory is released.
+   */
   shrink(): void {
     if (this.#isBorrowed || this.#store.length > 4 * this.length) this.#move(this.length);
   }

@@ -2,7 +2,10 @@ import { lengthOutOfRange, WireError, type WireErrorCode } from "../wire-error.t
 import type { FrameInstruction } from "./instructions.ts";
 import { type Shortcut, shortcutsOf, sizeBy } from "./shortcuts.ts";
 
-/** An instruction with the properties of all kinds. Engines are much faster if all objects in one place have the same. */
+/**
+ * An instruction with the properties of all kinds. Engines are much faster if all objects in one place have the same
+ * shape.
+ */
 interface Operation {
   readonly op: FrameInstruction["op"];
   readonly bits: number;
@@ -27,7 +30,7 @@ interface Operation {
 export class EndFinder {
   /** The size of the frame, as soon as it is known; else -1. */
   size = -1;
-  /** The frame has at least so many bytes. */
+  /** The frame has at least this many bytes. */
   needed = 0;
   /** What is wrong with a frame whose size is known. The caller takes it. */
   refusal: unknown;
@@ -46,7 +49,7 @@ export class EndFinder {
   #markBit = 0;
   #bytes: Uint8Array = noBytes;
   #start = 0;
-  /** So many bytes of the frame can be read. */
+  /** This many bytes of the frame can be read. */
   #limit = 0;
 
   constructor(instructions: readonly FrameInstruction[], maxSize: number) {
@@ -56,8 +59,8 @@ export class EndFinder {
   }
 
   /**
-   * Goes on with the frame that has `count` bytes so far, from `start` on. Returns its size if it is complete, and begins the next
-   * one. Returns -1 if it needs more bytes.
+   * Continues with the frame that has `count` bytes so far, from `start` on. Returns its size if it is complete, and
+   * begins the next one. Returns -1 if it needs more bytes.
    */
   find(bytes: Uint8Array, start: number, count: number): number {
     const shortcut = this.#next === 0 ? this.#shortcuts[bytes[start] as number] : undefined;

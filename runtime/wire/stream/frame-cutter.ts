@@ -13,12 +13,12 @@ export interface StreamOptions {
 }
 
 /**
- * Cuts the chunks of a stream into frames, without decoding them. A frame within one chunk is a view of this chunk. Only the others are
- * copied.
+ * Cuts the chunks of a stream into frames, without decoding them. A frame within one chunk is a view of this chunk.
+ * Only frames that span chunks are copied.
  */
 export class FrameCutter {
   readonly #options: StreamOptions;
-  /** Does all the work if the frames lie on a line. */
+  /** Does all the work if the frames use a line. */
   readonly #line: LineCutter | undefined;
   /** The family of the next frame, and that of the finder. They differ until a refused frame has been dropped. */
   #wanted: FrameEnd;
@@ -49,7 +49,7 @@ export class FrameCutter {
   }
 
   /**
-   * The next frame is of this family, which lies on the same line.
+   * Switches to this family for the next frame. The family must use the same line.
    * @internal
    */
   follow(frameEnd: FrameEnd): void {
@@ -65,8 +65,9 @@ export class FrameCutter {
   }
 
   /**
-   * The next frame; `undefined` until it is complete. Throws WireError for a wrong constant or tag, and for a frame above `maxSize`.
-   * If the frame's length came before the fault, the next call goes on after the frame. Otherwise each later call throws the same error.
+   * The next frame; `undefined` until it is complete. Throws WireError for a wrong constant or tag, and for a frame
+   * above `maxSize`. If the frame's length was read before the error, the next call continues after the frame.
+   * Otherwise each later call throws the same error.
    */
   read(): Uint8Array | undefined {
     return this.take(viewOf);
@@ -109,7 +110,10 @@ export class FrameCutter {
     throw new WireError("ERR_WIRE_TRUNCATED", "frame", 0, problem);
   }
 
-  /** A copy of the bytes that no frame has taken. Give them to another reader if the stream goes on with another family. */
+  /**
+   * A copy of the bytes that no frame has taken. Give them to another reader if the stream continues with another
+   * family.
+   */
   rest(): Uint8Array {
     if (this.#line !== undefined) return this.#line.rest();
     const pieces = [
@@ -137,7 +141,7 @@ export class FrameCutter {
     for (const chunk of this.#waiting.splice(this.#waitingAt)) this.#waiting.push(new Uint8Array(chunk));
   }
 
-  /** The new family reads the collected bytes again, also those that the other one has refused. */
+  /** The new family reads the collected bytes again, including those that the other one has refused. */
   #changeFamily(): void {
     this.#followed = this.#wanted;
     this.#finder = finderFor(this.#wanted, this.#options);

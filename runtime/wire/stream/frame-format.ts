@@ -9,11 +9,11 @@ export interface FrameFormat {
 }
 
 export interface Framing {
-  /** The bytes before each frame that are no part of it. */
+  /** The bytes before each frame that are not part of it. */
   readonly prefixBytes: number;
   /** Bytes that every frame has at the same offset, by which one can be found among other bytes. */
   readonly marker: { readonly offset: number; readonly bytes: readonly number[] } | undefined;
-  /** The bits of that marker and of the checksums, which other bytes have right only by chance. */
+  /** The number of bits in that marker and in the checksums. Other bytes match them only by chance. */
   readonly checkedBits: number;
   /** Larger frames are not collected. */
   readonly maxSize: number;
@@ -32,7 +32,7 @@ export interface Decoded {
   readonly isUnlisted: boolean;
 }
 
-/** What some bytes are in a family: a message, or the reason why they are none. */
+/** The result of reading some bytes as a family: a message, or the reason why they are not one. */
 export interface Reading {
   readonly family: string;
   readonly bytes: Uint8Array;

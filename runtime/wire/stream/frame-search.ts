@@ -1,5 +1,5 @@
 /**
- * Finds the next frame in a stream whose frames have been lost sight of.
+ * Finds the next frame in a stream after the reader has lost synchronization.
  *
  * Other bytes often look like a frame by chance: in MQTT any `c0 00` is a ping. They seldom look like several frames in
  * a row. So the search tries every place, joins frames that follow one another to chains, and believes the first chain
@@ -41,10 +41,11 @@
  *
  * An unlisted frame whose bytes are all the same is *blank*. It joins no run and leads no chain, because zeros pass many checksums.
  *
- * A payload can hold a valid frame, which ends before the frame around it: in Modbus RTU `ff ff 00 00 00` is one. A reader that
- * believed it would lose its way again in the rest of the payload, and so in each such frame. So the search *holds* what it
- * believes while frames with 16 checked bits are open that have begun earlier. The first of them that is valid wins. It waits only
- * for frames within its *patience*, because a length can be noise, and not beyond a pause.
+ * A payload can hold a valid frame, which ends before the frame around it: in Modbus RTU `ff ff 00 00 00` is one. A
+ * reader that believed it would lose synchronization again in the rest of the payload, and so in each such frame. So
+ * the search *holds* what it believes while frames with 16 checked bits are open that have begun earlier. The first of
+ * them that is valid wins. It waits only for frames within its *patience*, because a length can be noise, and not
+ * beyond a pause.
  *
  * The search keeps the bytes of eight of the largest frames and of a run. A longer chain or run loses its earlier frames.
  */
@@ -349,7 +350,7 @@ function frameBetween(start: number, end: number, format: StreamFormat, { offset
   return { start, end, bytes: frame, earlier, decoded, checkedBits, isBlank, mayLead };
 }
 
-/** The run with the frame behind it; `undefined` if the frame ends it. */
+/** The run extended by the frame; `undefined` if the frame ends the run. */
 function longerRun(before: Run, frame: CompleteFrame, isCrowded: boolean): Run | undefined {
   const { start, end, decoded, checkedBits, isBlank } = frame;
   const joined = (weight: number, first: number) => ({
@@ -363,7 +364,7 @@ function longerRun(before: Run, frame: CompleteFrame, isCrowded: boolean): Run |
   return isCrowded ? undefined : joined(uncheckedWeight, end);
 }
 
-/** The chain with the frame behind it; `undefined` if it cannot go on so. */
+/** The chain extended by the frame; `undefined` if the frame cannot continue it. */
 function longerChain(
   before: Chain,
   { end, bytes: frame, earlier, decoded, checkedBits, mayLead }: CompleteFrame,
@@ -400,7 +401,7 @@ function lacksMarker({ marker }: Framing, { offset, bytes }: Window, place: numb
 const pointsNeeded = 6;
 /** A payload can hold some dozens of equal samples that look like a short frame, so a run must be longer. */
 const runWeightNeeded = 128;
-/** Without a crowd, chance continues a run less than every second time. So 64 frames are no chance. */
+/** Without a crowd, random bytes continue a run less than half of the time. So 64 frames are not a coincidence. */
 const uncheckedWeight = 2;
 /** The bound makes the search forget old places. */
 const crowdMax = 64;
@@ -412,5 +413,5 @@ const weakFramesMax = 4;
 export const shortBytesMax = 4;
 /** A frame of at most this size is always weak. */
 export const tinyBytesMax = 2;
-/** With so many bits of constants and checksums, a valid frame is neither chance nor damaged. */
+/** With this many bits of constants and checksums, a valid frame is neither a coincidence nor damaged. */
 export const sureBits = 32;

@@ -11,11 +11,11 @@ import {
 
 export type StreamFormat = FrameFormat & { readonly framing: Framing };
 
-/** What begins at a place in a stream. */
+/** What a reader finds at an offset in a stream. */
 export type Outcome =
   /** A frame, which need not be a valid message. Its size includes the prefix. */
   | { readonly kind: "frame"; readonly size: number; readonly reading: Reading }
-  /** More bytes must come. The size is set if a header has said it. */
+  /** More bytes are needed. The size is set if a header has given it. */
   | { readonly kind: "unfinished"; readonly size: number | undefined }
   /** No frame begins with these bytes. */
   | { readonly kind: "none"; readonly problem: string };

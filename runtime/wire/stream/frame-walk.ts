@@ -36,7 +36,7 @@ export class FrameWalk {
   readonly #queue = new ByteQueue();
   #formats: readonly StreamFormat[];
   #offset = 0;
-  /** The frames at the start of the queue that have been looked at. */
+  /** The frames at the start of the queue that have been examined. */
   #starts: FrameStart[] = [];
   /** Set while the start of the queue is not known to begin a frame. */
   #loss: Loss | undefined;
@@ -87,7 +87,7 @@ export class FrameWalk {
     return outcome?.kind === "unfinished" ? (outcome.size ?? 0) : undefined;
   }
 
-  /** Keeps to some of the families. What a search has confirmed stays confirmed. */
+  /** Restricts the walk to some of the families. What a search has confirmed stays confirmed. */
   narrow(formats: readonly StreamFormat[]): void {
     if (formats === this.#formats) return;
     this.#formats = formats;
@@ -109,7 +109,7 @@ export class FrameWalk {
     this.#queue.append(bytes);
   }
 
-  /** Makes one decision, of which the host hears at most once. Returns false if the decision needs more bytes. */
+  /** Makes one decision, and notifies the host at most once. Returns false if the decision needs more bytes. */
   step(end: End): boolean {
     if (this.#queue.length === 0) return false;
     const isDecided = this.#loss === undefined ? this.#read(end) : this.#search(this.#loss, end);
@@ -130,7 +130,7 @@ export class FrameWalk {
     this.drop(count);
   }
 
-  /** Passes over bytes without a report. The count can go beyond the bytes so far, if the stream lacks the others. */
+  /** Skips bytes without a report. The count can go beyond the bytes so far, if the stream lacks the others. */
   drop(count: number): void {
     if (count === 0) return;
     this.#queue.drop(Math.min(count, this.#queue.length));
@@ -152,7 +152,7 @@ export class FrameWalk {
     this.#within = undefined;
   }
 
-  /** Lets go of memory that the remaining bytes do not need. */
+  /** Releases memory that the remaining bytes do not need. */
   shrink(): void {
     this.#queue.shrink();
   }
@@ -184,8 +184,9 @@ export class FrameWalk {
   }
 
   /**
-   * Whether frames have come within the length of an unfinished one, which on a live line would hold them up. Without a
-   * checksum a payload could hold such frames, so in a stream that has had frames the sender must also have fallen silent.
+   * Whether frames have come within the length of an unfinished one, which on a live line would block them. Without a
+   * checksum a payload could hold such frames, so in a stream that has had frames the sender must also have fallen
+   * silent.
    */
   #holdsUpFrames(end: End): boolean {
     if ((end !== "tick" && end !== "pause") || this.#queue.length > this.#limits.aheadBytes) return false;
@@ -199,8 +200,8 @@ export class FrameWalk {
   }
 
   /**
-   * The short listed frame that is all that came since the last pause. Noise seldom looks so, and a master that waits for each
-   * acknowledgement gets no run of them. The search itself believes a longer frame before a pause.
+   * The short listed frame that is all that came since the last pause. Noise seldom looks like that, and a master that
+   * waits for each acknowledgement gets no run of them. The search itself believes a longer frame before a pause.
    */
   #betweenPauses(end: End): Pick<Chain, "start" | "end"> | undefined {
     const start = this.#pausedAt;
@@ -284,7 +285,10 @@ export class FrameWalk {
     return found ?? (end === "segment" || end === "pause" || end === "stream" ? search.findAt(end) : undefined);
   }
 
-  /** Damage within a frame that a search has not waited for speaks for such frames. So those of any size are found in the end. */
+  /**
+   * Damage within a frame that a search has not waited for is evidence of such frames. So those of any size are found
+   * in the end.
+   */
   #nextPatience(): number {
     if (this.#offset < this.#doubtUpTo)
       return Math.min(Math.max(firstPatience, 2 * this.#patience), this.#limits.candidateBytesMax);
@@ -324,9 +328,12 @@ interface Loss {
 }
 
 const overrun = "the length of the frame there leads into other frames";
-/** A search waits for a frame of so many bytes around what it has found. A serial line at 9,600 baud carries them in a second. */
+/**
+ * A search waits for a frame of this many bytes around what it has found. A serial line at 9,600 baud carries them in a
+ * second.
+ */
 const firstPatience = 1024;
-/** Judgements look less far where damage is dense. So together they go through a stream at most so many times. */
+/** Judgements look less far where damage is dense. So together they go through a stream at most this many times. */
 const judgedTimesMax = 16;
-/** Tiny frames confirm nothing, so the judgement looks past so many of them. */
+/** Tiny frames confirm nothing, so the judgement looks past this many of them. */
 const tinyFramesMax = 8;

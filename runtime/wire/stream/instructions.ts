@@ -6,20 +6,22 @@ export interface FrameEnd {
   readonly instructions: readonly FrameInstruction[];
   /** The schema's `maxSize` in bytes. */
   readonly maxSize?: number | undefined;
-  /** So many bytes stand before each frame, and are no part of it. */
+  /** The number of bytes that precede each frame and are not part of it. */
   readonly prefixSize?: number | undefined;
-  /** The line that the frames lie on. Its delimiters end them, so there are no instructions. */
+  /**
+   * The line (the delimiters and escaping) of the frames. Its delimiters end the frames, so there are no instructions.
+   */
   readonly line?: Line | undefined;
   /** The family is among the schema's openings, so its frame can be missing. */
   readonly isOpening?: boolean | undefined;
   readonly search?: FrameSigns | undefined;
 }
 
-/** What tells the frames of a family from other bytes, when a reader searches the next one. */
+/** What distinguishes the frames of a family from other bytes, when a reader searches for the next frame. */
 export interface FrameSigns {
   /** Bytes that every frame has at the same offset. */
   readonly marker?: { readonly offset: number; readonly bytes: readonly number[] } | undefined;
-  /** The bits of that marker and of the checksums, which other bytes have right only by chance. */
+  /** The number of bits in that marker and in the checksums. Other bytes match them only by chance. */
   readonly checkedBits: number;
   /** The name of the message that has all unlisted tags. */
   readonly unlisted?: string | undefined;
@@ -28,17 +30,17 @@ export interface FrameSigns {
 }
 
 /**
- * One step on the way through a frame. The reader has a position, one number, registers and a stack. So it can stop at any byte and go on
- * later, without reading anything twice. `target` is the index of an instruction.
+ * One instruction for finding the end of a frame. The reader has a position, one number, registers and a stack. So it
+ * can stop at any byte and resume later, without reading anything twice. `target` is the index of an instruction.
  */
 export type FrameInstruction = Readonly<
   /** Moves the position. */
   | { op: "skip"; bits: number }
-  /** Passes over as many elements of `size` bytes as the number says. */
+  /** Skips as many elements of `size` bytes as the number says. */
   | { op: "take"; size: number }
-  /** Goes on to a multiple of `size` bytes. */
+  /** Advances to a multiple of `size` bytes. */
   | { op: "align"; size: number }
-  /** Goes past the next such byte. */
+  /** Advances past the next byte with this value. */
   | { op: "until"; byte: number }
   /** Refuses the first byte that differs. */
   | { op: "expect"; bytes: readonly number[]; code: WireErrorCode; path: string }
@@ -66,7 +68,7 @@ export type FrameInstruction = Readonly<
   | { op: "refuse"; code: WireErrorCode; path: string; problem: string }
 >;
 
-/** For frames that follow their length in `size` bytes, the highest first, as DNS does over TCP. The length does not count itself. */
+/** For frames with a big-endian length prefix of `size` bytes, as in DNS over TCP. The length excludes the prefix. */
 export function lengthPrefix(size: 1 | 2 | 3 | 4): FrameEnd {
   const read = { op: "read", bits: size * 8, isSigned: false, order: "big" } as const;
   return { instructions: [read, { op: "length" }, { op: "end" }], prefixSize: size };

@@ -3,7 +3,9 @@ export const frameSizeMax: number = 67_108_864;
 
 /** The bounds that keep the memory of a search for frames, and its time for each byte, independent of the stream's size. */
 export interface SearchLimits {
-  /** Unfinished frames of a search, above which it begins no more long ones at places that nothing speaks for. */
+  /**
+   * Unfinished frames of a search, above which it begins no more long ones at offsets without any evidence of a frame.
+   */
   readonly candidatesMax: number;
   /** Bytes that a search keeps at most, and so the largest frame that it finds. Other bytes often look like a huge frame's header. */
   readonly candidateBytesMax: number;

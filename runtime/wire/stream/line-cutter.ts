@@ -11,7 +11,7 @@ export interface LinePiece {
   readonly frame: Uint8Array | WireError;
 }
 
-/** Cuts the chunks of a line at its delimiters, and takes the escaping off. */
+/** Cuts the chunks of a line at its delimiters, and removes the escaping. */
 export class LineCutter {
   /** The largest frame, without its escaping. */
   maxSize: number;
@@ -61,7 +61,7 @@ export class LineCutter {
     }
   }
 
-  /** Gives up the bytes behind the last delimiter, after `next` has returned `undefined`. */
+  /** Discards the bytes after the last delimiter, after `next` has returned `undefined`. */
   cutRest(): LinePiece | undefined {
     return this.#dropped + this.#queue.length === 0 ? undefined : this.#cut(this.#queue.length, this.#truncated());
   }

@@ -1,15 +1,18 @@
 import { isBytes } from "../strings.ts";
 import { invalidValue, WireError } from "../wire-error.ts";
 
-/** What stands between frames in a stream, and keeps those bytes out of them. */
+/** The delimiters between the frames of a stream, and the escaping that keeps them out of the frames. */
 export type Line =
   | { readonly kind: "slip" | "cobs" }
   /** Writers escape the bytes of `escaped` besides 7d and 7e. */
   | { readonly kind: "hdlc"; readonly escaped: readonly number[] }
-  /** The bytes follow each frame, and no frame contains them. */
+  /** These bytes follow each frame, and no frame contains them. */
   | { readonly kind: "delimiter"; readonly bytes: readonly number[] };
 
-/** The bytes that carry a frame on a line, with its delimiters. Throws WireError if a reader would not get this frame back. */
+/**
+ * Adds the escaping and the delimiters of a line to a frame. Throws WireError if a reader would not get this frame
+ * back.
+ */
 export function frameOnLine(line: Line, frame: Uint8Array): Uint8Array {
   if (!isBytes(frame)) throw invalidValue("frame", 0, frame, "a Uint8Array");
   if (line.kind === "cobs") return stuffed(frame);

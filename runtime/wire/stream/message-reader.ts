@@ -28,12 +28,15 @@ export class MessageReader<Message> implements AsyncIterable<Message> {
     return this.#next(() => this.#decoder.readAs(stream), signal);
   }
 
-  /** Leaving the loop leaves the source open, and a later loop goes on with the next message. */
+  /** Leaving the loop leaves the source open, and a later loop continues with the next message. */
   async *[Symbol.asyncIterator](): AsyncIterator<Message> {
     for (let message = await this.read(); message !== undefined; message = await this.read()) yield message;
   }
 
-  /** Says that the sender has fallen silent. With `onSkip`, reading then gives the messages that damage has held up. */
+  /**
+   * Says that the sender has gone idle. With `onSkip`, reading then returns the messages that were waiting behind
+   * damaged bytes.
+   */
   pause(): void {
     this.#decoder.pause();
     this.#wake();
@@ -45,8 +48,8 @@ export class MessageReader<Message> implements AsyncIterable<Message> {
   }
 
   /**
-   * Closes the source, also one that has ended or failed. This destroys a stream of Node, so let your writes finish first. Calls that
-   * wait, and all later ones, give `undefined`.
+   * Closes the source, even one that has ended or failed. This destroys a Node stream, so let your writes finish first.
+   * Waiting calls, and all later ones, return `undefined`.
    */
   close(): void {
     if (this.#state !== "closed") this.#source.close();

@@ -2,17 +2,17 @@ import type { FrameEnd } from "./instructions.ts";
 import { type DecodeAt, type DecoderOptions, StreamDecoder } from "./stream-decoder.ts";
 
 /**
- * Reads the messages of a family from a stream of bytes. They are the same however the bytes are cut. A bad frame, or an end within a
- * frame, gives a WireError after all earlier messages.
+ * Reads the messages of a family from a stream of bytes. The messages do not depend on how the bytes are split into
+ * chunks. A bad frame, or an end within a frame, gives a WireError after all earlier messages.
  */
 export interface MessageStream<Message> {
   /** The messages of a socket, a file, a `ReadableStream` or any other source of chunks. Leaving the loop closes the source; a `MessageReader` leaves it open. */
   readonly read: (source: ChunkSource, options?: DecoderOptions) => AsyncGenerator<Message, void, undefined>;
-  /** For `pipeThrough`. */
+  /** Returns a transform stream for `pipeThrough`. */
   readonly transformStream: (options?: DecoderOptions) => TransformStream<Uint8Array, Message>;
-  /** For chunks that a program gets by events. This is the fastest way. */
+  /** Returns a decoder for chunks that a program receives through events. This is the fastest way. */
   readonly decoder: (options?: DecoderOptions) => StreamDecoder<Message>;
-  /** For a `FrameCutter`, which gives the bytes of the frames. */
+  /** The framing of this family. Pass it to a `FrameCutter` to get the bytes of the frames. */
   readonly frameEnd: FrameEnd;
 }
 

@@ -1,6 +1,9 @@
 import type { FrameInstruction } from "./instructions.ts";
 
-/** The way to the end of frames that begin with one byte, if they need only their length: `number * times - more` bytes follow it. */
+/**
+ * A shortcut to the end of frames that begin with a given byte, if they need only their length: `number * times - more`
+ * bytes follow it.
+ */
 export interface Shortcut {
   readonly offset: number;
   /** The bytes of a big-endian number. 0 stands for a varint, of which the shortcut takes those with one byte. */
@@ -27,7 +30,7 @@ export function sizeBy({ offset, size, times, more }: Shortcut, bytes: Uint8Arra
   const content = first + (size === 0 ? 1 : size);
   if (content > end) return -1;
   let number = bytes[first] as number;
-  // The highest bit is a sign, or says that a varint goes on.
+  // The highest bit is a sign, or says that a varint continues.
   if (number > 0x7f) return -1;
   for (let at = first + 1; at < content; at++) number = (number << 8) | (bytes[at] as number);
   const count = number * times - more;

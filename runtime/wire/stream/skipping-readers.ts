@@ -8,7 +8,7 @@ import { searchLimits } from "./limits.ts";
 import type { Line } from "./line.ts";
 import { LineCutter } from "./line-cutter.ts";
 
-/** Hears that `count` bytes from `offset` on are no message. The offset counts the bytes of the stream. */
+/** Called when `count` bytes from `offset` on are not a message. The offset is counted from the start of the stream. */
 export type SkipListener = (count: number, offset: number, reason: string) => void;
 
 /** How a decoder reads the frames of a family. */
@@ -87,7 +87,7 @@ export class SearchingReader implements SkippingReader {
   }
 }
 
-/** For frames on a line, where the next frame begins behind the next delimiter. */
+/** For frames on a line, where the next frame begins after the next delimiter. */
 export class SkippingLineReader implements SkippingReader {
   readonly #cutter: LineCutter;
   readonly #onSkip: SkipListener;

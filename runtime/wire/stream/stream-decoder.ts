@@ -15,7 +15,10 @@ import {
 export type DecodeAt<Message> = (bytes: Uint8Array, start: number, end: number) => Message;
 
 export interface DecoderOptions extends StreamOptions {
-  /** With this function, bytes that are no message give no error. The reader reports them here, and finds the next frame. */
+  /**
+   * With this function, bytes that are not a message cause no error. The reader reports them here, and finds the next
+   * frame.
+   */
   readonly onSkip?: SkipListener | undefined;
 }
 
@@ -45,8 +48,8 @@ export class StreamDecoder<Message> implements Iterable<Message> {
   }
 
   /**
-   * Adds the next bytes of the stream. They must not change until reading gives `undefined`. Payloads are views of them, so neither
-   * while messages are in use.
+   * Adds the next bytes of the stream. They must not change until reading returns `undefined`, nor while messages are
+   * in use, because payloads are views of them.
    */
   push(chunk: Uint8Array): this {
     if (!isBytes(chunk)) throw invalidValue("chunk", 0, chunk, "a Uint8Array");
@@ -58,16 +61,16 @@ export class StreamDecoder<Message> implements Iterable<Message> {
   }
 
   /**
-   * The next message; `undefined` until its frame is complete. Without `onSkip` it throws WireError for a bad frame. If the end of
-   * this frame is known, the next call goes on after it. Otherwise each later call throws the same error.
+   * The next message; `undefined` until its frame is complete. Without `onSkip` it throws WireError for a bad frame. If
+   * the end of this frame is known, the next call continues after it. Otherwise each later call throws the same error.
    */
   read(): Message | undefined {
     return this.#read(this.#family);
   }
 
   /**
-   * Like `read`, for a frame of another family of the schema. If that family is an opening and the next bytes are none, it throws
-   * WireError even with `onSkip`, and the bytes stay for the next call.
+   * Like `read`, for a frame of another family of the schema. If that family is an opening and the next bytes are not
+   * such a frame, it throws WireError even with `onSkip`, and the bytes stay for the next call.
    */
   readAs<Other>(stream: FamilyStream<Other>): Other | undefined {
     const family = (families.get(stream) ?? stream.decoder().#family) as StreamFamily<Other>;
@@ -88,7 +91,10 @@ export class StreamDecoder<Message> implements Iterable<Message> {
     };
   }
 
-  /** Says that the sender has fallen silent. With `onSkip`, reading then gives the messages that damage has held up. */
+  /**
+   * Says that the sender has gone idle. With `onSkip`, reading then returns the messages that were waiting behind
+   * damaged bytes.
+   */
   pause(): this {
     if (this.#end === "arrival") this.#end = "pause";
     return this;

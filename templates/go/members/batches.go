@@ -34,9 +34,9 @@ type Result struct {
 	Err   error
 }
 
-// SendAll carries commands in few requests, and returns a result for each. Each is applied once.
-// They are no transaction. They keep their order, except that one which must be repeated comes after others.
-// Once the patience has run out for one request, the later commands are not sent.
+// SendAll carries commands in few requests, and returns a result for each. Each is applied once. They are not a
+// transaction. They keep their order, except that one which must be retried comes after others. Once the time for
+// retries has run out for one request, the later commands are not sent.
 func (m *Members) SendAll(ctx context.Context, commands []Command) []Result {
 	items := make([]any, len(commands))
 	for at, command := range commands {

@@ -48,8 +48,8 @@ var passing = []int{421, 429, 502, 503, 504}
 // Error says why a request has no answer.
 type Error struct {
 	Detail string `json:"detail"`
-	// Code is ERR_UNAUTHORIZED for a wrong token, ERR_FORBIDDEN for a call that a rule forbids, and ERR_OVERLOADED
-	// if the caller's share of a limit is used up.
+	// Code is ERR_UNAUTHORIZED for a wrong token, ERR_FORBIDDEN for a call that a rule forbids, and ERR_OVERLOADED if the
+	// caller's quota is used up.
 	Code string `json:"code"`
 	// Outcome is "not-applied", "unknown" or "applied".
 	Outcome string `json:"outcome"`
@@ -248,7 +248,7 @@ func (m *Members) once(ctx context.Context, url string, header http.Header, cont
 	if status == http.StatusNoContent || contentType == bytesType || (status == http.StatusOK && contentType == jsonType) {
 		return response, body, nil
 	}
-	// The error of a proxy is no JSON, and only 413 tells the outcome.
+	// The error of a proxy is not JSON, and only 413 tells the outcome.
 	problem := &Error{Detail: "the answer has the status " + response.Status, Outcome: "unknown", status: status}
 	if status == http.StatusRequestEntityTooLarge {
 		problem.Outcome = "not-applied"

@@ -42,18 +42,18 @@ func AttemptOf(ctx context.Context) Attempt {
 	return attempt
 }
 
-// Work does up to count jobs at once, each in a goroutine, and takes more as places become free.
-// It returns when it has no job left, so call it in a loop. The error says why it could not ask for one.
-// Once ctx ends it takes no more jobs, but finishes and reports those that it has. Their contexts do not end.
-// versions is the generated WorkVersions(), and do calls the generated DoWork.
+// Work does up to count jobs at once, each in a goroutine, and takes more as slots become free. It returns when it has
+// no job left, so call it in a loop. The error says why it could not ask for one. Once ctx ends it takes no more jobs,
+// but finishes and reports those that it has. Their contexts do not end. versions is the generated WorkVersions(), and
+// do calls the generated DoWork.
 func (m *Members) Work(ctx context.Context, kind string, versions []int, count int, do func(context.Context, []byte) ([]byte, error)) error {
 	lasting := context.WithoutCancel(ctx)
 	ended, reported := make(chan report, count), make(chan struct{}, count)
 	turn := make(chan struct{}, 1)
 	run := func(job reservedJob) {
 		ended <- doJob(lasting, Attempt{WorkID: job.WorkID, Number: job.Attempt, WorkKey: job.WorkKey, kind: kind}, job.Frame, do)
-		// The jobs that end while a report is under way share the next request. They wait only briefly,
-		// because its answer may be lost, and their own time runs.
+		// The jobs that end while a report is in flight share the next request. They wait only briefly, because its answer
+		// may be lost, and their own time runs.
 		select {
 		case turn <- struct{}{}:
 			defer func() { <-turn }()
@@ -170,7 +170,7 @@ type reservedJob struct {
 	Frame           frame
 }
 
-// begin reserves jobs, and returns those that may begin. The others go to other workers, and lose no attempt.
+// begin reserves jobs, and returns those that may start. The others go to other workers, and lose no attempt.
 func (m *Members) begin(ctx context.Context, kind string, versions []int, count int) ([]reservedJob, error) {
 	header := http.Header{}
 	for _, version := range versions {

@@ -379,7 +379,7 @@ export class SnapshotFiles {
 interface StoredFile {
   readonly storeId: string;
   readonly file: SnapshotFile;
-  /** The stamp of the files when they were last known to be intact and flushed. */
+  /** The fingerprint of the files when they were last known to be intact and flushed. */
   fingerprint: string | undefined;
 }
 
