@@ -4,7 +4,7 @@ import type { Transport } from "../transport/transport.ts";
 import { webSocket } from "../transport/websocket/client.ts";
 
 // Shared memory would make short copies cheaper, but a page makes few of them.
-export { copyOut as keptBytes } from "../protocol/shared/own-bytes.ts";
+export { copyOut as copyIn } from "../protocol/shared/own-bytes.ts";
 export {
   decodeClientSessionMessage,
   decodeServerMessage,
