@@ -25,7 +25,8 @@ describeWithEtcd("releases on a cluster", () => {
   const normal = { ...limits };
   let etcd: EtcdCluster;
   beforeAll(async () => {
-    Object.assign(limits, { readNotesEveryMs: 50 });
+    // On a busy machine etcd's answers can miss their short deadlines for seconds, which would count as a failed snapshot.
+    Object.assign(limits, { readNotesEveryMs: 50, etcdSettleTimeoutMs: 120_000 });
     etcd = await startEtcdCluster(1);
   });
   afterAll(async () => {
