@@ -20,7 +20,7 @@ const programs: Readonly<Record<string, () => Promise<unknown>>> = {
 const usage = `npm run verify                          the full run: all that the gate leaves out, with fixed seeds
 npm run verify -- full --resume         continues it, without what has passed with the same sources
 npm run verify -- gate                  what every change must pass, with fixed seeds
-npm run verify -- search --minutes N    a search for faults, with new seeds
+npm run verify -- search --minutes N    a search for bugs, with new seeds
 npm run verify -- NAME [--help] …       one of: ${Object.keys(programs).join(", ")}`;
 
 const [name = "full"] = process.argv.splice(2, 1);

@@ -1,8 +1,8 @@
 import type { Step } from "./steps.ts";
 
 /**
- * Seeds that have found a fault, which the gate tries for ever. Add the command that the search has printed, in the commit
- * that mends the fault. Cut it down to the one world or file of tests that failed, and name the fault in a comment.
+ * Seeds that have found a bug, which the gate runs from then on. Add the command that the search has printed, in the commit
+ * that fixes the bug. Cut it down to the one world or file of tests that failed, and describe the bug in a comment.
  */
 export const foundSeeds: readonly Step[] = [
   // Encoders refused the default that decoders give a field whose `when` does not hold.

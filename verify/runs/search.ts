@@ -12,7 +12,7 @@ time with a new seed. It prints every command with its seed.
 
 --minutes   about how long it searches (10). A program that has begun runs to its end
 
-Exit codes: 0 nothing was found; 1 a seed has found a fault; 2 a wrong option.`;
+Exit codes: 0 nothing was found; 1 a seed has found a bug; 2 a wrong option.`;
 
 const minutes = await readOptions(help, () => {
   const { values } = parseArgs({ options: { minutes: { type: "string" }, help: { type: "boolean", short: "h" } } });
@@ -25,7 +25,7 @@ if (minutes !== undefined) {
   const results = await runTogether(() => searches.next((endsAt - performance.now()) / 1_000, randomInt(2 ** 30)));
   console.log(`\n${summary(results)}`);
   if (results.some(({ hasPassed }) => !hasPassed)) {
-    console.log("Add each failed command to verify/runs/found-seeds.ts, in the commit that mends its fault.");
+    console.log("Add each failed command to verify/runs/found-seeds.ts, in the commit that fixes its bug.");
     process.exitCode = 1;
   }
 }
