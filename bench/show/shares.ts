@@ -30,7 +30,7 @@ export const shares: Show<SharesFigures> = {
       ];
     });
     const greedy = ["greedy: served a second", "refused a second"];
-    return table(["door", "alone: p50 / p99, ms", "beside the greedy tenant", ...greedy], rows);
+    return table(["transport", "alone: p50 / p99, ms", "beside the greedy tenant", ...greedy], rows);
   },
 };
 

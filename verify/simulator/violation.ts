@@ -37,7 +37,7 @@ export type PromiseName =
   | "healing"
   | "changes kept"
   | "unique ids"
-  | "version in force"
+  | "active version"
   | "upgrade agreed"
   | "tried first"
   | "ready first"

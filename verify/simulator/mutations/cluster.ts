@@ -22,7 +22,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     ...move,
     name: "unable-member-invited",
-    doc: "a member that lacks the version in force is asked to lead",
+    doc: "a member that lacks the active version is asked to lead",
     original: "version < note.oldestVersion",
     mutated: "false",
   },
@@ -85,7 +85,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     ...query,
     name: "unable-follower-answers",
-    doc: "a follower answers with code that lacks the version in force",
+    doc: "a follower answers with code that lacks the active version",
     original: " || changes.lacksVersion",
     mutated: "",
   },

@@ -53,14 +53,14 @@ export const memberMutations: readonly Mutation[] = [
   },
   {
     name: "start-without-trial",
-    doc: "a start puts a version in force although its migration throws",
+    doc: "a start activates a version although its migration throws",
     file: "member/version-changes.ts",
     original: "yield* this.#activate({ to: version, acceptsLoss: false }, roll);",
     mutated: 'yield* this.#parts.commits.commit({ type: "Version", version });',
   },
   {
     name: "trial-ignored",
-    doc: "an upgrade goes on after its trial has failed",
+    doc: "an upgrade goes on after its dry run has failed",
     file: "member/version-changes.ts",
     original: "if (refusal !== undefined) throw errorOf(refusal);",
     mutated: "",

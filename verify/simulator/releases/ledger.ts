@@ -115,13 +115,9 @@ export class Ledger implements StateMachine {
     const { lastId } = this.state;
     this.state = { ...this.state, lastId: id };
     this.#noting(() => {
-      check(
-        version === this.#facts.version && version >= oldestVersion && version <= newest,
-        "version in force",
-        () => {
-          return `code of ${oldestVersion} to ${newest} is called in version ${version}; entry ${index} has ${this.#facts.version}`;
-        },
-      );
+      check(version === this.#facts.version && version >= oldestVersion && version <= newest, "active version", () => {
+        return `code of ${oldestVersion} to ${newest} is called in version ${version}; entry ${index} has ${this.#facts.version}`;
+      });
       const floor = Math.max(lastId, this.#facts.lost.lastId);
       check(id > floor, "unique ids", () => `a call of entry ${index} has the id ${id}, after ${floor}`);
       check(!this.#facts.isRetired, "retired", () => `entry ${index} reaches the state machine after the move`);

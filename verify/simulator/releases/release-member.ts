@@ -347,7 +347,7 @@ export class ReleaseMember {
     }
     if (!this.#isRefusing) {
       check(!facts.isRestoring, "restored whole", () => `${memberId} starts from a restore that has not finished`);
-      check(facts.version <= code.version, "version in force", told);
+      check(facts.version <= code.version, "active version", told);
       return;
     }
     const isUnable = facts.isRestoring || facts.version > code.version || facts.version < code.oldestVersion;
@@ -371,7 +371,7 @@ export class ReleaseMember {
     const { replicated, facts, memberId } = this;
     const { service, appliedIndex } = replicated;
     const at = `after entry ${appliedIndex}, ${memberId}`;
-    check(service.version === facts.version && service.format === facts.format, "version in force", () => {
+    check(service.version === facts.version && service.format === facts.format, "active version", () => {
       return `${at} has version ${service.version} and format ${service.format}, the log ${facts.version} and ${facts.format}`;
     });
     check((service.owedGap !== undefined) === facts.owesEnd, "sessions end", () => `${at} is wrong about a restore`);

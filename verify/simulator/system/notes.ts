@@ -37,7 +37,7 @@ export type Noted = Note & { readonly isKept: boolean; readonly isOfOrder: boole
 /** What the checks know about an entry. */
 export interface Moment {
   readonly now: number;
-  /** Whether the version in force has system tables. */
+  /** Whether the active version has system tables. */
   readonly hasSwitched: boolean;
 }
 
