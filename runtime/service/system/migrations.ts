@@ -201,8 +201,8 @@ export class Migrations {
   /** Returns where the next batch begins; `undefined` at the end. */
   #advance(migration: Migration, own: Context): Migration | undefined {
     const { database, code, context } = this.#calls;
-    const steps = this.#stepsLeft(migration);
-    if (steps === undefined) throw new Error(`this code lacks the migration from ${migration.from} to ${migration.to}`);
+    // This code has stored the step itself, or has checked it with `unknown` when it restored the snapshot.
+    const steps = this.#stepsLeft(migration) as readonly TableStep[];
     const closed = new Set(migration.closed);
     const close = (table: StoredTable) => void closed.add(table.definition.tag);
     let count = limitsOf(context).rowsRewrittenPerEntryMax;
