@@ -8,8 +8,9 @@ import { connect as connectTls, type TLSSocket } from "node:tls";
 import type { HttpApiOptions } from "hawser/http";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
-import { Http2Connections } from "../../runtime/http/http2-connections.ts";
+import { Http2Connections, http2StreamOf } from "../../runtime/http/http2-connections.ts";
 import { HttpListener } from "../../runtime/http/listener.ts";
+import { incomingOfNode } from "../../runtime/http/node-exchange.ts";
 import { Http2Caller, newTls, type Tls } from "./http2-stage.ts";
 import { startBank, withLimits } from "./stage.ts";
 
@@ -266,6 +267,21 @@ test("a stream whose answer has begun is cancelled if its body takes too long", 
   await caller.flush();
   withLimits({ httpReceiveTimeoutMs: 1 });
   expect((await caller.open("POST /").closed).reset).toBe(constants.NGHTTP2_CANCEL);
+});
+
+test("a body whose stream was cancelled before the API reads it is a bad request", async () => {
+  const handler = vi.fn<RequestListener>();
+  const listener = new HttpListener({ address: "https://127.0.0.1:0", tls: tls() }, handler);
+  await listener.listen(() => {});
+  onTestFinished(() => listener.stop());
+  const caller = new Http2Caller(listener.address, tls().ca);
+  const { stream } = caller.open("POST /");
+  await caller.flush();
+  const [request, response] = handler.mock.lastCall ?? expect.unreachable();
+  const incoming = incomingOfNode(request, response);
+  stream.close(constants.NGHTTP2_CANCEL);
+  await expect.poll(() => request.readableEnded && http2StreamOf(response)?.closed, { interval: 1 }).toBe(true);
+  await expect(incoming.body(() => {})).rejects.toMatchObject({ status: 400, code: "ERR_BAD_REQUEST" });
 });
 
 test("a stop closes the socket of a connection whose answer never ends", async () => {

@@ -105,6 +105,7 @@ test("a removed call is refused as outdated, unless its handler stays", async ()
   expect(() => second.service({ ...handlers, commands }, { upgrade: "manual" })).toThrow(
     "the handler commands.Remind is missing",
   );
+  expect(() => second.service({ ...handlers, commands: { Put: 1 } })).toThrow("commands.Put");
 });
 
 test("a renamed timer keeps its timers, and a removed one ends them", async () => {
@@ -165,6 +166,9 @@ test("a replaced value leaves rows, old calls and waiting jobs", async () => {
   const client = await connect(second, { jobs: { Mail: ({ status }: Untyped) => void statuses.push(status) } });
   expect((await client.list()).issues.map(({ status }: Untyped) => status)).toEqual(["Open", "Open"]);
   await expect.poll(() => statuses[0]).toBe("Open");
+  // The next release can run this one again.
+  const third = await next("points: u8", "points: u8\n      owner: string?");
+  expect(third.service(handlers, { upgrade: "manual" }).oldestVersion).toBe(2);
 });
 
 describe("a migration", () => {

@@ -211,3 +211,30 @@ test("without a catalog, any field of a job may differ between versions", () => 
   const clubs = [built, withDefinition({ catalog: undefined })].map((one) => clubOf(one));
   expect(clubs.map((club) => club.isVersionedField?.("Mail", "to"))).toEqual([false, true]);
 });
+
+test("a step that writes an invalid row into a removed table gets the error of that row", async () => {
+  const own: Own = { migrations: { 2: { up: { users: (row, { tables }) => tables.users.put({ ...row, mail: 5 }) } } } };
+  const { machine, run } = await begin(built, own, { twin: false });
+  await run(({ tables }) => tables.users.put({ id: 1, mail: "a" }));
+  await expect(machine.upgrade(2)).rejects.toThrow(/\.mail/);
+});
+
+test("a rollback over two versions is refused if its first step writes a field that the last version lacks", async () => {
+  const migrations: Own["migrations"] = {
+    2: { up: {}, down: { people: (row, { tables }) => tables.users.put(row) } },
+    3: { up: {}, down: { people: (_, { tables }) => tables.counts.put(count(1, { note: "new" })) } },
+  };
+  const options = { version: 3, inForce: 3, schemaVersionOf: (version: number) => Math.min(version, 2), twin: false };
+  const { machine, run } = await begin(built, { migrations }, options);
+  await run(({ tables }) => tables.people.put({ id: 1, mail: "a" }));
+  await expect(machine.upgrade(1)).rejects.toThrow(/migrations\.3\.down\.people.*its note/);
+});
+
+test("a cron expression whose last time has passed in its zone, but not in UTC, sets no timer", async () => {
+  const { machine, run, timers } = await begin(built, {}, { twin: false, nowUnixMs: START - 3_600_000 });
+  const zone = "Asia/Tokyo";
+  await run(({ timers }) => timers.tick.repeat(1, { cron: "0 12 * * *", zone }));
+  await machine.advance(1_000);
+  await run(({ timers }) => timers.tick.repeat(2, { cron: "0 0 0 1 1 * 2030", zone }));
+  expect(timers()).toMatchObject([{ key: 1 }]);
+});

@@ -179,6 +179,8 @@ function parseCase(text: string): unknown {
       return { type, result: parseBytes(carried) };
     case "Failed":
       return { type, problem: carried ?? "" };
+    case "FailedByVersion":
+      return { type: "Failed", problem: carried ?? "", cause: "Version" };
     case "InvalidRequest":
     case "Unsupported":
       return { type, detail: carried ?? "" };

@@ -39,6 +39,7 @@ import { arrow, formatServerMessage, formatValue, parseClientMessage, versionOf,
  *     keys BYTES              comes next: the room for idempotency keys
  *     user 1 NAME [TENANT]    connection 1 stands, and is that of a user
  *     extensions              comes next: the version in force lets workers extend their time limits
+ *     versions                comes next: jobs have the versions 1 and 2 of a schema, in which their bytes are the same
  *     limits NAME=NUMBER…     comes next: the concurrency or attemptsPerSecond of its jobs
  *     store NAME              the next entry gives the store this identity
  *     stand 10s               time passes while the process stands still
@@ -58,6 +59,7 @@ import { arrow, formatServerMessage, formatValue, parseClientMessage, versionOf,
  *     connected 1 ADDRESS [KEY]         connection 1 stands; - is an address that is not known
  *     1 -> garbage            so do bytes that are no message
  *     long 1 BYTES MESSAGE    so does the beginning of a message of version 1 that is too long for the transport
+ *     dismiss 1               the client of connection 1 loses its access for good
  *     lost 1                  connection 1 is gone
  *     commit [N]              the first N proposals (all) become one entry of the log and are applied
  *     fail [WHY [MEMBER]]     every proposal fails, also an entry for `wake`: ambiguous (as usual), unavailable, or notLeader because MEMBER leads
@@ -246,6 +248,10 @@ export function serverConversation(): (command: string) => readonly string[] {
         options = { ...options, stateMachine: machine };
         endpoint = new ServerEndpoint(options);
         return [];
+      case "versions":
+        options = { ...options, stateMachine: Object.assign(machine, TWO_VERSIONS) };
+        endpoint = new ServerEndpoint(options);
+        return [];
       case "limits": {
         const scheduling = parseRates(words(command).slice(1));
         Object.assign(machine, { [JOB_PORT]: { schedulingOf: () => scheduling, keysOf() {} } });
@@ -301,6 +307,13 @@ export function serverConversation(): (command: string) => readonly string[] {
           Number(detail),
           command.slice(command.indexOf(` ${detail} `) + 2 + (detail ?? "").length),
         );
+      case "dismiss":
+        return step({
+          type: "dismissed",
+          connectionId: Number(argument),
+          mayReturn: false,
+          jobTypes: new Set(["job"]),
+        });
       case "lost":
         return step({ type: "connectionLost", connectionId: Number(argument) });
       case "commit":
@@ -328,6 +341,12 @@ export function serverConversation(): (command: string) => readonly string[] {
     }
   };
 }
+
+const TWO_VERSIONS = {
+  definition: { versions: [1, 2], flows: [{ ask: "job" }], codecs: {} },
+  schemaVersionOf: () => 2,
+  transcoded: (_family: string, frame: Uint8Array) => frame,
+};
 
 const TENANTS: Guard = {
   encode: String,

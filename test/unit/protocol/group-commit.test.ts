@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { encodeLogMessage } from "../../../generated/log/codec.ts";
 import type { LogEntry, LogRecord } from "../../../generated/log/messages.ts";
 import { limits } from "../../../runtime/limits.ts";
@@ -24,6 +24,18 @@ test("what a leadership left behind goes nowhere, and nobody is told of it", () 
   stage.add(end("s3"));
   stage.settle(new UnavailableError());
   expect(stage.failed).toEqual([end("s3")]);
+});
+
+test("a batch that waits for earlier decisions writes no entry if the leadership ends meanwhile", () => {
+  const awaitsDecisions = vi.spyOn(EntryMaker.prototype, "awaitsDecisions", "get").mockReturnValue(true);
+  onTestFinished(() => awaitsDecisions.mockRestore());
+  const stage = new Stage();
+  stage.add(end("s1"));
+  stage.settle();
+  stage.commits.discard();
+  awaitsDecisions.mockReturnValue(false);
+  stage.settle();
+  expect(stage.entries).toEqual([]);
 });
 
 test("a batch stays within its bound, and a record that is longer travels alone", () => {

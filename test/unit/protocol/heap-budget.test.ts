@@ -169,3 +169,9 @@ test.each([
 ])("a heap of %i MiB, into which V8 can promote %i MiB at once, holds %d MiB", (heapMiB, promotedMiB, stateMiB) => {
   expect(new HeapBudget(heapMiB * MiB, promotedMiB * MiB).load.bytesMax / MiB).toBeCloseTo(stateMiB);
 });
+
+test("tables get their limit as soon as the state has them, even while they are empty", () => {
+  const stage = new Stage(64);
+  stage.budget.update({ tables: undefined, timerBytes: 0, timerHeapBytes: 0, jobs: 0, keys: 0 });
+  expect(stage.limits().tablesBytesMax).toBe(new Stage(64).limits().tablesBytesMax);
+});

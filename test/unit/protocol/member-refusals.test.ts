@@ -3,6 +3,7 @@ import { adoptCopy } from "../../../runtime/protocol/member/copied-store.ts";
 import { UnavailableError } from "../../../runtime/protocol/member/engine-errors.ts";
 import { rollBackFormat } from "../../../runtime/protocol/member/format-changes.ts";
 import { moveLeadership } from "../../../runtime/protocol/member/leadership-transfer.ts";
+import { MemberContext } from "../../../runtime/protocol/member/member-context.ts";
 import { readNotes } from "../../../runtime/protocol/member/member-notes.ts";
 import { format3Problem } from "../../../runtime/protocol/member/roll-call.ts";
 import { SilentStateMachineError, Snapshots } from "../../../runtime/protocol/member/snapshots.ts";
@@ -101,4 +102,11 @@ test("a copied store that another member has adopted skips no further ids", () =
   const commit = vi.fn();
   const member = { ask: giving(false), replicated: { appliedIndex: 1, service: {} } };
   expect([adoptCopy({ member, commits: { commit } } as never).next().done, commit.mock.calls]).toEqual([true, []]);
+});
+
+test("a member that has failed reports no further error, and keeps the first one", () => {
+  const member = new MemberContext({} as never, () => {});
+  const first = new Error("the cause");
+  for (const error of [first, new Error("a consequence")]) member.fail(error);
+  expect([member.failure, member.take().map(({ type }) => type)]).toEqual([first, ["report", "stopped"]]);
 });

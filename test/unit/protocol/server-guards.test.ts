@@ -3,6 +3,8 @@ import { limits } from "../../../runtime/limits.ts";
 import { ChangeCollector } from "../../../runtime/protocol/replicated/entry-changes.ts";
 import { refusal } from "../../../runtime/protocol/server/admission.ts";
 import { isDismissed } from "../../../runtime/protocol/server/jobs/job-delivery.ts";
+import { JobTranscoder } from "../../../runtime/protocol/server/jobs/job-transcoding.ts";
+import { PendingReads } from "../../../runtime/protocol/server/pending-reads.ts";
 import { RuleReads } from "../../../runtime/protocol/server/rule-reads.ts";
 import { WatchGuard } from "../../../runtime/protocol/server/watches/watch-guard.ts";
 import { keysOf } from "../../../runtime/protocol/shared/job-notices.ts";
@@ -65,4 +67,25 @@ test("with rules, the watch of a session that has ended is refused without askin
 test("a job of a store without an identity has only the key that its handler gave it", () => {
   const keys = [undefined, "own"].map((key) => keysOf({ workId: 1, key }, undefined));
   expect(keys).toEqual([{ workKey: undefined }, { workKey: "own" }]);
+});
+
+test("a barrier from before a change of leadership lets no later read join the present one", () => {
+  const reads = new PendingReads({ read() {} } as never, {} as never);
+  const read = (sessionId: string) => ({ type: "query", sessionId }) as never;
+  reads.add(read("former"));
+  reads.clear();
+  reads.add(read("first"));
+  reads.add(read("late"));
+  reads.join(1);
+  expect([reads.take(1), reads.take(2)]).toEqual([[], [read("first")]]);
+});
+
+test("the leader stores the versions of a gateway's polls only for job types of the schema", () => {
+  const service = { definition: { versions: [1, 2], flows: [{ ask: "Mail" }] }, transcoded() {} };
+  const transcoder = new JobTranscoder({} as never, service as never);
+  const known = ["Mail", "Other"].map((capability) => {
+    transcoder.declare("s1", capability, { named: [2], hasUnnamed: false });
+    return transcoder.knownVersions({ sessionId: "s1", isGateway: true } as never, { workId: 1, capability });
+  });
+  expect(known).toEqual([[2], undefined]);
 });
