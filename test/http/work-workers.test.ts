@@ -8,7 +8,8 @@ import { type ServerReport, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
 import { service } from "hawser/service";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { JobPolls } from "../../runtime/http/job-polls.ts";
 import { until } from "../support/until.ts";
 import { outcomes, post } from "./stage.ts";
 import { type AnyMessage, type Release, release } from "./work-releases.ts";
@@ -282,13 +283,16 @@ describe("a worker that is newer than the server's code", () => {
 });
 
 test("a clean shutdown takes back the jobs that were on their way to a poll", async () => {
+  const take = vi.spyOn(JobPolls.prototype, "take");
+  onTestFinished(() => take.mockRestore());
   for (let turns = 0; turns < 6; turns++) {
+    take.mockClear();
     const directory = newDirectory();
     const before = await startShop(first, { directory });
     const polls = Array.from({ length: 8 }, () => post(`${before.url}/work/Charge`).catch(() => undefined));
     const members = { a: before.server.address };
     const client = await connect({ members, codec: first.clientCodec(1) });
-    await delay(50);
+    await until(() => take.mock.calls.length === polls.length);
     void client.submit({ type: "Add", kind: "Charge", name: "a", count: 8 }).catch(() => {});
     for (let turn = 0; turn < turns; turn++) await nextTurn();
     await before.stop();

@@ -25,10 +25,9 @@ test("a repetition that waits at a frozen member until its key has expired is no
     }).then((response) => response.json());
 
   await expect.poll(() => add("hawser-ttl-2s:a")).toMatchObject({ count: 1 });
-  server.signal("SIGSTOP");
-  await delay(500);
+  await server.freeze();
   const answers = Promise.all([add("hawser-ttl-2s:a"), add("b")]);
-  await delay(2_500);
+  await delay(3_000);
   server.signal("SIGCONT");
   expect(await answers).toMatchObject([{ status: 503, outcome: "not-applied" }, { count: 2 }]);
   await expect.poll(() => add("hawser-ttl-2s:c")).toMatchObject({ count: 3 });

@@ -1,9 +1,9 @@
-import { spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { onTestFinished } from "vitest";
 import { endWithThisProcess } from "../../examples/owned-process.ts";
-import { eventually } from "./until.ts";
+import { eventually, until } from "./until.ts";
 
 /** A line of the log that `runService` writes. */
 export interface LogLine {
@@ -23,6 +23,7 @@ export class ServiceProcess {
   /** Every line of standard output. A line that is no JSON fails the test. */
   readonly log: LogLine[] = [];
   readonly ended: Promise<{ readonly code: number | null; readonly stderr: string }>;
+  readonly #pid: number | undefined;
   readonly #kill: (signal: NodeJS.Signals) => void;
 
   /** `args`: those of Node. */
@@ -35,6 +36,7 @@ export class ServiceProcess {
     });
     createInterface({ input: child.stdout }).on("line", (line) => this.log.push(JSON.parse(line)));
     this.ended = once(child, "close").then(([code]) => ({ code, stderr }));
+    this.#pid = child.pid;
     this.#kill = (signal) => child.kill(signal);
     onTestFinished(async () => void (await this.end("SIGKILL")));
   }
@@ -60,6 +62,12 @@ export class ServiceProcess {
 
   signal(signal: NodeJS.Signals): void {
     this.#kill(signal);
+  }
+
+  /** Sends `SIGSTOP`, and resolves when the process has stopped. */
+  async freeze(): Promise<void> {
+    this.#kill("SIGSTOP");
+    await until(() => execFileSync("ps", ["-o", "stat=", "-p", `${this.#pid}`], { encoding: "utf8" }).includes("T"));
   }
 
   /** Resolves with the exit code, or with `null` after a kill. */

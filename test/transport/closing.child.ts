@@ -1,10 +1,11 @@
-import { setTimeout as delay } from "node:timers/promises";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { generateKeyPair } from "../../runtime/security/key-pair.ts";
 import { createMemoryTransport } from "../../runtime/transport/memory.ts";
 import { webSocketServer } from "../../runtime/transport/websocket/server.ts";
 import { createZeromqTransport, zeromq } from "../../runtime/transport/zeromq/index.ts";
 import { createZmtpTransport, zmtp } from "../../runtime/transport/zmtp/index.ts";
 import { ClientEnd, ServerEnd } from "../support/ends.ts";
+import { until } from "../support/until.ts";
 
 /** Uses and closes every transport. Afterwards nothing may keep this program alive. */
 const keys = generateKeyPair();
@@ -38,7 +39,9 @@ for (const { transport, address, nowhere } of transports) {
   await losing.lost.next();
   await Promise.all([losing.connection.close(), vain.connection.close()]);
 }
-// A timer that is left would only delay the end, which a test would not notice. The pause lets sockets close.
-await delay(100);
+// A timer that is left would only delay the end, which a test would not notice.
+await until(() => !process.getActiveResourcesInfo().some((kind) => kind.startsWith("TCP")));
+// The timer of that wait counts until its turn of the event loop has ended.
+await nextTurn();
 const timers = process.getActiveResourcesInfo().filter((kind) => kind === "Timeout");
 console.log(timers.length === 0 ? "all closed" : `${timers.length} timers are left`);
