@@ -30,8 +30,9 @@ export class LeaderSession {
 
   /** Whether the replicated state has applied all requests. */
   get isSettled(): boolean {
-    if (this.#sessionId === undefined) return true;
-    return (this.#replicated.sessions.get(this.#sessionId)?.lowestPendingRequestId ?? 0) >= this.#lastRequestId;
+    // Without a session both ids are 0.
+    const session = this.#replicated.sessions.get(this.#sessionId as SessionId);
+    return (session?.lowestPendingRequestId ?? 0) >= this.#lastRequestId;
   }
 
   /** Ends an attempt that a gateway has taken, without counting it. */
