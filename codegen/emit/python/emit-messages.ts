@@ -179,8 +179,8 @@ class MessagesFile {
 }
 
 /** Whether a dataclass has a default for a field. */
-export function hasDefault({ step, default: given }: Part): boolean {
-  return step.kind === "optional" || given !== undefined;
+export function hasDefault({ step, isOptionalLater, default: given }: Part): boolean {
+  return step.kind === "optional" || isOptionalLater === true || given !== undefined;
 }
 
 /** The field from which on a dataclass takes only keywords, because one without a default follows one with a default. */
