@@ -1,8 +1,10 @@
 import { measureOf } from "../../interpret/number-meaning.ts";
-import { type BaseStep, baseOf, checksOf, typeNamed } from "../../model/measure.ts";
+import { stepsWithin } from "../../model/bit-layout.ts";
+import { type BaseStep, baseOf, checksOf, fieldsOf, typeNamed } from "../../model/measure.ts";
 import type { Checks, NamedType, Part, Presence, Step, VersionModel } from "../../model/model.ts";
 import { circleOf } from "../../model/recursion.ts";
 import { formulaText } from "../../model/scaling.ts";
+import { referencesWithin } from "../../plan/references.ts";
 
 /** A value that becomes attributes: a part, or an entry of a list or map. */
 export interface PlacedValue {
@@ -86,10 +88,12 @@ export function whyEndless(
       // A length says where the parts after it end.
       const length = step.parts.findIndex(({ role }) => role?.kind === "length");
       const open = length === -1 ? step.parts : step.parts.slice(0, length);
-      return firstOf(
+      const why = firstOf(
         open.map((part) => part.step),
         inner,
       );
+      const isHiding = (_: Part, index: number) => hidesUsedField(step.parts.slice(index), version, isApart, entered);
+      return why ?? (open.some(isHiding) ? dependsOnPlainBytes : undefined);
     }
     case "list":
       return firstOf(step.key === undefined ? [step.item] : [step.key, step.item], inner);
@@ -102,6 +106,41 @@ export function whyEndless(
     default:
       return undefined;
   }
+}
+
+export const dependsOnPlainBytes = "They depend on a field in the plain bytes before them.";
+
+/**
+ * Whether a later part depends on a field inside the first part that Kaitai's readers leave as plain bytes. This happens in an
+ * inlined struct with `trailingZeros: omit`, and after a value whose end readers cannot find.
+ */
+export function hidesUsedField(
+  [first, ...later]: readonly Part[],
+  version: VersionModel,
+  isApart: boolean,
+  entered: ReadonlySet<string> = new Set(),
+): boolean {
+  if (first === undefined || (first.name !== undefined && baseOf(first.step, version).kind !== "sequence"))
+    return false;
+  const isPlain = (parts: readonly Part[], [name, ...rest]: readonly string[], isInType: boolean): boolean => {
+    const hasName = (part: Part) => fieldsOf({ kind: "sequence", parts: [part] }).some((one) => one.name === name);
+    const part = parts.find(hasName);
+    if (part === undefined) return false;
+    const isLast = ({ step }: Part, index: number) =>
+      whyEndless(step, version, isInType, new Set(entered)) !== undefined ||
+      hidesUsedField(parts.slice(index), version, isInType, entered);
+    if (parts.slice(0, parts.indexOf(part)).some(isLast)) return true;
+    const base = baseOf(part.step, version);
+    if (part.name !== undefined) return rest.length > 0 && base.kind === "sequence" && isPlain(base.parts, rest, true);
+    if (base.kind !== "scope" || base.step.kind !== "sequence") return false;
+    return base.trimmed !== undefined || isPlain(base.step.parts, [name ?? "", ...rest], isInType);
+  };
+  const used = referencesWithin(later);
+  const paths = later
+    .flatMap(({ step }) => stepsWithin(step, version))
+    .flatMap((step) => ("by" in step && step.by.kind === "part" ? [[step.by.part, ...(step.by.path ?? [])]] : []))
+    .filter(([name = ""]) => used.has(name));
+  return [...Array.from(used, (name) => [name]), ...paths].some((path) => isPlain([first], path, isApart));
 }
 
 function firstOf(steps: readonly Step[], why: (step: Step) => string | undefined): string | undefined {

@@ -1,8 +1,6 @@
 import { type BitPlace, bitFormOf, orderAt, placeAfter, wholeByte } from "../../model/bit-layout.ts";
 import { bodyOf } from "../../model/frame.ts";
-import { fieldsOf } from "../../model/measure.ts";
 import type { ChoiceStep, Part, Presence, Role, Scale, VersionModel } from "../../model/model.ts";
-import { referencesWithin } from "../../plan/references.ts";
 import { constantBytes } from "../constant-bytes.ts";
 import { BitAttributes } from "./bit-attributes.ts";
 import { isOwnNumber, type KnownNumbers, scaledText } from "./known-numbers.ts";
@@ -11,7 +9,7 @@ import type { KsyFile, Owner } from "./ksy-file.ts";
 import { messageTypes } from "./message-types.ts";
 import { MovingBits, toWholeByte } from "./moving-bits.ts";
 import { fieldId, UniqueNames, valueId } from "./names.ts";
-import { type PlacedValue, placedPart, whyEndless } from "./placed-value.ts";
+import { dependsOnPlainBytes, hidesUsedField, type PlacedValue, placedPart, whyEndless } from "./placed-value.ts";
 import { sizeOf } from "./sizes.ts";
 import { rawAttribute, trimmedNote, ValueAttributes } from "./value-attributes.ts";
 
@@ -56,12 +54,13 @@ export class Sequence {
         this.#message(part.step, beforeTag);
         continue;
       }
-      if (part.name === undefined) {
-        this.#unnamed(part, parts.slice(index + 1));
-        continue;
+      if (part.name === undefined) this.#unnamed(part);
+      else this.#named(part);
+      if (!this.#isClosed && hidesUsedField(parts.slice(index), version, this.#known.position === undefined)) {
+        this.#isClosed = true;
+        this.seq.push({ id: this.#bodyNames.take("body"), doc: afterPlainBytes, "size-eos": true });
       }
-      this.#named(part);
-      if (part.role?.kind === "length") {
+      if (part.name !== undefined && part.role?.kind === "length") {
         this.#afterLength(part.name, part.role.scale, parts.slice(index + 1));
         return this;
       }
@@ -200,7 +199,7 @@ export class Sequence {
     this.seq.push({ id: "message", ...(isSized ? { size } : {}), type });
   }
 
-  #unnamed({ step }: Part, later: readonly Part[]): void {
+  #unnamed({ step }: Part): void {
     if (step.kind === "sequence") {
       this.add(step.parts);
       return;
@@ -214,9 +213,6 @@ export class Sequence {
       return;
     }
     this.seq.push({ id, doc: trimmedNote(step.trimmed.size), ...where });
-    const used = referencesWithin(later);
-    this.#isClosed = fieldsOf(step.step).some(({ name = "" }) => used.has(name));
-    if (this.#isClosed) this.seq.push({ id: this.#bodyNames.take("body"), doc: afterTrimmed, "size-eos": true });
   }
 
   #body(place: KsyAttribute, parts: readonly Part[]): void {
@@ -233,7 +229,7 @@ export class Sequence {
   }
 }
 
-const afterTrimmed = "From here on these are plain bytes. They depend on a field in the plain bytes before them.";
+const afterPlainBytes = `From here on these are plain bytes. ${dependsOnPlainBytes}`;
 const withinByte = "They begin within a byte, where Kaitai Struct reads only numbers.";
 
 /** Parts from one whole byte to the next. */
