@@ -98,6 +98,7 @@ local function read_header(walk, tree, read, first)
     local part, at = walk.family.header[index], walk.at
     local role = part.role and part.role.kind
     if header[role] then header[role](walk, part, tree, index)
+    elseif not part.name then walk:unnamed(part.node, tree, "frame")
     else
       local path = "frame." .. part.name
       local value = walk:part(part, tree, path)
