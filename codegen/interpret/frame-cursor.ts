@@ -1,4 +1,5 @@
 import type { NumberStep } from "../model/model.ts";
+import type { GroupMember } from "./bit-groups.ts";
 import { bytesAt, NumberOrders, readInteger } from "./bits.ts";
 import type { FixedRun } from "./fixed-runs.ts";
 import { type FramePart, notePart } from "./frame-part.ts";
@@ -52,6 +53,20 @@ export class FrameCursor {
       }
       return truncatedValue(run.path, offset, end, run.size);
     };
+  }
+
+  /** The error for the first member of a bit group that does not fit. The members start at bit `from`, and belong to `owner`. */
+  missingMember(members: readonly GroupMember[], from: number, owner: string): WireProblem | undefined {
+    let bit = from;
+    for (const { name, bits } of members) {
+      const [at, end] = [bit >> 3, Math.ceil((bit + bits) / 8)];
+      if (end > this.end) {
+        this.hasHiddenProblem ||= bit > from;
+        return truncatedValue(`${owner}.${name}`, at, this.end, end - at);
+      }
+      bit += bits;
+    }
+    return undefined;
   }
 
   /** Reads a value of `size` bytes, as if zeros followed the end of the scope. Parts keep only the bits that the frame has. */

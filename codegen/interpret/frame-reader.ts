@@ -11,6 +11,7 @@ import type {
   ListStep,
   NumberStep,
   OptionalStep,
+  Part,
   Plain,
   Role,
   ScopeStep,
@@ -19,6 +20,7 @@ import type {
   Step,
   VersionModel,
 } from "../model/model.ts";
+import { BitGroups } from "./bit-groups.ts";
 import { bytesAt } from "./bits.ts";
 import { type FixedRun, fixedRunsOf, sharesByte } from "./fixed-runs.ts";
 import { constantOf, isSame, scalarOf } from "./forms.ts";
@@ -68,6 +70,7 @@ export class FrameReader {
   readonly #functions: OwnFunctions;
   readonly #values: ValueReader;
   readonly #nesting: Nesting;
+  readonly #groups: BitGroups;
   /** The outermost message, as soon as its tag is known. */
   #message: SequenceType | undefined;
 
@@ -78,6 +81,7 @@ export class FrameReader {
     this.#functions = functions;
     this.#values = new ValueReader(cursor, version, functions, isEncoder);
     this.#nesting = new Nesting(version);
+    this.#groups = new BitGroups(version);
   }
 
   get message(): SequenceType | undefined {
@@ -350,7 +354,9 @@ export class FrameReader {
       throw new Error(`expected a tag before the case, found the field ${choice.by.part}`);
     const { tag } = choice.by;
     const at = this.#cursor.byte;
-    const tagKnown = tag.kind === "number" ? this.#numberTag(tag, path, at) : known(this.#textTag(tag, path, at));
+    const tagKnown = this.#groups.within(tag, () =>
+      tag.kind === "number" ? this.#numberTag(tag, path, at) : known(this.#textTag(tag, path, at)),
+    );
     const found = caseTagged(choice, tagKnown.number ?? String(tagKnown.value));
     return { found: found && typedSequence(found), known: tagKnown, isKept: found !== undefined && keepsTag(found) };
   }
@@ -400,19 +406,22 @@ export class FrameReader {
         Object.assign(value, this.#read(part.step, { path }, names).value);
         continue;
       }
-      const at = this.#cursor.byte;
-      const base = baseOf(part.step, this.#version);
-      // Decoders check a varint before they look for the fields after it.
-      const following = base.kind === "number" && fixedBits(base) === undefined ? undefined : runs[index + 1];
-      const place = { path: `${path}.${part.name}`, doc: part.doc, unit: part.unit };
-      const { value: found, number } = this.#read(part.step, place, names, following);
-      const read = { value: found, number, at, computedAs: part.role?.kind === "used" ? place.path : undefined };
-      names.set(part.name, read);
-      if (isProperty(part)) value[part.name] = found;
-      if (part.role !== undefined) this.#role(part.role, read, place.path, names, checks, following);
-      const unused = names.unused?.after(part, names);
-      if (unused !== undefined)
-        throw this.#cursor.missing(part.role?.kind === "used" ? following : undefined)?.() ?? unused;
+      const { name } = part;
+      this.#inGroup(present, index, path, () => {
+        const at = this.#cursor.byte;
+        const base = baseOf(part.step, this.#version);
+        // Decoders check a varint before they look for the fields after it.
+        const following = base.kind === "number" && fixedBits(base) === undefined ? undefined : runs[index + 1];
+        const place = { path: `${path}.${name}`, doc: part.doc, unit: part.unit };
+        const { value: found, number } = this.#read(part.step, place, names, following);
+        const read = { value: found, number, at, computedAs: part.role?.kind === "used" ? place.path : undefined };
+        names.set(name, read);
+        if (isProperty(part)) value[name] = found;
+        if (part.role !== undefined) this.#role(part.role, read, place.path, names, checks, following);
+        const unused = names.unused?.after(part, names);
+        if (unused !== undefined)
+          throw this.#cursor.missing(part.role?.kind === "used" ? following : undefined)?.() ?? unused;
+      });
     }
     if (isMessage) this.#fillByte(path);
     if (present.some(({ role }) => role?.kind === "length")) {
@@ -422,6 +431,19 @@ export class FrameReader {
     }
     for (const check of checks) check();
     return value;
+  }
+
+  /** Runs `read` for the part at `index`. If the part is invalid and its bit group is truncated, reports the truncation. */
+  #inGroup(parts: readonly Part[], index: number, owner: string, read: () => void): void {
+    const from = this.#cursor.bit;
+    this.#groups.within((parts[index] as Part).step, (start) => {
+      try {
+        read();
+      } catch (problem) {
+        const members = start === undefined ? [] : this.#groups.members(parts.slice(index), start);
+        throw this.#cursor.missingMember(members, from, owner) ?? problem;
+      }
+    });
   }
 
   /** Checks a number that follows from the rest of the sequence, or uses it. */
@@ -470,6 +492,7 @@ export class FrameReader {
     const at = this.#cursor.byte;
     const from = this.#cursor.bit;
     const count = -from & 7;
+    this.#groups.fillByte();
     if (count === 0) return;
     const byte = this.#cursor.frame[at] ?? 0;
     const rest = this.#cursor.orders.isLowFirst ? byte >> (8 - count) : byte & (0xff >> (8 - count));

@@ -123,6 +123,17 @@ test("the interpreter reports what decoders do if a constant is wrong and the fr
   expect(() => codec.decode(frame)).toThrow(problem?.message);
 });
 
+test.each([
+  ["f0", "frame.t"],
+  ["5001f0", "M.n"],
+])("the interpreter reports what decoders do if the bit group in %s is invalid and truncated", (hex, path) => {
+  const { codec, schema } = subjectOf("constants share bytes with later fields and with the tag");
+  const frame = Uint8Array.from(Buffer.from(hex, "hex"));
+  const { problem, hasHiddenProblem } = readFrame(frame, schema.model, "m");
+  expect([problem?.code, problem?.path, hasHiddenProblem]).toEqual(["ERR_WIRE_TRUNCATED", path, true]);
+  expect(() => codec.decode(frame)).toThrow(problem?.message);
+});
+
 test("the JSON Schema refuses a gap between fields at the end, and an empty value that would read as absent", () => {
   const isValid = validatorOf(subjectOf("an empty text comes before another field at the end"));
   const texts = ['"text":"","last":7', '"text":"a"', '"last":7', '"text":""'];

@@ -426,4 +426,32 @@ export const rightBytes: Readonly<Record<string, RightBytes>> = {
     schema: `{ frame: { tag: u8, trailer: { stop: { type: "bytes[2]", value: ok }, last: u8 } }, messages: { M: { tag: 1, fields: { b: bytes<rest> } } } }`,
     frames: [["01 09 6f6b 07", { type: "M", b: bytes(9), last: 7 }]],
   },
+  "a field before a required one becomes optional": {
+    schema: `{ versions: [byte, byte], frame: { version: u8, tag: u8 },
+      messages: { M: { tag: 1, fields: { a: { type: "u8?", before: { 2: { type: u8 } } }, b: u8 } } } }`,
+    frames: [
+      ["01 01 07 09", { type: "M", a: 7, b: 9 }, 1],
+      ["02 01 00 09", { type: "M", b: 9 }, 2],
+    ],
+  },
+  "a field decides from within a struct without its last zeros": {
+    schema: `{ types: { S: { struct: { k: u8, j: u8 } },
+        Outer: { struct: { i: { type: "sized<u8, S>", inline: true, trailingZeros: omit } } },
+        Own: { struct: { i: { type: "sized<u8, S>", inline: true, trailingZeros: omit }, x: { type: u8, when: k=1 } } } },
+      messages: { M: { tag: 1, fields: { s: Outer, x: { type: u8, when: s.k=1 } } }, N: { tag: 2, fields: { s: Own, last: u8 } } } }`,
+    frames: [
+      ["01 0101 07", { type: "M", s: { k: 1, j: 0 }, x: 7 }],
+      ["02 0101 07 09", { type: "N", s: { k: 1, j: 0, x: 7 }, last: 9 }],
+    ],
+  },
+  "an inlined struct with a length comes before the tag": {
+    schema: `{ frame: { header: { i: { type: "sized<u8, S>", inline: true }, t: tag<u8> } }, types: { S: { struct: { k: u8, j: u8 } } },
+      messages: { M: { tag: 1, fields: { x: { type: u8, when: k=1 } } } } }`,
+    frames: [["02 0105 01 07", { type: "M", k: 1, j: 5, x: 7 }]],
+  },
+  "constants share bytes with later fields and with the tag": {
+    schema: `{ frame: { header: { mark: { type: u4, value: 5 }, t: tag<u12> } },
+      messages: { M: { tag: 1, fields: { spare: { type: u4, value: 0 }, n: u12 } } } }`,
+    frames: [["5001 0123", { type: "M", n: 0x123 }]],
+  },
 };

@@ -87,7 +87,7 @@ class CodecLaws {
     }
   }
 
-  /** The interpreter reads the same, and what the decoder gives can be written again. */
+  /** The interpreter gives the same value or error as the decoder, and what the decoder gives can be written again. */
   damage(): void {
     const { codec, schema, family } = this.#subject;
     const decode = this.#examined.module("./codec.js")[`decode${family.typeName}`] as (frame: Uint8Array) => {
@@ -102,7 +102,11 @@ class CodecLaws {
         fail(
           `only the ${problem ? "interpreter" : "decoder"} refuses: ${hexOf(frame)}: ${(problem ?? (read as WireError)).message}`,
         );
-      if (read instanceof WireError) continue;
+      if (read instanceof WireError) {
+        if (problem?.code !== read.code || problem.path !== read.path || problem.offset !== read.offset)
+          fail(`the interpreter names another error: ${hexOf(frame)}: ${problem?.message}, not ${read.message}`);
+        continue;
+      }
       this.#requireSame(read, value, hexOf(frame));
       const again = outcome(() => codec.encode(read, decode(frame).version ?? 1).slice());
       if (again instanceof WireError && this.#examined.loaded.text.includes("check: encode")) continue;
