@@ -2,7 +2,7 @@ import { type BitOrder, type BitPlace, bitFormOf, hasPresenceBit, orderAt, place
 import { baseOf } from "../model/measure.ts";
 import type { NumberStep, Part, VersionModel } from "../model/model.ts";
 
-/** A number of some bits in a group. */
+/** One integer in a bit group. */
 export interface BitMember {
   readonly part: Part;
   readonly step: NumberStep;
@@ -10,7 +10,7 @@ export interface BitMember {
   readonly offset: number;
 }
 
-/** Numbers that share bytes. They are read and written together. */
+/** Consecutive integers that share bytes. Codecs read and write them together, as one word. */
 export interface BitGroup {
   readonly members: readonly BitMember[];
   /** Size in bytes. The first and the last byte may have bits that belong to no member. */
@@ -20,7 +20,9 @@ export interface BitGroup {
   readonly end: BitPlace;
 }
 
-/** The numbers from the part at `index` on, up to the next whole byte or to a value of another kind. */
+/**
+ * Collects the integers from `parts[index]` on, until one ends at a byte boundary or a value of another kind follows.
+ */
 export function bitGroupAt(parts: readonly Part[], index: number, start: BitPlace, version: VersionModel): BitGroup {
   const members: BitMember[] = [];
   let [bits, end] = [start.bit ?? 0, start];
@@ -41,7 +43,7 @@ export function sharesByte({ step }: Part, version: VersionModel): boolean {
   return hasPresenceBit(base) || (base.kind === "number" && base.coding === "fixed" && base.bits % 8 !== 0);
 }
 
-/** How far the bits of a member are from the lowest bit of the group. */
+/** How many bits a member is shifted left within the group's word. */
 export function shiftOf({ step, offset }: BitMember, { order, size }: BitGroup): number {
   return order === "little" ? offset : size * 8 - offset - step.bits;
 }

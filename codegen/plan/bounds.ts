@@ -20,19 +20,25 @@ import { depthsIn } from "./inherited.ts";
 import { isVarint, numberSizeMax } from "./numbers.ts";
 import { type Shape, type Shapes, shapesOf } from "./shapes.ts";
 
-/** How large the frames of a family can get, and the memory for their values. A number is infinite if nothing bounds it. */
+/**
+ * Upper bounds for the size of a family's frames and for the memory that their decoded values need. A bound is
+ * `Infinity` if the schema sets no limit.
+ */
 export interface FamilyBounds {
   readonly frameMax: number;
-  /** A valid frame takes at most `fixed + perByte * size` bytes of an arena, and at most `max`. */
+  /**
+   * Decoding a valid frame of `size` bytes takes at most `fixed + perByte * size` bytes of the arena, and never more
+   * than `max`.
+   */
   readonly arena: { readonly fixed: number; readonly perByte: number; readonly max: number };
 }
 
-/** How a language without a heap keeps values. Texts and bytes point into the frame wherever they can. */
+/** How a language without a heap lays out values in memory. Strings and bytes point into the frame where possible. */
 export interface MemoryLayout {
   readonly sizeOf: (shape: Shape) => number;
   /** Whether a value is behind a pointer. */
   readonly isBoxed: (shape: Shape) => boolean;
-  /** What an entry of a map takes besides its value. */
+  /** The memory that a map entry needs in addition to its value. */
   readonly keySize: number;
   /** The most bytes that aligning an allocation wastes. */
   readonly padding: number;
@@ -58,7 +64,9 @@ export function planBounds(
   };
 }
 
-/** The most bytes of a value on the wire, and what it takes of the arena. */
+/**
+ * The maximum size of a value on the wire (`bytes`), and its use of the arena (the other three, as in `FamilyBounds`).
+ */
 interface Cost {
   readonly bytes: number;
   readonly fixed: number;
@@ -66,7 +74,7 @@ interface Cost {
   readonly max: number;
 }
 
-/** The largest numbers of the earlier parts, by name. */
+/** The maximum value of each earlier integer field, by name. */
 type Earlier = ReadonlyMap<string, bigint>;
 
 class Costs {
@@ -133,7 +141,7 @@ class Costs {
     if (isCircle) this.#open.add(name);
     const own = both([this.#of(typeNamed(name, this.#version).step, new Map()), this.#box(step)]);
     this.#open.delete(name);
-    // Each value of a type that contains itself has a byte of its own, which pays for what it takes once.
+    // Each value of a recursive type takes at least one byte on the wire, so its fixed cost can be counted per byte.
     const cost = isCircle ? { ...own, perByte: own.perByte + own.fixed } : own;
     if (isOutermost || !isCircle) this.#known.set(name, cost);
     return cost;
@@ -153,7 +161,7 @@ class Costs {
       const most = isNumber ? this.#extentMax(step) : undefined;
       if (most === undefined) earlier.delete(name);
       else earlier.set(name, most);
-      // A checksum of the schema's own functions that covers itself gets a copy of the frame.
+      // To verify a custom checksum that covers its own bytes, the decoder copies the frame.
       const isCopied = role?.kind === "check" && role.isAround && role.algorithm === undefined;
       const lengthMax =
         role?.kind === "length" && most !== undefined ? countedBy({ min: 0n, max: most }, role.scale).max : undefined;
@@ -172,14 +180,14 @@ class Costs {
     const bytes =
       size === undefined ? any.bytes : Math.min(any.bytes, this.#amount(undefined, size, earlier)) + overheadOf(size);
     if (by.kind !== "prefix") return { ...any, bytes };
-    // The decoder converts an unlisted message's tag from Latin-1 to UTF-8, so that text takes room in the arena.
+    // The decoder converts an unlisted message's tag from Latin-1 to UTF-8, so that string needs space in the arena.
     const isTagCopied = by.tag.kind === "bytes" && otherCase(choice) !== undefined;
     return both([{ ...any, bytes }, this.#of(isTagCopied ? otherTagStep(by.tag) : by.tag, earlier)]);
   }
 
   #bytes({ extent, encoding, form }: BytesStep, size: number): Cost {
     const isCopied = this.#version.packing === "bit" && (form === "bytes" || form === "utf8");
-    // In UTF-8 a byte of another encoding can become a character of four bytes.
+    // One byte of another encoding can become up to four bytes in UTF-8.
     const perByte = encoding === undefined ? Number(isCopied) : isUtf16(encoding) ? 2 : 4;
     const bytes = size + overheadOf(extent) + Number(extent.kind === "stop" && isUtf16(encoding));
     return { bytes, fixed: 0, perByte, max: product(perByte, size) };
@@ -192,13 +200,13 @@ class Costs {
     const one = both([this.#of(item, earlier), key === undefined ? plain(0) : this.#of(key, earlier), taken(size)]);
     const whole = { bytes: product(count, one.bytes) + overheadOf(extent), max: product(count, one.max) + padding };
     if (extent.kind === "fixed") return { ...whole, fixed: product(count, one.fixed) + padding, perByte: one.perByte };
-    // The bytes of an element that leads back to the type around it pay for that type.
+    // If the element type is recursive, `#named` has already counted its fixed cost per byte.
     const isCircle = depthsIn(item, this.#version).length > 0;
     const least = isCircle ? 1 : leastEntryBits(step, this.#version) / 8 || 1;
     return { ...whole, fixed: padding + (isCircle ? one.fixed : 0), perByte: one.perByte + one.fixed / least };
   }
 
-  /** The most bytes or elements that an extent and the constraints of its step allow. */
+  /** The maximum number of bytes or elements that an extent and the constraints of its step allow. */
   #amount(step: Step | undefined, extent: Extent, earlier: Earlier): number {
     if (extent.kind === "fixed") return extent.count;
     const number =
@@ -222,7 +230,7 @@ class Costs {
   }
 }
 
-/** The bytes of a prefix or terminator. */
+/** The size in bytes of a length prefix or terminator. */
 function overheadOf(extent: Extent): number {
   if (extent.kind !== "prefix") return Number(extent.kind === "stop");
   return (fixedBits(extent.number) ?? numberSizeMax(extent.number) * 8) / 8;
@@ -236,7 +244,10 @@ function taken(size: number): Cost {
   return { bytes: 0, fixed: size, perByte: 0, max: size };
 }
 
-/** Values that follow one another. Each byte belongs to one of them. */
+/**
+ * The cost of consecutive values. Each byte belongs to only one of them, so `perByte` is their maximum and not their
+ * sum.
+ */
 function both(costs: readonly Cost[]): Cost {
   const sum = (name: keyof Cost) => costs.reduce((total, one) => total + one[name], 0);
   return { bytes: sum("bytes"), fixed: sum("fixed"), perByte: either(costs).perByte, max: sum("max") };
@@ -247,7 +258,7 @@ function either(costs: readonly Cost[]): Cost {
   return { bytes: most("bytes"), fixed: most("fixed"), perByte: most("perByte"), max: most("max") };
 }
 
-/** Nothing stays nothing, however often it comes. */
+/** Multiplies so that 0 times `Infinity` is 0 instead of NaN. */
 function product(one: number, other: number): number {
   return one === 0 || other === 0 ? 0 : one * other;
 }

@@ -5,7 +5,10 @@ import type { ListStep, NumberStep, Range, Scale, Step, VersionModel } from "../
 /** What a length or count measures. */
 export type Unit = "bytes" | "entries";
 
-/** A check of one value. Its size is its length in bytes, or the count of a list or map. The error names the value's path and offset. */
+/**
+ * A check of one value. Its `size` is its length in bytes, or the count of a list or map. The error has the value's
+ * path and offset.
+ */
 export type Check = Readonly<
   /** Fails if `subject operator bound` holds, with the error `error(path, offset, subject, reason)`. */
   | {
@@ -26,7 +29,7 @@ export type EncoderCheck =
   | Readonly<
       /** Fails if the size is above `max`, with `tooLarge(path, offset, size, unit, max)`. */
       | { kind: "tooLarge"; unit: Unit; max: bigint }
-      /** The same, if the counted bytes have one of `paddedMessages`. */
+      /** Like `tooLarge`, but only if the counted bytes contain one of `paddedMessages`. */
       | { kind: "movesPadding"; unit: "bytes"; max: bigint }
       /** Fails unless the size plus `scale.more` is a multiple of `scale.times`, with `error(path, offset, size, reason)`. */
       | { kind: "multiple"; scale: Scale; error: "lengthOutOfRange" | "countOutOfRange"; reason: string }
@@ -36,7 +39,7 @@ export type EncoderCheck =
 export function constraintChecks(step: Step, version: VersionModel, side: "decode" | "encode"): readonly Check[] {
   const base = baseOf(step, version);
   const isScaled = base.kind === "number" && base.scaling !== undefined;
-  // The range applies to the rounded number, so it is a part of `ScalePlan`.
+  // The range applies to the rounded raw number, so `ScalePlan` checks it.
   if (isScaled && side === "encode") return [];
   return checksOf(step, version).flatMap(({ range, length, count, not = [], pattern, encodeOnly }): Check[] => {
     if (side === "decode" && encodeOnly) return [];
@@ -52,27 +55,27 @@ export function constraintChecks(step: Step, version: VersionModel, side: "decod
   });
 }
 
-/** The checks that a number on the wire can hold a size. Afterwards the number is `(size + more) / times`. */
+/** The checks that a size fits the length field `number`. If they pass, the encoder writes `(size + more) / times`. */
 export function sizeChecks(number: NumberStep, scale: Scale, unit: Unit): readonly EncoderCheck[] {
   const { times, more } = scale;
   const error = sizeError(unit);
   const max = integerBounds(number).max * BigInt(times) - BigInt(more);
   const reason = `which is no multiple of ${times}${more === 0 ? "" : ` less ${more}`}`;
   return [
-    // No program has a value of 2^53 bytes.
+    // No value can be 2^53 bytes long, so a limit above that needs no check.
     ...(max < Number.MAX_SAFE_INTEGER ? [{ kind: "tooLarge", unit, max } as const] : []),
     ...leastSizeChecks(scale, unit),
     ...(times === 1 ? [] : [{ kind: "multiple", scale, error, reason } as const]),
   ];
 }
 
-/** The checks that a size needs no negative number on the wire. */
+/** The checks that refuse a size for which the length field would be negative. */
 export function leastSizeChecks(scale: Scale, unit: Unit): readonly Check[] {
   const least = leastCounted(scale);
   return least === 0 ? [] : [limit("size", "<", BigInt(least), sizeError(unit), `the smallest is ${least}`)];
 }
 
-/** The checks that a number fits a varint with fewer bytes than its type allows. */
+/** The checks that a number fits a varint whose `bytesMax` is lower than its type allows. */
 export function varintRangeChecks(step: NumberStep): readonly Check[] {
   if (step.bytesMax === undefined || step.scaling !== undefined) return [];
   return rangeChecks("value", "outOfRange", integerBounds(step), step.isSigned ? {} : { min: 0n });
@@ -88,7 +91,7 @@ export function refusedSizeCheck(size: bigint, reason: string): Check {
   return limit("size", "==", size, "lengthOutOfRange", reason);
 }
 
-/** Whether an element of a list can take no bytes. The key of a map's entry always takes some. */
+/** Whether an element of a list can be zero bytes long. A map entry cannot, because its key takes at least one byte. */
 export function hasEmptyElements(list: ListStep, version: VersionModel): boolean {
   return list.extent.kind !== "fixed" && leastEntryBits(list, version) === 0;
 }
@@ -96,7 +99,7 @@ export function hasEmptyElements(list: ListStep, version: VersionModel): boolean
 /** Without this check a few bytes could announce billions of elements, or a list without a count would never end. */
 export const emptyElementCheck: Check = limit("size", "<", 1n, "lengthOutOfRange", "the smallest is 1");
 
-/** `possible`: what the type can hold anyway. */
+/** `possible` is the range that the type can hold. Bounds that it already guarantees need no check. */
 function rangeChecks(
   subject: Limit["subject"],
   error: Limit["error"],

@@ -2,9 +2,12 @@ import { type ChecksumAlgorithm, checksumAlgorithm, checksumIdentity } from "../
 
 /** Where a codec gets the function that computes a checksum. */
 export type ChecksumPlan = Readonly<
-  /** From the schema's module. */
+  /** The schema's module of custom functions exports it. */
   | { kind: "own" }
-  /** From the function `maker` of the runtime, once for the whole codec. The library of a language can have a faster `crc32`. */
+  /**
+   * The codec creates it once, by calling the runtime's function `maker`. For `crc32` a language can use its faster
+   * library function instead.
+   */
   | { kind: "made" | "crc32"; maker: ChecksumAlgorithm["kind"]; parameters: readonly (number | bigint | boolean)[] }
 >;
 

@@ -7,7 +7,7 @@ export type WireConstant = Readonly<
   { kind: "number"; step: NumberStep; number: number | bigint } | { kind: "bytes"; bytes: Uint8Array }
 >;
 
-/** `undefined` for a constant that is written like a value of a program. */
+/** The wire form of a constant. Returns `undefined` if the encoder must write it like an ordinary value. */
 export function constantOnWire(value: SchemaValue, wanted: Step, version: VersionModel): WireConstant | undefined {
   const step = baseOf(wanted, version);
   if (step.kind === "number") return { kind: "number", step, number: numberOf(value, step) };
@@ -18,7 +18,7 @@ export function constantOnWire(value: SchemaValue, wanted: Step, version: Versio
   return { kind: "bytes", bytes };
 }
 
-/** The number on the wire for a value of a schema. */
+/** The number on the wire for a value in the schema, which can be a number, a bool or the name of an enum value. */
 export function numberOf(value: SchemaValue, { names }: NumberStep): number | bigint {
   const named = names?.find(({ name }) => name === value);
   return named?.number ?? (typeof value === "bigint" ? value : Number(value));

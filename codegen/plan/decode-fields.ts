@@ -24,22 +24,22 @@ import type { UnusedField } from "./unused-fields.ts";
 /** Plans the fields of a header, message, struct or case. */
 export class FieldPlanner {
   readonly values: Map<string, Local> = new Map();
-  /** Where the fields begin, for checksums. */
+  /** The offset at which each field starts, for checksums. */
   readonly starts: Map<string, Offset> = new Map();
-  /** Plan the checksums of all that follows, innermost first. */
+  /** Callbacks that plan the checksums which cover everything after them, innermost first. */
   readonly checksums: ((to: Offset) => void)[] = [];
   /** The position within the next byte. */
   place: BitPlace = wholeByte;
-  /** The function itself begins among bits, so all its positions count bits. */
+  /** Whether the planned function itself can start inside a byte. All its positions then count bits. */
   readonly #isAmongBits: boolean;
   readonly #body: ValuePlanner;
   readonly #owner: string;
   readonly #functionName: string;
-  /** The fields that can be unused, and their paths once they are read. */
+  /** The length and flag fields that a frame may leave unused. `#paths` has their paths once they are read. */
   #unused: readonly UnusedField[] = [];
   readonly #paths = new Map<string, string>();
 
-  /** `owner` begins the paths of the fields. */
+  /** `owner` is the prefix of the fields' paths. */
   constructor(body: ValuePlanner, owner: string, functionName: string) {
     this.#body = body;
     this.#isAmongBits = body.run !== undefined;
@@ -47,7 +47,7 @@ export class FieldPlanner {
     this.#functionName = functionName;
   }
 
-  /** Watches the fields that can be unused. `header` has the names of those that were read before the tag. */
+  /** Starts to track the fields that a frame may leave unused. `header` names those that were read before the tag. */
   watch(unused: readonly UnusedField[], header: ReadonlySet<string> = new Set()): void {
     this.#unused = unused;
     for (const field of unused) if (header.has(field.name)) this.#beginWatch(field, `frame.${field.name}`);
@@ -69,7 +69,7 @@ export class FieldPlanner {
     const [local, isUsed] = [body.earlierField(name), body.watched.get(name)?.isUsed];
     const accepted = empty === undefined ? [unused] : [unused, empty];
     const isOther = isFlag ? [flag(local, true)] : accepted.map((number) => compare(local, "!=", literal(number)));
-    // A flag that nothing sets is removed with its declaration.
+    // If no operation sets `isUsed`, the condition leaves it out, so that pruning removes its declaration.
     const isSet = flattened(body.operations).some((one) => one.op === "set" && one.into === isUsed);
     const condition = { kind: "all", of: isUsed && isSet ? [flag(isUsed, false), ...isOther] : isOther } as const;
     const expected = isFlag ? "false, because it announces nothing" : `${unused}, because it counts nothing`;
@@ -77,7 +77,7 @@ export class FieldPlanner {
     body.fail(condition, "invalidValue", path, at, local, literal(expected));
   }
 
-  /** `tag` has a bounds check of its own. */
+  /** Plans the parts in order. `tag` does not share a bounds check with the fields before it. */
   plan(parts: readonly Part[], tag?: Part): void {
     const body = this.#body;
     const { version } = body;
@@ -105,7 +105,7 @@ export class FieldPlanner {
     }
   }
 
-  /** Passes over the zeros that fill the last byte of a message in a bit-packed version. */
+  /** Skips the zero bits that fill the last byte of a message in a bit-packed version. */
   fillByte(): void {
     const body = this.#body;
     const { bit = 0, order } = this.place;
@@ -117,14 +117,17 @@ export class FieldPlanner {
     this.place = wholeByte;
   }
 
-  /** Plans some bits of the next byte, which is known to be there. */
+  /** Plans reading some bits of the next byte. An earlier bounds check must cover that byte. */
   #bitsOfByte(name: string, step: NumberStep, shift: number): Local {
     const body = this.#body;
     const word = body.let(`${name}Bits`, unsigned(8), { kind: "byte", at: body.at });
     return body.let(name, step, { kind: "bitField", step, word, wordBits: 8, shift });
   }
 
-  /** Plans a value by positions that count bits. They count bytes again as soon as the bit is the same in all frames. */
+  /**
+   * Plans a value with positions that count bits. Positions count bytes again as soon as the bit offset is the same in
+   * all frames.
+   */
   #amongBits(part: Part): void {
     const body = this.#body;
     if (body.run === undefined) body.beginBits(this.place.bit ?? 0, orderAt(part.step, this.place, body.version));
@@ -137,7 +140,7 @@ export class FieldPlanner {
     if (this.place.bit !== undefined) body.endBits();
   }
 
-  /** The value with all properties. A field that the version lacks has its default. */
+  /** The decoded record with all its properties. A field that this version lacks gets its default. */
   record(step: Step, parts: readonly Part[]): Expression {
     const properties = fieldsOf({ kind: "sequence", parts }).filter(isProperty);
     const fields = properties.map((part) => {
@@ -149,7 +152,7 @@ export class FieldPlanner {
     return { kind: "record", step, fields };
   }
 
-  /** The value of a required field, in the optional type that programs have for it. */
+  /** Wraps a field that is required in this version in the optional type that later versions give it. */
   #present(part: Part, value: Local): Local {
     const into = this.#body.local(`${part.name}Given`, propertyStep(part));
     this.#body.add({ op: "declare", into, isSetAtOnce: true });
@@ -162,7 +165,10 @@ export class FieldPlanner {
     return { name, path: `${this.#owner}.${name}`, step, functionName };
   }
 
-  /** The fields of fixed size from an index on, and the length prefix or flag after them. */
+  /**
+   * The fixed-size fields from index `from` on, and the length prefix or presence flag after them. They can share one
+   * bounds check.
+   */
   #fixedFields(parts: readonly Part[], from: number): readonly FixedField[] {
     const { version } = this.#body;
     const fields: FixedField[] = [];
@@ -173,13 +179,13 @@ export class FieldPlanner {
       const prefixBits = isSized(base) ? fixedBits(base.extent.number) : hasFlag ? 8 : undefined;
       const first = size ?? (prefixBits === undefined ? undefined : prefixBits / 8);
       if (first !== undefined) fields.push({ path: this.#field(part).path, size: first });
-      // What follows a length must be looked for within it.
+      // The fields after a `length<L>` are checked against that length, so they cannot share this bounds check.
       if (size === undefined || part.role?.kind === "length") break;
     }
     return fields;
   }
 
-  /** Plans the fields before a trailer, or those of an inlined struct with a length. */
+  /** Plans a part without a name: the message body before a trailer, or an inlined struct with a length. */
   #inline(part: Part): void {
     const body = this.#body;
     const { step } = part;
@@ -277,7 +283,7 @@ export class FieldPlanner {
     const wordStep = unsigned(size * 8, order);
     const word = size > 4 ? undefined : body.local(`${members[0]?.part.name}Bits`, wordStep);
     if (word !== undefined) body.add({ op: "readNumber", into: word, step: wordStep, path: "", at });
-    // A length can be the last member, and counts the bytes after the group.
+    // Move on before planning the members: the last one can be a length, which counts the bytes after the group.
     body.skip(group.end.bit === 0 ? size : size - 1);
     this.place = group.end;
     for (const member of members) {
@@ -296,7 +302,7 @@ export class FieldPlanner {
     }
   }
 
-  /** Plans a value of whole bytes that begins after `bit` bits of the next byte, or its presence bit there. */
+  /** Plans a value of whole bytes that starts `bit` bits into the next byte, or whose presence bit is there. */
   #shifted(field: Field, bit: number): Local {
     const body = this.#body;
     const { name, path, step } = field;

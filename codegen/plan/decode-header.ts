@@ -10,7 +10,10 @@ import {
 } from "./decoder-operations.ts";
 import { headerOf, wireNumberOf } from "./frame-header.ts";
 
-/** Plans the function that checks magic and version, and returns the number of the version. Frames without them need none. */
+/**
+ * Plans the function that checks magic and version, and returns the version number. Returns `undefined` if frames have
+ * neither.
+ */
 export function planHeader(model: Model): DecoderFunction | undefined {
   const { magic, version: step, size } = headerOf(model);
   const [[family], [first]] = [model.all.families, model.versions];

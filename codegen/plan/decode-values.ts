@@ -42,7 +42,7 @@ import { numbersOfElements } from "./unused-fields.ts";
 
 /** A field, or an element of a list. */
 export interface Field {
-  /** The base name of its locals. */
+  /** The base name for the local variables of this value. */
   readonly name: string;
   readonly path: Path;
   readonly step: Step;
@@ -51,14 +51,14 @@ export interface Field {
   readonly isKey?: boolean;
 }
 
-/** A function, and the earlier fields that it takes. */
+/** A function to call, and the earlier fields to pass to it. */
 export interface Callee {
   readonly key: string;
   readonly outer: readonly Expression[];
   readonly returnsEnd: boolean;
 }
 
-/** Values whose position counts bits, from the byte `origin` on. */
+/** A stretch of values whose positions count bits, starting at the byte `origin`. */
 export interface BitRun {
   readonly origin: Offset;
   readonly order: BitOrder;
@@ -68,16 +68,19 @@ export interface BitRun {
 export class ValuePlanner {
   readonly version: VersionModel;
   operations: Operation[] = [];
-  /** Where the next value begins, and where it must end at the latest. */
+  /** Where the next value starts (`at`), and the offset that it must not read past (`end`). */
   at: Offset;
   end: Offset;
-  /** While it is set, `at` counts bits. `end` still counts bytes. */
+  /** While this is set, `at` counts bits. `end` still counts bytes. */
   run: BitRun | undefined;
-  /** How many bytes from `at` on a bounds check has covered. */
+  /** How many bytes after `at` an earlier bounds check has already covered. */
   checked = 0;
-  /** Earlier fields, as lengths and conditions see them: an enum is its number. */
+  /** The earlier fields that lengths and conditions can refer to. An enum is stored as its number. */
   readonly earlier: Map<string, Local> = new Map();
-  /** The size fields that can stay unused, by name, with the flag that is set when something uses them. */
+  /**
+   * The size fields that a frame may leave unused, by name. The generated code sets `isUsed` when a later field uses
+   * one.
+   */
   readonly watched: Map<string, { readonly isUsed: Local; readonly unused: bigint }> = new Map();
   nesting: Nesting<Local> = new Nesting();
   readonly #calleeOf: (field: Field, caller: ValuePlanner) => Callee;
@@ -114,7 +117,7 @@ export class ValuePlanner {
     this.add({ op: "fail", condition, error: { name, path, at, details } });
   }
 
-  /** Plans a branch, and goes back to where it began. */
+  /** Returns the operations that `plan` adds, and restores the position from before it. */
   branch(plan: () => void): readonly Operation[] {
     const { operations, at, end, checked } = this;
     this.operations = [];
@@ -128,14 +131,17 @@ export class ValuePlanner {
     this.add({ op: "within", path, body: this.branch(plan) });
   }
 
-  /** Plans the byte that has the next bit, or a later one. Errors name bytes. */
+  /**
+   * Plans the offset of the byte that contains the next bit, or the bit `bitsAhead` after it. Errors report offsets in
+   * bytes.
+   */
   byte(bitsAhead = 0): Offset {
     if (this.run === undefined) return this.at;
     const value = { kind: "byteOfBit", from: this.run.origin, bit: plus(this.at, bitsAhead) } as const;
     return offsetOf(this.let(bitsAhead === 0 ? "byte" : "byteEnd", "offset", value));
   }
 
-  /** Counts bits from here on. `bit` bits of the next byte are read already. */
+  /** Switches to positions in bits. `bit` bits of the next byte have already been read. */
   beginBits(bit: number, order: BitOrder): void {
     this.run = { origin: this.at, order };
     this.moveTo(offsetOf(this.let("bit", "offset", literal(bit))));
@@ -172,7 +178,7 @@ export class ValuePlanner {
     return local;
   }
 
-  /** The earlier field, or the property of one, that decides on a value. */
+  /** The earlier field, or the property of one, that a `when` or `by` refers to. */
   #decider(by: Decider): Local {
     const struct = this.earlierField(by.part);
     if (by.decider === undefined) return struct;
@@ -228,7 +234,7 @@ export class ValuePlanner {
     return into;
   }
 
-  /** Plans the note that a size field is used. */
+  /** Plans setting the flag which records that a size field was used. */
   #use(name: string, condition?: Condition): void {
     const into = this.watched.get(name)?.isUsed;
     if (into === undefined) return;
@@ -236,7 +242,7 @@ export class ValuePlanner {
     this.add(condition === undefined ? set : { op: "if", condition, body: [set] });
   }
 
-  /** A list is read by a function of its own, so its caller notes which size fields it has used. */
+  /** A separate function reads the list, so the caller must record which size fields the list has used. */
   #useInList(step: ListStep, list: Local): void {
     if (step.extent.kind === "part") this.#use(step.extent.part);
     for (const [name, number] of numbersOfElements(step, this.version)) {
@@ -254,7 +260,7 @@ export class ValuePlanner {
     return into;
   }
 
-  /** Plans a value that is there only under a condition. Optional fields and all kinds of null are this. */
+  /** Plans a value that is present only if `condition` holds. This covers optional fields and all nullable types. */
   optional({ name, step }: Field, condition: Condition, plan: () => Local, absent?: Expression): Local {
     const [into, next] = [this.local(name, step), this.local(`${name}End`, "offset")];
     const { at } = this;
@@ -272,7 +278,7 @@ export class ValuePlanner {
     return into;
   }
 
-  /** Plans one of several values. A branch without a value fails. */
+  /** Plans a switch that reads one of several values. If `otherwise` returns no value, it must plan a failure. */
   select(
     { name, step }: Pick<Field, "name" | "step">,
     selector: Local,
@@ -317,7 +323,7 @@ export class ValuePlanner {
 
   // ----------------------------------------------------------------- numbers
 
-  /** Plans a number as it is on the wire. */
+  /** Plans reading a raw number. */
   number(into: Local, step: NumberStep, path: Path, following: readonly FixedField[] = [], scale?: Scale): Local {
     const { at, run } = this;
     if (run !== undefined) {
@@ -336,7 +342,7 @@ export class ValuePlanner {
       this.moveTo(plus(at, step.bits));
     } else if (isVarint(step)) {
       const next = this.local(`${into.name}End`, "offset");
-      // Errors show the number on the wire, before its scale.
+      // Errors show the number as it is on the wire, so the scale is applied after the checks.
       const isScaledLater = scale !== undefined && (step.isShortest === true || step.bytesMax !== undefined);
       const number = isScaledLater ? this.local(`${into.name}Number`, step) : into;
       this.add({
@@ -361,7 +367,7 @@ export class ValuePlanner {
     return into;
   }
 
-  /** Plans the check of a `u53` or `i53` that was put together from bits. */
+  /** Plans the safe-integer check for a `u53` or `i53` that was assembled from bits. */
   requireSafe(local: Local, { bits, value, isSigned }: NumberStep, path: Path, at: Offset): void {
     if (bits <= 53 || value !== "number") return;
     const refuse = (operator: "<" | ">", limit: number, which: string) =>
@@ -377,7 +383,10 @@ export class ValuePlanner {
     refuse(">", Number.MAX_SAFE_INTEGER, "largest");
   }
 
-  /** Plans what follows from a number, which `read` fetches: null, the value of an enum, constraints, its scale. */
+  /**
+   * Plans turning a raw number into its value: null, an enum value, constraints and scaling. `read` plans reading the
+   * raw number.
+   */
   interpret(field: Field, at: Offset, read: (raw: NumberStep, into: Local) => void): Local {
     const { name, path, step } = field;
     const base = baseOf(step, this.version) as NumberStep;
@@ -409,7 +418,7 @@ export class ValuePlanner {
     if (enumName === undefined) return present(name, step);
     const into = this.local(name, step);
     const keepsUnknown = base.keepsUnknown === true;
-    // Such an enum has no error, and compilers refuse a byte that is worked out for nothing.
+    // An enum with `unknown: keep` cannot fail. It does not use `at` here, because compilers refuse an unused local.
     this.add({
       op: "enum",
       into,
@@ -441,7 +450,7 @@ export class ValuePlanner {
 
   // ----------------------------------------------------------------- lengths
 
-  /** Plans a length or count that a prefix or an earlier field gives. */
+  /** Plans reading a length or count from a prefix or from an earlier field. */
   length(name: string, path: Path, extent: Extract<Extent, { kind: "prefix" | "part" }>): Local {
     const { scale } = extent;
     if (extent.kind === "prefix") return this.number(this.local(name, "length"), extent.number, path, [], scale);
@@ -458,7 +467,9 @@ export class ValuePlanner {
     this.fail(compare(length, "<", literal(least)), name, path, at, length, literal(`the smallest is ${least}`));
   }
 
-  /** Plans the end of `length` bytes from here on. The value began at `at`. */
+  /**
+   * Plans the bounds check and the end offset for the next `length` bytes. Errors report `at`, where the value starts.
+   */
   span(
     { name, path }: Pick<Field, "name" | "path">,
     at: Offset,
@@ -472,7 +483,7 @@ export class ValuePlanner {
     return offsetOf(into);
   }
 
-  /** Plans where some bytes end, and with `content` what is in them. */
+  /** Plans finding the end of an extent, calls `content` to plan what is inside, and moves past it. */
   region<Result>(
     field: Pick<Field, "name" | "path">,
     extent: Extent,
@@ -498,7 +509,9 @@ export class ValuePlanner {
     return result;
   }
 
-  /** Plans values that must fill the bytes up to `to`. With `trimmed`, zeros can be missing at their end. */
+  /**
+   * Plans values that must fill the bytes up to `to` exactly. With `trimmed`, the frame may omit their trailing zeros.
+   */
   fill<Result>(path: Path, to: Offset, plan: () => Result, trimmed?: ScopeStep["trimmed"]): Result {
     if (trimmed !== undefined) return this.#zeroExtended(path, to, trimmed.size, plan);
     const { end } = this;
@@ -569,12 +582,12 @@ export class ValuePlanner {
   }
 }
 
-/** The length or count that the number for null gives. */
+/** The length or count that results when the prefix has the number that means null. */
 export function nullLength(number: number, { times, more }: Scale): Expression {
   return literal(number * times - more);
 }
 
-/** The conditions under which a varint between two offsets has too many bytes, each with the reason. */
+/** The conditions under which the varint between two offsets is too long, each with the reason for the error. */
 function overlongForms(step: NumberStep, number: Local, from: Offset, to: Offset): (readonly [Condition, string])[] {
   const { bytesMax, isShortest, longer } = step;
   const size = distance(from, to);

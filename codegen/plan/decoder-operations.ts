@@ -4,44 +4,45 @@ import type { SchemaValue } from "../schema/document.ts";
 import type { ScalePlan } from "./scales.ts";
 
 /**
- * What the decoders of a schema do, as plain data. The plan fixes the functions, the order of all checks, and the path, offset and text
- * of each error. A printer only spells the operations in its language.
+ * What the decoders of a schema do, as plain data. The plan fixes the functions, the order of all checks, and the path,
+ * offset and text of each error. A printer only translates the operations into its language.
  *
- * There is no moving cursor: a position is a local plus a constant. A local is assigned once, unless `declare` introduces it.
- * Positions count bytes. Where the bit of a value differs between frames, they count the bits after some byte.
+ * There is no moving cursor: a position is a local plus a constant. A local is assigned once, unless `declare`
+ * introduces it. Positions normally count bytes. Where a value's bit offset differs between frames, they count bits
+ * from a known byte.
  */
 export interface DecoderPlan {
-  /** By key. */
+  /** All functions, by their keys. */
   readonly functions: Readonly<Record<string, DecoderFunction>>;
-  /** The key of the function that checks magic and version, if frames have any. It returns the number of the version. */
+  /** The key of the function that checks magic and version and returns the version number, if frames have either. */
   readonly header: string | undefined;
   /** The key of the function that reads a frame after its magic and version: `entries[family][version]`. */
   readonly entries: Readonly<Record<string, Readonly<Record<number, string>>>>;
 }
 
 export interface DecoderFunction {
-  /** `Member`, `CreateSessionV2`. Two functions can want the same name. */
+  /** The preferred name, such as `Member` or `CreateSessionV2`. It need not be unique. */
   readonly name: string;
   readonly family: string;
   readonly version: number;
   readonly result: Step;
-  /** `start`, `end`, then the earlier fields that it uses, then the depths that it counts. */
+  /** `start` and `end`, then the earlier fields that the function uses, then its nesting depth counters. */
   readonly parameters: readonly Local[];
-  /** The caller knows the path of the value, and the paths in the body are relative to it. */
+  /** Whether error paths in the body are relative to the value's path, which the caller knows. */
   readonly isNested: boolean;
-  /** It returns the end of the value too. */
+  /** Whether the function also returns the offset after the value. */
   readonly returnsEnd: boolean;
   readonly body: readonly Operation[];
 }
 
 export interface Local {
   readonly kind: "local";
-  /** Unique in its function, which the name need not be. */
+  /** Unique within the function, unlike `name`. */
   readonly id: number;
   readonly name: string;
-  /** An `offset` fits the frame. A `length` comes from the wire, and can be negative or far too great. */
+  /** An `offset` lies within the frame. A `length` comes from the wire, so it can be negative or far too large. */
   readonly type: "offset" | "length" | Step;
-  /** The only values that it can have. */
+  /** The only values that the local can have, if these are known. */
   readonly oneOf?: readonly Plain[];
 }
 
@@ -51,12 +52,12 @@ export interface Offset {
   readonly delta: number;
 }
 
-/** A text, the path of the function's own value, or that of one of its elements. */
+/** The path in an error: a literal text, the path of the function's own value, or that of one of its elements. */
 export type Path =
   | string
   | { readonly kind: "own" }
   | { readonly kind: "element"; readonly index: Local }
-  /** With `index`, the key can be unknown yet, and the path has the index then. */
+  /** If `index` is set, the key may not have been read yet. The path then shows the index. */
   | { readonly kind: "entry"; readonly key: Local; readonly index?: Local };
 
 export type Expression =
@@ -73,24 +74,24 @@ export type Expression =
       | { kind: "advance"; from: Offset; length: Local }
       | { kind: "max"; of: readonly Offset[] }
       | { kind: "aligned"; at: Offset; to: number }
-      /** The end of some bytes without the filler after them. With `atFirst`, the first such byte ends them. */
+      /** The end of the bytes without the trailing filler `byte`. With `atFirst`, the first filler byte ends them. */
       | { kind: "trim"; from: Offset; to: Offset; byte: number; atFirst?: boolean }
-      /** The first code unit of UTF-16 that is zero. Without one, the end of the last whole unit. */
+      /** The offset of the first zero code unit in UTF-16, or else the end of the last complete code unit. */
       | { kind: "zeroUnit"; from: Offset; to: Offset }
-      /** How many elements of at least so many bits fit. */
+      /** How many elements of at least `bits` bits fit between the offsets. */
       | { kind: "capacity"; from: Offset; to: Offset; bits: number }
-      /** The elements of a list or entries of a map; 0 for null. */
+      /** The number of elements in a list or entries in a map; 0 for null. */
       | { kind: "count"; list: Local }
       /** A property of a struct that was read earlier. An enum gives its number. */
       | { kind: "member"; struct: Local; by: Decider }
       | { kind: "byte"; at: Offset }
       | { kind: "slice"; from: Offset; to: Offset }
-      /** Bytes as a string, without a check. */
+      /** The bytes as a string, without validating their encoding. */
       | { kind: "tagText"; from: Offset; to: Expression }
-      /** Bits of a word of up to 32 bits, and of a longer one. */
+      /** Extracts bits from a word of up to 32 bits. `longBitField` does the same for longer words. */
       | { kind: "bitField"; step: NumberStep; word: Local; wordBits: number; shift: number }
       | { kind: "longBitField"; step: NumberStep; at: Offset; bit: Expression; order: "big" | "little" }
-      /** The byte that has a bit. `bit` counts from the byte `from`. */
+      /** The offset of the byte that contains a bit. `bit` counts from the byte `from`. */
       | { kind: "byteOfBit"; from: Offset; bit: Offset }
       | { kind: "record"; step: Step; fields: readonly { readonly part: Part; readonly value?: Expression }[] }
       | { kind: "unknownCase"; tag: Local; bytes: Expression }
@@ -106,7 +107,7 @@ export type Condition = Readonly<
   | { kind: "bytesDiffer"; at: Offset; bytes: readonly number[] }
 >;
 
-/** An error, named as the function of the runtime that makes it. */
+/** An error. `name` is the function of the runtime that creates it. */
 export interface Failure {
   readonly name:
     | "truncatedValue"
@@ -133,7 +134,10 @@ export interface FixedField {
   readonly size: number;
 }
 
-/** `into` gets the value and `next` its end; each is absent if nothing uses it. An error names `path` and `at`. */
+/**
+ * A read stores the value in `into` and its end in `next`; each is absent if nothing uses it. Errors report `path` and
+ * `at`.
+ */
 interface Read {
   readonly into?: Local | undefined;
   readonly next?: Local | undefined;
@@ -146,18 +150,20 @@ export type Operation = ReadOperation | ControlOperation;
 export type ReadOperation = Readonly<
   /** Fails for the first field that does not fit before `end`. */
   | { op: "need"; at: Offset; end: Offset; fields: readonly FixedField[] }
-  /** The end of `length` bytes that begin at `from`. Fails unless they and the following fields fit. */
+  /** Computes the end of `length` bytes that start at `from`. Fails unless they and the `following` fields fit. */
   | (Read & { op: "span"; into: Local; from: Offset; length: Local; end: Offset; following: readonly FixedField[] })
-  /** The offset of a terminator. */
+  /** Finds the offset of a terminator. */
   | (Read & { op: "find"; into: Local; byte: number; end: Offset })
-  /** Fails for a bool other than 0 and 1, and for an unsafe integer. With `scale` the number becomes a length. */
+  /**
+   * Fails for a bool other than 0 and 1, and for an unsafe integer. With `scale` the number is converted to a length.
+   */
   | (Read & { op: "readNumber"; step: NumberStep | FloatStep; scale?: Scale | undefined })
   | (Read & { op: "readVarint"; step: NumberStep; end: Offset; scale?: Scale | undefined })
-  /** Fails for bytes that are no text in their encoding. */
+  /** Fails if the bytes are not valid text in their encoding. */
   | (Read &
       Pick<BytesStep, "form" | "encoding"> & { op: "readBytes"; from: Offset; to: Offset; isKey?: boolean | undefined })
   | (Read & { op: "readTerminatedString"; into: Local; byte: number; end: Offset })
-  /** `size` bytes that begin `bit` bits into the byte `from`. */
+  /** Reads `size` bytes that start `bit` bits into the byte `from`. */
   | (Read & {
       op: "readPacked";
       step: NumberStep | FloatStep | BytesStep;
@@ -172,7 +178,7 @@ export type ReadOperation = Readonly<
 
 export type ControlOperation = Readonly<
   | (Read & { op: "call"; key: string; end: Offset; outer: readonly Expression[]; isTail: boolean })
-  /** With `ownSize` the checksum is among the bytes, and so many from `at` on count as zeros. */
+  /** Verifies a checksum. If `ownSize` is set, it covers itself, and its `ownSize` bytes at `at` count as zeros. */
   | {
       op: "checksum";
       name: string;
@@ -186,11 +192,11 @@ export type ControlOperation = Readonly<
   | { op: "let"; into: Local; value: Expression }
   /** `isSetAtOnce`: the next operation sets the local, and no other does. */
   | { op: "declare"; into: Local; value?: Expression | undefined; isSetAtOnce?: boolean }
-  /** `isOptional`: the local can also be absent or null, which the value cannot. */
+  /** `isOptional`: the local has an optional or nullable type, but the assigned value does not. */
   | { op: "set"; into: Local; value: Expression; isOptional?: boolean }
   /**
-   * `count` is known to fit the frame. With `reserveMax` the elements are not checked yet: at first the list gets room for at most so
-   * many, and it grows as they are read.
+   * An earlier check has shown that `count` elements can fit the frame. With `reserveMax` the count is still not
+   * trusted: the list starts with a capacity of at most `reserveMax`, and grows as elements are read.
    */
   | {
       op: "newList";
@@ -214,11 +220,11 @@ export type ControlOperation = Readonly<
   /** The paths of errors in the body are relative to `path`. */
   | { op: "within"; path: Path; body: readonly Operation[] }
   /**
-   * The body reads other bytes than the frame: those from `from` to `to`, cut or filled with zeros to `size`. Its offsets count from
-   * their start, and `from` is added to those of its errors. Later operations can use its locals.
+   * The body reads a copy of the bytes from `from` to `to`, cut or padded with zeros to `size`. Its offsets are
+   * relative to that copy, and `from` is added to the offsets in its errors. Later operations can use its locals.
    */
   | { op: "zeroExtended"; from: Offset; to: Offset; size: number; body: readonly Operation[] }
-  /** The body ends with a return. If it fails, the function returns `value` and `end` in place of the error. */
+  /** The body ends with a return. If the body fails, the function returns `value` and `end` instead of the error. */
   | { op: "attempt"; body: readonly Operation[]; value: Expression; end: Offset }
   | { op: "return"; value: Expression; end?: Offset | undefined }
 >;
@@ -253,7 +259,7 @@ export function sizeOf(fields: readonly FixedField[]): number {
   return fields.reduce((sum, { size }) => sum + size, 0);
 }
 
-/** All operations, with those in branches and loops. */
+/** All operations, including those nested in branches and loops. */
 export function flattened(operations: readonly Operation[]): readonly Operation[] {
   return operations.flatMap((one) => {
     if (one.op === "switch") return [one, ...flattened([...one.cases.flatMap(({ body }) => body), ...one.otherwise])];

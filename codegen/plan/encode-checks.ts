@@ -8,7 +8,7 @@ import { literalOf } from "./literals.ts";
 import { integerShape, type Shapes } from "./shapes.ts";
 import { anyOf, asLength, binary, boolShape, plus, term, unary, variable } from "./terms.ts";
 
-/** What checks look at. `size` is the length of a text or bytes, or the count of a list or map. */
+/** The operands of a check. `size` is the length of a string or bytes, or the count of a list or map. */
 export interface Checked extends Site {
   readonly value?: Term | undefined;
   readonly size?: Term | undefined;
@@ -41,7 +41,9 @@ export function addChecks(body: EncoderBody, checks: readonly EncoderCheck[], ch
   }
 }
 
-/** Declares what the check `movesPadding` needs, before the bytes that a length counts. */
+/**
+ * Declares the flag that the check `movesPadding` reads. Call this before planning the bytes that the length counts.
+ */
 export function beginLength(body: EncoderBody, name: string, checks: readonly { readonly kind: string }[]): void {
   if (!checks.some(({ kind }) => kind === "movesPadding")) return;
   const into = variable(name, "HasPadding", boolShape);
@@ -49,7 +51,7 @@ export function beginLength(body: EncoderBody, name: string, checks: readonly { 
   body.paddingFlags.push(into);
 }
 
-/** Tells the open lengths whether a held message has padding. */
+/** If the nested message has padding, sets the flags of all enclosing lengths. */
 export function notePadding(body: EncoderBody, message: Term): void {
   const variants = paddedMessages(body.context.version, body.context.family).map(
     ({ typeName: name }): Term => ({
@@ -63,7 +65,7 @@ export function notePadding(body: EncoderBody, message: Term): void {
   if (variants.length > 0 && sets.length > 0) body.add({ op: "if", condition: anyOf(variants), body: sets });
 }
 
-/** Adds the checks that the wire has a place for a number that is not null. Its constraints come after them. */
+/** Adds the checks that a non-null number can be represented on the wire. The checks of its constraints come later. */
 export function addNumberChecks(body: EncoderBody, step: NumberStep, value: Term, site: Site): void {
   const { shapes, version } = body.context;
   const shape = shapes.resolved(value.shape);
@@ -89,7 +91,7 @@ export function addNumberChecks(body: EncoderBody, step: NumberStep, value: Term
   if (max !== undefined) limit(">", max, "largest");
 }
 
-/** The bounds of a number that a value of its shape can pass. */
+/** The bounds that need a check, because the program's integer type can hold values beyond them. */
 function passableBounds(step: NumberStep): { readonly min: bigint | undefined; readonly max: bigint | undefined } {
   const { min, max } = integerBounds(step);
   const { bits, isSigned } = integerShape(step);
@@ -98,7 +100,7 @@ function passableBounds(step: NumberStep): { readonly min: bigint | undefined; r
   return { min: min > least ? min : undefined, max: max < most ? max : undefined };
 }
 
-/** A value as the number or text that the schema compares it with. */
+/** Converts a value to the number or string that constraints and conditions compare. */
 export function compared(value: Term, shapes: Shapes): Term {
   const { kind } = shapes.resolved(value.shape);
   if (kind === "bool") return unary("number", value);

@@ -6,16 +6,16 @@ import { bytesFollow, type GivenFields, type Inherited, Nesting } from "./inheri
 import type { Shapes } from "./shapes.ts";
 import { binary, here, type Operand, offsetShape, plus, term, variable } from "./terms.ts";
 
-/** What a function of an encoder is planned for. */
+/** What the planner of an encoder function needs from its surroundings. */
 export interface EncoderContext {
   readonly shapes: Shapes;
   readonly version: VersionModel;
-  /** `undefined` in types, which cannot hold messages. */
+  /** `undefined` inside named types, which cannot contain messages. */
   readonly family: Family | undefined;
-  /** These plan other functions, and return their keys. */
+  /** These two plan other functions, and return their keys. */
   readonly typeFunction: (step: NamedStep, inherited: Inherited) => string;
   readonly heldFunction: () => string;
-  /** Plans the fields of a struct without a function of its own. `given` has the fields around it. */
+  /** Plans the fields of a struct inline, without a separate function. `given` has the outer fields. */
   readonly inline: (
     body: EncoderBody,
     place: { readonly path: WritePath },
@@ -25,17 +25,22 @@ export interface EncoderContext {
   ) => void;
 }
 
-/** Collects the statements of one function of an encoder, and knows the fields and depths around its value. */
+/**
+ * Collects the statements of one encoder function, and tracks the outer fields and nesting depths that are in scope.
+ */
 export class EncoderBody {
   readonly context: EncoderContext;
   readonly inherited: Inherited;
   readonly parameters: readonly Variable[];
-  /** The earlier fields that the program gives, and constants. */
+  /** The earlier fields whose values the program supplies, and the constants. */
   readonly given: Map<string, Term>;
   readonly nesting: Nesting<Term>;
-  /** Set in a `bitRun`. `used` counts the bits of the last byte that are taken. */
+  /** Set inside a `bitRun`. `used` counts the bits of the last byte that are already written. */
   run: { readonly used: Variable; readonly order: BitOrder } | undefined;
-  /** For each open length with the check `movesPadding`, whether it counts a message with padding. The innermost is last. */
+  /**
+   * One flag for each enclosing length with the check `movesPadding`: whether it counts a padded message. The innermost
+   * is last.
+   */
   readonly paddingFlags: Variable[] = [];
   #statements: Statement[] = [];
 
@@ -73,7 +78,7 @@ export class EncoderBody {
     return this.given.get(bytesFollow) ?? term(false);
   }
 
-  /** Plans a value after which bytes follow under a condition. */
+  /** Runs `plan` for a value that is followed by more bytes if `condition` holds. */
   followedIf(condition: Term, plan: () => void): void {
     const outer = this.isFollowed;
     this.given.set(bytesFollow, condition);
@@ -81,14 +86,14 @@ export class EncoderBody {
     this.given.set(bytesFollow, outer);
   }
 
-  /** The variable is left out if nothing uses it. */
+  /** Declares a variable. `withoutUnused` later removes it if nothing reads it. */
   let(name: string, role: string, value: Term): Variable {
     const into = variable(name, role, value.shape);
     this.add({ op: "let", into, value });
     return into;
   }
 
-  /** Returns what `plan` adds. */
+  /** Runs `plan`, and returns the statements that it adds as a separate block. */
   block(plan: () => void): Block {
     const outer = this.#statements;
     this.#statements = [];
@@ -125,12 +130,12 @@ export class EncoderBody {
     return found;
   }
 
-  /** The earlier field, or the field of one, that decides on a value. */
+  /** The earlier field, or the property of one, that a `when` or `by` refers to. */
   deciding({ part, path = [] }: Decider): Term {
     return path.reduce((of, name) => this.field(of, name), this.earlier(part));
   }
 
-  /** What a decider is compared with: the numbers for the names of an enum, and other values as they are. */
+  /** The values to compare a deciding field with. Names of enum values become their numbers, and other values stay. */
   plainsFor({ shape }: Term, plains: readonly Plain[]): readonly Plain[] {
     const { shapes } = this.context;
     const names = shapes.resolved(shape).kind === "enum" ? shapes.declared("enum", shape).step.names : [];
@@ -138,7 +143,7 @@ export class EncoderBody {
   }
 }
 
-/** A body without the variables that nothing reads. Some compilers refuse them. */
+/** Removes the variables that nothing reads, because some compilers refuse them. */
 export function withoutUnused(body: Block, read: Set<unknown> = new Set()): Block {
   return body
     .toReversed()
@@ -175,5 +180,7 @@ function noteVariables(value: unknown, read: Set<unknown>): void {
   else for (const [name, inner] of Object.entries(value)) if (!notRead.has(name)) noteVariables(inner, read);
 }
 
-/** The properties of statements and terms that have blocks, or parts of the model. */
+/**
+ * Properties of statements and terms that the search for reads skips, because they hold blocks or parts of the model.
+ */
 const notRead: ReadonlySet<string> = new Set(["body", "otherwise", "cases", "shape", "step", "literal", "version"]);

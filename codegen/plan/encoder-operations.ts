@@ -22,43 +22,52 @@ export interface Surroundings {
   readonly givenFields: GivenFields;
 }
 
-/** By name. */
+/** The size fields, by name. */
 export type SizeFields = Readonly<Record<string, SizeField>>;
 
 /** A field that holds the length or count of later fields. The encoder computes it. */
 export interface SizeField {
   readonly step: NumberStep;
   /**
-   * Exactly one place sets the number, always, and nothing looks at it afterwards. Otherwise it starts as unknown: the first place
-   * that is reached sets it, and each further one verifies it.
+   * True if exactly one later field always sets the number, and nothing reads it afterwards. Otherwise the number
+   * starts as unknown: the first field that is written sets it, and each further one verifies it.
    */
   readonly isSetOnce: boolean;
 }
 
 interface OfField {
   readonly part: Part;
-  /** Its step is that of the present value, if the field is optional. */
+  /** For an optional field, `value.step` is the type of the value when it is present. */
   readonly value: WireValue;
 }
 
-/** A field, or the room for one that is computed after the others. */
+/** Writes a field, or reserves space for one that is computed after the others. */
 export type FieldOperation = OfField &
   Readonly<
-    /** The program gives the value. */
+    /** The program supplies the value. */
     | {
         op: "given";
         presence: PresenceCheck | undefined;
-        /** The field is the tag of a message that has several. Fails for other values, or with `isOther` for these. */
+        /**
+         * Set if the field is the tag of a message with several tags. Fails if the value is not in `values`. With
+         * `isOther`, fails if it is in `values`.
+         */
         tags: { readonly expected: string; readonly values: readonly Plain[]; readonly isOther: boolean } | undefined;
-        /** The value reaches to the end, and the bytes end before the earlier field `other` if that is absent. Fails then unless it is empty. */
+        /**
+         * Set if the value extends to the end, and the frame ends early when the earlier field `other` is absent. Fails
+         * if `other` is absent and this value is not empty.
+         */
         emptyWithout: { readonly other: Part; readonly expected: string } | undefined;
-        /** A later field depends on its number. */
+        /** Whether a later field depends on this field's value. */
         isReferenced: boolean;
-        /** For a value that can end early, what can come after it. The function of its type takes that as `bytesFollow`. */
+        /**
+         * For a value that can end early, the fields that can follow it. Its type's function gets the result as
+         * `bytesFollow`.
+         */
         followers: Followers | undefined;
         /** The field has `when: rest`. Fails with `invalidValue` if it is absent and bytes follow. */
         isLastOfRest: boolean;
-        /** A `flag` before this operation has written whether the value is present. */
+        /** An earlier `flag` operation has already written the presence flag. */
         isFlagApart?: boolean;
       }
     | { op: "constant"; constant: SchemaValue; wire: WireConstant | undefined; isReferenced: boolean }
@@ -72,20 +81,26 @@ export type FieldOperation = OfField &
 export type Followers = readonly Readonly<
   | { kind: "always" }
   | { kind: "present" | "notEmpty"; part: Part }
-  /** What the caller has given as `bytesFollow`. */
+  /** The caller's argument `bytesFollow`. */
   | { kind: "inherited" }
 >[];
 
-/** What the error for an absent field expects, if bytes follow it. */
+/** The "expected" text in the error for an absent field that is followed by more bytes. */
 export const expectedBeforeBytes = "a value, because the bytes after it would be read as one";
 
-/** Fails with the error for a wrong presence, which names the field `decider`. See also `hasConditionalDefault`. */
+/**
+ * A check that a field is present exactly when it must be. The error names the field `decider`. See also
+ * `hasConditionalDefault`.
+ */
 export type PresenceCheck = Readonly<
   /** The value is present if and only if an earlier field meets a condition. */
   | { kind: "condition"; decider: string; by: Extract<Presence, { readonly kind: "part" }> }
   /** The value is present if and only if `other` is, because they share a flag. */
   | { kind: "together"; decider: string; other: Part }
-  /** The value is absent if `other` is, because the bytes end there. With `mayBeEmpty` it is present if `other` is empty, which would else read as absent. */
+  /**
+   * The value must be absent if `other` is, because the frame ends there. With `mayBeEmpty` it must be present if
+   * `other` is empty, because `other` would otherwise be read as absent.
+   */
   | { kind: "after"; decider: string; other: Part; mayBeEmpty: boolean }
 >;
 
@@ -94,23 +109,25 @@ export type WriteOperation =
   | Readonly<
       /** The version lacks the field. Fails unless it is absent or has its default. */
       | (OfField & { op: "refuseIfSet" })
-      /** With `isKept` the program gives the first bytes. Fails if they are more than there is room. */
+      /** With `isKept` the program supplies the first bytes of the padding. Fails if they do not fit. */
       | (OfField & { op: "padding"; to: number; isKept: boolean })
       | (OfField & { op: "reserveChecksum"; size: number })
       /** Numbers that share bytes. `fields` has one operation for each member of the group. */
       | { op: "bitFields"; group: BitGroup; fields: readonly FieldOperation[] }
       /**
-       * Values that share bytes and are not all numbers. They begin at a whole byte, and zeros fill their last one. In `body`, and in
-       * the functions that it calls, each number takes its bits alone, and padding fills the byte.
+       * Values that share bytes and are not all plain integers. They start at a byte boundary, and zeros fill their
+       * last byte. In `body`, and in the functions that it calls, each integer is appended bit by bit, and padding
+       * fills the current byte.
        */
       | { op: "bitRun"; order: BitOrder; first: WireValue; body: readonly WriteOperation[] }
-      /** In a `bitRun`: a field of whole bytes, which begin after `bit` bits of a byte. */
+      /** Inside a `bitRun`: a field of whole bytes that starts `bit` bits into a byte. */
       | { op: "shifted"; bit: number; field: FieldOperation }
-      /** Fields with a common extent. `value.step` is the scope, which `planValue` takes. */
+      /** Fields that one length covers together. `value.step` is the scope, to be passed to `planValue`. */
       | { op: "scope"; value: WireValue; extent: Extent; body: readonly WriteOperation[] }
       /**
-       * Completes a size field. If nothing has set it, it is `unused`, or 1 if `setBy` is present. Then the number must pass `checks`,
-       * and each of `announces` must be present if and only if the number is not 0. Errors name the offset of the size field.
+       * Patches in a size field. If no field has set it, its value is `unused`, or 1 if `setBy` is present. The value
+       * must then pass `checks`, and each field in `announces` must be present if and only if the value is not 0.
+       * Errors report the offset of the size field.
        */
       | (OfField & {
           op: "setSize";
@@ -121,18 +138,22 @@ export type WriteOperation =
           checks: readonly Check[];
           announces: readonly OfField[];
         })
-      /** Sets the length of all that follows the field. A varint moves those bytes, so it is the last operation. */
+      /**
+       * Patches in the length of everything after the field. A varint length can move those bytes, so it is the last
+       * operation.
+       */
       | (OfField & {
           op: "setLength";
           step: NumberStep;
           scale: Scale;
           checks: readonly EncoderCheck[];
-          /** The counted fields that hold messages. */
+          /** The counted fields that contain nested messages. */
           holders: readonly Part[];
         })
       /**
-       * Sets a checksum. Its bytes begin at the field `from`, or without one after the checksum. They end before the checksum, or with
-       * `isToEnd` where the fields do. If they contain the checksum, its room has zeros.
+       * Patches in a checksum. The covered bytes start at the field `from`, or else right after the checksum. They end
+       * before the checksum, or with `isToEnd` after the last field. If they include the checksum itself, it counts as
+       * zeros.
        */
       | (OfField & {
           op: "setChecksum";
@@ -150,13 +171,21 @@ export type WriteOperationOf<Name extends WriteOperation["op"]> = Extract<WriteO
 export type ValueOperation =
   | EncoderCheck
   | Readonly<
-      /** Fails if the content has its terminator. In UTF-16 that is the character U+0000, not the byte. */
+      /**
+       * Fails if the content contains its terminator. In UTF-16 the terminator is the character U+0000, not a zero
+       * byte.
+       */
       | { kind: "noTerminator"; byte: number }
-      /** Sets or verifies a size field, as `(size + more) / times`. Another number fails with `otherNumber`. */
+      /**
+       * Sets a size field to `(size + more) / times`. Fails with `otherNumber` if it is already set to something else.
+       */
       | { kind: "setSize"; field: string; scale: Scale; isSetOnce: boolean }
-      /** Fails with `otherSize` unless the size is what a given field says: `number * times - more`. */
+      /**
+       * Fails with `otherSize` unless the size equals `number * times - more`, where the program supplies `number` in
+       * `field`.
+       */
       | { kind: "requireSize"; field: string; scale: Scale; unit: Unit }
-      /** Unless the list is empty or null, does `operations` with the fixed `size` of its elements. */
+      /** Unless the list is empty or null, runs `operations` with the fixed `size` of its elements. */
       | { kind: "ifNotEmpty"; size: number; operations: readonly ValueOperation[] }
     >;
 
@@ -165,10 +194,10 @@ export function isCheck(operation: ValueOperation): operation is EncoderCheck {
   return ["limit", "pattern", "tooLarge", "movesPadding", "multiple"].includes(kind);
 }
 
-/** What an encoder does for a list or map. What follows its elements is in `planValue`. */
+/** The checks that an encoder makes for a list or map. `planValue` plans the operations after its elements. */
 export interface ListPlan {
   /** The checks of the count, which come before those of the elements. */
   readonly checks: readonly EncoderCheck[];
-  /** The check of the bytes that an element or entry took, if it can take none. */
+  /** Refuses an element of zero bytes. Set only if an element can be that short. */
   readonly elementCheck: Check | undefined;
 }

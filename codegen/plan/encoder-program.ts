@@ -7,17 +7,18 @@ import type { ScalePlan } from "./scales.ts";
 import type { Shape } from "./shapes.ts";
 
 /**
- * All that the encoders of a schema do, as plain data, for a language that appends bytes to a buffer and patches lengths. It fixes the
- * functions, the order of all checks, and the path, offset and text of each error. A printer only spells it.
+ * Everything that the encoders of a schema do, as plain data, for languages that append bytes to a buffer and patch in
+ * lengths. The program fixes the functions, the order of all checks, and the path, offset and text of each error. A
+ * printer only translates it.
  */
 export interface EncoderProgram {
-  /** By key. */
+  /** All functions, by their keys. */
   readonly functions: ReadonlyMap<string, EncoderFunction>;
-  /** By the name of the family, one for each version. */
+  /** The entry points by family name, one for each version. */
   readonly entries: ReadonlyMap<string, readonly EncoderEntry[]>;
 }
 
-/** A frame is `header`, which has magic and version, and then what the function `key` writes. */
+/** A frame consists of `header` (magic and version), followed by what the function `key` writes. */
 export interface EncoderEntry {
   readonly version: number;
   readonly header: Uint8Array;
@@ -25,19 +26,25 @@ export interface EncoderEntry {
 }
 
 export interface EncoderFunction {
-  /** `Member`, `CreateSessionV2`. Two functions can want the same name. */
+  /** The preferred name, such as `Member` or `CreateSessionV2`. It need not be unique. */
   readonly name: string;
-  /** The function of a family only chooses that of a message: each of its paths fails, or ends with a call. */
+  /** A family's function only dispatches to a message's function: each of its branches fails or ends with a call. */
   readonly kind: "family" | "message" | "type";
   readonly value: Variable;
-  /** The earlier fields that it uses, then the depths that it counts. */
+  /** Further parameters: the earlier fields that the function uses, then its nesting depth counters. */
   readonly inherited: readonly Variable[];
-  /** The schema's own functions share a memory within a message. The function of the message makes it, and the others take it. */
+  /**
+   * Custom functions share state within one message. The message's function creates it, and other functions take it as
+   * a parameter.
+   */
   readonly usesMemory: boolean;
   readonly body: Block;
 }
 
-/** Its identity is that of the object. `name` and `role` suggest what to call it: `payload` and `Size`. */
+/**
+ * Variables are compared by object identity. Printers make the identifier from `name` and `role`, such as `payload` and
+ * `Size`.
+ */
 export interface Variable {
   readonly kind: "variable";
   readonly name: string;
@@ -45,7 +52,7 @@ export interface Variable {
   readonly shape: Shape;
 }
 
-/** An expression without effects. Both sides of an operator have the same shape, or one is a literal. */
+/** An expression without side effects. Both operands of an operator have the same shape, or one is a literal. */
 export type Term =
   | Variable
   | ({ readonly shape: Shape } & Readonly<
@@ -54,23 +61,25 @@ export type Term =
       | { kind: "constant"; literal: Literal }
       /** The offset of the next byte in the frame. */
       | { kind: "here" }
-      /** Bytes of the frame so far. Without `to` they reach to its end. */
+      /** Bytes that are already written. Without `to` they extend to the current end of the frame. */
       | { kind: "written"; from: Term; to?: Term }
       | { kind: "byteAt"; at: Term }
-      /** Whether the decoder's function with this key refuses the bytes from there on. */
+      /** Whether the decoder function with the key `decoder` refuses the bytes written since `from`. */
       | { kind: "isUnreadable"; decoder: string; from: Term }
-      /** `+` also joins texts. */
+      /** `+` also concatenates strings. */
       | { kind: "binary"; left: Term; operator: Operator; right: Term }
       | { kind: Unary; of: Term }
-      /** An offset or a number as a length. With `scale` it is what the number counts. */
+      /**
+       * Converts an offset or an integer to a length. With `scale`, the result is the size that the number stands for.
+       */
       | { kind: "length"; of: Term; scale?: BoundedScale }
       | { kind: "among"; of: Term; values: Values; isNot: boolean }
       | { kind: "hasByte" | "endsWith"; of: Term; byte: number }
       | { kind: "mismatch"; of: Term; pattern: string }
       | { kind: "differs"; of: Term; literal: Literal }
-      /** The version has no name for the number of an enum. */
+      /** Whether an enum's number has no name in this version. */
       | { kind: "isUnnamed"; of: Term; version: VersionModel }
-      /** The value of a union has this shape. */
+      /** Whether a union's value has the shape `variant`. */
       | { kind: "isVariant"; of: Term; variant: Shape }
       | { kind: "checksum"; name: string; of: Term }
     >);
@@ -78,20 +87,26 @@ export type Term =
 export type Operator = "+" | "-" | "/" | "%" | "<" | ">" | ">=" | "==" | "!=" | "&&" | "||";
 
 export type Unary =
-  /** The bytes of a text in UTF-8 or of bytes, or the entries of a list or map. */
+  /** The length in bytes of a string (in UTF-8) or of bytes, or the number of entries in a list or map. */
   | "size"
   | "isPresent"
   | "isAbsent"
   /** The number of a bool or an enum. */
   | "number"
-  /** Bytes, a UUID or an address as the text that constraints compare. */
+  /** Bytes, a UUID or an address as the string that constraints compare. */
   | "text"
   /** A value as errors show it. */
   | "shown"
-  /** A text that is not Unicode, or an address of another kind. It is never true if the types of a language rule that out. */
+  /**
+   * Whether a string is not valid Unicode, or an address has the wrong IP version. Always false if the language's types
+   * rule that out.
+   */
   | "isMalformed";
 
-/** A text, an element or entry of the list or map at `of`, or a field of the struct there, whose `path` begins with a dot. */
+/**
+ * The path in an error: a literal text, an element or entry of the list or map at `of`, or a field of the struct at
+ * `of`. A field's `path` starts with a dot.
+ */
 export type WritePath =
   | string
   | { readonly kind: "element" | "entry"; readonly of: WritePath; readonly by: Variable }
@@ -103,7 +118,7 @@ export interface Site {
   readonly at: Term;
 }
 
-/** An error, named as the function of the runtime that makes it. */
+/** An error. `name` is the function of the runtime that creates it. */
 export interface Refusal extends Site {
   readonly name:
     | "invalidValue"
@@ -116,7 +131,7 @@ export interface Refusal extends Site {
     | "otherSize"
     | "otherNumber"
     | "wrongPresence"
-    /** The entry adds the version to its text, because versions share functions. */
+    /** The entry point adds the version number to this error's text, because versions share functions. */
     | "notInVersion";
   readonly details: readonly Term[];
 }
@@ -129,47 +144,53 @@ export type ControlStatement = Readonly<
   | { op: "let" | "set"; into: Variable; value: Term }
   | { op: "fail"; condition: Term | undefined; error: Refusal }
   | { op: "if"; condition: Term; body: Block }
-  /** `into` is what the option holds. */
+  /** In `body`, `into` is the unwrapped value. */
   | { op: "ifPresent"; value: Term; into: Variable; body: Block; otherwise: Block }
   | { op: "switch"; value: Term; cases: readonly (Values & { readonly body: Block })[]; otherwise: Block }
-  /** Runs the case whose `into` has the shape of the union's value. Any other value is invalid: `expected` says what is not. */
+  /**
+   * Runs the case whose `into` has the same shape as the union's value. Any other value fails, with `expected` in the
+   * error.
+   */
   | (Site & { op: "match"; value: Term; cases: readonly { into: Variable; body: Block }[]; expected: string })
-  /** Takes a value that the field `decider` chooses as the shape of `into`. A value of another shape is invalid. */
+  /** Casts a value, whose type the field `decider` selects, to the shape of `into`. Fails if it has another shape. */
   | (Site & { op: "narrow"; value: Term; into: Variable; decider: string; isUnused?: boolean })
-  /** `by` is the index, or the key of a map. Keys come in the order of their bytes. */
+  /** Loops over a list or map. `by` is the index or the key. Keys are sorted by their bytes. */
   | { op: "each"; value: Term; by: Variable; into: Variable; body: Block; isUnused?: boolean }
   /** With `path`, the paths of the callee's errors are relative to it. */
   | { op: "call"; key: string; value: Term; inherited: readonly Term[]; path: WritePath | undefined }
-  /** `into` is the raw number for a physical value. Fails as `ScalePlan` says. */
+  /** Converts a physical value to the raw number `into`. `ScalePlan` describes the errors. */
   | (Site & { op: "raw"; into: Variable; value: Term; scale: ScalePlan })
   /** Fails with `error` if the encoding lacks a character. */
   | { op: "encodeText"; into: Variable; value: Term; encoding: string; error: Refusal }
 >;
 
-/** These append to the frame. With `at` they write into room that was left there. */
+/** These statements append to the frame. With `at` they overwrite the bytes that were reserved there. */
 export type WriteStatement = Readonly<
-  /** The value is known to fit. A varint that needs more than its room moves what follows. */
+  /** The value has already been checked. A varint that needs more than its reserved space moves the bytes after it. */
   | { op: "number"; step: NumberStep | FloatStep; value: Term; at?: Term }
-  /** Also a text, a UUID or an address. */
+  /** Also writes a string, a UUID or an address. */
   | { op: "bytes"; value: Term; at?: Term }
   | { op: "fill"; count: Term; byte: number }
-  /** Takes zeros off the end, but none before `from`. */
+  /** Removes trailing zeros, but none before `from`. */
   | { op: "trim"; from: Term }
-  /** Up to eight bytes that numbers share. */
+  /** Appends a bit group of up to eight bytes. */
   | { op: "word"; size: number; order: "big" | "little"; members: readonly Bits[] }
-  /** Sets a number among the zeros of `size` shared bytes. */
+  /** Patches one member into a bit group of `size` bytes, where its bits are still zero. */
   | { op: "bits"; at: Term; size: number; order: "big" | "little"; member: Bits }
-  /** Appends a number after the `used` bits of the last byte, and sets `used` anew. Zeros fill the byte. */
+  /** Appends an integer after the `used` bits of the last byte, and updates `used`. The rest of the byte is zero. */
   | { op: "putBits"; used: Variable; bits: number; order: BitOrder; value: Term }
-  /** Sets a number among zeros that begin after `used` bits of the byte `at`. */
+  /** Patches an integer into zero bits that start `used` bits into the byte `at`. */
   | { op: "setBits"; at: Term; used: Term; bits: number; order: BitOrder; value: Term }
-  /** Moves the bytes from `from` on up to the `used` bits of the byte before them. */
+  /** Shifts the bytes after `from` left, so that they directly follow the `used` bits of the byte before them. */
   | { op: "pack"; from: Term; used: number }
-  /** A function of the schema writes the value, or refuses it. */
+  /** A custom function of the schema writes the value, or refuses it. */
   | (Site & { op: "custom"; name: string; field: string; value: Term })
 >;
 
-/** A number in shared bytes. It begins `offset` bits after their start, and `shift` bits above their lowest bit. */
+/**
+ * An integer in a bit group. It starts `offset` bits into the group, and is shifted left by `shift` bits in the group's
+ * word.
+ */
 export interface Bits {
   readonly value: Term;
   readonly bits: number;

@@ -8,7 +8,7 @@ export interface WireValue {
   readonly field: string | undefined;
   /** The base name of local variables for the value. */
   readonly name: string;
-  /** Literal of the value's path: `"Query.payload"`, or `".payload"` and `""` within a type. */
+  /** The value's path as a string literal: `"Query.payload"`, or `".payload"` and `""` within a type. */
   readonly path: string;
   readonly step: Step;
   /** The base name of functions that only this value needs: `QueryPayload`. */
@@ -17,19 +17,19 @@ export interface WireValue {
   readonly isKey?: boolean;
 }
 
-/** The names that all functions for the fields of a message, struct or case share. */
+/** The fields of a message, struct or case, with the names that their paths and functions are derived from. */
 export interface FieldOwner {
   /** `Query` for a message; empty for types, whose paths are relative. */
   readonly pathPrefix: string;
   /** `Query` or `LogRecordCommand`, with the suffix of the layout. */
   readonly functionName: string;
   readonly parts: readonly Part[];
-  /** Parts of the header of the frame, if they are written with the fields. */
+  /** The parts of the frame's header, if the same function writes them together with the fields. */
   readonly head?: ReadonlySet<Part>;
   readonly tag?: MessageTag | undefined;
 }
 
-/** A field as a value on the wire, without the flag of an optional one. */
+/** A field as a `WireValue`. For an optional field this is the value without its presence flag. */
 export function fieldValue(part: Part, owner: FieldOwner): WireValue {
   const { name = "", step } = part;
   return {
@@ -46,7 +46,10 @@ export function anonymousValue(step: Step, name: string, functionName: string): 
   return { field: undefined, name, path: '""', step, functionName };
 }
 
-/** The step that has the type of a part's property in programs. It takes no more bytes than the part. */
+/**
+ * The step that describes a part's type in generated code. It differs only if a later version makes the field optional,
+ * and it never takes more bytes than the part.
+ */
 export function propertyStep({ step, isOptionalLater }: Part): Step {
   return isOptionalLater ? { kind: "optional", by: { kind: "rest" }, step } : step;
 }
@@ -57,22 +60,23 @@ export function isInVersion({ step }: Part): boolean {
 }
 
 /**
- * Whether a field with `when` has a default other than null, which means absent. Decoders give that default for a version without
- * the field whatever its condition says, so encoders take it for an absent value where the field has no place.
+ * Whether a field with `when` has a default other than null (null means absent). In a version without the field,
+ * decoders return that default even if the condition is false. Encoders therefore treat the default as absent where the
+ * condition is false.
  */
 export function hasConditionalDefault({ step, default: given = null }: Part): boolean {
   return given !== null && (step.kind === "lacking" ? step.step : step).kind === "optional";
 }
 
 /**
- * Returns the field whose presence makes encoders set a flag. It prefers a field without a default, because decoders can give a
- * default even where the flag was not set.
+ * Returns the field whose presence makes encoders set a flag. It prefers a field without a default, because decoders
+ * can return a default even where the flag was not set.
  */
 export function flagSource(announced: readonly Part[]): Part | undefined {
   return announced.find((part) => !hasConditionalDefault(part)) ?? announced[0];
 }
 
-/** Size in bytes of a value that always has the same and needs no function of its own; else `undefined`. */
+/** The size in bytes of a fixed-size scalar: a number, a float, or bytes. Returns `undefined` for other values. */
 export function scalarSize(step: Step, version: VersionModel): number | undefined {
   const base = baseOf(step, version);
   const isScalar = base.kind === "number" || base.kind === "float" || base.kind === "bytes";
@@ -80,7 +84,7 @@ export function scalarSize(step: Step, version: VersionModel): number | undefine
   return bits === undefined ? undefined : bits / 8;
 }
 
-/** Whether bytes are a text in UTF-8, for which the runtimes have faster functions. */
+/** Whether the step is a UTF-8 string, for which the runtimes have faster functions. */
 export function isUtf8({ form, encoding }: BytesStep): boolean {
   return form === "utf8" && encoding === undefined;
 }

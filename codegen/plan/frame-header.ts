@@ -2,7 +2,7 @@ import type { Model, NumberStep, VersionModel } from "../model/model.ts";
 import { partWith } from "./frame-parts.ts";
 import { bytesOfNumber } from "./numbers.ts";
 
-/** What begins every frame: bytes that are always the same, then the number of the version. */
+/** The start of every frame: the magic bytes, then the version number. */
 export interface Header {
   readonly magic: readonly number[];
   readonly version: NumberStep | undefined;

@@ -5,16 +5,19 @@ import { headerOf } from "./frame-header.ts";
 import { messagesIn } from "./frame-parts.ts";
 import { framedMessage } from "./framed-messages.ts";
 
-/** Where frames have the length of all that follows. */
+/** The position and type of a frame's `length<L>` field. */
 export interface LengthField {
   readonly name: string;
-  /** The bytes before the number. */
+  /** The offset of the field in bytes. */
   readonly offset: number;
   readonly number: NumberStep;
   readonly scale: Scale;
 }
 
-/** Where frames have their length: one place without a family if the frames of all begin alike, else one for each that has it. */
+/**
+ * The length fields of a schema's frames. Returns one entry without a family if all families have the same field, and
+ * otherwise one entry for each family that has one.
+ */
 export function lengthFields(
   model: Model,
 ): readonly { readonly family: Family | undefined; readonly place: LengthField }[] {
@@ -27,7 +30,7 @@ export function lengthFields(
     : found;
 }
 
-/** The place that all messages of a family have in common, in every version. */
+/** The length field of a family, if it is the same in all messages and versions. */
 export function lengthField(model: Model, family: Family): LengthField | undefined {
   const places = model.versions.flatMap((version) =>
     messagesIn(version, family).map(({ type }) => {

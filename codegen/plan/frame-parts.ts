@@ -9,7 +9,7 @@ export function messagesIn(version: VersionModel, family: Family): readonly Mess
   return Array.from(frameOf(familyIn(version, family.name)).messages.values(), ({ step }) => step);
 }
 
-/** A frame without what begins the frames of all families: magic and version. */
+/** A family's frame without magic and version. */
 export function bodyIn(version: VersionModel, { name }: Family): SequenceStep {
   const { frame } = familyIn(version, name);
   let body = bodies.get(frame);
@@ -23,7 +23,10 @@ export function bodyIn(version: VersionModel, { name }: Family): SequenceStep {
 
 const bodies = new WeakMap<SequenceStep, SequenceStep>();
 
-/** The message in one version; `undefined` if it lacks the message. With `isHeld` it is the message inside another one. */
+/**
+ * Finds a message in one version; `undefined` if the version lacks it. With `isHeld`, finds its form when nested in
+ * another message.
+ */
 export function findMessage(
   version: VersionModel,
   family: Family,
@@ -39,7 +42,7 @@ export function familyIn({ families, number }: VersionModel, name: string): Fami
   return family;
 }
 
-/** The messages of a frame, or those that another message can hold. */
+/** The messages of a frame, or those that can be nested in another message. */
 export function messagesOf(step: SequenceStep | ChoiceStep): readonly MessageStep[] {
   let messages = messagesByStep.get(step);
   if (messages === undefined) {
@@ -61,7 +64,7 @@ export function choiceOf({ parts }: SequenceStep): ChoiceStep | undefined {
   return step?.kind === "choice" && parts.at(-1)?.name === undefined ? step : undefined;
 }
 
-/** The part of a frame with one role, and the role. */
+/** Finds the part of a frame that has a role of this kind. */
 export function partWith<Kind extends Role["kind"]>(
   { parts }: SequenceStep,
   kind: Kind,
@@ -76,7 +79,7 @@ function isOf<Kind extends Role["kind"]>(role: Role, kind: Kind): role is Extrac
   return role.kind === kind;
 }
 
-/** Whether frames say the version in which they are written. */
+/** Whether frames carry a version number. */
 export function isVersioned({ versions }: Model): boolean {
   return versions.some(({ families }) => families.some(({ frame }) => partWith(frame, "version") !== undefined));
 }

@@ -7,7 +7,9 @@ import { familyIn } from "./frame-parts.ts";
 import { bytesOfNumber } from "./numbers.ts";
 import { checksumStarts, referencesOf } from "./references.ts";
 
-/** How a message is written: the function of its frame writes `tag`, and that of the message the parts of `owner`. */
+/**
+ * How a message is written: the family's function writes `tag`, and the message's function writes the parts of `owner`.
+ */
 export interface MessageWriting {
   /** Empty if the message's function writes the tag too. */
   readonly tag: Uint8Array;
@@ -15,8 +17,8 @@ export interface MessageWriting {
 }
 
 /**
- * Versions share the function of a message, so this depends on nothing but the message and its header. With `isHeld` the message is
- * inside another one.
+ * Versions share a message's function, so the result depends only on the message and its header. With `isHeld` the
+ * message is nested in another one.
  */
 export function messageWriting(version: VersionModel, family: Family, name: string, isHeld = false): MessageWriting {
   const message = framedMessage(version, family, name, isHeld);
@@ -32,7 +34,10 @@ export function framedMessage(version: VersionModel, family: Family, name: strin
   return message;
 }
 
-/** The bytes of a tag that is the whole header, is always the same, and that no field uses. */
+/**
+ * The tag's bytes if the family's function can write them: the tag is the entire header, is constant, and no field
+ * refers to it.
+ */
 function tagApart({ step: message, head, tag }: FramedMessage): Uint8Array {
   const { name, step, role } = tag?.part ?? {};
   const hasOwn = fieldsOf(message).some((field) => field.name === "tag");

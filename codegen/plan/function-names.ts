@@ -7,13 +7,16 @@ import { framedMessage } from "./framed-messages.ts";
 import { layoutIn, typeLayoutIn } from "./layouts.ts";
 import { functionsOwner } from "./type-names.ts";
 
-/** The function for a part of a schema. Two parts can want the same `name`, but each has its own `key`. */
+/** Identifies a generated function. `name` is the preferred name and need not be unique; `key` is unique. */
 export interface FunctionName {
   readonly name: string;
   readonly key: string;
 }
 
-/** The function that chooses between the messages of a family, or with `isHeld` between those that another one can hold. */
+/**
+ * The function that dispatches to the messages of a family, or with `isHeld` to those that can be nested in another
+ * message.
+ */
 export function familyFunction(model: Model, version: VersionModel, family: Family, isHeld: boolean): FunctionName {
   const suffix = model.versions.length === 1 ? "" : `V${version.number}`;
   const [prefix, kind] = isHeld ? ["Inner", "inner"] : ["", "family"];
@@ -21,8 +24,8 @@ export function familyFunction(model: Model, version: VersionModel, family: Fami
 }
 
 /**
- * The function for a message. Its `version` is the first in which the message has these bytes. A message inside another one
- * (`isHeld`) has no trailer, so it shares the function only in a frame without one.
+ * The function for a message. `version` in the result is the first version with the same layout. A nested message
+ * (`isHeld`) has no trailer, so it shares the function of the top-level message only if the frame has no trailer.
  */
 export function messageFunction(
   model: Model,
@@ -43,16 +46,19 @@ export function messageFunction(
   };
 }
 
-/** The function for a list, struct or union: that of its type if this determines the bytes, else the field's `own`. */
+/**
+ * The function for a list, struct or union: the named type's function if the type determines the bytes, otherwise
+ * `own`.
+ */
 export function valueFunction(model: Model, version: VersionModel, step: Step, own: FunctionName): FunctionName {
   const type = functionsOwner(step, version);
-  // The cases of a field with `by` have its name, and bytes of their own.
+  // All cases of a field with `by` have the field's name, so the key must include the layout.
   if (type === undefined) return { name: own.name, key: `${own.key} ${layoutKey(step, version)}` };
   const { suffix } = typeLayoutIn(model, version, type);
   return { name: type + suffix, key: `type ${type} ${suffix}` };
 }
 
-/** A value among bits has a function of its own, which can begin and end inside a byte. */
+/** A value inside a bit run needs a separate function, which can start and end inside a byte. */
 export function amongBits({ name, key }: FunctionName, order: BitOrder | undefined): FunctionName {
   return order === undefined ? { name, key } : { name: `${name}Bits`, key: `${key} among ${order} bits` };
 }

@@ -6,24 +6,28 @@ import { stepSearch } from "../model/step-search.ts";
 import { stepsIn } from "../model/steps-in.ts";
 import { referencesOf } from "./references.ts";
 
-/** The earlier fields whose numbers encoders do not compute, by name. Later values are checked against them. */
+/**
+ * The earlier fields that the program supplies instead of the encoder computing them, by name. Later values are checked
+ * against them.
+ */
 export type GivenFields = ReadonlyMap<string, Step>;
 
-/** What the function that writes a list, struct, union or case takes from its caller, in the order of its parameters. */
+/** The extra parameters of the function that writes a list, struct, union or case, in order. */
 export interface Inherited {
   readonly fields: GivenFields;
-  /** The types with a depth. A parameter says how many values of each are around this one. */
+  /** The types with a `depth`. For each, a parameter counts how many values of that type enclose this one. */
   readonly depths: readonly string[];
 }
 
 export const nothingInherited: Inherited = { fields: new Map(), depths: [] };
 
 /**
- * Encoders pass this flag like an earlier field to a value that can end early. It says whether bytes follow the value. No field has such a name.
+ * The name of the flag that tells a value which can end early whether more bytes follow it. Encoders pass it like an
+ * earlier field. The name cannot collide with a field's name.
  */
 export const bytesFollow = "BytesFollow";
 
-/** `given` has the fields that the caller knows. */
+/** The extra parameters of the function for `step`. `given` has the fields that the caller can pass. */
 export function inheritedBy(step: Step, version: VersionModel, given: GivenFields): Inherited {
   const { fields, depths } = inheritedByAll(innerSteps(step, version), version, given);
   return { fields: canEndEarly(step, version) ? new Map([...fields, [bytesFollow, flagStep]]) : fields, depths };
@@ -31,32 +35,40 @@ export function inheritedBy(step: Step, version: VersionModel, given: GivenField
 
 const flagStep: Step = { kind: "number", bits: 8, coding: "fixed", isSigned: false, order: "big", value: "boolean" };
 
-/** What the function for a value has in it. The caller itself checks the count of a list. */
+/**
+ * The steps that a value's function handles. For a list these are only its elements, because the caller checks the
+ * count.
+ */
 export function innerSteps(step: Step, version: VersionModel): readonly Step[] {
   const base = baseOf(step, version);
   return base.kind === "list" ? stepsIn(base) : [base];
 }
 
-/** The earlier fields and depths for a function that has these steps in it. */
+/** The extra parameters of a function that handles all of `steps`. */
 export function inheritedByAll(steps: readonly Step[], version: VersionModel, given: GivenFields): Inherited {
   const used = new Set(steps.flatMap((one) => [...referencesOf(one)]));
   const fields = [...used].flatMap((name) => (given.has(name) ? [[name, given.get(name) as Step] as const] : []));
   return { fields: new Map(fields), depths: [...new Set(steps.flatMap((one) => depthsIn(one, version)))] };
 }
 
-/** The types with a depth whose values the function for a step must count: those of the circles that it leads into. */
+/**
+ * The types with a `depth` that the function for a step must count: those in the type cycles that the step refers to.
+ */
 export function depthsIn(step: Step, version: VersionModel): readonly string[] {
   if (step.kind !== "named") return [...new Set(stepsIn(step).flatMap((inner) => depthsIn(inner, version)))];
   const circle = circleOf(step.name, version).filter(({ depth }) => depth !== undefined);
   return circle.map(({ name }) => name);
 }
 
-/** Whether some type of a version contains itself. */
+/** Whether a version has a recursive type. */
 export function hasDepths({ types }: VersionModel): boolean {
   return types.some(({ depth }) => depth !== undefined);
 }
 
-/** Whether some message has a type that contains itself. A field can be in no message, if their tags decide against it. */
+/**
+ * Whether some message uses a recursive type. A header field can be in no message, if its `when` excludes all their
+ * tags.
+ */
 export function usesDepths(version: VersionModel): boolean {
   const hasCircle = stepSearch((step) =>
     version.types.some((type) => type.depth && baseOf(type.step, version) === step),
@@ -64,7 +76,7 @@ export function usesDepths(version: VersionModel): boolean {
   return hasDepths(version) && version.families.some(({ frame }) => hasCircle(frame, version));
 }
 
-/** How many values of a type are around a place: those that a parameter counts, if the function has one, and `more`. */
+/** The current nesting depth of a type: the function's `parameter`, if it has one, plus `more`. */
 export interface Depth<Parameter> {
   readonly parameter: Parameter | undefined;
   readonly more: number;
@@ -77,7 +89,10 @@ export interface DepthCheck<Parameter> {
   readonly max: number;
 }
 
-/** Counts the values of types with a depth within one function. The caller of a function checks and counts the value that it is for. */
+/**
+ * Tracks the nesting depth of recursive types within one function. The caller, not the callee, checks and counts the
+ * value that it passes.
+ */
 export class Nesting<Parameter> {
   #depths: ReadonlyMap<string, Depth<Parameter>>;
 
@@ -89,7 +104,10 @@ export class Nesting<Parameter> {
     return this.#depths.get(type) ?? { parameter: undefined, more: 0 };
   }
 
-  /** Runs `emit` for a value. It gets the checks that come before the first byte, and the value counts while it runs. */
+  /**
+   * Runs `emit` for a value, with the depth increased by that value. `emit` gets the depth checks to make before the
+   * first byte.
+   */
   inside<Result>(
     step: Step,
     version: VersionModel,
@@ -107,7 +125,7 @@ export class Nesting<Parameter> {
   }
 }
 
-/** The types with a depth that a value has. With other names for types it can have several. */
+/** The types with a `depth` that a value is an instance of. Aliases can make that more than one. */
 function limitedTypesOf(step: Step, version: VersionModel): readonly NamedType[] {
   if (step.kind !== "named") return [];
   const type = typeNamed(step.name, version);
@@ -116,12 +134,12 @@ function limitedTypesOf(step: Step, version: VersionModel): readonly NamedType[]
 
 /** A property of a struct. */
 export interface StructProperty {
-  /** The struct with the fields of all versions, which decide their names in a language. */
+  /** The struct with the fields of all versions, because the names in generated code depend on all of them. */
   readonly owner: SequenceStep;
   readonly name: string;
 }
 
-/** The properties that lead from an earlier field of the type `step` to the value that decides. */
+/** Resolves the path of a `when` or `by` into struct properties, starting at an earlier field of the type `step`. */
 export function membersOf(
   step: Step,
   { path = [] }: Pick<Decider, "path">,
@@ -138,7 +156,7 @@ export function membersOf(
   });
 }
 
-/** The name of the value that decides, as errors show it: `flags.hasNote`. */
+/** The name of the deciding field, as errors show it: `flags.hasNote`. */
 export function deciderName({ part, path = [] }: Decider): string {
   return [part, ...path].join(".");
 }

@@ -3,8 +3,9 @@ import type { VersionModel } from "../model/model.ts";
 import type { DecoderFunction, Local, Operation, OperationOf } from "./decoder-operations.ts";
 
 /**
- * The body of a function without locals that only copy others. It does the same and reads better, in languages that throw their errors
- * and have one type for all numbers. A read can then assign to a local that `declare` has introduced.
+ * Removes the locals that only copy other locals from a function's body. The result is equivalent and easier to read,
+ * for languages that throw their errors and have one type for all numbers. In the result, a read can assign to a local
+ * that `declare` introduced.
  */
 export function inlineCopies({ body }: DecoderFunction, version: VersionModel): readonly Operation[] {
   const replacements = new Map<number, Local>();
@@ -34,7 +35,7 @@ function isSetAtOnce(one: Operation | undefined): boolean {
   return one?.op === "declare" && one.isSetAtOnce === true;
 }
 
-/** If an operation only copies: the local that is not needed, and the one that takes its place. */
+/** If an operation only copies a local, returns the redundant local and the one that replaces it. */
 function copyIn(one: Operation, defined: ReadonlySet<number>, version: VersionModel): [Local, Local] | undefined {
   if (one.op === "let" && one.value.kind === "scaled") {
     const { number, scale } = one.value;
@@ -46,19 +47,19 @@ function copyIn(one: Operation, defined: ReadonlySet<number>, version: VersionMo
   return undefined;
 }
 
-/** Some languages tell null from an absent value when they copy it. */
+/** Some languages distinguish null from absent, and convert between the two when they copy such a value. */
 function canBeNull({ type }: Local, version: VersionModel): boolean {
   const base = typeof type === "string" ? undefined : baseOf(type, version);
   return base !== undefined && "extent" in base && base.extent.kind === "prefix" && base.extent.null !== undefined;
 }
 
-/** The ids of the locals that these operations assign once, without those in their branches. */
+/** The ids of the locals that these operations assign once. Nested branches are not searched. */
 function definedIn(operations: readonly Operation[]): ReadonlySet<number> {
   const assignsOnce = (one: Operation) => one.op !== "declare" && one.op !== "set";
   return new Set(operations.flatMap((one) => ("into" in one && one.into && assignsOnce(one) ? [one.into.id] : [])));
 }
 
-/** Gives the key and the value of a map's entry one path for errors, which has the index until the key is read. */
+/** Gives the key and the value of a map entry one shared error path, which shows the index until the key is read. */
 function joinEntry(operations: readonly Operation[], index: Local): readonly Operation[] {
   const [declare, ofKey, ofValue] = operations.slice(-3);
   if (declare?.op !== "declare" || ofKey?.op !== "within" || ofValue?.op !== "within") return operations;
@@ -72,7 +73,7 @@ function joinEntry(operations: readonly Operation[], index: Local): readonly Ope
   ];
 }
 
-/** A copy in which locals have other identities. They keep their types, which describe the value at that point. */
+/** Copies a node with locals replaced. Each keeps its original type, which describes the value at that point. */
 function replaced(node: unknown, replacements: ReadonlyMap<number, Local>): unknown {
   if (Array.isArray(node)) return node.map((one) => replaced(one, replacements));
   if (typeof node !== "object" || node === null) return node;

@@ -4,8 +4,8 @@ import { stepsIn } from "../model/steps-in.ts";
 import { choiceOf } from "./frame-parts.ts";
 
 /**
- * One byte layout of a message or type. Generated code has one function for each layout. `version` stands for all
- * versions that share it.
+ * One byte layout of a message or type. Generated code has one function for each layout, which all versions with that
+ * layout share.
  */
 export interface Layout {
   /** The first version with this layout. */
@@ -14,7 +14,7 @@ export interface Layout {
   readonly suffix: string;
 }
 
-/** The layout of a message or type in one version. `stepIn` finds it in each version that has it. */
+/** The layout of a message or type in one version. `stepIn` looks the message or type up in any version. */
 export function layoutIn(
   model: Model,
   version: VersionModel,
@@ -39,8 +39,8 @@ export function typeLayoutIn(model: Model, version: VersionModel, name: string):
 }
 
 /**
- * Some messages count as different in each version, because what they depend on is not compared here: those that hold others, and
- * those that have the tags which no other one has.
+ * The layout key of a step. Two kinds of message get a different key in each version, because `layoutKey` does not
+ * cover everything they depend on: messages that contain other messages, and the message for unlisted tags.
  */
 function keyIn(step: Step, version: VersionModel): string {
   const key = layoutKey(step, version);

@@ -4,21 +4,24 @@ import { bytesOf } from "./constants.ts";
 import type { Shape, Shapes } from "./shapes.ts";
 
 /**
- * A default or constant of the schema, with the defaults of its fields filled in. Its shape is no alias.
+ * A default or constant from the schema, with the defaults of its fields filled in. Aliases in its shape are resolved.
  *
- * A value equals a literal if all their parts do. Floats compare by their bits, so 0 is not -0, but any NaN equals another.
+ * A value equals a literal if all their parts are equal. Floats compare by their bits, so 0 differs from -0, but all
+ * NaNs are equal.
  */
 export type Literal = { readonly shape: Shape } & Readonly<
-  /** A UUID or an address has its text, and an enum a number without a name. */
+  /** A scalar. UUIDs and addresses are strings, and an unnamed enum value is its number. */
   | { kind: "plain"; value: bigint | number | boolean | string | Uint8Array }
   /** A value of an enum. */
   | { kind: "name"; name: string }
   | { kind: "none" }
-  /** The value of an option. */
+  /** A present value of an optional or nullable type. */
   | { kind: "some"; of: Literal }
   /** The record of a union's case. */
   | { kind: "variant"; name: string; of: Literal }
-  /** The shape does not say what the value is: a function of the schema or an earlier field does. Only TypeScript can spell it. */
+  /**
+   * A value whose type depends on a custom function or on an earlier field. Only the TypeScript printer supports it.
+   */
   | { kind: "untyped"; value: SchemaValue; usual?: Literal }
   | { kind: "list"; items: readonly Literal[] }
   | { kind: "map" | "record"; entries: readonly (readonly [name: string, Literal])[] }
@@ -77,7 +80,10 @@ export function literalOf(value: SchemaValue, wanted: Shape, shapes: Shapes): Li
   }
 }
 
-/** Whether a value that is valid for one of the types of a field with `by` looks like a value of a shape. */
+/**
+ * Whether a value fits a shape. This is a rough test, to tell which of the types of a field with `by` a valid value
+ * has.
+ */
 export function canHold(wanted: Shape, value: SchemaValue, shapes: Shapes): boolean {
   const shape = shapes.resolved(wanted);
   if (shape.kind === "option") return value === null || canHold(shape.of, value, shapes);

@@ -1,16 +1,19 @@
 import type { NumberStep, Scale } from "../model/model.ts";
 
-/** Whether a number takes more bytes the greater it is. */
+/** Whether a number has a variable length. */
 export function isVarint({ coding, longer }: NumberStep): boolean {
   return coding !== "fixed" || longer !== undefined;
 }
 
-/** The bytes that encoders leave for a number that they know later. One of varying length can need more, and then moves what follows. */
+/**
+ * How many bytes encoders reserve for a number that they patch in later. A varint can need more, and then moves the
+ * bytes after it.
+ */
 export function reservedSizeOf({ coding, bits }: NumberStep): number {
   return coding === "fixed" ? Math.ceil(bits / 8) : 1;
 }
 
-/** The most bytes that a number takes. */
+/** The maximum size of a number in bytes. */
 export function numberSizeMax({ coding, bits, longer = [] }: NumberStep): number {
   if (coding !== "fixed") return Math.ceil(bits / 7);
   return (bits + Math.max(0, ...longer.map((next) => next?.bits ?? 0))) / 8;
@@ -27,19 +30,19 @@ export function bytesOfNumber(
   return order === "little" ? bytes : bytes.reverse();
 }
 
-/** The bytes of a number, below zero if the lowest comes first. */
+/** The size of a number in bytes, negated if it is little-endian. */
 export function orderedSize({ bits, order }: Pick<NumberStep, "bits" | "order">): number {
   return (order === "little" ? -bits : bits) / 8;
 }
 
-/** The `orderedSize` of a number and of its longer forms. That of a form which is refused is 0. */
+/** The `orderedSize` of a number and of each of its `longer` forms. A refused form has 0. */
 export function formSizes(step: NumberStep): readonly number[] {
   return [step, ...(step.longer ?? [])].map((one) => (one === null ? 0 : orderedSize(one)));
 }
 
-/** A scale whose result fits 64 bits with a sign, also after offsets are added to it. */
+/** A scale whose result fits a signed 64-bit integer, even after offsets are added to it. */
 export interface BoundedScale extends Scale {
-  /** A number that is further from 0 counts as this one or its negative. No frame has such a length, so it is refused all the same. */
+  /** Numbers beyond ±`limit` are clamped to it before scaling. No frame is that long, so they are still refused. */
   readonly limit: bigint | undefined;
 }
 

@@ -8,22 +8,24 @@ import { referencesOf } from "./references.ts";
 import { ownerName } from "./type-names.ts";
 
 /**
- * How a version writes a union with `unknown: keep`. A case that only some versions have is one value with its tag and bytes, so that
- * programs of all versions can pass it on.
+ * How a version writes a union with `unknown: keep`. A case that only some versions have is equivalent to an unknown
+ * case with the same tag and bytes, so that programs of any version can forward it.
  */
 export interface OpenUnion {
-  /** Tags that a value with `unknown` cannot have, because every decoder would read it as a case. */
+  /** Tags that an `unknown` value cannot have, because decoders of every version would read it as a named case. */
   readonly refused: readonly Plain[];
-  /** Further tags of cases. They are written if the decoder with this key reads the bytes. */
+  /**
+   * The tags of the other cases. An `unknown` value can have one of them if the function `decoder` accepts its bytes.
+   */
   readonly checked: { readonly tags: readonly Plain[]; readonly decoder: string } | undefined;
-  /** For a case that this version lacks, a version whose encoder writes it. */
+  /** For each case that this version lacks, another version whose encoder writes it. */
   readonly lenders: ReadonlyMap<string, VersionModel>;
 }
 
-/** Why an encoder refuses a tag of `checked` with its bytes. */
+/** The reason in the error when the decoder of `checked` refuses the bytes. */
 export const notThatCase = "which has a name, and these bytes are not that case";
 
-/** `step` names a union of `version`. */
+/** `step` must refer to a union of `version`. */
 export function openUnion(model: Model, version: VersionModel, step: Step): OpenUnion {
   const choice = baseOf(step, version) as ChoiceStep;
   const name = ownerName(step, version) ?? "";
@@ -47,7 +49,7 @@ export function openUnion(model: Model, version: VersionModel, step: Step): Open
   };
 }
 
-/** Whether a version uses a union, and its bytes depend neither on their place in the frame nor on anything around them. */
+/** Whether a version uses a union whose bytes depend neither on their position in the frame nor on outer fields. */
 function standsAlone(union: NamedStep, version: VersionModel): boolean {
   if (!version.types.some(({ name }) => name === union.name)) return false;
   const base = baseOf(union, version);

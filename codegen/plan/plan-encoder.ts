@@ -38,8 +38,8 @@ import { isVarint } from "./numbers.ts";
 import { elementSizesOf, fieldsWhen, referencesWithin, usesOf } from "./references.ts";
 
 /**
- * Plans the encoder for the fields of a message, struct or case. `outer` has the fields that its function takes. With `bitOrder` the
- * function is for a struct in a `bitRun`.
+ * Plans the encoder for the fields of a message, struct or case. `outer` has the outer fields that its function takes
+ * as parameters. `bitOrder` is set if the function is for a struct in a `bitRun`.
  */
 export function planEncoder(
   owner: FieldOwner,
@@ -51,7 +51,7 @@ export function planEncoder(
   return { ...planner.plan(bitOrder !== undefined), givenFields: givenFieldsOf(owner, outer) };
 }
 
-/** The fields of the value and the constants that later fields use, and those of `outer`. */
+/** The fields in `outer`, and the own supplied or constant fields that later fields refer to. */
 export function givenFieldsOf({ parts }: Pick<FieldOwner, "parts">, outer: GivenFields): GivenFields {
   const fields = fieldsOf({ kind: "sequence", parts });
   const used = referencesWithin(fields);
@@ -61,7 +61,9 @@ export function givenFieldsOf({ parts }: Pick<FieldOwner, "parts">, outer: Given
   return new Map([...outer, ...own.map(({ name = "", step }) => [name, step] as const)]);
 }
 
-/** What the elements of a list know: only the fields that the list's function takes. */
+/**
+ * The surroundings of a list's elements: no size fields, only the fields that the list's function takes as parameters.
+ */
 export function withOnly(givenFields: GivenFields = new Map()): Surroundings {
   return { sizeFields: {}, givenFields };
 }
@@ -78,7 +80,7 @@ export function planValue(
   const base = baseOf(step, version);
   if (base.kind === "list") {
     const elements = elementSizesOf(base, version).flatMap(({ field, scale, size }): ValueOperation[] => {
-      // The size is known, so most checks are decided already. Elements compare it with a given field themselves.
+      // The size is known now, so drop the limits that it meets. Each element compares it with a supplied field itself.
       const operations = setSize(field, scale, "bytes", { ...around, givenFields: new Map() }).filter(
         (one) => one.kind !== "tooLarge" || size > one.max,
       );
@@ -160,9 +162,12 @@ class EncoderPlanner {
   readonly #sizes: WriteOperationOf<"setSize">[] = [];
   readonly #lengths: WriteOperationOf<"setLength">[] = [];
   readonly #checksums: WriteOperationOf<"setChecksum">[] = [];
-  /** The last field so far that is only there if bytes are left. */
+  /** The most recent field with `when: rest`. */
   #lastOfRest: Part | undefined;
-  /** For each field, the parts after it up to the end of its length or frame, and whether the caller's bytes come next. */
+  /**
+   * For each field, its sibling parts up to the end of the enclosing length or frame. `isOpen`: the caller may write
+   * more bytes after them.
+   */
   readonly #later = new Map<
     Part,
     { readonly parts: readonly Part[]; readonly index: number; readonly isOpen: boolean }
@@ -190,7 +195,7 @@ class EncoderPlanner {
     const lost = this.#fields.filter((part) => !isInVersion(part) && !part.isIgnorable);
     const { parts } = this.#owner;
     const fields = isAmongBits ? parts.filter(isInVersion).map((part) => this.#part(part)) : this.#frame(parts);
-    // A checksum comes after the numbers and checksums that it covers. None covers a varint length.
+    // A checksum must be computed after the numbers and checksums that it covers. It never covers a varint length.
     const operations = [
       ...lost.map((part) => ({ op: "refuseIfSet", ...this.#of(part) }) as const),
       ...fields,
@@ -207,7 +212,7 @@ class EncoderPlanner {
     return { operations, sizeFields: Object.fromEntries(sizeFields) };
   }
 
-  /** The fields before a trailer have no bytes around them, so they can share a byte with the header. */
+  /** The body before a trailer has no length prefix, so its fields can share a byte with the header. */
   #frame(parts: readonly Part[]): readonly WriteOperation[] {
     const at = parts.findIndex((part) => bodyOf(part) !== undefined);
     if (at === -1) return this.#sequence(parts);
@@ -232,7 +237,7 @@ class EncoderPlanner {
     return shared.length === 0 ? operations : [...operations, this.#sharingBytes(shared)];
   }
 
-  /** Plans fields from one whole byte to the next. */
+  /** Plans the fields between two byte boundaries. */
   #sharingBytes(parts: readonly Part[]): WriteOperation {
     const version = this.#version;
     const group = bitGroupAt(parts, 0, wholeByte, version);
@@ -326,7 +331,7 @@ class EncoderPlanner {
     const checks = constraintChecks(part.step, this.#version, "encode");
     const isSetOnce = count === 1 && !isConditional && !isInElements && checks.length === 0;
     const unused = unusedNumber(name, this.#owner.parts, this.#version);
-    // In a frame in which the number counts nothing, it is a flag for what it announces.
+    // If the field is not used as a size in this frame, it acts as the presence flag of the fields with `when`.
     const setBy = unused === 0n && !isCertain ? flagSource(announced) : undefined;
     const announces = announced.map((one) => this.#of(one));
     this.#sizes.push({ op: "setSize", ...field, step, isSetOnce, unused, setBy, checks, announces });
@@ -347,12 +352,15 @@ class EncoderPlanner {
     const followers: Followers = kinds.some(({ kind }) => kind === "always")
       ? [{ kind: "always" }]
       : [...kinds, ...(place.isOpen ? [{ kind: "inherited" } as const] : [])];
-    // Later fields with `when: rest` and values to the end have errors of their own.
+    // Later fields with `when: rest`, and values that extend to the end, report their own errors.
     const isCovered = later.some(hasWhenRest) || (!place.isOpen && later.every((one) => this.#isRest(one)));
     return { followers, isLastOfRest: hasWhenRest(part) && !isCovered };
   }
 
-  /** An empty value of the last field would be read as absent, if the field is only there when bytes are left. */
+  /**
+   * Adds a check that refuses an empty value in a last field with `when: rest`, because decoders would read it as
+   * absent.
+   */
   #withoutEmpty(part: Part, step: Step): Step {
     if (!hasWhenRest(part)) return step;
     if (part !== this.#fields.findLast((one) => isInVersion(one) && one.place !== "tail")) return step;
@@ -368,7 +376,7 @@ class EncoderPlanner {
     if (by.kind === "prefix") return undefined;
     if (by.kind === "rest") {
       const other = this.#lastOfRest;
-      // A function can read no bytes as an empty value, which says the same as an absent one.
+      // A custom function can read zero bytes as an empty value, so its field may be absent before later ones.
       if (baseOf(part.step.step, this.#version).kind !== "function") this.#lastOfRest = part;
       if (other?.step.kind !== "optional") return undefined;
       const base = baseOf(other.step.step, this.#version);
@@ -378,7 +386,7 @@ class EncoderPlanner {
     }
     const decider = this.#fields.findLast(({ name }) => name === by.part);
     if (decider?.role?.kind !== "used") return { kind: "condition", decider: deciderName(by), by };
-    // `setSize` checks the fields that a size announces.
+    // If the deciding field is a size and not a flag, `setSize` checks the fields that depend on it.
     const other = flagSource(fieldsWhen(by.part, this.#fields)) ?? part;
     const isFlag = this.#numberOf(decider).value === "boolean";
     return isFlag && other !== part ? { kind: "together", decider: by.part, other } : undefined;

@@ -25,7 +25,10 @@ import type { Size, SizeBody, SizeFunction, SizeProgram, SizeTerm } from "./size
 import { tagOf } from "./tags.ts";
 import { anyOf, binary, bytesShape, offsetShape, plus, term, variable } from "./terms.ts";
 
-/** Plans the upper bounds of all families in all versions. Versions share the functions of types that have the same bytes in them. */
+/**
+ * Plans the size functions of all families in all versions. Versions share the function of a type that has the same
+ * layout.
+ */
 export function planSizes(model: Model): SizeProgram {
   const functions = new Map<string, SizeFunction>();
   const entriesOf = (family: Family) =>
@@ -62,7 +65,7 @@ class SizePlanner {
     this.#shapes = shapesOf(model.all);
   }
 
-  /** The function for a message from its tag on, or with `isHeld` for one inside another message. */
+  /** Plans the function that measures a message from its tag on, or with `isHeld` a nested message. */
   messages(isHeld: boolean): string {
     const [model, version, family] = [this.#model, this.#version, this.#family];
     const { held } = familyIn(version, family.name);
@@ -92,7 +95,7 @@ class SizePlanner {
     const depths = inherited.depths.map((type) => variable(type, "", offsetShape));
     const byName = (variables: readonly Variable[]) => new Map(variables.map((one) => [one.name, one]));
     const signature = { ...head, name: name.name, outer, depths };
-    // A type that contains itself asks for its function while that is planned.
+    // Register the function first, because planning a recursive type asks for the same function again.
     this.#functions.set(name.key, { ...signature, body: { kind: "record", size: sum() } });
     const body = plan({ name, given: inherited.fields, earlier: byName(outer), nesting: new Nesting(byName(depths)) });
     this.#functions.set(name.key, { ...signature, body });
@@ -103,7 +106,7 @@ class SizePlanner {
     return variable(name, "", this.#shapes.of(step, this.#family));
   }
 
-  /** The size of a message, struct or case. Its tag and size take `before` bytes. */
+  /** The size of a message, struct or case. Its tag and length prefix take `before` bytes. */
   #fields(parts: readonly Part[], record: Term, around: Place, before: number): Size {
     const given = givenFieldsOf({ parts }, around.given);
     const earlier = new Map(around.earlier);
@@ -258,12 +261,12 @@ function sum(...parts: readonly (number | Size | SizeTerm)[]): Size {
   };
 }
 
-/** Numbers that share bytes have parts of them. */
+/** Rounds up to whole bytes. The constant is fractional if integers share bytes. */
 function whole({ constant, terms }: Size): Size {
   return { constant: Math.ceil(constant), terms };
 }
 
-/** The most bytes of what says where a value ends. */
+/** The maximum size in bytes of a length prefix or terminator. */
 function extentSize(extent: Extent): number {
   if (extent.kind === "stop") return 1;
   return extent.kind === "prefix" ? numberSizeMax(extent.number) : 0;

@@ -1,12 +1,12 @@
 import { fieldsOf, fixedBits } from "../model/measure.ts";
 import type { Extent, Part, Scale, Step, VersionModel } from "../model/model.ts";
 
-/** The earlier parts that a step uses, from outside of it. */
+/** The names of the earlier fields outside a step that the step refers to. */
 export function referencesOf(step: Step): ReadonlySet<string> {
   return new Set(namesIn(step));
 }
 
-/** The parts of a sequence that others of it use. */
+/** The names of the fields that any of `parts` refers to. */
 export function referencesWithin(parts: readonly Part[]): ReadonlySet<string> {
   return new Set(parts.flatMap((part) => namesIn(part.step)));
 }
@@ -46,13 +46,13 @@ function namesOf(extent: Extent): readonly string[] {
 
 /** How the parts of a sequence use a number as their length or count. */
 export interface Uses {
-  /** The number of places that say what it is. */
+  /** How many fields use the number as their size. */
   readonly count: number;
-  /** Whether such a place can be absent. */
+  /** Whether one of those fields can be absent. */
   readonly isConditional: boolean;
-  /** Whether every frame has such a place. */
+  /** Whether one of those fields is in every frame. */
   readonly isCertain: boolean;
-  /** Whether elements of a list use it, each for itself. */
+  /** Whether each element of a list uses the number as its own size. */
   readonly isInElements: boolean;
 }
 
@@ -78,7 +78,7 @@ export function usesOf(name: string, parts: readonly Part[]): Uses {
   return uses;
 }
 
-/** The names of the parts at which a checksum among some parts begins. */
+/** The names of the fields at which the checksums among `parts` start. */
 export function checksumStarts(parts: readonly Part[]): ReadonlySet<string | undefined> {
   const fields = fieldsOf({ kind: "sequence", parts });
   return new Set(fields.flatMap(({ role }) => (role?.kind === "check" ? [role.from] : [])));
@@ -93,7 +93,7 @@ export function fieldsWhen(name: string, fields: readonly Part[]): readonly Part
 export interface ElementSize {
   readonly field: string;
   readonly scale: Scale;
-  /** In bytes. */
+  /** The size of an element in bytes. */
   readonly size: number;
 }
 

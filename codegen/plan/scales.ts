@@ -5,22 +5,26 @@ import { formulaText } from "../model/scaling.ts";
 import { shapesOf } from "./shapes.ts";
 
 /**
- * How a codec converts a number with a scale or an offset. All numbers are doubles, and each operation is rounded on its own, so none
- * may be fused with the next.
+ * How a codec converts a number with a scale or an offset. All numbers are doubles. Each operation is rounded
+ * separately, so compilers must not fuse a multiplication with an addition.
  *
  * - Reading: `physical(raw) = (raw * times + plus) / over`, after the checks of the raw number.
  * - Writing: NaN and infinities fail with `invalidValue`. `below = floor((value * over - plus) / times)`, and
- *   `half = physical(below + 0.5)`. The raw number is `below + 1` if `value == half ? below >= 0 : (value > half) == (times > 0)`, and
- *   otherwise `below`. Outside `min` to `max` it fails with `outOfRange`, which names the physical value of that end.
+ *   `half = physical(below + 0.5)`. The raw number is `below + 1` if
+ *   `value == half ? below >= 0 : (value > half) == (times > 0)`, and otherwise `below`. A raw number outside `min` to
+ *   `max` fails with `outOfRange`, which reports the physical value of the exceeded bound.
  */
 export interface ScalePlan {
-  /** The arguments of the runtime's scale. The bounds are those of the type and of all its ranges. */
+  /**
+   * The arguments for the runtime's scale. `min` and `max` combine the bounds of the type and of all its `range`
+   * constraints.
+   */
   readonly parameters: readonly [times: number, plus: number, over: number, min: number, max: number];
-  /** For a comment: `raw * 0.1 - 40` */
+  /** The formula for a generated comment, such as `raw * 0.1 - 40`. */
   readonly formula: string;
 }
 
-/** `undefined` for a value without a scale. */
+/** Returns `undefined` for a value without a scale or offset. */
 export function planScale(step: Step, version: VersionModel): ScalePlan | undefined {
   const base = baseOf(step, version);
   if (base.kind !== "number" || base.scaling === undefined) return undefined;
@@ -30,7 +34,10 @@ export function planScale(step: Step, version: VersionModel): ScalePlan | undefi
   return { parameters: [times, plus, over, Number(min), Number(max)], formula: formulaText(base.scaling) };
 }
 
-/** The scales through which programs reach raw numbers: those of named types, and those of fields, as `Engine.speed`. */
+/**
+ * The scales that generated code exports so that programs can get raw numbers: those of named types, and those of
+ * fields, such as `Engine.speed`.
+ */
 export function namedScales(all: VersionModel): readonly (readonly [name: string, ScalePlan])[] {
   const { declarations } = shapesOf(all);
   const records = declarations.flatMap((one) =>
@@ -48,7 +55,10 @@ export function namedScales(all: VersionModel): readonly (readonly [name: string
   });
 }
 
-/** The named scales, but only the first of those that are equal and that a language spells alike, as `EngineSpeed` and `Engine.speed`. */
+/**
+ * `namedScales` without duplicates. Two equal scales are duplicates if `spell` gives them one identifier, as for
+ * `EngineSpeed` and `Engine.speed`.
+ */
 export function distinctScales(all: VersionModel, spell: (name: string) => string): ReturnType<typeof namedScales> {
   const seen = new Set<string>();
   return namedScales(all).filter(([name, { parameters }]) => seen.size < seen.add(`${spell(name)} ${parameters}`).size);
@@ -58,6 +68,6 @@ function contentOf(step: Step): Step {
   return step.kind === "optional" || step.kind === "scope" ? contentOf(step.step) : step;
 }
 
-/** What the table of scales says of itself in every language. */
+/** The doc comment of the generated table of scales, in every language. */
 export const scalesDoc =
   "converts between physical values and the raw numbers on the wire, by the name of a type or of a field with its owner.";

@@ -56,7 +56,9 @@ const resultShapes: Readonly<Record<Unary, Shape>> = {
   isMalformed: boolShape,
 };
 
-/** Bounds are compared with lengths, because they need not fit the offsets of a 32-bit machine. */
+/**
+ * Converts a term to a length. Bounds are compared as lengths, because they may not fit an offset on a 32-bit machine.
+ */
 export function asLength(of: Term): Term {
   return of.shape.kind === "length" ? of : { kind: "length", of, shape: lengthShape };
 }
@@ -67,7 +69,7 @@ export function unscaled(size: Term, { times, more }: Scale): Term {
   return times === 1 ? sum : binary(sum, "/", times);
 }
 
-/** What a size lacks of the next multiple of `unit`. */
+/** How many bytes `size` is short of the next multiple of `unit`. */
 export function missingTo(unit: number, size: Term): Term {
   return binary(binary(unit, "-", binary(size, "%", unit)), "%", unit);
 }

@@ -2,7 +2,9 @@ import { baseOf, typeNamed } from "../model/measure.ts";
 import type { Step, VersionModel } from "../model/model.ts";
 import { isRecursive } from "../model/recursion.ts";
 
-/** The name of the type that determines the bytes: that of a struct or union itself, not of other names for it. */
+/**
+ * The name of the type that determines a step's bytes. For an alias of a struct or union, this is the struct or union.
+ */
 export function ownerName(step: Step, version: VersionModel): string | undefined {
   if (step.kind !== "named") return undefined;
   const { kind } = baseOf(step, version);
@@ -12,8 +14,9 @@ export function ownerName(step: Step, version: VersionModel): string | undefined
 }
 
 /**
- * The named type whose functions read and write a value, if it determines the bytes. Other values have functions of their own. That
- * would have no end for the list in `Tree: sized<u8, list<rest, Tree>>`, so it takes the functions of its type.
+ * The named type whose functions read and write a value, if that type determines the bytes. Other values get their own
+ * functions. The list in `Tree: sized<u8, list<rest, Tree>>` is an exception: it uses the functions of its type,
+ * because planning would otherwise never end.
  */
 export function functionsOwner(step: Step, version: VersionModel): string | undefined {
   if (step.kind !== "list") return step.checks === undefined ? ownerName(step, version) : undefined;

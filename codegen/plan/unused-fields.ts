@@ -4,21 +4,24 @@ import { emptyNumber, unscaledNumber, unusedNumber } from "../model/unused-lengt
 import { elementSizesOf, fieldsWhen, referencesOf, usesOf } from "./references.ts";
 
 /**
- * A length, count or flag that some frames do not use. It must then be what encoders write. Otherwise the bytes that it counts would be
- * read as something else.
+ * A length, count or flag that some frames do not use. Decoders then require the value that encoders write, because the
+ * bytes that it counts would otherwise be read as something else.
  */
 export interface UnusedField {
   readonly name: string;
   readonly isFlag: boolean;
-  /** What encoders write if nothing uses the field. */
+  /** The value that encoders write if nothing uses the field. */
   readonly unused: bigint;
-  /** Another number that is accepted then, because it says that there are no bytes. */
+  /** A second value that decoders accept for an unused field, because it means a size of 0. */
   readonly empty: bigint | undefined;
   /** The last field that can use it; `undefined` if none can. */
   readonly lastUser: Part | undefined;
 }
 
-/** The fields among `parts` that decoders must check because they can be unused. `frame` has all messages of a family. */
+/**
+ * The fields among `parts` that decoders must check because a frame may not use them. `frame` has all messages of the
+ * family.
+ */
 export function unusedFields(
   parts: readonly Part[],
   version: VersionModel,
@@ -27,7 +30,7 @@ export function unusedFields(
   const fields = fieldsOf({ kind: "sequence", parts });
   return fields.flatMap(({ name = "", role, step }) => {
     if (role?.kind !== "used") return [];
-    // What a flag or size announces is absent only if the number is 0.
+    // A field that a `when` refers to needs no check: the dependent field is absent only if the number is 0.
     if (usesOf(name, parts).isCertain || fieldsWhen(name, fields).length > 0) return [];
     const base = baseOf(step, version);
     const isFlag = base.kind === "number" && base.value === "boolean";
@@ -38,7 +41,7 @@ export function unusedFields(
   });
 }
 
-/** The numbers that a list needs in earlier fields if it has elements. */
+/** The values that earlier size fields must have if the list is not empty. */
 export function numbersOfElements(list: Step, version: VersionModel): readonly (readonly [string, bigint])[] {
   return elementSizesOf(list, version).flatMap(({ field, scale, size }) => {
     const number = unscaledNumber(size, scale);

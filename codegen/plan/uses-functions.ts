@@ -1,7 +1,7 @@
 import type { Step, VersionModel } from "../model/model.ts";
 import { stepSearch } from "../model/step-search.ts";
 
-/** Whether the schema's custom functions write some part of a value. They remember what they know about the frame. */
+/** Whether a custom function writes some part of a value. Such functions share state within a frame. */
 export const usesFunctions: (step: Step, version: VersionModel) => boolean = stepSearch(
   ({ kind }) => kind === "function",
 );
