@@ -2,15 +2,15 @@ import { encodeText } from "./encodings.ts";
 import { baseOf, checksOf, numberRange } from "./measure.ts";
 import type { Checks, Extent, NumberStep, Range, Scale, Step, VersionModel } from "./model.ts";
 
-/** The values that are left after all constraints. */
+/** The set of values that satisfy all constraints. */
 export interface AcceptedValues {
-  /** Integers, lengths (of texts and bytes, in bytes) or counts (of lists). */
+  /** The bounds of an integer, of the length in bytes of a string or bytes, or of the count of a list. */
   readonly extent: Bounds | undefined;
-  /** Refused values, sorted, each once, and within the extent. */
+  /** Refused values within the bounds, sorted and without duplicates. */
   readonly not: readonly string[];
-  /** Patterns that a value must all match, each once. */
+  /** Patterns that a value must all match, without duplicates. */
   readonly patterns: readonly string[];
-  /** A text has only the characters of this encoding, and its length is that of its bytes in it. */
+  /** A string can only have the characters of this encoding, and its length is measured in that encoding. */
   readonly encoding?: string;
 }
 
@@ -20,8 +20,8 @@ export interface Bounds {
 }
 
 /**
- * The values that an encoder accepts, or those that some constraints leave. `numberNamed` finds the earlier part that has a length or
- * count.
+ * The values that an encoder accepts, or those that satisfy `checks`. `numberNamed` looks up the earlier field that
+ * holds a length or count.
  */
 export function acceptedValues(
   step: Step,
@@ -57,7 +57,7 @@ export function acceptedValues(
   };
 }
 
-/** The greatest numbers can announce longer ones, which have the value then. */
+/** The range of an integer. With `longer` forms, the maximum is that of the longest form. */
 export function integerBounds(step: NumberStep): Bounds {
   const longest = step.longer?.findLast((one) => one !== null);
   return longest === undefined || longest === null
@@ -65,12 +65,12 @@ export function integerBounds(step: NumberStep): Bounds {
     : { min: numberRange(step).min, max: numberRange(longest).max };
 }
 
-/** Bounds without an end that is refused, such as the number for null. */
+/** Narrows the bounds by one where the minimum or maximum itself is refused, for example because it means null. */
 export function withoutEnds({ min, max }: Bounds, not: readonly string[]): Bounds {
   return { min: not.includes(String(min)) ? min + 1n : min, max: not.includes(String(max)) ? max - 1n : max };
 }
 
-/** The lengths or counts that fit. `isFilled`: shorter content is possible in a fixed size. */
+/** The lengths or counts that an extent can express. With `isFilled`, content shorter than a fixed size is padded. */
 function sizeBounds(extent: Extent, isFilled: boolean, numberNamed: (name: string) => NumberStep | undefined): Bounds {
   if (extent.kind === "fixed") return { min: isFilled ? 0n : BigInt(extent.count), max: BigInt(extent.count) };
   const number =
@@ -84,14 +84,14 @@ export function leastCounted({ more }: Scale): number {
   return Math.max(0, -more);
 }
 
-/** The lengths or counts that some numbers on the wire can say. */
+/** The lengths or counts that a range of numbers on the wire stands for. */
 export function countedBy({ min, max }: Bounds, { times, more }: Scale): Bounds {
   const counted = (number: bigint) => number * BigInt(times) - BigInt(more);
   const least = counted(min < 0n ? 0n : min);
   return { min: least < 0n ? 0n : least, max: counted(max) };
 }
 
-/** The loader refuses constraints that leave no value. The extent is then kept as it was. */
+/** Intersects two ranges. An empty result keeps `extent` unchanged; the loader reports such constraints as errors. */
 function cut(extent: Bounds, range: Range): Bounds {
   const min = range.min !== undefined && range.min > extent.min ? range.min : extent.min;
   const max = range.max !== undefined && range.max < extent.max ? range.max : extent.max;
@@ -101,7 +101,7 @@ function cut(extent: Bounds, range: Range): Bounds {
 /** No length is greater than a safe integer. */
 const sizeMax = 2n ** 53n - 1n;
 
-/** Whether a side accepts a text. */
+/** Whether a string is among the accepted values. */
 export function isAcceptedText(text: string, { extent, not, patterns, encoding }: AcceptedValues): boolean {
   const size = encodeText(text, encoding)?.length;
   if (size === undefined) return false;

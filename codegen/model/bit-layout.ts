@@ -4,7 +4,7 @@ import { isRecursive } from "./recursion.ts";
 import { stepsIn } from "./steps-in.ts";
 
 /*
- * Where values lie within their bytes. The position is counted in bits from the first field of the header to the last one of the
+ * Computes the bit offsets of values. The position is counted in bits from the first field of the header to the last one of the
  * trailer, also through structs and lists. The rules, the decoders and the encoders all follow this one count.
  */
 
@@ -13,23 +13,24 @@ export type BitOrder = "big" | "little";
 
 /** A position within a byte. */
 export interface BitPlace {
-  /** The bits of the byte that earlier values have taken; `undefined` if that differs between frames. */
+  /** How many bits of the byte earlier values have used; `undefined` if that differs between frames. */
   readonly bit: number | undefined;
   /** The order of these bits. */
   readonly order: BitOrder;
-  /** The last of them is a flag of a bit-packed version. The numbers after it keep the order of their bytes. */
+  /** Whether the last used bit is a flag of a bit-packed version. Integers after such a flag keep their byte order. */
   readonly isAfterFlag: boolean;
 }
 
 export const wholeByte: BitPlace = { bit: 0, order: "big", isAfterFlag: false };
 
 /**
- * How a value lies in the frame.
+ * How a value is aligned in the frame.
  *
- * - `whole`: it begins and ends at whole bytes.
+ * - `whole`: it starts and ends at byte boundaries.
  * - `number`: an integer that shares a byte with others.
- * - `shifted`: whole bytes that begin inside a byte of a bit-packed version, or after their own presence bit.
- * - `bitwise`: anything else that shares bytes, such as a struct or a list. It is valid only if it consists of integers.
+ * - `shifted`: whole bytes that start inside a byte of a bit-packed version, or after their own presence bit.
+ * - `bitwise`: anything else that shares bytes, such as a struct or a list. It is valid only if it consists of
+ *   integers.
  */
 export type BitForm = "whole" | "number" | "shifted" | "bitwise";
 
@@ -60,13 +61,16 @@ export function placeAfter(step: Step, place: BitPlace, version: VersionModel): 
   return { bit, order, isAfterFlag: isFlag };
 }
 
-/** The order of the bits of a value that shares bytes. The first number after a whole byte decides it. */
+/** The bit order of a value that shares bytes. The first integer after a byte boundary determines it. */
 export function orderAt(step: Step, place: BitPlace, version: VersionModel): BitOrder {
   if (place.bit !== 0) return place.order;
   return integersIn(step, version).find(({ bits }) => bits % 8 !== 0)?.order ?? "big";
 }
 
-/** How many bits of its last byte a value has taken, if it begins after `bit` bits; `undefined` if that differs between frames. */
+/**
+ * How many bits of its last byte a value uses if it starts at bit offset `bit`; `undefined` if that differs between
+ * frames.
+ */
 export function bitAfter(step: Step, bit: number | undefined, version: VersionModel): number | undefined {
   switch (step.kind) {
     case "number":
@@ -95,7 +99,9 @@ export function bitAfter(step: Step, bit: number | undefined, version: VersionMo
   }
 }
 
-/** Types that use a type several times would otherwise take exponential time. */
+/**
+ * Caches `bitAfter` for named types. Otherwise types that use another type several times would take exponential time.
+ */
 function bitAfterType(step: Step, bit: number | undefined, version: VersionModel): number | undefined {
   const known = bitsAfterTypes.get(step) ?? new Map<number | undefined, number | undefined>();
   bitsAfterTypes.set(step, known);
@@ -109,7 +115,7 @@ function common(bits: readonly (number | undefined)[]): number | undefined {
   return bits.every((one) => one === bits[0]) ? bits[0] : undefined;
 }
 
-/** Whether a value that begins at a whole byte shares one with what follows, or has elements that do. */
+/** Whether a value that starts at a byte boundary ends inside a byte, or has elements that do. */
 export function takesBits(step: Step, version: VersionModel): boolean {
   if (step.kind === "named" && isRecursive(step.name, version)) return false;
   const base = baseOf(step, version);
@@ -120,7 +126,7 @@ export function takesBits(step: Step, version: VersionModel): boolean {
   return hasPresenceBit(base) || (isTransparent && stepsIn(base).some((inner) => takesBits(inner, version)));
 }
 
-/** The steps of a value in the order of the frame, with those of each named type once. */
+/** All steps within a value in wire order. Each named type is visited once. */
 export function stepsWithin(step: Step, version: VersionModel, seen: Set<Step> = new Set()): readonly Step[] {
   const base = baseOf(step, version);
   if (seen.has(base)) return [];
@@ -134,7 +140,7 @@ export function integersIn(step: Step, version: VersionModel): readonly NumberSt
   return stepsWithin(step, version).filter(isFixedInteger);
 }
 
-/** Whether an integer always takes the same bits. */
+/** Whether a step is an integer of fixed width. */
 export function isFixedInteger(step: Step): step is NumberStep & { readonly coding: "fixed" } {
   return step.kind === "number" && step.coding === "fixed" && step.longer === undefined;
 }

@@ -1,4 +1,4 @@
-/** How a checksum of the language is computed from bytes. Its result has `width` bits. */
+/** The algorithm of a built-in checksum. Its result has `width` bits. */
 export type ChecksumAlgorithm =
   | Crc
   | ByteSum
@@ -29,8 +29,8 @@ export interface ByteSum {
 }
 
 /**
- * Two sums by a modulus. The first begins at `init` and adds each byte, and the second adds the first after each byte. The second is the
- * high half of the result.
+ * Two sums modulo `modulus`. The first starts at `init` and adds each byte, and the second adds the first after each
+ * byte. The second is the high half of the result.
  */
 export interface Fletcher {
   readonly kind: "fletcher";
@@ -40,8 +40,9 @@ export interface Fletcher {
 }
 
 /**
- * The algorithm of a checksum in the notation of schemas: a name, or what `crcText` gives. `undefined` for a schema's own function.
- * Besides `crc32` each name has a hyphen, which the name of a function cannot have. So a new name never hides a function.
+ * Looks up a checksum by its name in a schema, or by the text from `crcText`. Returns `undefined` for a custom
+ * function. Every built-in name except `crc32` has a hyphen, which a function's name cannot have, so a new built-in
+ * name never shadows a function.
  */
 export function checksumAlgorithm(name: string): ChecksumAlgorithm | undefined {
   const [, width, poly = 0, init = 0, refin, refout, xorout = 0] = crcPattern.exec(name) ?? [];
@@ -58,14 +59,14 @@ export function crcText({ width, poly, init, refin, refout, xorout }: Crc): stri
 
 const crcPattern = /^crc\(width=(\d+) poly=(\w+) init=(\w+) refin=(\w+) refout=(\w+) xorout=(\w+)\)$/;
 
-/** One text for all spellings of a checksum. That of CRC-32 is `crc32`, as in locks that exist. */
+/** The canonical name for all spellings of a checksum. For CRC-32 it is `crc32`, because existing locks have that. */
 export function checksumIdentity(name: string): string {
   const algorithm = checksumAlgorithm(name);
   if (algorithm?.kind !== "crc") return name;
   return crcText(algorithm) === crcText(crc32) ? "crc32" : crcText(algorithm);
 }
 
-/** How a checksum can begin at the tag of `frame: { tag: u8 }`. */
+/** The hint for a schema that wants a checksum to start at the tag of `frame: { tag: u8 }`. */
 export const tagAsField = "to begin at the tag, make it a field: header: { kind: tag<u8> } in place of frame.tag";
 
 function crc(width: number, poly: bigint, init: bigint, isReflected: boolean, xorout: bigint): Crc {

@@ -1,21 +1,24 @@
 import type { FamilyDefinition, MessageDefinition } from "../schema/document.ts";
 import type { Case, Decider, NumberRange, Plain } from "./model.ts";
 
-/** What `when` says about an earlier field: any number but 0, one of `values`, or one that is not among them. */
+/** A parsed `when`. The earlier field must be non-zero, or one of `values`, or with `isNot` none of them. */
 export interface Condition extends FieldPath {
   readonly values: Listed | undefined;
   readonly isNot: boolean;
 }
 
-/** What a condition or a case lists. The type of the field that decides says which of the two readings holds. */
+/**
+ * The values in a `when` or in the key of a case, parsed in two ways. The type of the deciding field determines which
+ * applies.
+ */
 export interface Listed {
   /** For a number or an enum: numbers, names, and ranges such as `2..9`. */
   readonly plains: readonly Plain[];
-  /** For a text. */
+  /** For a string. */
   readonly texts: readonly string[];
 }
 
-/** An earlier field, and the properties that lead from its struct to a value. */
+/** An earlier field, and the path of properties inside it if it is a struct. */
 export interface FieldPath {
   readonly part: string;
   readonly path: readonly string[];
@@ -43,7 +46,7 @@ export function fieldPathOf(text: string): FieldPath {
   return { part, path };
 }
 
-/** The range that a comparison with a number stands for. */
+/** Converts a comparison such as `>= 2` to a range such as `2..`. */
 function compared(operator: string | undefined, value: Plain): Plain {
   if (typeof value === "string") return value;
   if (operator === ">=" || operator === ">") return `${operator === ">" ? value + 1 : value}..`;
@@ -56,8 +59,8 @@ export function listedIn(key: string): Listed {
 }
 
 /**
- * Parses `GET, PUT`, or `"a,b", " c"` with the quotes of JSON. A text that would leave an empty entry is not split, and one without a
- * comma keeps its spaces: `,i` and ` c` mean themselves.
+ * Parses `GET, PUT`, or `"a,b", " c"` with JSON quotes. A text is not split if that would leave an empty entry, and a
+ * text without a comma keeps its spaces. So `,i` and ` c` are taken literally.
  */
 function textsOf(text: string): string[] {
   if (text.trimStart().startsWith('"')) {
@@ -65,7 +68,7 @@ function textsOf(text: string): string[] {
       const quoted: unknown[] = JSON.parse(`[${text}]`);
       if (quoted.every((one) => typeof one === "string")) return quoted;
     } catch {
-      // The quote is a part of the text.
+      // Not valid JSON, so the quote is part of the text.
     }
   }
   const texts = text.split(",").map((one) => one.trim());
@@ -80,7 +83,7 @@ export function plainsOf(text: string): Plain[] {
   });
 }
 
-/** The numbers of `2..9`, `2..`, `..9` or `2`, with infinite ends where it has none; `undefined` for other texts. */
+/** Parses `2..9`, `2..`, `..9` or `2` as a range. An open end is infinite. Returns `undefined` for other texts. */
 export function numbersOf(plain: Plain): NumberRange | undefined {
   if (typeof plain === "number") return { min: plain, max: plain };
   const [, min, max] = /^(-?[0-9]+|0x[0-9a-fA-F]+)? *\.\. *(-?[0-9]+|0x[0-9a-fA-F]+)?$/.exec(plain) ?? [];
@@ -93,7 +96,7 @@ export function everyNumber({ min, max }: NumberRange): number[] {
   return Array.from({ length: max - min + 1 }, (_, index) => min + index);
 }
 
-/** The most numbers of a range that becomes a list: the tags of a message, or the numbers of an enum. */
+/** The maximum size of a range that is expanded into a list: the tags of a message, or the numbers of an enum. */
 export const listedNumbersMax = 1024;
 
 export function isMet({ values, isNot }: Condition, value: Plain): boolean {
@@ -110,22 +113,23 @@ function isWritten(value: Plain, { plains, texts }: Listed): boolean {
   return isAmong(value, { is: plains, ranges: plains.flatMap((plain) => numbersOf(plain) ?? []) });
 }
 
-/** Whether a number or text is one of those that a condition or a case has. */
+/** Whether a number or string matches the values of a condition or a case. */
 export function isAmong(value: Plain, { is = [], ranges = [] }: Values): boolean {
   return (
     is.includes(value) || (typeof value === "number" && ranges.some(({ min, max }) => min <= value && value <= max))
   );
 }
 
-/** A message, among the others of its family. */
+/** A message together with its family. */
 export interface TaggedMessage {
   readonly message: MessageDefinition;
   readonly family: FamilyDefinition;
 }
 
 /**
- * A tag that stands for the message in a decision among `values`; `undefined` if its frames can differ in that decision. For the
- * message of unlisted tags it is NaN, which equals nothing, if other messages have all of the values.
+ * The tag to use when a condition on the tag is evaluated for this message. Returns `undefined` if the result can
+ * differ between its frames. For the message of unlisted tags, returns NaN (which equals nothing) if all of `values`
+ * belong to other messages.
  */
 export function decidingTag({ message, family }: TaggedMessage, values?: Listed): Plain | undefined {
   if (message.unknown === undefined) {
@@ -143,7 +147,7 @@ export function decidingTag({ message, family }: TaggedMessage, values?: Listed)
   return (values?.plains ?? [0]).every(isListed) ? Number.NaN : undefined;
 }
 
-/** All that the keys of `cases` list. */
+/** All values in the keys of `cases`. */
 export function valuesOfCases(cases: Readonly<Record<string, unknown>> = {}): Listed {
   const keys = Object.keys(cases);
   return { plains: keys.flatMap(plainsOf), texts: keys.flatMap(textsOf) };

@@ -1,14 +1,14 @@
 import { type Crc, crcText } from "./checksums.ts";
 
-/** Why a text gives no CRC, and what to write. */
+/** Why a text is not a valid CRC, and how to fix it. */
 export interface CrcProblem {
   readonly problem: string;
   readonly hint: string;
 }
 
 /**
- * Reads what stands between the brackets of `crc(…)`. All parameters are required, because no default is right for most CRCs.
- * A line of a catalogue also has `check` and `residue`, which are verified, and `name`, which is only a label.
+ * Parses the text between the brackets of `crc(…)`. All parameters are required, because no default is right for most
+ * CRCs. A line from a catalogue also has `check` and `residue`, which are verified, and `name`, which is only a label.
  */
 export function parseCrc(text: string): Crc | CrcProblem {
   const given = new Map<string, string>();
@@ -59,7 +59,10 @@ export function parseCrc(text: string): Crc | CrcProblem {
   return crc;
 }
 
-/** What catalogues list beside the parameters: the CRC of `123456789`, and the register after a frame and its right CRC. */
+/**
+ * Computes the test values that catalogues list: the CRC of `123456789`, and the register after a frame with its
+ * correct CRC.
+ */
 function testValuesOf({ width, poly, init, refin, refout, xorout }: Crc): Readonly<Record<string, bigint>> {
   const digits = (number: bigint, count: number, isReversed: boolean) => {
     const all = [...number.toString(2).padStart(count, "0")];

@@ -4,7 +4,10 @@ import { changesOf, formIn } from "../schema/earlier-forms.ts";
 import { withoutUndefined } from "./lower-step.ts";
 import type { EarlierForm, Step } from "./model.ts";
 
-/** The members of a part or a named type that depend on its `before`. `lower` gives the step for one form of the definition. */
+/**
+ * The properties of a part or named type that depend on its `before`. `lower` builds the step for one form of the
+ * definition.
+ */
 export function withHistory<Definition extends History>(
   definition: Definition,
   version: number,
@@ -26,7 +29,7 @@ export function withHistory<Definition extends History>(
   return { step: today, earlier };
 }
 
-/** Marks the numbers of an earlier step that are wider today. */
+/** Sets `heldAs` on the integers of an older step that the current definition has widened. */
 function heldIn(step: Step, today: Step): Step {
   if (step.kind === "number" && today.kind === "number") {
     const { bits, isSigned } = today;

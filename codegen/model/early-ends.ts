@@ -3,8 +3,8 @@ import type { Part, Step, VersionModel } from "./model.ts";
 import { stepsIn } from "./steps-in.ts";
 
 /**
- * Whether a value can end before a field with `when: rest`, with no length around that field. Decoders would take the bytes after such
- * a value for the field, so encoders must know whether any follow.
+ * Whether a value contains a field with `when: rest` that no length encloses. If that field is absent, decoders would
+ * read the bytes after the value as the field, so encoders must know whether any follow.
  */
 export function canEndEarly(step: Step, version: VersionModel, seen: Set<Step> = new Set()): boolean {
   const base = baseOf(step, version);
@@ -18,7 +18,7 @@ export function canEndEarly(step: Step, version: VersionModel, seen: Set<Step> =
   return !hasLength && stepsIn(base).some((inner) => canEndEarly(inner, version, seen));
 }
 
-/** How an encoder tells whether a field takes bytes. A value that cannot tell counts as one that does. */
+/** The condition under which a field takes any bytes. If an encoder cannot tell, the result is `always`. */
 export function takesBytesIf({ step }: Part, version: VersionModel): "always" | "present" | "notEmpty" {
   const base = baseOf(step, version);
   if (leastBits(step, version) > 0) return "always";

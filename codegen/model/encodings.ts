@@ -1,8 +1,8 @@
 import { isUtf8 } from "node:buffer";
 
 /**
- * The code points of the bytes 0x80 to 0xff in an encoding with one byte for each character; `undefined` for the others. A byte that means no
- * character has 0xfffd. The bytes below 0x80 are ASCII.
+ * The code points of the bytes 0x80 to 0xff in a single-byte encoding; `undefined` for other encodings. An unassigned
+ * byte has 0xfffd. The bytes below 0x80 are ASCII.
  */
 export function charactersOf(encoding: string): readonly number[] | undefined {
   const half = upperHalves.get(encoding);
@@ -13,14 +13,14 @@ export function isUtf16(encoding: string | undefined): boolean {
   return encoding === "utf-16le" || encoding === "utf-16be";
 }
 
-/** The offset of the first byte that ends a text, or in UTF-16 of the first code unit of zeros; -1 without one. */
+/** The offset of a string's terminator, which in UTF-16 is the first zero code unit; -1 if there is none. */
 export function endOfText(bytes: Uint8Array, terminator: number, encoding: string | undefined): number {
   if (!isUtf16(encoding)) return bytes.indexOf(terminator);
   for (let at = 0; at + 1 < bytes.length; at += 2) if (bytes[at] === 0 && bytes[at + 1] === 0) return at;
   return -1;
 }
 
-/** The bytes of a code unit, and so of a terminator. */
+/** The size in bytes of a code unit, and therefore of a terminator. */
 export function unitSize(encoding: string | undefined): 1 | 2 {
   return isUtf16(encoding) ? 2 : 1;
 }
@@ -39,7 +39,7 @@ export function encodeText(text: string, encoding: string | undefined): Uint8Arr
   return bytes.includes(-1) ? undefined : Uint8Array.from(bytes);
 }
 
-/** The text of some bytes; `undefined` if they are none. A byte order mark counts as an ordinary character. */
+/** Decodes bytes as text; `undefined` if they are invalid. A byte order mark counts as an ordinary character. */
 export function decodeText(bytes: Uint8Array, encoding: string | undefined): string | undefined {
   if (encoding === undefined) return isUtf8(bytes) ? Buffer.from(bytes).toString("utf8") : undefined;
   if (encoding === escapedUtf8) return escapedText(bytes);
@@ -55,7 +55,9 @@ export function decodeText(bytes: Uint8Array, encoding: string | undefined): str
   return /\p{Surrogate}/u.test(text) ? undefined : text;
 }
 
-/** UTF-8 that takes any bytes: one that is no part of a character stands for the private character `firstEscape` plus its number. */
+/**
+ * UTF-8 that accepts any bytes. An invalid byte maps to the private-use character `firstEscape` plus the byte's value.
+ */
 export const escapedUtf8 = "utf-8-escaped";
 
 const firstEscape = 0x10fe00;
@@ -72,7 +74,9 @@ function unescapedBytes(text: string): Uint8Array {
   );
 }
 
-/** The bytes of a character that is itself an escape count as four that are no character, so that they come back too. */
+/**
+ * If the bytes encode an escape character itself, they are treated as four invalid bytes, so that they also round-trip.
+ */
 function escapedText(bytes: Uint8Array): string {
   const plain = (some: Uint8Array) => {
     const text = decodeText(some, undefined);
@@ -91,7 +95,7 @@ function escapedText(bytes: Uint8Array): string {
   return text;
 }
 
-/** Changes between little-endian code units and those of the encoding. */
+/** Converts between little-endian code units and the byte order of the encoding. */
 function inOrder(units: Buffer, encoding: string): Buffer {
   return encoding === "utf-16be" ? units.swap16() : units;
 }

@@ -3,7 +3,7 @@ import { typeNamed } from "./measure.ts";
 import type { Part, Plain, VersionModel } from "./model.ts";
 import { stepsIn } from "./steps-in.ts";
 
-/** How some parts and the types in them use a field: as a size, or with numbers that decide. */
+/** How `parts` and the types in them use a field: as a size, and with which values in `when` and `cases`. */
 export function usesOfField(
   name: string,
   parts: readonly Part[],
@@ -25,7 +25,7 @@ export function usesOfField(
   return { isSize, decisive: [...new Set(decisive)] };
 }
 
-/** The numbers and texts of a condition or case at which the decision changes. */
+/** The values around which the result of a condition or case changes. */
 export function decisiveValues({ is = [], ranges = [] }: Values): readonly Plain[] {
   return [...is, ...ranges.flatMap(({ min, max }) => [min - 1, min, max, max + 1])];
 }

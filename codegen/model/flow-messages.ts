@@ -1,16 +1,19 @@
 import { answeringFamilies, callKinds } from "./service-model.ts";
 
-/** The families that have a message of a name. */
+/** Returns the families that have a message with this name. */
 export type FamiliesOf = (name: string) => readonly string[];
 
-/** The families in which the message that asks can be. A call comes before messages of its name that are no calls. */
+/**
+ * The families that a flow's `ask` can refer to. If a call (command, query or job) has the name, other messages are
+ * ignored.
+ */
 export function askFamilies(ask: string, familiesOf: FamiliesOf): readonly string[] {
   const all = familiesOf(ask);
   const calls = all.filter((family) => callKinds.some((kind) => kind === family));
   return calls.length > 0 ? calls : all;
 }
 
-/** The families in which an answer can be. The answer to a call is looked up first in the family that answers its kind. */
+/** The families that a flow's answer can refer to. For a call, the family that answers its kind takes precedence. */
 export function answerFamilies(answer: string, ask: string, familiesOf: FamiliesOf): readonly string[] {
   const all = familiesOf(answer);
   const asking = askFamilies(ask, familiesOf);

@@ -2,8 +2,8 @@ import { keepsTag, sequencesOf, takenTags } from "./measure.ts";
 import type { BytesStep, Case, ChoiceStep, Family, Part, Plain, SequenceStep, SequenceType, Step } from "./model.ts";
 
 /**
- * What is around the messages of one family in one version: the header, the tag and the trailer. The model's file has them as steps of
- * each message, and only this module knows how they are folded in there.
+ * The framing around the messages of one family in one version: the header, the tag and the trailer. The model's JSON
+ * has these as steps of each message, and only this module depends on that representation.
  */
 export interface Frame {
   /** The parts between the version and the tag. */
@@ -22,19 +22,21 @@ export interface FramedMessage {
   readonly step: MessageStep;
   /** All parts after magic and version: the header with the tag in it, the fields, and the trailer. */
   readonly parts: readonly Part[];
-  /** The parts up to the tag, which decoders read before they know the message. */
+  /** The parts up to the tag, which decoders read before they know which message it is. */
   readonly head: ReadonlySet<Part>;
   readonly tag: MessageTag | undefined;
 }
 
-/** The tag among the parts of a message, and the values that it can have there. With `isOther` it has all but these. */
+/**
+ * The tag among the parts of a message, and its allowed values. With `isOther`, all values except these are allowed.
+ */
 export interface MessageTag {
   readonly part: Part;
   readonly values: readonly Plain[];
   readonly isOther: boolean;
 }
 
-/** The frame of a family. With `isHeld` it is that of a message inside another one, which has only a tag. */
+/** The frame of a family. With `isHeld`, the frame of a nested message, which has only a tag. */
 export function frameOf({ frame, held }: Family, isHeld = false): Frame {
   const step = isHeld ? held : frame;
   if (step === undefined) return { header: [], choice: undefined, messages: new Map() };
@@ -86,12 +88,15 @@ export function isTag(part: Part): boolean {
   return tagParts.has(part);
 }
 
-/** The tag of a message that its family does not list. Each byte is one character, so that any bytes come back. */
+/** The string tag of an unlisted message. It is read as Latin-1, so that any bytes round-trip. */
 export function otherTagStep(tag: BytesStep): BytesStep {
   return { ...tag, encoding: "latin1", keepsZeros: true };
 }
 
-/** The fields of a message that a trailer follows, if the part is what holds them. It has no bytes of its own. */
+/**
+ * If the part is the scope around a message's fields before a trailer, returns those fields. That scope takes no bytes
+ * itself.
+ */
 export function bodyOf({ name, step }: Part): readonly Part[] | undefined {
   const isBody = name === undefined && step.kind === "scope" && step.extent.kind === "end";
   return isBody && step.step.kind === "sequence" ? step.step.parts : undefined;

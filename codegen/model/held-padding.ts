@@ -1,21 +1,21 @@
 /**
- * Encoders write a length after what it counts, and move those bytes if the number needs more room. Padding would then be in the wrong
- * place. P002 forbids this for a message's own padding. Released schemas may have it in a held message, so encoders keep a length
- * to its shortest form while it counts such a message.
+ * Encoders write a length after the bytes that it counts, and move those bytes if the length needs more space. Padding
+ * in them would then be misaligned. Rule P002 forbids this for a message's own padding. Released schemas may have
+ * padding in a nested message, so encoders limit a length to its shortest form while it counts such a message.
  */
 import { frameOf } from "./frame.ts";
 import { numberRange } from "./measure.ts";
 import type { ChoiceStep, Family, NumberStep, SequenceType, Step, VersionModel } from "./model.ts";
 import { hasPadding, holdsMessages } from "./step-search.ts";
 
-/** The greatest number that a length has in its shortest form; `undefined` if it has no other form. */
+/** The largest number that fits the shortest form of a length; `undefined` if the length has only one form. */
 export function shortestFormMax(length: NumberStep): bigint | undefined {
   const { coding, longer = [] } = length;
   if (coding === "fixed" && longer.length === 0) return undefined;
   return numberRange(coding === "fixed" ? length : { ...length, bytesMax: 1 }).max - BigInt(longer.length);
 }
 
-/** `shortestFormMax` of a length that counts held messages. */
+/** `shortestFormMax` for a length that counts nested messages; otherwise `undefined`. */
 export function unmovedLengthMax(
   length: NumberStep,
   counted: readonly Step[],
@@ -25,7 +25,7 @@ export function unmovedLengthMax(
   return max !== undefined && counted.some((step) => holdsMessages(step, version)) ? max : undefined;
 }
 
-/** The messages with padding that another message of the family can hold. */
+/** The messages with padding that can be nested in another message of the family. */
 export function paddedMessages(
   version: VersionModel,
   family: Pick<Family, "name"> | undefined,
@@ -36,7 +36,10 @@ export function paddedMessages(
   return steps.filter((step) => hasPadding(step, version)).map(({ type }) => type);
 }
 
-/** The union as encoders write one of its cases. The size of a case with padding stays in one byte, because P002 has never covered it. */
+/**
+ * The union to use when encoding the case `own`. If the case has padding, its varint size is limited to one byte,
+ * because rule P002 has never covered unions.
+ */
 export function unionFor(own: Step, union: ChoiceStep, version: VersionModel): ChoiceStep {
   const { size } = union;
   if (size?.kind !== "prefix" || size.number.coding === "fixed" || !hasPadding(own, version)) return union;

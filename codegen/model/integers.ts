@@ -1,6 +1,6 @@
 import type { FloatStep, NumberStep } from "./model.ts";
 
-/** How a schema orders the bytes of a number, and the fields that share a byte. */
+/** The default byte order and bit order of a schema. */
 export interface Endianness {
   readonly bytes: "big" | "little";
   readonly bits: "big" | "little";
@@ -17,7 +17,7 @@ export function numberStep(name: string, endianness: Endianness): NumberStep | u
     const coding = letter === "v" ? "base128" : "zigzag";
     return { kind: "number", bits: width, coding, isSigned, order: "little", value };
   }
-  // 53 bits are the safe integers of JavaScript. They travel in 64.
+  // `u53` and `i53` are the safe integers of JavaScript. They take 64 bits on the wire.
   const bits = width === 53 ? 64 : width;
   return { kind: "number", bits, coding: "fixed", isSigned, order: orderOf(bits, order, endianness), value };
 }
@@ -27,7 +27,7 @@ export function isBit(name: string): boolean {
   return /^bit(le|be)?$/.test(name);
 }
 
-/** The name of the integer that a type is on the wire. That of a flag is `u1`. */
+/** The integer type that a type has on the wire. For a `bit` it is `u1`. */
 export function integerName(name: string): string {
   return isBit(name) ? name.replace("bit", "u1") : name;
 }
@@ -40,7 +40,7 @@ export function floatStep(name: string, endianness: Endianness): FloatStep | und
   return { kind: "float", bits, order: orderOf(bits, order, endianness) };
 }
 
-/** A byte has no order of bytes. */
+/** A single byte has no byte order, so it is always `big`. */
 function orderOf(bits: number, own: string | undefined, endianness: Endianness): "big" | "little" {
   if (bits === 8) return "big";
   if (own !== undefined) return own === "le" ? "little" : "big";

@@ -26,7 +26,10 @@ export function ipv6Bytes(written: string): Uint8Array | undefined {
   return /^[0-9a-f]{32}$/i.test(digits) ? Buffer.from(digits, "hex") : undefined;
 }
 
-/** An address of IPv6 as decoders give it. Defaults and examples may have any form, and are compared with decoded values. */
+/**
+ * The canonical form of an IPv6 address, as decoders return it. Defaults and examples may have any form, and are
+ * compared with decoded values.
+ */
 export function shortestIpv6(text: string): string {
   const bytes = ipv6Bytes(text);
   return bytes === undefined ? text : ipv6Text(bytes);

@@ -2,7 +2,7 @@ import type { LineDefinition } from "../schema/document.ts";
 import { everyNumber, numbersOf } from "./conditions.ts";
 import type { Line } from "./model.ts";
 
-/** Lowers a validated `frame.line`. Ranges become their bytes, sorted and each once. */
+/** Lowers a validated `frame.line`. Ranges are expanded into bytes, sorted and without duplicates. */
 export function lowerLine({ escaping, escaped = [], delimiter = [] }: LineDefinition): Line {
   if (escaping === undefined) return { kind: "delimiter", bytes: delimiter };
   if (escaping !== "hdlc") return { kind: escaping };
@@ -10,7 +10,7 @@ export function lowerLine({ escaping, escaped = [], delimiter = [] }: LineDefini
   return { kind: "hdlc", escaped: [...new Set(bytes)].sort((a, b) => a - b) };
 }
 
-/** The definition that all spellings of a line share. */
+/** The canonical form of a `frame.line`, which is the same for all equivalent spellings. */
 export function canonicalLine(definition: LineDefinition): CanonicalLine {
   const line = lowerLine(definition);
   if (line.kind === "delimiter") return { delimiter: line.bytes };

@@ -62,12 +62,12 @@ import { typeText } from "./type-notation.ts";
 /** What all steps of one version share. */
 export interface LoweringContext {
   readonly document: SchemaDocument;
-  /** 0 has what any version has. */
+  /** The version number, or 0 for `Model.all`, which has the members of all versions. */
   readonly version: number;
   /** Whether bools and presence flags take one bit. */
   readonly isBitPacked: boolean;
   readonly endianness: Endianness;
-  /** The result of an earlier pass over the version, which knows the types that each step contains. */
+  /** The result of the first lowering pass, which the second pass uses to look into named types. */
   readonly earlierPass?: { readonly version: VersionModel; readonly outer: OuterParts | undefined } | undefined;
 }
 
@@ -77,7 +77,7 @@ type Draft = { -readonly [Key in keyof Part]: Part[Key] };
 /** The field that holds the tag of a message, and the message. */
 export type MessageTag = OuterPart & TaggedMessage;
 
-/** What is known before the first part. */
+/** The fields that are in scope before the first part. */
 interface Surroundings {
   readonly earlier?: ReadonlyMap<string, Draft>;
   readonly outer?: readonly OuterPart[] | undefined;
@@ -88,13 +88,16 @@ interface Surroundings {
 /** Makes the parts of a message, struct or case. Later parts can refer to the numbers of earlier ones. */
 export class PartLowering {
   readonly #context: LoweringContext;
-  /** Parts that can be used by name. */
+  /** The earlier parts that later ones can refer to, by name. */
   readonly #earlier: Map<string, Draft>;
-  /** The tag that tells this message apart, which decides for other fields too. */
+  /** The tag of this message. Other fields can depend on it with `when` or `by`. */
   readonly #tag: MessageTag | undefined;
-  /** Parts that are not written here. */
+  /** The outer fields that the type refers to. */
   readonly #outer: readonly OuterPart[];
-  /** Names of the parts that named types use. They stay properties, because one value can have many of these types, or none. */
+  /**
+   * The names of the parts that named types refer to. They stay properties, because a message can have many values of
+   * such a type, or none.
+   */
   readonly #seen: Set<string>;
 
   constructor(context: LoweringContext, { earlier, outer = [], seen, tag }: Surroundings = {}) {
@@ -105,7 +108,7 @@ export class PartLowering {
     this.#tag = tag;
   }
 
-  /** For the parts of one message, which are not known to others. */
+  /** A lowering for one message's parts. It sees the header, and its own parts stay hidden from other messages. */
   inner(tag: MessageTag): PartLowering {
     return new PartLowering(this.#context, { earlier: this.#earlier, seen: this.#seen, tag });
   }
@@ -125,7 +128,7 @@ export class PartLowering {
         unit: unitOf(definition, this.#context),
       };
       if (definition.inline === true) return this.#inline(type, definition, lifetime);
-      // A version without the field needs only the type that programs have for it.
+      // A version without the field needs only the field's type in generated code.
       const formed = withHistory(definition, isPresent ? this.#context.version : 0, (form) => this.#field(form));
       if (!isPresent && isFiller(definition)) return [];
       if (!isPresent) return [withoutUndefined<Part>({ name, ...notes, step: { kind: "lacking", step: formed.step } })];
@@ -136,7 +139,7 @@ export class PartLowering {
   }
 
   /**
-   * The definition for this message, where its tag decides on the type or the presence of a field; `undefined` if it has no such
+   * Resolves a `when` or `by` that depends on this message's tag. Returns `undefined` if the message does not have the
    * field.
    */
   #decided(definition: FieldDefinition): FieldDefinition | undefined {
@@ -152,7 +155,7 @@ export class PartLowering {
     const { by: _, cases = {}, ...rest } = present;
     const type = cases[caseFor(cases, value) ?? ""];
     if (type === undefined || (definition.refusesOthers && type === definition.type)) return rest;
-    // The example belongs to the type of all other messages.
+    // The example is for the field's default `type`, so it does not apply to this case.
     const { example: __, ...own } = rest;
     return { ...own, type };
   }
@@ -231,7 +234,7 @@ export class PartLowering {
     throw new Error(`${name} is not a type`);
   }
 
-  /** The step that a type stands for if it is only another name, with all constraints. */
+  /** Resolves an alias to the step of its target, with all constraints. */
   #withoutAlias(type: TypeExpression): Step {
     const definition = type.kind === "named" ? this.#context.document.types[type.name] : undefined;
     if (definition === undefined || !("type" in definition)) return this.type(type);
@@ -282,12 +285,12 @@ export class PartLowering {
       return { ...by, ...this.#values(by, values), ...(isNot ? { isNot } : {}) };
     }
     const step = this.#earlier.get(by.part)?.step;
-    // A flag says nothing else, so the encoder sets it. Other numbers stay in the value.
+    // A flag only signals presence, so the encoder computes it. Other numbers stay in the message.
     if (step?.kind === "number" && step.value === "boolean") this.#use(by.part);
     return by;
   }
 
-  /** Lets the encoder work out an earlier part. */
+  /** Marks an earlier part as computed by the encoder. */
   #use(name: string): void {
     const earlier = this.#earlier.get(name);
     if (earlier !== undefined && !this.#seen.has(name)) earlier.role ??= { kind: "used" };
@@ -309,7 +312,7 @@ export class PartLowering {
     return step?.kind === "named" ? this.#withoutAlias({ kind: "named", name: step.name }) : step;
   }
 
-  /** What a condition or a case lists, as numbers unless a text decides. */
+  /** The values of a condition or case: strings if the deciding field is a string, otherwise numbers. */
   #values(by: Decider, { plains: written, texts }: Listed): Pick<Case, "is" | "ranges"> {
     const base = this.#baseOf(by);
     if (base?.kind === "bytes") return { is: texts };
@@ -328,7 +331,7 @@ export class PartLowering {
     return withoutUndefined<Role & { kind: "check" }>({ kind: "check", function: name, algorithm, from, isAround });
   }
 
-  /** The fields of a struct as parts of the sequence around it. With a length they stay together. */
+  /** Inlines a struct's fields into the enclosing sequence. A struct with a length becomes one unnamed scope. */
   #inline(type: TypeExpression, definition: FieldDefinition, lifetime: Lifetime): Part[] {
     if (type.kind === "sized") {
       const step = { kind: "scope", extent: this.#extent(type.length), step: this.#struct(type.content) } as const;
@@ -351,7 +354,7 @@ export class PartLowering {
     if (byte !== undefined) return { kind: "stop", byte };
     if (typeof length === "number") return { kind: "fixed", count: length };
     const { name, scale } = scaled(length);
-    // A field can have the name of an integer type, which means the type.
+    // If a field has the same name as an integer type, the type wins.
     const isType = numberStep(name, this.#context.endianness) !== undefined || /^[A-Z]/.test(name);
     if (isType) return { kind: "prefix", ...this.#lengthNumber(length) };
     this.#use(name);
@@ -377,7 +380,7 @@ export class PartLowering {
   }
 }
 
-/** Adds what another name for a type says about it: constraints, and the longer numbers that the greatest ones announce. */
+/** Adds an alias's own keys to the step of its target: its wire form, constraints and `longer` forms. */
 export function withAlias(step: Step, definition: AliasDefinition, context: LoweringContext): Step {
   const { endianness } = context;
   const formed = withForm(step, definition, context);
@@ -389,7 +392,7 @@ export function withAlias(step: Step, definition: AliasDefinition, context: Lowe
 
 type Typed = AliasDefinition | FieldDefinition;
 
-/** A definition, and the named types that its type leads to, also through `null<n, T>`. */
+/** A definition followed by the chain of aliases that its type refers to, also through `null<n, T>`. */
 function definitionsAlong(definition: Typed, context: LoweringContext): readonly Typed[] {
   const { type } = parseFieldType(definition.type);
   const content = type.kind === "null" ? type.content : type;
@@ -397,19 +400,19 @@ function definitionsAlong(definition: Typed, context: LoweringContext): readonly
   return [definition, ...(next !== undefined && "type" in next ? definitionsAlong(next, context) : [])];
 }
 
-/** The scaling of the values that the range of a definition is about. */
+/** The scaling that applies to a definition's `range`. */
 function scalingAlong(definition: Typed, context: LoweringContext): Scaling | undefined {
   if (definition.range === undefined) return undefined;
   return definitionsAlong(definition, context).map(scalingOf).find(Boolean);
 }
 
-/** The step of `null<n, T>` does not name T, so the unit of T becomes that of the definition. */
+/** The step of `null<n, T>` does not refer to T by name, so the definition takes over T's unit. */
 export function unitOf(definition: Typed, context: LoweringContext): string | undefined {
   if (!/^ *null\b/.test(definition.type)) return definition.unit;
   return definitionsAlong(definition, context).find(({ unit }) => unit !== undefined)?.unit;
 }
 
-/** Adds the keys that say which form a value has on the wire. */
+/** Applies the keys that change a value's wire form: varint limits, scaling, encoding and `trailingZeros`. */
 function withForm(step: Step, definition: Typed, { earlierPass }: LoweringContext): Step {
   const formed = withEncoding(withScaling(withVarintForm(step, definition), definition), definition);
   if (formed.kind !== "scope" || definition.trailingZeros === undefined) return formed;
@@ -420,12 +423,12 @@ function withForm(step: Step, definition: Typed, { earlierPass }: LoweringContex
   return { ...formed, trimmed: { size, bytesMin: Math.min(definition.bytesMin ?? 0, size) } };
 }
 
-/** The parts around a named type that it uses. */
+/** The outer fields that a named type refers to. */
 export function outerPartsOf(type: string, { earlierPass }: LoweringContext): readonly OuterPart[] | undefined {
   return earlierPass?.outer?.ofTypes.get(type);
 }
 
-/** How long something is there, and whether a version has it. */
+/** The lifetime of a definition within its container, and whether `version` has it. */
 export function lifetimeOf(
   { since, removed, deprecated }: LifetimeDefinition,
   containerSince: number,
@@ -449,7 +452,7 @@ function fixedText(form: "uuid" | "ipv4" | "ipv6", count: number): BytesStep {
   return { kind: "bytes", form, extent: { kind: "fixed", count } };
 }
 
-/** Texts of a fixed size end with zeros. */
+/** Fixed-size strings are padded with zeros. */
 function fillOf(length: Length): { readonly fill?: number } {
   return typeof length === "number" ? { fill: 0 } : {};
 }

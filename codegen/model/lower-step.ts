@@ -4,14 +4,14 @@ import { endsAtZero } from "./measure.ts";
 import type { Checks, Range, Scale, Scaling, Step } from "./model.ts";
 import { parsePhysicalRange, rawRange, scalingOf } from "./scaling.ts";
 
-/** A copy without the properties that are undefined, so that a model as JSON is the model itself. */
+/** Drops the properties that are undefined, so that a model survives a round trip through JSON unchanged. */
 export function withoutUndefined<Value extends object>(value: Value): Value {
   const defined: Partial<Value> = {};
   for (const key in value) if (value[key] !== undefined) defined[key] = value[key];
   return defined as Value;
 }
 
-/** Adds constraints to a step. With `scaling` their range has physical values. */
+/** Adds constraints to a step. With `scaling`, the `range` is in physical values. */
 export function withChecks(step: Step, constraints: Constraints, scaling: Scaling | undefined): Step {
   const checks = checksOf(constraints, scaling);
   return checks === undefined ? step : { ...step, checks: [...(step.checks ?? []), checks] };
@@ -27,7 +27,7 @@ export function withScaling(step: Step, form: ScaleForm): Step {
   return step.kind === "number" && scaling !== undefined ? { ...step, scaling } : step;
 }
 
-/** A constant with an encoding is ASCII, whose bytes are the same in UTF-8. */
+/** Adds the encoding of a string. A constant needs none: it must be ASCII, whose bytes are the same in UTF-8. */
 export function withEncoding(
   step: Step,
   { encoding = "utf-8", value }: Pick<FieldDefinition, "encoding" | "value">,
@@ -35,7 +35,9 @@ export function withEncoding(
   return step.kind === "bytes" && encoding !== "utf-8" && value === undefined ? { ...step, encoding } : step;
 }
 
-/** Adds what a field says about the bytes after its content. A constant with a zero in it is compared as a whole. */
+/**
+ * Applies `fill` and `terminator`. A constant that contains a zero is compared in full, and not only up to that zero.
+ */
 export function withFill(step: Step, { fill, terminator, value }: FieldDefinition): Step {
   if (step.kind !== "bytes") return step;
   const filled = fill === undefined ? step : { ...step, fill };
@@ -70,7 +72,7 @@ function rangeOf(text: string | undefined): Range | undefined {
 
 export const unscaled: Scale = { times: 1, more: 0 };
 
-/** Lets the number before a value stand for null. */
+/** Makes a step nullable: `number` as its value or length prefix means null. */
 export function withNull(step: Step, number: bigint): Step {
   if (step.kind === "number") return { ...step, null: step.value === "bigint" ? number : Number(number) };
   if (step.kind !== "bytes" && step.kind !== "list" && step.kind !== "scope")
@@ -85,7 +87,10 @@ export function withNull(step: Step, number: bigint): Step {
   return withSizes(nullable, none === max ? { max: max - 1n } : { min: none + 1n }, true);
 }
 
-/** Passes the range of a length on to what the length counts. `numberOf` finds the number of an earlier part. */
+/**
+ * Turns the `range` of a length field into a constraint on the value that it measures. `numberOf` looks up an earlier
+ * part.
+ */
 export function withRangeOfLength(step: Step, numberOf: (part: string) => Step | undefined): Step {
   if (step.kind !== "bytes" && step.kind !== "list") return step;
   const { extent } = step;
@@ -95,7 +100,7 @@ export function withRangeOfLength(step: Step, numberOf: (part: string) => Step |
   return (number.checks ?? []).reduce<Step>((limited, { range, encodeOnly }) => {
     if (range === undefined) return limited;
     const { min = 0n, max = integerBounds(number).max } = range;
-    // A decoder has checked an earlier part already.
+    // If the length is an earlier field, decoders have already checked its range.
     return withSizes(limited, countedBy({ min, max }, extent.scale), extent.kind === "part" || encodeOnly);
   }, step);
 }

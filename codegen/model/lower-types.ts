@@ -37,7 +37,10 @@ export function lowerNamedTypes(context: LoweringContext): NamedType[] {
   return types.length === Object.keys(definitions).length ? types : withoutIncomplete(types);
 }
 
-/** Leaves out the types that contain one which the version lacks. V008 says that no message of the version uses them. */
+/**
+ * Drops the types that contain a type which this version lacks. Rule V008 ensures that no message of the version uses
+ * them.
+ */
 function withoutIncomplete(types: NamedType[]): NamedType[] {
   const names = new Set(types.map(({ name }) => name));
   const complete = types.filter(({ step }) => namesIn(step).every((name) => names.has(name)));

@@ -3,14 +3,14 @@ import { integerBounds } from "./accepted-values.ts";
 import { everyNumber, isAmong, numbersOf } from "./conditions.ts";
 import type { Case, NumberRange, NumberStep, Plain } from "./model.ts";
 
-/** The values that a condition or a case lists for an integer. Its ranges get the ends of the type. */
+/** The values of a condition or case on an integer. Ranges are clamped to the bounds of the type. */
 export function integerValues(written: readonly Plain[], step: NumberStep): Pick<Case, "is" | "ranges"> {
   const ranges = written.flatMap((plain) => rangeIn(plain, step) ?? []);
   const is = written.filter((plain) => typeof plain === "number");
   return ranges.length === 0 ? { is } : { is, ranges };
 }
 
-/** The numbers that a condition or a case lists for an enum, by names, numbers and ranges. */
+/** The numbers of a condition or case on an enum, which can list names, numbers and ranges. */
 export function enumNumbers(written: readonly Plain[], definition: EnumDefinition, step: NumberStep): readonly Plain[] {
   const tags = Object.values(definition.values).map(({ tag }) => tag);
   return written.flatMap((plain) => {

@@ -55,7 +55,7 @@ interface Version extends Pick<VersionModel, "number" | "packing" | "doc"> {
   readonly wire?: number;
 }
 
-/** The bytes of one version, which need not be one that programs still speak. */
+/** Lowers one version. It can be a retired one. */
 export function lowerVersion(document: SchemaDocument, version: Version): VersionModel {
   // A step can depend on the types in it and around it, which are known only after a first pass.
   const first = lowerPass(document, version, undefined);
@@ -92,7 +92,7 @@ function lowerPass(
   return { ...lowered, families };
 }
 
-/** Makes the steps of the frames that can arrive at one place. */
+/** Lowers the frame of one family. */
 class FamilyLowering {
   readonly #context: LoweringContext;
   /** The version without its families, for the sizes of named types. */
@@ -138,7 +138,7 @@ class FamilyLowering {
     });
   }
 
-  /** Magic and version begin the frames of all families, also of one with a header of its own. */
+  /** Magic and version start the frames of all families, even of a family with its own header. */
   #opening(): readonly Part[] {
     const { magic, version } = this.#frame;
     const lifetime = { since: 1 };
@@ -154,7 +154,7 @@ class FamilyLowering {
     return opening;
   }
 
-  /** Magic, version and tag, each where the schema has it. */
+  /** A frame without a `header`: magic, version and tag, each if the schema has it. */
   #classicFrame(): SequenceStep {
     const [opening, { tag }] = [this.#opening(), this.#frame];
     if (tag === undefined) return this.#onlyMessage(new PartLowering(this.#context), opening, []);
@@ -205,7 +205,8 @@ class FamilyLowering {
     const fields = lowering.fields(message.fields ?? {}, message.since ?? 1);
     const tail = lowering.fields(this.#frame.tail ?? {}, 1);
     if (tail.length === 0) return [...inPlace("head", opening), ...fields];
-    // Decoders find the trailer from the end, in whole bytes. So its first bits, which share a byte with the fields, follow these.
+    // Decoders locate the trailer in whole bytes from the end. So its first bits, which share a byte with the fields,
+    // go into the body.
     const bitsFrom = (index: number) => fixedBits({ kind: "sequence", parts: tail.slice(index) }, this.#version) ?? 0;
     const shared = [...tail.keys()].find((index) => bitsFrom(index) % 8 === 0) ?? tail.length;
     const step = {
@@ -216,7 +217,10 @@ class FamilyLowering {
     return [...inPlace("head", opening), { step, since: 1 }, ...inPlace("tail", tail.slice(shared))];
   }
 
-  /** Only frames without a header of their own can hold messages: with one, it is not clear which parts of it these have. */
+  /**
+   * Only frames without a `header` can nest messages, because it would be unclear which header fields a nested message
+   * has.
+   */
   #nestedChoice(messages: MessageEntries): ChoiceStep {
     const choice = this.#choice("tag", this.#frame.tag ?? "u8", messages, (message) =>
       new PartLowering(this.#context).fields(message.fields ?? {}, message.since ?? 1),
@@ -271,7 +275,9 @@ class FamilyLowering {
   }
 }
 
-/** Marks parts that the schema has once for all frames. Later parts may have given them a role before. */
+/**
+ * Marks parts as belonging to the header or trailer. Call this last, because later parts can still give them a role.
+ */
 function inPlace(place: "head" | "tail", parts: readonly Part[]): readonly Part[] {
   return parts.map((part) => ({ ...part, place }));
 }

@@ -45,7 +45,9 @@ export function checksOf(step: Step, version: VersionModel): readonly Checks[] {
   return [...inherited, ...(step.checks ?? [])];
 }
 
-/** The size in bits of a step whose values all have the same; else `undefined`. Without a version it knows no named types. */
+/**
+ * The size in bits of a fixed-size step; otherwise `undefined`. Without `version`, named types give `undefined` too.
+ */
 export function fixedBits(step: Step, version?: VersionModel): number | undefined {
   switch (step.kind) {
     case "number":
@@ -92,7 +94,7 @@ function sumOf(sizes: readonly (number | undefined)[]): number | undefined {
   );
 }
 
-/** The fewest bits that a step takes. Decoders refuse a count that the rest of the frame cannot hold. */
+/** The minimum size of a step in bits. Decoders use it to refuse a count that cannot fit the rest of the frame. */
 export function leastBits(step: Step, version: VersionModel): number {
   let known = leastByStep.get(version);
   if (known === undefined) {
@@ -101,7 +103,7 @@ export function leastBits(step: Step, version: VersionModel): number {
   }
   let bits = known.get(step);
   if (bits !== undefined) return bits;
-  // The smallest value of a type does not contain the type again.
+  // The smallest value of a recursive type does not contain that type again, so ignore this branch.
   if (measuring.has(step)) {
     circlesMet++;
     return Number.POSITIVE_INFINITY;
@@ -146,14 +148,14 @@ function measuredLeast(step: Step, version: VersionModel): number {
       return leastBits(step.by.tag, version) + size + least;
     }
     case "scope":
-      // The length counts the content, which has at least its own smallest size.
+      // The length prefix, plus the minimum size of the content.
       return leastOfExtent(step.extent, 8) + (mayLackContent(step) ? 0 : leastBits(step.step, version));
     case "optional":
       return step.by.kind === "prefix" ? step.by.number.bits : 0;
     case "named":
       return leastBits(typeNamed(step.name, version).step, version);
     case "held":
-      // A message has at least a tag, and its other bytes can be of any number.
+      // A nested message has at least a tag.
       return 8;
     case "float":
       return step.bits;
@@ -168,7 +170,7 @@ function mayLackContent({ extent, trimmed }: ScopeStep): boolean {
   return extent.kind === "fixed" || trimmed !== undefined || (extent.kind === "prefix" && extent.null !== undefined);
 }
 
-/** `each`: the fewest bits of an element. */
+/** `each` is the minimum size of an element in bits. */
 function leastOfExtent(extent: Extent, each: number): number {
   if (extent.kind === "fixed") return extent.count * each;
   if (extent.kind === "prefix") return extent.number.coding === "fixed" ? extent.number.bits : 8;
@@ -191,12 +193,12 @@ export function numberRange(step: NumberStep): { readonly min: bigint; readonly 
   return { min: -(2n ** (width - 1n)), max: 2n ** (width - 1n) - 1n };
 }
 
-/** The order of bits that the schema has written into the type of a number that shares bytes: `le`, `be` or nothing. */
+/** The bit order suffix in the type of an integer that shares bytes: `le`, `be` or nothing. */
 export function writtenOrder({ bits, notation = "" }: NumberStep): string {
   return bits % 8 === 0 ? "" : (/(?:[ui][0-9]+|bit)(le|be)\b/.exec(notation)?.[1] ?? "");
 }
 
-/** Whether a string of a fixed size ends at its first zero, as in an array of C. */
+/** Whether a fixed-size string ends at its first zero, like a C string. */
 export function endsAtZero({ form, fill, keepsZeros }: BytesStep): boolean {
   return form === "utf8" && fill === 0 && keepsZeros !== true;
 }
@@ -206,7 +208,7 @@ export function isProperty({ name, role, step }: Part): boolean {
   return name !== undefined && role === undefined && (step.kind !== "padding" || step.isKept === true);
 }
 
-/** The parts of a sequence that have names, with those of the steps without a name in it: their values are in the same object. */
+/** The named parts of a sequence, including those inside unnamed parts, because all their values go into one object. */
 export function fieldsOf({ parts }: SequenceStep): readonly Part[] {
   return parts.flatMap((part) => {
     if (part.name !== undefined) return [part];
@@ -242,7 +244,7 @@ export function caseNamed(choice: ChoiceStep, name: string): Case | undefined {
   return cases.get(name);
 }
 
-/** A search each time would take the square of the number of messages. */
+/** A cache, because a linear search for each message would take quadratic time. */
 const casesByChoice = new WeakMap<ChoiceStep, ReadonlyMap<string | undefined, Case>>();
 
 /** The message of a family, or the case of a union, with this tag. */
@@ -256,12 +258,12 @@ export function caseTagged(choice: ChoiceStep, tag: Plain | bigint): Case | unde
   return found?.refusedTags?.some((refused) => String(refused) === String(tag)) ? undefined : found;
 }
 
-/** The tags that the message of all other tags cannot have. */
+/** The tags that the message for unlisted tags cannot have. */
 export function takenTags({ cases }: ChoiceStep): readonly Plain[] {
   return cases.flatMap(({ is, refusedTags = [] }) => [...is, ...refusedTags]);
 }
 
-/** The message of a family that has all tags which no other one has. */
+/** The message for unlisted tags (`unknown: keep`), if the family has one. */
 export function otherCase({ cases }: ChoiceStep): Case | undefined {
   return cases.find(({ isOther }) => isOther);
 }
@@ -274,8 +276,8 @@ export function keepsTag({ is, isOther }: Case): boolean {
 const casesByTag = new WeakMap<ChoiceStep, ReadonlyMap<string, Case>>();
 
 /**
- * The text of a step without names and notes. Two steps with the same text have the same bytes and the same values, so that they can
- * share a function.
+ * Serializes a step without its docs and other notes. Two steps with the same key have the same bytes and values, so
+ * they can share a function.
  */
 export function layoutKey(step: Step, version: VersionModel): string {
   let known = keyByStep.get(version);
@@ -293,16 +295,16 @@ export function layoutKey(step: Step, version: VersionModel): string {
 
 const keyByStep = new WeakMap<VersionModel, WeakMap<Step, string>>();
 
-/** Names of properties that say nothing about the bytes or the value. */
+/** The properties that affect neither the bytes nor the value. */
 const notes = new Set(["doc", "notation", "example", "examples", "unit", "since", "removed", "deprecated", "place"]);
 
 function keyOf(name: string, value: unknown, version: VersionModel): unknown {
   if (notes.has(name)) return undefined;
   if (typeof value === "bigint") return `${value}n`;
   if (typeof value !== "object" || value === null || !("kind" in value)) return value;
-  // The version need not have the types of what it lacks.
+  // The types of a field that this version lacks may be missing too.
   if (value.kind === "lacking") return value.kind;
-  // Only after a flag of a bit-packed version do numbers keep the order of their bytes.
+  // Integers after a flag keep their byte order only in a bit-packed version, so the packing is part of the layout.
   if (value.kind === "number" && "bits" in value && value.bits === 1) return { ...value, packing: version.packing };
   if (value.kind === "named" && "name" in value) {
     const type = typeNamed(String(value.name), version);
@@ -313,12 +315,12 @@ function keyOf(name: string, value: unknown, version: VersionModel): unknown {
   return value;
 }
 
-/** Numbers the different layouts of named types, so that the key of a step does not repeat those that it uses. */
+/** Numbers the distinct layouts of named types, so that a step's key can refer to them instead of repeating them. */
 function layoutNumber(type: NamedType, version: VersionModel): number {
   return numberOfKey(`${type.name} ${layoutKey(type.step, version)}`);
 }
 
-/** Types that contain one another have one layout together, in which they refer to one another only by name. */
+/** Mutually recursive types have one combined key, in which they refer to each other only by name. */
 function circleKey(circle: readonly NamedType[], version: VersionModel): string {
   const isInside = (value: { readonly kind?: unknown; readonly name?: unknown } | null) =>
     value?.kind === "named" && circle.some(({ name }) => name === value.name);
@@ -336,7 +338,10 @@ function numberOfKey(key: string): number {
 
 const layoutNumbers = new Map<string, number>();
 
-/** What writers leave of a value whose last zeros can be missing: `least` bytes, or more by a multiple of `unit`, which its length can say. */
+/**
+ * How many bytes encoders keep of a value with `trailingZeros: omit`: `least`, plus a multiple of `unit`, so that the
+ * length field can express the size.
+ */
 export function keptBytes({ extent, trimmed }: ScopeStep): { readonly least: number; readonly unit: number } {
   const { size = 0, bytesMin = 0 } = trimmed ?? {};
   const { times = 1, more = 0 } = "scale" in extent ? extent.scale : {};

@@ -3,7 +3,10 @@ import { baseOf, fixedBits } from "./measure.ts";
 import type { Extent, NumberStep, Step, VersionModel } from "./model.ts";
 import { isRecursive } from "./recursion.ts";
 
-/** An upper bound for the bits of a step, by its types and its limits of lengths and counts. Infinite if none is known. */
+/**
+ * An upper bound for a step's size in bits, from its types and its `length` and `count` constraints. `Infinity` if
+ * there is none.
+ */
 export function mostBits(step: Step, version: VersionModel): number {
   const known = new Map<Step, number>();
   const most = (one: Step): number => {

@@ -10,7 +10,10 @@ export function camelCase(name: string): string {
   return name.charAt(0).toLowerCase() + name.slice(1);
 }
 
-/** `sessionID` → `session_id`, for Python and Kaitai. Programs have these names, so `userIDs` stays `user_i_ds`. */
+/**
+ * `sessionID` → `session_id`, for Python and Kaitai. Generated names are released API, so `userIDs` must stay
+ * `user_i_ds`.
+ */
 export function snakeCase(name: string): string {
   return name.replaceAll(/(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])/g, "_").toLowerCase();
 }

@@ -1,7 +1,7 @@
 import type { Extent, OuterPart, Part, Step, VersionModel } from "./model.ts";
 import { stepsIn } from "./steps-in.ts";
 
-/** What the named types of a version use of the parts around them. */
+/** The outer fields that the named types of a version refer to. */
 export interface OuterParts {
   /** By the name of the type. */
   readonly ofTypes: ReadonlyMap<string, readonly OuterPart[]>;
@@ -9,7 +9,9 @@ export interface OuterParts {
   readonly ofHeaders: ReadonlyMap<string, ReadonlySet<string>>;
 }
 
-/** Finds them in a version whose named steps have no `outer` yet. Returns `undefined` if no type uses any. */
+/**
+ * Finds the outer fields in a version whose named steps have no `outer` yet. Returns `undefined` if no type uses any.
+ */
 export function findOuterParts(version: VersionModel): OuterParts | undefined {
   const needed = neededNames(version);
   if (needed.size === 0) return undefined;
@@ -28,7 +30,10 @@ function partsUsedBy(step: Step): readonly string[] {
 
 type NeededNames = ReadonlyMap<string, ReadonlySet<string>>;
 
-/** The names that each type uses and does not have. A type also needs what the types in it need, so this repeats until nothing grows. */
+/**
+ * The field names that each type uses but does not define. A type also needs the names that its inner types need, so
+ * this iterates to a fixed point.
+ */
 function neededNames({ types }: VersionModel): NeededNames {
   const needed = new Map<string, ReadonlySet<string>>();
   for (let isGrowing = true; isGrowing; ) {
@@ -49,7 +54,7 @@ function neededNames({ types }: VersionModel): NeededNames {
 
 type Earlier = Map<string, Pick<Part, "step" | "place">>;
 
-/** Visits a step and those in it, each with the parts before it. It does not follow names. */
+/** Visits a step and its inner steps, each with the parts before it. It does not enter named types. */
 function walk(step: Step, earlier: Earlier, visit: (step: Step, earlier: Earlier) => void): void {
   visit(step, earlier);
   if (step.kind === "sequence") {
@@ -65,7 +70,10 @@ function walk(step: Step, earlier: Earlier, visit: (step: Step, earlier: Earlier
   }
 }
 
-/** Follows the frames into their types, and notes which parts these get. The loader makes sure that all uses of a type agree. */
+/**
+ * Walks from the frames into the named types, and records which outer fields each type gets. The loader ensures that
+ * all uses of a type agree.
+ */
 class Binder {
   readonly ofTypes = new Map<string, readonly OuterPart[]>();
   readonly #steps: ReadonlyMap<string, Step>;
@@ -95,7 +103,7 @@ class Binder {
     const outer = [...(this.#needed.get(type) ?? [])].toSorted().flatMap((name) => {
       const found = around.get(name);
       if (found === undefined) return [];
-      // The constraints of a field differ between the uses of the type.
+      // Drop the field's constraints, because they can differ between the uses of the type.
       const { checks: _, ...step } = found.step;
       return [{ name, step }];
     });

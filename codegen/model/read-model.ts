@@ -7,14 +7,17 @@ export function readModel(text: string): Model {
   return modelOf(JSON.parse(text));
 }
 
-/** The model that `modelJson` has made data of: its integers and floats are numbers again. */
+/**
+ * Converts the output of `modelJson` back to a model: integers and floats that were written as strings become numbers
+ * again.
+ */
 export function modelOf({ $comment: _, ...json }: { readonly [key: string]: unknown }): Model {
   const model = json as unknown as Model;
   const reader = new ModelReader(model.all);
   return { ...model, versions: reader.read(model.versions), all: reader.read(model.all) };
 }
 
-/** Reads versions. Their steps say which texts are numbers. */
+/** Converts versions from JSON. It uses their steps to tell which strings stand for numbers. */
 class ModelReader {
   /** All types, as they are in the file: only the kinds and names of their steps are used. */
   readonly #all: VersionModel;

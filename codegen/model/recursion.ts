@@ -6,7 +6,7 @@ export function isRecursive(name: string, version: VersionModel): boolean {
   return circleOf(name, version).length > 0;
 }
 
-/** The types that contain a type and that it contains, itself among them. Empty if it does not contain itself. */
+/** The types that are mutually recursive with a type, including itself. Empty if the type is not recursive. */
 export function circleOf(name: string, version: VersionModel): readonly NamedType[] {
   let circles = circlesByVersion.get(version);
   if (circles === undefined) {
@@ -18,7 +18,7 @@ export function circleOf(name: string, version: VersionModel): readonly NamedTyp
 
 const circlesByVersion = new WeakMap<VersionModel, ReadonlyMap<string, readonly NamedType[]>>();
 
-/** Each circle has a type with a depth, so the search begins only at these. */
+/** Every cycle has a type with a `depth`, so the search starts only at those types. */
 function findCircles({ types }: VersionModel): ReadonlyMap<string, readonly NamedType[]> {
   const circles = new Map<string, readonly NamedType[]>();
   const limited = types.filter(({ depth }) => depth !== undefined);
@@ -33,12 +33,12 @@ function findCircles({ types }: VersionModel): ReadonlyMap<string, readonly Name
   return circles;
 }
 
-/** The named types that a step has, without those in them. */
+/** The named types that a step refers to directly. */
 export function namesIn(step: Step): readonly string[] {
   return step.kind === "named" ? [step.name] : stepsIn(step).flatMap(namesIn);
 }
 
-/** The names that one or more steps lead to. */
+/** The names that are reachable from `start` by one or more references. */
 export function reachable(start: string, next: ReadonlyMap<string, readonly string[]>): ReadonlySet<string> {
   const found = new Set(next.get(start));
   for (const name of found) for (const inner of next.get(name) ?? []) found.add(inner);

@@ -3,8 +3,9 @@ import type { Bounds } from "./accepted-values.ts";
 import type { PhysicalRange, Range, Scaling } from "./model.ts";
 
 /**
- * The most steps that a physical value may be away from 0. Up to there a double tells sixteenths of a step apart, which is more than
- * the roundings of `physicalOf` and `rawOf` lose together. So every raw number comes back from its physical value.
+ * The maximum distance of a physical value from 0, in scale steps. Up to there a double resolves a sixteenth of a step,
+ * which is more than the combined rounding error of `physicalOf` and `rawOf`. So every raw number round-trips through
+ * its physical value.
  */
 export const stepsMax: number = 2 ** 49;
 
@@ -20,14 +21,14 @@ export function scalingOf({ scale, offset }: ScaleForm): Scaling | undefined {
   return { ...texts, times: nearestDouble(factor), plus: nearestDouble(term), over: 1 };
 }
 
-/** Why a text is no scale or offset; `undefined` if it is one. */
+/** Why a text is not a valid scale or offset; `undefined` if it is valid. */
 export function fractionProblem(written: number | bigint | string): string | undefined {
   const text = textOf(written);
   if (!fractionForm.test(text)) return `${text} is neither a decimal number nor a fraction`;
   if (/\/0+$/.test(text)) return `${text} divides by 0`;
   const fraction = fractionOf(text);
   const size = Math.abs(nearestDouble(fraction));
-  // No product or quotient of such numbers overflows, or loses digits near 0.
+  // Within these bounds no product or quotient overflows or underflows.
   return fraction.above === 0n || (size >= 1e-30 && size <= 1e30) ? undefined : `${text} is not between 1e-30 and 1e30`;
 }
 
@@ -36,11 +37,12 @@ export function physicalOf(raw: number | bigint, { times, plus, over }: Scaling)
   return (Number(raw) * times + plus) / over;
 }
 
-/** The raw number whose physical value is nearest. Of two that are equally near it is the one further from 0. */
+/** The raw number whose physical value is nearest to `value`. Ties round away from 0. */
 export function rawOf(value: number, scaling: Scaling): number {
   const { times, plus, over } = scaling;
   const below = Math.floor((value * over - plus) / times);
-  // The quotient would miss halves such as 1.005, whose double is a little less.
+  // Compare physical values, because rounding the quotient would miss ties such as 1.005, whose double is slightly
+  // less.
   const half = physicalOf(below + 0.5, scaling);
   const isAbove = value === half ? below >= 0 : value > half === times > 0;
   return below + Number(isAbove);
@@ -85,7 +87,10 @@ interface Fraction {
 
 const fractionForm = /^(-?[0-9]{1,40})(?:\.([0-9]{1,40}))?(?:[eE]([-+]?[0-9]{1,3}))?(?:\/([0-9]{1,40}))?$/;
 
-/** A number of YAML counts as the shortest decimal that gives its double, which is the written one up to 15 digits. */
+/**
+ * A YAML number is read as the shortest decimal that gives the same double. Up to 15 digits, that is what the author
+ * wrote.
+ */
 function textOf(written: number | bigint | string): string {
   return String(written).replaceAll(/ *\/ */g, "/");
 }

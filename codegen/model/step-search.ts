@@ -5,7 +5,7 @@ import { stepsIn } from "./steps-in.ts";
 
 export { stepsIn };
 
-/** Makes a function that says whether a step is wanted, or has a wanted one anywhere inside. */
+/** Creates a cached predicate: whether a step, or any step inside it, satisfies `isWanted`. */
 export function stepSearch(isWanted: (step: BaseStep) => boolean): (step: Step, version: VersionModel) => boolean {
   const known = new WeakMap<Step, boolean>();
   function has(step: Step, version: VersionModel): boolean {
@@ -14,7 +14,7 @@ export function stepSearch(isWanted: (step: BaseStep) => boolean): (step: Step, 
     if (isFound === undefined) {
       const circle = step.kind === "named" ? circleOf(step.name, version) : [];
       const names = new Set(circle.map(({ name }) => name));
-      // Each type of a circle contains all others, so they have one answer.
+      // Each type in a cycle contains all the others, so they all have the same result.
       const hasOwn = (one: Step): boolean =>
         one.kind === "named" ? !names.has(one.name) && has(one, version) : isWanted(one) || stepsIn(one).some(hasOwn);
       isFound = circle.length === 0 ? hasOwn(base) : circle.some((type) => hasOwn(type.step));

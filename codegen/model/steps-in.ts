@@ -1,6 +1,6 @@
 import type { Step } from "./model.ts";
 
-/** The steps directly inside a step. Names are not followed. */
+/** The steps directly inside a step. Named types are not entered. */
 export function stepsIn(step: Step): readonly Step[] {
   switch (step.kind) {
     case "list":

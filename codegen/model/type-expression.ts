@@ -26,8 +26,8 @@ export type PrimitiveType =
   | "uuid";
 
 /**
- * A length or count that needs more words than the name of an integer type. `name` is any integer type, a named type, or an
- * earlier field. The number on the wire, `times` over, is `more` than what it counts: `u32+4`, `headerWords*4+20`.
+ * A length or count other than a plain `LengthType`. `name` is any integer type, a named type, or an earlier field. The
+ * size is `number * times - more`, as in `u32+4` or `headerWords*4+20`.
  */
 export interface CountedLength {
   readonly name: string;
@@ -57,22 +57,22 @@ export type TypeExpression =
   | { readonly kind: "named"; readonly name: string }
   | FieldRole;
 
-/** Types that only fields have, because they say something about the bytes around them. */
+/** Types that only a field can have, because they describe the bytes around it. */
 export type FieldRole =
   /** Tells the messages of a family apart. */
   | { readonly kind: "tag"; readonly content: TypeExpression }
   /** The length in bytes of all that follows. */
   | { readonly kind: "length"; readonly length: Length }
-  /** A function of all bytes that follow, or of those from an earlier field on. */
+  /** A checksum of all bytes after it, or of those from an earlier field on. */
   | {
       readonly kind: "check";
       readonly content: TypeExpression;
       readonly function: string;
       readonly from: string | undefined;
-      /** `first..`: the bytes go on behind the checksum, whose own count as zeros. */
+      /** `first..`: the covered bytes continue after the checksum, whose own bytes count as zeros. */
       readonly isAround?: true;
     }
-  /** Zeros up to a multiple of so many bytes. */
+  /** Zeros up to a multiple of `to` bytes. */
   | { readonly kind: "align"; readonly to: number };
 
 /** The parsed `type` of a field: the type, and whether the field is optional (`T?`). */
@@ -87,7 +87,7 @@ export interface TextSpan {
   readonly length: number;
 }
 
-/** A text is not a valid type. The error says what is wrong, where, and what would be right. */
+/** Thrown for an invalid type expression. It has the problem, its position, and a hint. */
 export class TypeSyntaxError extends Error {
   override readonly name = "TypeSyntaxError";
   readonly span: TextSpan;
@@ -219,7 +219,7 @@ function countWord(name: string): "count" | "length" {
   return name === "list" || name === "map" ? "count" : "length";
 }
 
-/** Whether a name can say how long something is: an integer type, `rest`, `zero`, a named type or an earlier field. */
+/** Whether a name can be used as a length: an integer type, `rest`, `zero`, a named type or an earlier field. */
 function isLengthName(name: string): boolean {
   if (primitiveTypes.some((known) => known === name)) return /^[ui]/.test(name) && name !== "uuid";
   return !simpleType.test(name) || /^[uivz][0-9]/.test(name);
@@ -349,7 +349,7 @@ class TypeParser {
     }
   }
 
-  /** Parses the name of a checksum, or a CRC by its parameters. P005 refuses names that mean nothing. */
+  /** Parses the name of a checksum, or a CRC by its parameters. Rule P005 later refuses unknown names. */
   #checksum(): string {
     const name = this.#word(/^[A-Za-z][A-Za-z0-9/-]*/, "the name of a function", "check");
     if (name !== "crc" || !this.#take("(")) return name;
@@ -391,7 +391,9 @@ class TypeParser {
     return isZero ? "zero" : { name: argument.name, times, more };
   }
 
-  /** Parses the byte after `until`. In a text it is ASCII, because other bytes are parts of characters. */
+  /**
+   * Parses the byte after `until`. For a string it must be ASCII, because other bytes occur inside UTF-8 characters.
+   */
   #terminator(name: Sized, start: number): Terminator {
     const byte = Number(this.#word(/^(?:0x[0-9a-fA-F]+|[0-9]+)/, "its terminator", name));
     const span = { offset: start, length: this.#at - start };
@@ -456,7 +458,7 @@ class TypeParser {
     return count;
   }
 
-  /** Parses a word of an own form, such as a number or the name of a function. */
+  /** Parses a token that matches `form`, such as a number or the name of a function. */
   #word(form: RegExp, what: string, name: Parameterized): string {
     const found = this.#peek();
     const [word] = form.exec(this.#text.slice(this.#at)) ?? [];

@@ -3,8 +3,8 @@ import type { Case, Extent, Part, Scale, Step, VersionModel } from "./model.ts";
 import { stepsIn } from "./steps-in.ts";
 
 /**
- * A length or count in the header of a frame belongs to all messages of the family, but some have nothing that it could count. It is 0
- * there, as the length of a key in memcached's messages without one.
+ * Makes a length or count in the header a constant 0 in the messages that do not use it. An example is the key length
+ * in memcached's messages without a key.
  */
 export function withoutUnusedLengths(cases: readonly Case[], head: ReadonlySet<string>): Case[] {
   const lengths = new Set(
@@ -15,7 +15,7 @@ export function withoutUnusedLengths(cases: readonly Case[], head: ReadonlySet<s
     ),
   );
   return cases.map((one) => {
-    // The message of unlisted tags has bytes that such a number can count.
+    // The message for unlisted tags keeps the field, because the field may count some of its bytes.
     if (one.step.kind !== "sequence" || one.isOther) return one;
     const parts = one.step.parts.map((part): Part => {
       const isUnused =
@@ -30,20 +30,20 @@ function partsOf(step: Case["step"]): readonly Part[] {
   return step.kind === "sequence" ? step.parts : [];
 }
 
-/** Flags are used too, but say something on their own. */
+/** Presence flags also have the role `used`, but they are meaningful on their own. */
 function isLength({ role, step }: Part): boolean {
   return role?.kind === "used" && !(step.kind === "number" && step.value === "boolean");
 }
 
-/** The number on the wire for something that has so many bytes or elements; `undefined` if no number says it. */
+/** The value of a length field for `count` bytes or elements; `undefined` if the scale cannot express that count. */
 export function unscaledNumber(count: number, { times, more }: Scale): bigint | undefined {
   const number = (count + more) / times;
   return Number.isInteger(number) && number >= 0 ? BigInt(number) : undefined;
 }
 
 /**
- * The number that a writer takes where nothing uses an earlier part: the fixed size of the elements that an empty list would have, and
- * 0 for a field that is absent.
+ * The value that encoders write for a size field that nothing uses: the fixed element size for an empty list, and 0 for
+ * an absent field.
  */
 export function unusedNumber(name: string, parts: readonly Part[], version: VersionModel): bigint {
   for (const { step } of parts) {
@@ -54,8 +54,8 @@ export function unusedNumber(name: string, parts: readonly Part[], version: Vers
 }
 
 /**
- * The number with which a size field says that it counts no bytes, such as 5 for `words*4+20`. Decoders accept it where nothing uses the
- * field. `undefined` if none of the parts has such a number.
+ * The value of a size field that means a size of 0, such as 5 for `words*4+20`. Decoders accept it where nothing uses
+ * the field. Returns `undefined` if there is no such value.
  */
 export function emptyNumber(name: string, parts: readonly Part[]): bigint | undefined {
   let scales = scalesByParts.get(parts);

@@ -19,7 +19,7 @@ function unusedPlain(used: readonly Plain[], step: NumberStep | BytesStep): Plai
   return ["NONE", "NONE2", "?", "~"].find((text) => isFitting(text) && !used.includes(text));
 }
 
-/** The greatest number that the bits hold, whatever it means. */
+/** The largest number that the bits can hold, even if the step is a bool or an enum. */
 export function greatest(step: NumberStep): number {
   return Number(numberRange({ ...step, value: step.bits > 53 ? "bigint" : "number" }).max);
 }
