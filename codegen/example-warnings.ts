@@ -22,7 +22,7 @@ export function exampleWarnings(
   for (const { family, message, version, problem } of missing) {
     const span = loaded.source.key(child(child("/messages", family), message));
     const where = model.versions.length === 1 ? "" : ` in version ${version}`;
-    const hint = "give its fields examples that fit together";
+    const hint = "give its fields examples that are consistent with each other";
     sink.report("E007", span, `${message} gets no vectors${where}: ${problem}`, hint, "warning");
   }
   return sink.diagnostics;

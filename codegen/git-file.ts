@@ -54,7 +54,7 @@ async function wayToFetch(ref: string, directory: string): Promise<string> {
     branch === undefined
       ? "git fetch --unshallow --tags"
       : `git fetch --depth 1 ${remote} ${branch}:refs/remotes/${ref}`;
-  return `; this clone has only a part of the history: ${fetch}, or fetch-depth: 0 where GitHub checks it out`;
+  return `; this is a shallow clone: ${fetch}, or fetch-depth: 0 where GitHub checks it out`;
 }
 
 /** Far larger than any schema. */

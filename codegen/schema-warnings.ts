@@ -15,7 +15,8 @@ function systemTablesWarnings({ document, text, file }: Parameters<typeof exampl
   if (loaded?.ok !== true) return [];
   const sink = new DiagnosticSink(text, file);
   const message = "this service has no systemTables, so it loses timers and jobs that fail, and has no migrations";
-  const hint = "in a new service write systemTables: { since: 1 }; one that has a store needs its next version there";
+  const hint =
+    "in a new service write systemTables: { since: 1 }; if the service already has a store, write its next version there";
   sink.report("D011", loaded.source.key("/protocol"), message, hint, "warning");
   return sink.diagnostics;
 }

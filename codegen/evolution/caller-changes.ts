@@ -21,10 +21,11 @@ function reportCaller(comparison: Comparison): void {
     const hint = `a replay would forbid commands that were applied; ${newVersionHint(comparison)} on the struct of the claims`;
     findings.report("C075", "refused", place, "is new", hint);
   } else if (isDeclared(place.pointer)) {
-    const hint = "the log has claims of this version; keep their struct, and give new claims since";
-    findings.report("C075", "refused", place, "begins in a later version", hint);
+    const hint = "the log has claims of this version; keep their struct, and add new claims with since";
+    findings.report("C075", "refused", place, "now starts in a later version", hint);
   } else {
-    const hint = "a replay would apply commands that were forbidden; put it back, and let the rules allow what is open";
+    const hint =
+      "a replay would apply commands that were forbidden; put it back, and let the rules allow the calls that are public";
     findings.report("C075", "refused", place, "is deleted, so everybody may make every call", hint);
   }
 }
@@ -36,7 +37,7 @@ function compareStatuses({ before, after, findings }: Comparison): void {
     const [was, is] = [statusOf(name, from), statusOf(name, to)];
     if (was === is || was === undefined || is === undefined) continue;
     const place = { label: `refusal ${name}`, pointer: child("/statuses", name) };
-    const hint = "callers over HTTP may know it by its status; keep that, or add another refusal with since";
+    const hint = "HTTP callers may rely on its status; keep that, or add another refusal with since";
     findings.report("C076", "warning", place, `had the status ${was} and has ${is}`, hint);
   }
 }

@@ -82,7 +82,7 @@ function renamedFields(
     if (after.some(({ name }) => name === from.name) || !hasSameWire(comparison, from, to)) return [];
     if (comparison.isDeclared(fieldPlace(owner, from.name).pointer)) return [];
     if (isStruct(from, comparison.before) !== isStruct(to, comparison.after)) return [];
-    const change = `is the new name of ${from.name}: the bytes stay, programs that use ${from.name} no longer compile`;
+    const change = `is the new name of ${from.name}: the bytes are unchanged, but programs that use ${from.name} no longer compile`;
     const place = fieldPlace(owner, to.name);
     comparison.findings.report("C030", "refused", place, change, memberRenameHint(comparison, place, from.name));
     return [[from, to] as const];
@@ -153,7 +153,7 @@ function compareField(comparison: Comparison, owner: FieldOwner, before: Field, 
     findings.report("C001", "refused", place, change, "put it back; a new version can have a new field");
   }
   if (before.step.kind === "padding" && after.step.kind === "padding" && before.step.isKept !== after.step.isKept) {
-    const change = `${after.step.isKept ? "is now" : "is no longer"} part of the message: the bytes stay, its type changes`;
+    const change = `${after.step.isKept ? "is now" : "is no longer"} part of the message: the bytes are unchanged, but its type changes`;
     findings.report("C030", "refused", place, change, "put it back, or allow it with --allow-source");
   }
   compareLack(comparison, owner, after.name, lackOf(before, comparison.before), lackOf(after, comparison.after));
@@ -208,7 +208,7 @@ function compareLacks(comparison: Comparison, owner: FieldOwner): void {
     const after = owner.lacksAfter.find(({ name }) => name === before.name);
     if (after !== undefined) compareLack(comparison, owner, before.name, before, after);
     else if (!comparison.isDeclared(fieldPlace(owner, before.name).pointer)) {
-      const change = "is deleted; no version that is spoken has it";
+      const change = "is deleted; no version in use has it";
       comparison.findings.report("C020", "note", fieldPlace(owner, before.name), change);
     }
   }
@@ -277,7 +277,7 @@ function reportGone(comparison: Comparison, owner: FieldOwner, field: Field): vo
   const place = fieldPlace(owner, field.name);
   const isElsewhere = comparison.isDeclared(place.pointer);
   const change = isElsewhere ? "is no longer in this version" : "is deleted";
-  const hint = isElsewhere ? "leave it in; since and removed name versions that are drafts" : removalHint(comparison);
+  const hint = isElsewhere ? "leave it in; since and removed may only name draft versions" : removalHint(comparison);
   comparison.findings.report("C020", "refused", place, change, hint);
 }
 
@@ -288,10 +288,10 @@ function reportAdded(comparison: Comparison, owner: FieldOwner, field: Field): v
     const otherwise = isOptional(field) ? "absent" : defaultText(field, comparison.after);
     // All versions share one type, in which a default does not make the field optional.
     const isRequired = field.default !== undefined && field.step.kind !== "optional" && field.role === undefined;
-    const duty = isRequired ? "; TypeScript programs must give it, also for those" : "";
+    const duty = isRequired ? "; TypeScript programs must set it, even when they write those versions" : "";
     comparison.findings.report("C011", "note", named, `is new, and ${otherwise} in older versions${duty}`);
     return;
   }
-  const change = "is new, and the bytes of a frozen version have no place for it";
+  const change = "is new, but the layout of a frozen version cannot change";
   comparison.findings.report("C001", "refused", named, change, newVersionHint(comparison));
 }

@@ -75,17 +75,17 @@ function replaceMember(
   const isElsewhere = comparison.isDeclared(place.pointer);
   if (successor === undefined) {
     const change = isElsewhere ? `is no longer in this version` : `is deleted`;
-    const hint = isElsewhere ? "leave it in; since and removed name versions that are drafts" : removalHint(comparison);
+    const hint = isElsewhere ? "leave it in; since and removed may only name draft versions" : removalHint(comparison);
     findings.report("C020", "refused", place, change, hint);
     return false;
   }
   const at = group.place(successor.name);
   if (successor.wire === gone.wire && !isElsewhere) {
-    const change = `is the new name of ${gone.name} (tag ${showTag(gone.tag)}): the bytes stay, programs that use ${gone.name} no longer compile`;
+    const change = `is the new name of ${gone.name} (tag ${showTag(gone.tag)}): the bytes are unchanged, but programs that use ${gone.name} no longer compile`;
     findings.report("C030", "refused", at, change, memberRenameHint(comparison, at, gone.name));
     return true;
   }
-  const change = `has tag ${showTag(successor.tag)}, which is that of ${gone.name}`;
+  const change = `has tag ${showTag(successor.tag)}, which belongs to ${gone.name}`;
   const hint = `give it another tag, and put ${gone.name} back`;
   findings.report("C021", "refused", { label: at.label, pointer: `${at.pointer}/tag` }, change, hint);
   return false;

@@ -155,7 +155,7 @@ function compareExamples(before: BaselineVersion, document: SchemaDocument, numb
       pointer: example === undefined ? pointer : child(`${pointer}/examples`, example),
     };
     const change = after[name] === undefined ? "is deleted, and is a test vector" : "changed, and is a test vector";
-    const hint = "put it back, and write another one under examples; or allow it with --allow C052 --because TEXT";
+    const hint = "put it back, and add the new one under examples; or allow it with --allow C052 --because TEXT";
     findings.report("C052", "refused", place, change, hint);
   }
 }

@@ -26,7 +26,7 @@ export function compareUse(comparison: Comparison, before: Step, after: Step, pl
   const blamed = blame(comparison, before, after, place);
   if (from.type !== to.type || isRetyped(comparison, from.step, to.step)) {
     const [was, is] = [fullText(blamed.before, comparison.before), fullText(blamed.after, comparison.after)];
-    const change = was === is ? `is ${is}, and a type in it has other bytes` : `was ${was} and is ${is}`;
+    const change = was === is ? `is ${is}, and the layout of a type in it has changed` : `was ${was} and is ${is}`;
     const rule = isResigned(from.step, to.step) ? "C044" : "C001";
     comparison.findings.report(rule, "refused", blamed.place, change, putBack(comparison, before, after));
     return;
@@ -167,7 +167,7 @@ function isRenamed({ before, after, isDeclared }: Comparison, from: string, to: 
 }
 
 function reportRenamedType({ findings }: Comparison, from: string, to: string): void {
-  const change = `is the new name of the type ${from}: the bytes stay, programs that import ${from} no longer compile`;
+  const change = `is the new name of the type ${from}: the bytes are unchanged, but programs that import ${from} no longer compile`;
   findings.report("C030", "refused", typePlace(to), change, renameHint(from));
 }
 
@@ -182,16 +182,17 @@ function compareAccepted(comparison: Comparison, before: Step, after: Step, plac
   const isLenient = !isWithin(to.decode, from.decode, to) || !isFormWithin(to.form, from.form);
   const change = `took ${describeAccepted(from)} and takes ${describeAccepted(to)}`;
   if (isNarrower) {
-    const hint = "older programs send more; put it back, or allow it with --allow C002 --because TEXT";
+    const hint =
+      "older programs send values that are now refused; put it back, or allow it with --allow C002 --because TEXT";
     findings.report("C002", "refused", place, change, hint);
   } else if (isWider) {
     const hint =
       from.encode.extent?.min === to.encode.extent?.min && from.encode.extent?.max === to.encode.extent?.max
-        ? "older programs refuse more; with check: encode beside the old constraint, decoders alone get wider"
-        : `older programs refuse more, also in stored rows; ${earlierFormHint(comparison, limitText(before, comparison))}`;
+        ? "older programs refuse the new values; to widen only the decoders, keep the old constraint and add check: encode"
+        : `older programs refuse the new values, also in stored rows; ${earlierFormHint(comparison, limitText(before, comparison))}`;
     findings.report("C003", "warning", place, change, hint);
   } else if (isLenient) {
-    findings.report("C003", "note", place, `${change}; what is sent stays as it is`);
+    findings.report("C003", "note", place, `${change}; encoders send the same as before`);
   }
 }
 
@@ -291,10 +292,10 @@ function compareUnknown({ findings }: Comparison, before: TaggedType, after: Tag
   if (before.keepsUnknown === after.keepsUnknown) return;
   if (before.keepsUnknown) {
     const hint = "older programs send values that are not listed; write unknown: keep again";
-    findings.report("C002", "refused", at, "kept unknown values and refuses them", hint);
+    findings.report("C002", "refused", at, "used to keep unknown values and now refuses them", hint);
   } else {
     const hint = "older programs refuse what is not listed, and switches over the type have a new case";
-    findings.report("C003", "warning", at, "refused unknown values and keeps them", hint);
+    findings.report("C003", "warning", at, "used to refuse unknown values and now keeps them", hint);
   }
 }
 
@@ -302,9 +303,15 @@ function compareInvalid({ findings }: Comparison, before: Step, after: Step, at:
   const [kept, keeps] = [before, after].map((step) => step.kind === "choice" && step.keepsInvalid === true);
   if (kept && !keeps) {
     const hint = "older programs pass such cases on; write invalid: keep again";
-    findings.report("C002", "refused", at, "kept invalid cases and refuses them", hint);
+    findings.report("C002", "refused", at, "used to keep invalid cases and now refuses them", hint);
   } else if (keeps && !kept) {
-    findings.report("C003", "warning", at, "refused invalid cases and keeps them", "older programs refuse them");
+    findings.report(
+      "C003",
+      "warning",
+      at,
+      "used to refuse invalid cases and now keeps them",
+      "older programs refuse them",
+    );
   }
 }
 
@@ -318,7 +325,7 @@ function compareTagged(comparison: Comparison, before: TaggedType, after: Tagged
   } as const;
   const pairs = compareMembers(comparison, group, before.members, after.members);
   if (before.kind !== after.kind) {
-    const change = `was of the kind ${before.kind} and is of the kind ${after.kind}: the bytes stay, the TypeScript changes`;
+    const change = `was of the kind ${before.kind} and is of the kind ${after.kind}: the bytes are unchanged, but the TypeScript type changes`;
     comparison.findings.report("C032", "note", at, change);
   }
   for (const [from, to] of pairs) {

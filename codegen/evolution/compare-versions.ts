@@ -47,22 +47,22 @@ function compareFrames(comparison: Comparison): void {
     const place = { label: `frame.${key}`, pointer: `/frame/${key}` };
     const usual = key === "bitOrder" ? "big" : "absent";
     const change = `was ${from[key] ?? usual} and is ${to[key] ?? usual}`;
-    findings.report("C001", "refused", place, change, "put it back; another frame is another protocol");
+    findings.report("C001", "refused", place, change, "put it back; a different frame makes it a different protocol");
   }
   const [lineBefore, line] = [from, to].map((one) => (one.line === undefined ? "absent" : canonicalJson(one.line)));
   if (lineBefore !== line) {
     const place = { label: "frame.line", pointer: "/frame/line" };
-    const hint = "put it back; another line is another protocol";
+    const hint = "put it back; different escaping or delimiters make it a different protocol";
     findings.report("C001", "refused", place, `was ${lineBefore} and is ${line}`, hint);
   }
   if (from.trailing === to.trailing) return;
   const place = { label: "frame.trailing", pointer: "/frame/trailing" };
   const change = `was ${from.trailing} and is ${to.trailing}`;
   if (to.trailing === "reject") {
-    const hint = "older programs may send bytes behind the last field; write ignore";
+    const hint = "older programs may send bytes after the last field; write ignore";
     findings.report("C002", "refused", place, change, hint);
   } else {
-    findings.report("C003", "note", place, `${change}; what is sent stays as it is`);
+    findings.report("C003", "note", place, `${change}; encoders send the same as before`);
   }
 }
 
@@ -81,7 +81,7 @@ function compareSurroundings({ before, after, findings }: Comparison): void {
     if (index < 0) continue;
     const name = (present[index] ?? known[index])?.name ?? "";
     const at = { label: `frame.${place.replace("/", ".")}.${name}`, pointer: `/frame/${place}/${name}` };
-    const hint = "put it back; another frame is another protocol";
+    const hint = "put it back; a different frame makes it a different protocol";
     findings.report("C001", "refused", at, `was ${text(known[index])} and is ${text(present[index])}`, hint);
   }
 }
@@ -129,7 +129,7 @@ function withoutFrame(sequence: SequenceStep, { projection: { frame } }: Project
 
 function reportRenamedFamily({ findings }: Comparison, before: Family, after: Family): void {
   const place = { label: `family ${after.name}`, pointer: child("/messages", after.name) };
-  const change = `is the new name of ${before.name}: the bytes stay, the names of its functions and types change`;
+  const change = `is the new name of ${before.name}: the bytes are unchanged, but the names of its functions and types change`;
   findings.report("C030", "refused", place, change, renameHint(before.name));
 }
 
@@ -181,7 +181,7 @@ function compareFlows({ before, after, findings }: Comparison): void {
       const isTyped = ["command", "query"].some((family) =>
         Object.hasOwn(after.projection.messages[family] ?? {}, to.ask),
       );
-      const change = `has the further answer ${added.join(", ")}`;
+      const change = `has the new answer ${added.join(", ")}`;
       if (isTyped)
         findings.report("C060", "warning", place, change, "older clients do not expect it; add a message with since");
       else findings.report("C060", "note", place, change);
@@ -193,7 +193,7 @@ function compareFlows({ before, after, findings }: Comparison): void {
   }
 }
 
-const flowHint = "the bytes stay; programs may wait for what the flow promised";
+const flowHint = "the bytes are unchanged, but programs may wait for an answer that the old flow promised";
 
 function flowChanges(from: FlowProjection, to: FlowProjection): string[] {
   const gone = from.answer.filter((answer) => !to.answer.includes(answer));
@@ -233,12 +233,12 @@ function reportUnexplained({ number, findings }: Comparison, before: VersionDige
   const has = (rules: readonly EvolutionRuleId[]) => findings.list.some(({ rule }) => rules.includes(rule));
   const place = { label: "the schema", pointer: `/versions/${number}` };
   if (before.wire !== after.wire && !has(wireRules)) {
-    findings.report("C001", "refused", place, "gives other bytes", "put it back as it was");
+    findings.report("C001", "refused", place, "has a different byte layout", "put it back as it was");
   }
   if (before.accept !== after.accept && !has(acceptRules)) {
-    findings.report("C002", "refused", place, "takes other values", "put it back as it was");
+    findings.report("C002", "refused", place, "accepts different values", "put it back as it was");
   }
   if (before.source !== after.source && findings.list.length === 0) {
-    findings.report("C030", "refused", place, "gives other names in TypeScript", "put it back as it was");
+    findings.report("C030", "refused", place, "has different names in TypeScript", "put it back as it was");
   }
 }

@@ -23,13 +23,13 @@ export interface Comparison {
 /** Suggests how to add something that a frozen version cannot get. */
 export function newVersionHint({ draftVersion }: Comparison): string {
   return draftVersion === undefined
-    ? "begin a new version, with status: draft, and write its number as since"
+    ? "add a new version, with status: draft, and write its number as since"
     : `write since: ${draftVersion}`;
 }
 
 /** Suggests how to keep the form that a frozen version has. `keys`: what it had, such as `type: u16`. */
 export function earlierFormHint({ draftVersion }: Comparison, keys: string): string {
-  return `${draftVersion === undefined ? "begin a new version N, and " : ""}keep the old form by before: { ${draftVersion ?? "N"}: { ${keys} } }`;
+  return `${draftVersion === undefined ? "add a new version N, and " : ""}keep the old form with before: { ${draftVersion ?? "N"}: { ${keys} } }`;
 }
 
 /** Suggests what to do instead of deleting something from a frozen version. */

@@ -123,7 +123,7 @@ export const evolutionRules: Readonly<Record<EvolutionRuleId, EvolutionRule>> = 
   },
   C043: {
     topic: "ignorable",
-    summary: "A field that encoders may drop silently stays so.",
+    summary: "A field that is `ignorable` stays `ignorable`.",
     verdict: "warns",
     allowedBy: "--allow",
   },
@@ -148,20 +148,25 @@ export const evolutionRules: Readonly<Record<EvolutionRuleId, EvolutionRule>> = 
   },
   C060: {
     topic: "flow",
-    summary: "A flow keeps its answers and the field that connects them.",
+    summary: "A flow keeps its answers and its `match` field.",
     verdict: "warns",
     allowedBy: "--allow",
   },
   C061: {
     topic: "prose",
-    summary: "Docs, deprecations, further examples and the order of definitions may change. Units may come and go.",
+    summary:
+      "Docs, deprecations, further examples and the order of definitions may change. Units may be added and removed.",
     verdict: "allows",
   },
   C070: { topic: "key", summary: "A table keeps its key.", verdict: "refuses" },
-  C071: { topic: "index", summary: "Indexes may come, change and go, because they are not stored.", verdict: "allows" },
+  C071: {
+    topic: "index",
+    summary: "Indexes may be added, changed and removed, because they are not stored.",
+    verdict: "allows",
+  },
   C072: {
     topic: "timer",
-    summary: "A timer keeps its name and the kind of its key.",
+    summary: "A timer keeps its name and the type of its key.",
     verdict: "refuses, unless allowed",
     allowedBy: "--allow",
   },
@@ -173,13 +178,13 @@ export const evolutionRules: Readonly<Record<EvolutionRuleId, EvolutionRule>> = 
   },
   C074: {
     topic: "system tables",
-    summary: "`systemTables` begins in a version that is not frozen yet, and then stays.",
+    summary: "`systemTables` is added in a version that is not frozen yet, and is never removed.",
     verdict: "refuses, unless allowed",
     allowedBy: "--allow",
   },
   C075: {
     topic: "caller",
-    summary: "`caller` begins in a version that is not frozen yet, and then stays.",
+    summary: "`caller` is added in a version that is not frozen yet, and is never removed.",
     verdict: "refuses, unless allowed",
     allowedBy: "--allow",
   },

@@ -64,7 +64,9 @@ export function lockPathOf(schema: string): string {
 export function parseLock(text: string, protocol: string, document?: SchemaDocument): Lock {
   const lock = parseShape(text);
   if (lock.protocol !== protocol) {
-    throw new LockError(`it is that of the protocol ${lock.protocol}, and the schema is ${protocol}; rename neither`);
+    throw new LockError(
+      `it belongs to the protocol ${lock.protocol}, but the schema is ${protocol}; do not rename the protocol in either`,
+    );
   }
   const versions = Object.entries(lock.versions).map(([number, locked]) => {
     const version = checkedVersion(number, locked, lock.lock, document);
@@ -89,10 +91,10 @@ function checkedVersion(
     if (key === undefined) return { ...locked, projection };
     // The digests of such a version cannot be verified. Its projection still says what was frozen.
     if (format === 1 && wasMisread(resolved)) corrected = { ...locked, ...digests, projection };
-    problem = `${key} ${locked[key].slice(0, 15)}…, and what it holds gives ${digests[key].slice(0, 15)}…`;
+    problem = `${key} ${locked[key].slice(0, 15)}…, but its content gives ${digests[key].slice(0, 15)}…`;
   }
   if (corrected !== undefined) return corrected;
-  throw new LockError(`version ${number} says ${problem}: it was edited; ${wayOut(number)}`);
+  throw new LockError(`version ${number} records ${problem}: it was edited; ${wayOut(number)}`);
 }
 
 /** The text of the lock file. Equal locks give the same text. */
@@ -188,7 +190,7 @@ function readProjection(
     return { resolved, digests: digestsOf(resolved) };
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    throw new LockError(`version ${number} makes no sense (${reason}): it was edited; ${wayOut(number)}`, {
+    throw new LockError(`version ${number} is invalid (${reason}): it was edited; ${wayOut(number)}`, {
       cause: error,
     });
   }
@@ -214,8 +216,8 @@ function checkTakenHas(taken: Taken, number: string, { messages, types }: Versio
 
 /** Explains how to merge two locks. Without the lock, removed names and tags could be used again. */
 const wayToMerge =
-  "keep the lock of one side whole (git checkout --ours or --theirs), merge the schema, and let hawser check say what differs";
+  "take the entire lock from one side (git checkout --ours or --theirs), merge the schema, and run hawser check to see what differs";
 
 function wayOut(number: string): string {
-  return `take the file back from version control, or delete it and lock every frozen version anew: hawser freeze ${number}`;
+  return `restore the file from version control, or delete it and lock every frozen version again: hawser freeze ${number}`;
 }

@@ -147,7 +147,7 @@ class Notes {
           `Rows of ${listText(tables)} that have it get ${successor}, so the old value is DELETED.`,
         successor && sent.size > 0 && `${this.#senders(sent)} that have it get ${successor}.`,
         claims.size > 0 && "Calls with a token that has it FAIL.",
-        successor && "This release needs a stop of all members, and has no rollback.",
+        successor && "All members must be stopped to deploy this release, and it cannot be rolled back.",
       );
     } else if (kind === "table") this.#add(`- table ${name}`, `Its rows are DELETED${this.#afterMigration([name])}.`);
     else if (kind !== "type" && kind !== "answer") this.#add(`- ${kind} ${name}`, REMOVED[kind]);
@@ -175,7 +175,10 @@ class Notes {
     );
     for (const [index, { unique, fields }] of is ?? []) {
       if (unique && !was?.get(index)?.unique)
-        this.#add(`+ unique index ${name}.${index}`, "The upgrade is refused while two rows are alike in it.");
+        this.#add(
+          `+ unique index ${name}.${index}`,
+          "The upgrade is refused while two rows have the same values in it.",
+        );
       else if (!was?.has(index)) this.#add(`+ index ${name}.${index}`);
       else if (
         fields.map((one) => this.#membersOf(this.#after.tables?.[name]?.row ?? "").kept.get(one)).join() !==
@@ -195,7 +198,7 @@ class Notes {
     const { kept } = this.#membersOf("types");
     for (const answer of answersOf(this.#after, name)) {
       if (answersOf(this.#before, former).includes(kept.get(answer) ?? answer)) continue;
-      const effect = "An old client gets an error in its place, or an answer that its types do not have.";
+      const effect = "An old client gets an error instead, or an answer that its types do not have.";
       this.#add(`+ ${name} can answer ${answer}`, effect);
     }
   }
@@ -203,7 +206,7 @@ class Notes {
   #service(): void {
     const [before, after] = [this.#before, this.#after];
     for (const [name, { table }] of this.#newMigrations())
-      this.#add(`+ migration ${name}`, `It gets each row of ${table}.`);
+      this.#add(`+ migration ${name}`, `It runs for each row of ${table}.`);
     for (const [name, { isDropped, since }] of Object.entries(after.shortForm?.migrations ?? {})) {
       if (isDropped && own(before.shortForm?.migrations, name)?.isDropped === undefined)
         this.#add(
@@ -214,7 +217,7 @@ class Notes {
     if (after.caller !== undefined && before.caller === undefined)
       this.#add(
         "+ caller",
-        "Calls without claims FAIL. Each call needs a rule in allow, and this release needs a stop of all members.",
+        "Calls without claims FAIL. Each call needs a rule in allow, and all members must be stopped to deploy this release.",
       );
     for (const name of new Set([before, after].flatMap(({ statuses = {} }) => Object.keys(statuses)))) {
       const [was, is] = [before, after].map(({ statuses }) => own(statuses, name) ?? 409);

@@ -119,7 +119,7 @@ export function rowWarnings(schema: {
         kind === "added"
           ? "add ignorable: true, "
           : kind === "value" && isEnum
-            ? "name what they see instead by olderAs, "
+            ? "set olderAs to the value that they should see instead, "
             : "";
       const hint = `${remedy}let the handlers look at callVersion, or retire version ${version}`;
       sink.report("D012", source.key(source.has(pointer) ? pointer : "/tables"), message, hint, "warning");

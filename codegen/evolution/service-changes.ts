@@ -34,7 +34,7 @@ export function compareSubstitutes(before: VersionProjection, after: VersionProj
       if (from.values[was ?? ""] === to.values[is ?? ""]) continue;
       const place = { label: `value ${name}.${value}`, pointer: child(`${child("/types", name)}/values`, value) };
       const hint =
-        "commands of old clients get other results, so stop all members cleanly to deploy it; then --allow C077 --because TEXT";
+        "commands of old clients get different results, so stop all members cleanly to deploy it; then --allow C077 --because TEXT";
       findings.report("C077", "warning", place, `had olderAs: ${was ?? "none"} and has ${is ?? "none"}`, hint);
     }
   }
@@ -55,7 +55,11 @@ function compareSystemTables(comparison: Comparison): void {
     comparison.findings.report("C074", "refused", place, `is new, with since: ${is}`, hint);
   } else {
     const now =
-      is !== undefined ? `has since: ${is}` : comparison.isDeclared(place.pointer) ? "begins later" : "is deleted";
+      is !== undefined
+        ? `has since: ${is}`
+        : comparison.isDeclared(place.pointer)
+          ? "now starts in a later version"
+          : "is deleted";
     const hint = `stores have kept system tables from that version on; write systemTables: { since: ${was} }`;
     comparison.findings.report("C074", "refused", place, `had since: ${was} and ${now}`, hint);
   }
@@ -96,7 +100,7 @@ function uniqueIndexes(projection: VersionProjection, table: TableProjection): R
 
 function inNewVersion({ draftVersion }: Comparison, key: "since" | "removed"): string {
   return draftVersion === undefined
-    ? `begin a new version, with status: draft, and write its number as ${key}`
+    ? `add a new version, with status: draft, and write its number as ${key}`
     : `write ${key}: ${draftVersion}`;
 }
 
@@ -108,16 +112,16 @@ function reportTimer(comparison: Comparison, name: string, from: string | undefi
       draftVersion === undefined ? undefined : `if older versions never set it, write since: ${draftVersion}`;
     findings.report("C072", "note", place, "is new", hint);
   } else if (to === undefined && comparison.isDeclared(place.pointer)) {
-    const hint = "leave it in; since and removed name versions that are drafts";
+    const hint = "leave it in; since and removed may only name draft versions";
     findings.report("C072", "refused", place, "is no longer in this version", hint);
   } else if (to === undefined) {
-    const hint = `timers that are set would find no handler; ${removalHint(comparison)}`;
+    const hint = `pending timers would have no handler; ${removalHint(comparison)}`;
     findings.report("C072", "refused", place, "is deleted", hint);
   } else if (hasRenamedFields(from, to)) {
-    const change = `had the key ${from} and has ${to}: timers that are set stay, programs that use the old names no longer compile`;
+    const change = `had the key ${from} and has ${to}: pending timers are kept, but programs that use the old names no longer compile`;
     findings.report("C030", "refused", place, change, renameHint("the names"));
   } else {
-    const hint = `timers that are set have the old key; ${removalHint(comparison)}, and add a timer with since for the new key`;
+    const hint = `pending timers have the old key; ${removalHint(comparison)}, and add a timer with since for the new key`;
     findings.report("C072", "refused", place, `had the key ${from} and has ${to}`, hint);
   }
 }

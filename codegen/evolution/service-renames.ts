@@ -24,11 +24,11 @@ function harmOf(version: VersionModel, { pointer }: Place, name: string): string
   const [, section, owner = "", ...rest] = pointer.split("/");
   const isInJson = section === "types" ? typesInJson(version).has(owner) : familiesInJson.includes(owner);
   if (!isInJson) return undefined;
-  if (rest.at(-2) === "fields" || rest.at(-2) === "struct") return `callers in JSON lose the field "${name}"`;
-  if (section === "types") return `callers in JSON lose the value "${name}"`;
-  if (owner === "command") return `callers over HTTP lose the route /commands/${name}`;
-  if (owner === "query") return `callers over HTTP lose the routes /queries/${name} and /watch/${name}`;
-  if (owner !== "work") return `callers in JSON lose the type "${name}"`;
+  if (rest.at(-2) === "fields" || rest.at(-2) === "struct") return `JSON callers lose the field "${name}"`;
+  if (section === "types") return `JSON callers lose the value "${name}"`;
+  if (owner === "command") return `HTTP callers lose the route /commands/${name}`;
+  if (owner === "query") return `HTTP callers lose the routes /queries/${name} and /watch/${name}`;
+  if (owner !== "work") return `JSON callers lose the type "${name}"`;
   return `workers lose the route /work/${name}, and jobs that wait as ${name} must end before the release`;
 }
 

@@ -109,14 +109,14 @@ function checkGroup(before: TakenGroup, group: TagGroup, findings: Findings, exp
     const ownTag = Object.hasOwn(before.tags, name) ? before.tags[name] : undefined;
     if (ownTag !== undefined && isSameTag(ownTag, tag)) continue;
     if (ownTag !== undefined) {
-      const change = `has tag ${showTag(tag)}, and something of that name had tag ${showTag(ownTag)} once`;
-      findings.report("C021", "refused", { label, pointer }, change, "take another name");
+      const change = `has tag ${showTag(tag)}, but that name previously had tag ${showTag(ownTag)}`;
+      findings.report("C021", "refused", { label, pointer }, change, "choose another name");
       continue;
     }
     const owners = Object.entries(before.tags).filter(([, taken]) => overlaps(taken, tag));
     const isReserved = before.reserved.some((entry) => reserves(entry, name, tag));
     if (owners.length === 0 && !isReserved) continue;
-    const owner = owners.length === 0 ? "is reserved" : `was that of ${owners.map(([other]) => other).join(" and ")}`;
+    const owner = owners.length === 0 ? "is reserved" : `belonged to ${owners.map(([other]) => other).join(" and ")}`;
     const place = { label, pointer: `${pointer}/tag` };
     findings.report(
       "C021",
@@ -131,7 +131,7 @@ function checkGroup(before: TakenGroup, group: TagGroup, findings: Findings, exp
 /** Suggests a tag that was never used. */
 function freeHint(before: TakenGroup, { members }: TagGroup): string {
   const used = [...Object.values(before.tags), ...members.map(({ tag }) => tag)].flat();
-  if (used.some((tag) => typeof tag === "string")) return "take another text";
+  if (used.some((tag) => typeof tag === "string")) return "choose another text";
   for (let tag = 1; ; tag++) {
     if (!used.includes(tag) && !before.reserved.some((entry) => reserves(entry, "", tag))) return `${tag} is free`;
   }

@@ -13,7 +13,7 @@ export function unlockedVersions(document: SchemaDocument, lock: Lock | undefine
     const place = { label: "it", pointer: `/versions/${number}/status` };
     const hint = `lock it: hawser freeze ${number} ${file}`;
     const verdict = lock === undefined ? "warning" : "refused";
-    findings.report("C052", verdict, place, "is frozen, and nothing keeps it so", hint);
+    findings.report("C052", verdict, place, "is frozen, but no lock protects it", hint);
     return findings.list;
   });
 }

@@ -45,8 +45,8 @@ export function renderParts(explained: Explained, frame: Uint8Array, paint: Pain
     lines.push(
       "",
       explained.parts.some(({ isLowFirst }) => isLowFirst)
-        ? "Behind a point: the bit of the byte, from the right where the lowest bits come first, else from the left."
-        : "Behind a point: the bit of the byte, from the left. Bytes that begin there are shown put together.",
+        ? "The digit after the point is the bit in the byte, counted from the right if the lowest bits come first, else from the left."
+        : "The digit after the point is the bit in the byte, counted from the left. Bytes that start there are shown realigned.",
     );
   if (problem !== undefined) lines.push("", problemText(problem, paint));
   return lines;

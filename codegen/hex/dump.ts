@@ -67,7 +67,9 @@ function checkDirection(lines: readonly DumpLine[]): void {
   const [second, ...others] = lines.filter(({ groups }) => groups.length > 0).slice(1);
   const turn = others.find(({ indent }) => indent !== second?.indent);
   if (turn === undefined) return;
-  throw new HexError(`line ${turn.number} of the dump has another indent, as the other direction has; give one frame`);
+  throw new HexError(
+    `line ${turn.number} of the dump is indented differently, so it belongs to the other direction; give one frame`,
+  );
 }
 
 /** `xxd -e` prints little-endian words, and only its characters tell it from `xxd -g4`. */

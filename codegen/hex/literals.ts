@@ -28,7 +28,7 @@ function parseList(source: string): Uint8Array | undefined {
   const after = code.slice(list.index + list[0].length);
   // xxd -i declares the length after the array.
   const stray = `${before.replace(declaration, "")} ${after.replace(/^[\s)};]*(unsigned int \w+ = \d+;\s*)?$/, "")}`;
-  if (stray.trim() !== "") throw new HexError(`${quoted(stray.trim())} stands outside the list`);
+  if (stray.trim() !== "") throw new HexError(`${quoted(stray.trim())} is outside the list`);
   const items = (list[1] ?? list[2] ?? "").split(/[\s,]+/).filter((item) => item !== "");
   const declared = /[[(](\d+)[\])]/.exec(before)?.[1];
   if (declared !== undefined && Number(declared) !== items.length)
@@ -65,7 +65,7 @@ function parseStrings(source: string): Uint8Array {
   let at = 0;
   while (at < source.length) {
     const opening = /^b?["']/.exec(source.slice(at, at + 2))?.[0];
-    if (opening === undefined) throw new HexError(`${quoted(source.slice(at))} stands outside the string`);
+    if (opening === undefined) throw new HexError(`${quoted(source.slice(at))} is outside the string`);
     const start = at + opening.length;
     for (at = start; source[at] !== opening.at(-1); at += source[at] === "\\" ? 2 : 1)
       if (at >= source.length) throw new HexError("the string has no closing quote");
@@ -80,7 +80,8 @@ function parseStrings(source: string): Uint8Array {
     throw new HexError(`${quoted(source)} can mean its characters or the bytes that they spell; give the digits alone`);
   // Go's %q prints valid UTF-8 as it is. In the strings of Python and JavaScript such a character may mean one byte.
   const foreign = source.startsWith('"') ? undefined : /\P{ASCII}/u.exec(content)?.[0];
-  if (foreign !== undefined) throw new HexError(`${quoted(foreign)} in the string does not say which bytes it means`);
+  if (foreign !== undefined)
+    throw new HexError(`${quoted(foreign)} in the string is ambiguous, because its bytes depend on the encoding`);
   return bytesOfDigits(parts.map(digitsOfString).join(""));
 }
 

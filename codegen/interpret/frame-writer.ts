@@ -287,8 +287,7 @@ export class FrameWriter {
     if (to === 1) return void this.#fillByte("align");
     const count = (to - (this.#out.byte % to)) % to;
     const kept = isKept ? bytesOf(value) : [];
-    if (kept.length > count)
-      throw new NotEncodable(`${this.#out.id} has ${kept.length} bytes, there is room for ${count}`);
+    if (kept.length > count) throw new NotEncodable(`${this.#out.id} has ${kept.length} bytes, but only ${count} fit`);
     if (count > 0)
       this.#out.part("align", () => this.#out.put(Uint8Array.from({ length: count }, (_, index) => kept[index] ?? 0)));
   }
@@ -505,7 +504,7 @@ export class FrameWriter {
   #scaled(count: number, scale: Scale): bigint {
     const number = unscaledNumber(count, scale);
     if (number !== undefined) return number;
-    throw new NotEncodable(`${this.#out.id} has ${count} bytes, which its length cannot say`);
+    throw new NotEncodable(`${this.#out.id} has ${count} bytes, which its length field cannot express`);
   }
 
   /** Writes a number that later bytes say. Returns its index in `#computed`. */

@@ -16,7 +16,7 @@ export function parseCrc(text: string): Crc | CrcProblem {
     const [, key = "", value = ""] = /^(\w+)=(.*)$/.exec(word) ?? [];
     if (key === "name") continue;
     if (!keys.includes(key) && key !== "check" && key !== "residue")
-      return { problem: `"${word}" is no parameter of a CRC`, hint };
+      return { problem: `"${word}" is not a parameter of a CRC`, hint };
     if (given.has(key)) return { problem: `${key} is given twice`, hint };
     const [form, what] = key.startsWith("ref") ? [/^(?:true|false)$/, "true or false"] : [number, "a number"];
     if (!form.test(value)) return { problem: `${key} is ${what}, not "${value}"`, hint };

@@ -239,7 +239,7 @@ class TypeParser {
     const type = this.#type(1);
     const optional = this.#take("?");
     const rest = this.#peek();
-    if (rest === "?") throw this.#error("one ? makes a field optional; a second says nothing more");
+    if (rest === "?") throw this.#error("one ? makes a field optional; a second is not allowed");
     if (rest === "[") throw this.#error('unexpected "["', "a list is written list<u16, T>, with the type of its count");
     if (rest !== "") throw this.#error(`unexpected "${rest}" after the type`);
     return { type, optional };
@@ -337,13 +337,14 @@ class TypeParser {
         const function_ = this.#checksum();
         const from = this.#take(",") ? this.#word(functionName, "the first field that it covers", name) : undefined;
         if (from === "frame" && /^\.[a-z]/.test(this.#text.slice(this.#at)))
-          throw this.#error("a checksum begins at a field, and the keys of frame are none", tagAsField);
+          throw this.#error("a checksum must start at a field, and the keys of frame are not fields", tagAsField);
         const isAround = from !== undefined && this.#peek() === "." && this.#word(/^\.\./, "two dots", name) !== "";
         return { kind: "check", content, function: function_, from, ...(isAround && { isAround }) };
       }
       case "align": {
         const to = Number(this.#word(/^[0-9]{1,5}/, "a number of bytes", name));
-        if (to < 1) throw this.#error("align needs a number of bytes from 1 on", `write ${parameterizedTypes.align}`);
+        if (to < 1)
+          throw this.#error("align needs a number of bytes of at least 1", `write ${parameterizedTypes.align}`);
         return { kind: "align", to };
       }
     }
@@ -398,7 +399,7 @@ class TypeParser {
     const byte = Number(this.#word(/^(?:0x[0-9a-fA-F]+|[0-9]+)/, "its terminator", name));
     const span = { offset: start, length: this.#at - start };
     if (name !== "string" && name !== "bytes" && name !== "list")
-      throw new TypeSyntaxError(`no byte can end a ${name}`, span, `write ${parameterizedTypes[name]}`);
+      throw new TypeSyntaxError(`a ${name} cannot have a terminator`, span, `write ${parameterizedTypes[name]}`);
     const most = name === "string" ? 0x7f : 0xff;
     if (byte > most) throw new TypeSyntaxError(`the byte that ends this ${name} is at most ${most}`, span);
     return terminatorText(byte);
@@ -416,7 +417,7 @@ class TypeParser {
     if (this.#take("<")) return;
     const span = { offset: start, length: name.length };
     const isSized = name in sizedTypes;
-    const problem = isSized ? `${name} needs the type of its ${countWord(name)}` : `${name} needs what it is about`;
+    const problem = isSized ? `${name} needs the type of its ${countWord(name)}` : `${name} needs an argument`;
     throw new TypeSyntaxError(problem, span, `write ${parameterizedTypes[name]}`);
   }
 

@@ -68,12 +68,12 @@ export class BatchOperations {
     const reservation = open({ reservation: RESERVATION, jobs }, ["reservation", "jobs"]);
     const schema = this.#schemas.add(`${ask.typeName}Reservation`, reservation);
     const responses = {
-      200: { description: "The jobs that were there.", content: { "application/json": { schema } } },
+      200: { description: "The jobs that were available.", content: { "application/json": { schema } } },
       204: { description: "No job came in time. Poll again." },
       ...this.#operations.problems([...statusesWithBody, 406, 501]),
     };
     const parameters = [COUNT, waitParameter, FRAMES, versionsParameter];
-    return workPath("reserve", ask, `Reserve several jobs of the kind ${ask.name}`, {
+    return workPath("reserve", ask, `Reserve several jobs of the type ${ask.name}`, {
       description: RESERVE,
       parameters,
       responses,
@@ -86,7 +86,7 @@ export class BatchOperations {
       ...this.#outcomes("BeginOutcome", { timeoutMs: TIMEOUT, problem: this.#problem }),
       ...this.#operations.problems([421]),
     };
-    return workPath("begin", ask, `Begin reserved jobs of the kind ${ask.name}`, {
+    return workPath("begin", ask, `Begin reserved jobs of the type ${ask.name}`, {
       description: BEGIN,
       requestBody,
       responses,
@@ -106,7 +106,10 @@ export class BatchOperations {
     const reports = listOf(schemas.add(`${ask.typeName}Report`, item));
     const requestBody = this.#body(`${ask.typeName}Reports`, { reports });
     const responses = this.#outcomes("ReportOutcome", { problem: this.#problem });
-    return workPath("report", ask, `Report the ends of several attempts at ${ask.name}`, { requestBody, responses });
+    return workPath("report", ask, `Report the outcomes of several attempts at ${ask.name}`, {
+      requestBody,
+      responses,
+    });
   }
 
   #body(name: string, fields: Node, examples?: Node): Node {
@@ -148,17 +151,17 @@ function distinct(messages: readonly SequenceType[]): readonly SequenceType[] {
 const ITEMS_MAX = 256;
 
 const COMMANDS =
-  "Applies the commands in their order. A batch is no transaction: each command has its own key and outcome, and one that fails does not stop the others.";
+  "Applies the commands in their order. A batch is not a transaction: each command has its own key and outcome, and one that fails does not stop the others.";
 const RESERVE =
-  "Waits for a job, and gives those that are there. Work on a job only after the route `begin` has agreed. A job that is not begun within 5 s, or half of its time limit, goes to another worker and has lost no attempt.";
+  "Waits for a job, and returns the jobs that are available. Work on a job only after the route `begin` has confirmed it. A job that is not begun within 5 s, or half of its time limit, goes to another worker, which does not count as an attempt.";
 const BEGIN =
-  "Only the member that has made the reservation can answer. A job whose outcome has the status 200 has begun its attempt. A repetition is safe.";
+  "Only the member that has made the reservation can answer. A job whose outcome has the status 200 has begun its attempt. The request is safe to retry.";
 
 const COUNT = {
   name: "count",
   in: "query",
   required: true,
-  description: "The most jobs to take.",
+  description: "The maximum number of jobs to take.",
   schema: { type: "integer", format: "int32", minimum: 1, maximum: ITEMS_MAX },
 };
 
@@ -185,7 +188,7 @@ const PART_KEYS = {
   description: "For a combined job: the key of each part, in order.",
 } as const;
 const WORK_KEY = { type: "string", description: "The idempotency key for other services, as the header Work-Key." };
-const RESERVATION = { type: "string", description: "Names the jobs of one answer." };
+const RESERVATION = { type: "string", description: "Identifies the jobs that were reserved together." };
 const FAILURE = { type: "string", description: "Why the attempt has failed." };
 const STATUS = { type: "integer", format: "int32", description: "The status that a single request would get." };
 const REPLAYED = { type: "boolean", description: "The answer is that of an earlier command with the same key." };

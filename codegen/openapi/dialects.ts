@@ -162,4 +162,4 @@ function unionSchema(
   return { [keyword]: [...listed, ...others], discriminator: { propertyName: "type", mapping } };
 }
 
-const FLOAT = "A number, or a word for what JSON has no number for.";
+const FLOAT = "A number, or a string for a value that JSON numbers cannot express.";

@@ -16,7 +16,7 @@ export const waitParameter: Node = {
 export const versionsParameter: Node = {
   name: "Work-Versions",
   in: "header",
-  description: "The versions of the schema that the worker reads. It gets only jobs that one of them can say.",
+  description: "The versions of the schema that the worker reads. It gets only jobs that one of them can represent.",
   schema: { type: "string", pattern: "^[1-9][0-9]{0,8}( *, *[1-9][0-9]{0,8})*$" },
 };
 

@@ -39,7 +39,7 @@ export function modelOfVersion(model: Model, today: SchemaDocument, number: numb
 export function openApiOfVersion(own: Model): VersionDocument {
   const document: VersionDocument = JSON.parse(JSON.stringify(openApiDocument(own, callsOf(own))));
   const { responses } = document.components;
-  const description = "This version is retired, or has no place for the answer.";
+  const description = "This version is retired, or cannot represent the answer.";
   responses["VersionTooOld"] = { ...responses["BadRequest"], description };
   for (const operation of Object.values(document.paths).flatMap((item) => Object.values(item)))
     operation.responses["410"] ??= { $ref: "#/components/responses/VersionTooOld" };

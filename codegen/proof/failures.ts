@@ -49,7 +49,7 @@ export function diagnosticsOf(
 ): readonly Diagnostic[] {
   const sink = new DiagnosticSink(text, file);
   const hint =
-    "describe these bytes in another way; unless a function of your own has failed, please report this schema";
+    "describe these bytes in another way; unless one of your custom functions has failed, please report this schema";
   for (const { rule, place, problem } of failures) {
     const pointer = place === undefined ? "/protocol" : child(child("/messages", place.family), place.message);
     sink.report(rule, source.key(pointer), problem, hint, rule === "G002" ? "warning" : undefined);

@@ -22,24 +22,24 @@ export function fieldWarnings({ source, text, file }: ProvenSchema, model: Model
         const warn = (rule: Diagnostic["rule"], message: string, hint: string) =>
           sink.report(rule, source.key(child(pointer, part.name ?? "")), message, hint, "warning");
         if (ignored.has(part)) {
-          const message = `"${part.name}" begins inside a byte, so it takes the order of the bits before it, and not that of ${ignored.get(part)}`;
+          const message = `"${part.name}" begins inside a byte, so it has the bit order of the bits before it, not the order of ${ignored.get(part)}`;
           warn("K021", message, "leave the order out, or give it to all fields since the last whole byte");
         }
         for (const text of impossibleTexts(part, all, version))
           warn(
             "P002",
             `the text that decides "${part.name}" is never ${JSON.stringify(text)}`,
-            "list it as readers give it: without its fill, and within its size and encoding",
+            "list it as decoders return it: without its fill bytes, and within its size and encoding",
           );
         const lengthMax = padded.length === 0 ? undefined : lengthMaxOf(part, present, version);
         if (lengthMax !== undefined) {
           const message = `a longer length would move the padding of ${padded.join(" or ")}; so around such a message encoders refuse a length above ${lengthMax} in "${part.name}"`;
-          warn("P002", message, "give the length one size, such as u32");
+          warn("P002", message, "give the length a fixed size, such as u32");
         }
         const next = present.includes(part) ? present[present.indexOf(part) + 1] : undefined;
         const follower = followerOfEarlyEnd(part, next, version);
         if (follower !== undefined) {
-          const message = `"${part.name}" holds a field with when: rest, which takes the bytes of ${follower}; encoders refuse it absent there`;
+          const message = `"${part.name}" holds a field with when: rest, which would read the bytes of ${follower}; so encoders refuse a value in which that field is absent`;
           warn("T005", message, "give the value a length with sized<L, T>, or make that field optional with ?");
         }
         const step = part.step.kind === "lacking" ? part.step.step : undefined;

@@ -125,7 +125,7 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   S005: { topic: "schema", summary: "The file contains a mapping." },
   S006: { topic: "too large", summary: "The file is at most 1 MiB and at most 32 levels deep." },
   S010: { topic: "shape", summary: "A value has the type and form that its key requires." },
-  S011: { topic: "key", summary: "The language has every key of the schema." },
+  S011: { topic: "key", summary: "A schema uses only keys that the language has." },
   S012: { topic: "key", summary: "Required keys are present." },
   S013: { topic: "choice", summary: "A value is one of the allowed ones." },
   S014: {
@@ -135,17 +135,17 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
 
   I001: {
     topic: "import",
-    summary: "An import names a readable file by a relative path or a package, and imports form no circle.",
+    summary: "An import names a readable file by a relative path or a package, and imports do not form a cycle.",
   },
   I002: { topic: "import", summary: "An imported file has the types and families that the import names." },
-  I003: { topic: "import", summary: "A name has one definition among a schema and all that it imports." },
+  I003: { topic: "import", summary: "A name is defined only once in a schema and its imports." },
   I004: { topic: "import", summary: "Imported fields that share a byte have the `bitOrder` of the schema." },
 
   V001: { topic: "version gap", summary: "Versions run 1, 2, 3, … without gaps." },
   V002: { topic: "version", summary: "A version in `since`, `removed` or `deprecated` is declared under `versions`." },
   V003: {
     topic: "lifetime",
-    summary: "Nothing is older than its container, is removed later, or is removed before it exists.",
+    summary: "A definition exists only in versions that have its container, and is not removed before it is added.",
   },
   V004: {
     topic: "field order",
@@ -166,7 +166,7 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   },
   V009: {
     topic: "version status",
-    summary: "Statuses go from retired over frozen to draft, and not every version is retired.",
+    summary: "From oldest to newest, versions are retired, then frozen, then draft. At least one is not retired.",
   },
   V010: {
     topic: "default",
@@ -175,14 +175,14 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   V011: {
     topic: "earlier form",
     summary:
-      "`before` names versions after the first of its definition, is for a field that nothing refers to, and gives no name that another field has.",
+      "`before` names only versions after the definition's first one. Its field is not referred to by another field, and its old names are not names of other fields.",
   },
   V012: {
     topic: "earlier form",
     summary:
-      "Each form accepts all values of the one before. Only integers, lengths, counts and limits grow, and a field can become optional.",
+      "With `before`, each newer form accepts all values of the older one. Only integers, lengths, counts and limits grow, and a field can become optional.",
   },
-  V013: { topic: "substitute", summary: "`olderAs` names a value that the version before `since` has." },
+  V013: { topic: "substitute", summary: "`olderAs` names a value that exists in the version before `since`." },
 
   U001: { topic: "duplicate tag", summary: "A tag has one meaning in its enum, union or family." },
   U002: { topic: "tag range", summary: "A tag fits the type that carries it." },
@@ -209,22 +209,23 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   },
   T006: {
     topic: "null",
-    summary: "`null<n, T>` is for an integer, or for a type with a length before it, that can be n.",
+    summary: "In `null<n, T>`, T is an integer or has a length prefix, and that number can be n.",
   },
 
   P001: {
     topic: "earlier field",
     summary:
-      "A length, `when`, `by` or `check` names an earlier field. In a named type it can be one of what contains the type.",
+      "A length, `when`, `by` or `check` names an earlier field. In a named type it can be a field of the type's container.",
   },
   P002: {
     topic: "earlier field",
     summary:
-      "An earlier field is always there, and can say what a length, `when` or `by` needs. `check` warns of a text that it never has. A length of varying size counts no padding; over a held message or a union's case with padding, encoders keep it to its shortest form.",
+      "The field that a length, `when` or `by` refers to is always present and has a suitable type. `check` warns of a listed text that the field can never have. A variable-size length does not cover padding; if the padding is in a nested message or a union's case, encoders limit the length to its shortest form.",
   },
   P003: {
     topic: "part of a frame",
-    summary: "`tag<T>`, `length<L>`, `check<T, name>` and `align<n>` are fields; the header has the tag, and only one.",
+    summary:
+      "`tag<T>`, `length<L>`, `check<T, name>` and `align<n>` are only used as fields. There is at most one tag, and it is in the header.",
   },
   P004: {
     topic: "frame",
@@ -232,14 +233,21 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   },
   P005: {
     topic: "function",
-    summary: "The schema names the module of its functions, and uses it. Other checksums are those of the language.",
+    summary:
+      "A schema has `functions` if and only if it uses a custom function. Every other checksum is a built-in one.",
   },
-  P006: { topic: "inline", summary: "`inline` is for a struct, whose fields are known when the message is known." },
-  P007: { topic: "constant", summary: "A constant is a number, a text or bytes, and nothing else describes it." },
+  P006: {
+    topic: "inline",
+    summary: "`inline` is used on a struct, and only the message's tag can choose between inlined structs.",
+  },
+  P007: {
+    topic: "constant",
+    summary: "A constant is a number, a text or bytes. It is not optional, and has no constraints, example or default.",
+  },
   P008: {
     topic: "missing part",
     summary:
-      "`by` and `cases` need each other, `fill` and `terminator` a fixed size, `longer` an unsigned integer, `bytesMax` and `overlong` a varint, `unknown: keep` a `size`, and `invalid: keep` `unknown: keep`.",
+      "`by` and `cases` need each other. `fill` and `terminator` need a fixed size, `longer` needs an unsigned integer, and `bytesMax` and `overlong` need a varint. In a union, `unknown: keep` needs a `size`, and `invalid: keep` needs `unknown: keep`.",
   },
   P009: {
     topic: "number",
@@ -249,12 +257,12 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   P010: {
     topic: "computed number",
     summary:
-      "An encoder can work out every length and checksum, no `when` or `by` depends on them, and a checksum covers something.",
+      "An encoder can compute every length and checksum, no `when` or `by` depends on them, and a checksum covers some bytes.",
   },
   P011: {
     topic: "outer field",
     summary:
-      "A field that a named type uses from outside is always there, is given by the program, and has one type in all places.",
+      "An outer field that a named type refers to is always present, is set by the program, and has the same type wherever the named type is used.",
   },
   P012: {
     topic: "form",
@@ -264,18 +272,18 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   P013: {
     topic: "scale",
     summary:
-      "`scale` and `offset` are decimal numbers or fractions beside an integer type, which is no length, tag, checksum or constant, and decides nothing.",
+      "`scale` and `offset` are decimal numbers or fractions on an integer type. That integer is not a length, tag, checksum or constant, and no `when` or `by` refers to it.",
   },
   P014: {
     topic: "precision",
     summary:
-      "A physical value is at most 2^49 steps of its scale away from 0, so that its raw number comes back from a double.",
+      "A physical value is at most 2^49 steps of its scale away from 0, so that a double determines its raw number exactly.",
   },
 
   B001: { topic: "line", summary: "A line has an escaping or a delimiter. `escaped` lists bytes, and is for `hdlc`." },
   B002: { topic: "opening", summary: "`openings` names families, and an opening has no openings itself." },
 
-  R001: { topic: "constraint", summary: "A constraint applies to a type that it can constrain." },
+  R001: { topic: "constraint", summary: "A constraint suits its type, such as `range` for an integer." },
   R002: {
     topic: "range",
     summary: "The lower end of a range is not above the upper one, and a range has at least one end.",
@@ -284,7 +292,7 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   R004: { topic: "pattern", summary: "A pattern is a regular expression of JavaScript with the flag u." },
   R005: {
     topic: "no effect",
-    summary: "`check` needs a constraint, `unit` a number, and `as` an integer with a unit of time.",
+    summary: "`check` needs a constraint, `unit` needs a number, and `as` needs an integer with a unit of time.",
   },
   R006: { topic: "not", summary: "`not` lists values of the type, each once." },
   R007: { topic: "constraint", summary: "Constraints together allow at least one value." },
@@ -294,7 +302,7 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   E003: { topic: "value", summary: "An example or default satisfies the constraints." },
   E004: { topic: "example", summary: "Every field has an example, or a type with one." },
   E005: { topic: "value", summary: "An example or default of a struct or union has all required fields." },
-  E006: { topic: "example", summary: "Only what is part of a value has an example or a default." },
+  E006: { topic: "example", summary: "A field that the encoder computes has no example or default." },
   E007: {
     topic: "example",
     summary: "The examples of a message's fields give a valid frame. Otherwise it gets no vectors, and a warning.",
@@ -307,15 +315,22 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   },
   F002: { topic: "flow", summary: "Every message of a flow has the field to match on." },
   F003: { topic: "flow", summary: "The field to match on has the same type everywhere and is never absent." },
-  F004: { topic: "refusal", summary: "A message is an answer of a flow or a refusal, and work has no refusals." },
-  F005: { topic: "service", summary: "In a service each command, query and kind of work asks in exactly one flow." },
+  F004: {
+    topic: "refusal",
+    summary: "A flow does not list a message as both an answer and a refusal, and jobs have no refusals.",
+  },
+  F005: {
+    topic: "service",
+    summary: "In a service each command, query and job type is the `ask` of exactly one flow.",
+  },
   F006: {
     topic: "service",
     summary: "In a service `result` answers `command`, `queryResult` answers `query`, and `workResult` answers `work`.",
   },
   F007: {
     topic: "from",
-    summary: "`from` stands in place of fields, and names a family that has the message in all its versions.",
+    summary:
+      "A message with `from` has no fields of its own. `from` names a family that has the message in all its versions.",
   },
 
   D001: { topic: "table", summary: "A schema with tables has no family `row`, no header and no trailer." },
@@ -337,7 +352,7 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   D011: { topic: "system tables", summary: "A service has `systemTables`. Otherwise `check` warns." },
   D012: {
     topic: "old clients",
-    summary: "Each frozen version can hold the answers that stored rows make. Otherwise `check` warns.",
+    summary: "Each frozen version can represent the answers that are built from stored rows. Otherwise `check` warns.",
   },
 
   H001: {
@@ -346,12 +361,12 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   },
   H002: {
     topic: "question",
-    summary: "A short file says what each ambiguous change means, by `was`, `fallback` or `replaces`.",
+    summary: "A short file resolves each ambiguous change with `was`, `fallback` or `replaces`.",
   },
   H003: { topic: "history", summary: "A short file has the history and the lock of the release that it names." },
   H004: {
     topic: "released",
-    summary: "A short file changes what is released only in ways that old rows and clients can follow.",
+    summary: "A short file changes released definitions only in ways that stay compatible with old rows and clients.",
   },
 
   N001: { topic: "name clash", summary: "All generated TypeScript types have different names." },
@@ -363,7 +378,7 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
 
   A001: { topic: "amplification", summary: "Every entry of a list or map takes at least one byte on the wire." },
   A002: { topic: "recursion", summary: "If types contain themselves, one of them has a `depth`." },
-  A003: { topic: "depth", summary: "A type with a `depth` contains itself, and has values that end." },
+  A003: { topic: "depth", summary: "A type with a `depth` contains itself, and has finite values." },
   K020: {
     topic: "bits",
     summary:
@@ -372,12 +387,12 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   K021: {
     topic: "bit order",
     summary:
-      "The fields from one whole byte to the next have one order of bits. `check` warns where a number's own order is ignored.",
+      "The fields between two byte boundaries have the same bit order. `check` warns where a number's own order is ignored.",
   },
 
   G001: { topic: "codec", summary: "A codec can be generated for every version, and its decoder reads the vectors." },
   G002: { topic: "encoder", summary: "The encoders can be generated, and write the vectors. Otherwise `check` warns." },
 
   L001: { topic: "unused", summary: "Every type is used." },
-  L002: { topic: "missing doc", summary: "A field of an unnamed type has a doc." },
+  L002: { topic: "missing doc", summary: "A field has a doc, unless its type is a named type." },
 };

@@ -206,7 +206,7 @@ export function readSchemaSource(text: string, sink: DiagnosticSink): SchemaSour
   const start = root?.range?.[0] ?? 0;
   const span = { start, end: root?.range?.[1] ?? start };
   if (root === null || (isScalar(root) && root.value === null)) {
-    sink.report("S005", span, "there is nothing here", "a schema begins with protocol: and a name");
+    sink.report("S005", span, "the file is empty", "a schema begins with protocol: and a name");
   } else {
     const found = isSeq(root) ? "a list" : "a single text";
     const isGlued = isScalar(root) && String(root.value).includes(":");
@@ -282,7 +282,7 @@ class Converter {
       const first = this.#places.get(child(pointer, name));
       if (first !== undefined) {
         const line = this.#sink.lineOf(first.key.start);
-        this.#sink.report("S003", span, `"${written}" is here for the second time`, `the first is on line ${line}`);
+        this.#sink.report("S003", span, `"${written}" is a duplicate key`, `the first is on line ${line}`);
         continue;
       }
       entries.set(name, this.#value(value, child(pointer, name), span));

@@ -78,7 +78,7 @@ function describe(error: ErrorObject, source: SchemaSource): ShapeProblem {
     case "enum": {
       const allowed: readonly string[] = error.params["allowedValues"];
       const message = `${nameIn(pointer)} cannot be ${show(error.data)}`;
-      const why = pointer.startsWith("/statuses/") ? ", which clients neither repeat nor blame on their token" : "";
+      const why = pointer.startsWith("/statuses/") ? ", which do not make clients retry or ask for a new token" : "";
       const hint = `one of ${allowed.join(", ")}${why}`;
       return { rule: "S013", span: source.value(pointer), message, hint };
     }
@@ -112,7 +112,7 @@ function describeMissingKey(error: ErrorObject, source: SchemaSource): ShapeProb
   const missing = String(error.params["missingProperty"]);
   const span = source.key(error.instancePath);
   if (missing === "type" && /^\/types\/[^/]+$/.test(error.instancePath)) {
-    const message = `type "${nameOf(error.instancePath)}" does not say what it is`;
+    const message = `type "${nameOf(error.instancePath)}" has no definition`;
     return { rule: "S012", span, message, hint: "give it one of type, enum, union, struct" };
   }
   const where = error.instancePath === "" ? "the schema" : `"${nameOf(error.instancePath)}"`;
@@ -167,7 +167,7 @@ function messageOf(error: ErrorObject): string {
 }
 
 function hintOf(error: ErrorObject): string | undefined {
-  if (error.keyword === "uniqueItems") return "once is enough";
+  if (error.keyword === "uniqueItems") return "remove the duplicate";
   if (error.keyword === "type" && typeof error.data === "string" && [error.params["type"]].flat().includes("integer")) {
     if (/^[0-9]+$/.test(error.data)) return "leave the quotes out";
   }

@@ -54,7 +54,7 @@ function shortAdvice({ keyword, params, data, parentSchema }: ErrorObject): stri
   const key = String(params["additionalProperty"]);
   if (keyword !== "additionalProperties") return undefined;
   if (/^(tag|since|removed|ignorable|before|versions|frame|flows|systemTables)$/.test(key))
-    return "hawser works that out. Write only what the service has today";
+    return "hawser derives that itself. Write only what the service has today";
   if (parentSchema?.["title"] === "field" && !Object.hasOwn(data as object, "type"))
     return "a record is a type of its own: declare it under types, with fields";
   return Object.hasOwn(SHORT_HABITS, key) ? SHORT_HABITS[key] : undefined;

@@ -19,7 +19,7 @@ export function describeForeignText(text: string): YamlProblem | undefined {
   const conflict = mergeConflictIn(text);
   if (conflict !== undefined) {
     const span = { start: conflict.offset, end: endOfLine(text, conflict.offset) };
-    const hint = "keep what is right of both sides, and take the lines <<<<<<<, ======= and >>>>>>> out";
+    const hint = "resolve it, and remove the lines <<<<<<<, ======= and >>>>>>>";
     return { rule: "S001", span, message: "a merge conflict begins here", hint };
   }
   const brackets = isShortText(text) ? /^([^#\n]*\{[^#"'\n]*?)\b(\w+)\[\]/m.exec(text) : null;
@@ -104,7 +104,7 @@ function describeBadIndent(span: Span, text: string): YamlProblem {
   if (open !== undefined) return describeOpenBracket(text, span);
   const first = /[^\s]/.exec(text.slice(span.start));
   const start = span.start + (first?.index ?? 0);
-  const message = "this line is indented like none of those it could belong to";
+  const message = "the indentation of this line matches no enclosing level";
   return {
     rule: "S001",
     span: { start, end: endOfLine(text, start) },

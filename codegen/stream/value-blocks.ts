@@ -296,7 +296,7 @@ export class ValueBlocks {
   }
 
   #optional({ by, step }: OptionalStep, path: string, names: readonly string[]): Block {
-    if (by.kind === "rest") throw new NoEnd(`${path} is there if the frame goes on`);
+    if (by.kind === "rest") throw new NoEnd(`${path} is present only if the frame has more bytes`);
     if (by.kind === "prefix") {
       const flag = this.scalars.read(by.number, path);
       const cases = [

@@ -74,7 +74,11 @@ class Comparer {
     for (const [name, found] of left) {
       if (found === null) continue;
       const path = this.#pathOf(name, owners);
-      return { path, problem: `is ${shownValue(found)}, the meaning does not have it`, byte: this.#facts.byteOf(path) };
+      return {
+        path,
+        problem: `is ${shownValue(found)}, but the expected meaning does not have it`,
+        byte: this.#facts.byteOf(path),
+      };
     }
     return undefined;
   }

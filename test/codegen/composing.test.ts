@@ -147,7 +147,7 @@ test.each<[keyof typeof models, ValueRecord, string]>([
   [
     "composed",
     { type: "Padded", revision: 0, name: "ab", pad: bytes("ff ff"), after: 1 },
-    ".pad has 2 bytes, there is room for 1",
+    ".pad has 2 bytes, but only 1 fit",
   ],
 ])("%s cannot write %o", (schema, message, text) => {
   expect(() => written(schema, message)).toThrow(text);

@@ -183,7 +183,7 @@ describe("tables", () => {
           16.1  .1......     Order.express    true                  Whether it is urgent.
           16.2  ..000000     Order            filled up with zeros
 
-      Behind a point: the bit of the byte, from the left. Bytes that begin there are shown put together.
+      The digit after the point is the bit in the byte, counted from the left. Bytes that start there are shown realigned.
       "
     `);
   });

@@ -157,7 +157,7 @@ describe("errors", () => {
     ["./common/money.yaml: [Prise]", "", 'shop.yaml:3 I002 ./common/money.yaml has no type or family "Prise"'],
     ["./common/money.yaml: [Price, Unwanted]", "", "shop.yaml:3 L001 no message uses type Unwanted"],
     ["./common: [Price]", "", "shop.yaml:3 I001 cannot read common: it is not a file"],
-    ["./back.yaml: [Price]", "", "back.yaml:2 I001 the imports form a circle: shop.yaml → back.yaml → shop.yaml"],
+    ["./back.yaml: [Price]", "", "back.yaml:2 I001 the imports form a cycle: shop.yaml → back.yaml → shop.yaml"],
     [
       "./bits.yaml: [Price]",
       "",

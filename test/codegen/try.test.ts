@@ -102,7 +102,12 @@ test("fields can have other names, which are shown", async () => {
 test.each([
   ["another value", read.hex, { ...whole, quantity: 4 }, "ReadHoldingRegisters.quantity is 3, expected 4 (byte 10)"],
   ["another length", read.hex, { ...whole, length: 7 }, "frame.length is 6, expected 7 (byte 4)"],
-  ["a field too many", read.hex, read.meaning, "frame.transaction is 1, the meaning does not have it (byte 0)"],
+  [
+    "a field too many",
+    read.hex,
+    read.meaning,
+    "frame.transaction is 1, but the expected meaning does not have it (byte 0)",
+  ],
   ["a frame that is cut", "0001 0000 0006 11 03", undefined, "frame.length needs 8 bytes, 4 are left (byte 4)"],
 ])("%s is a difference", async (_what, hex, meaning, problem) => {
   const { status, stdout } = await tryFrames(modbus, { frames: [{ hex, meaning, name: "it" }] });

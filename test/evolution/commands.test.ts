@@ -145,7 +145,7 @@ describe("hawser check", () => {
     expect(warned).toMatchObject({ exitCode: 0, stdout: "" });
     expect(warned.stderr).toBe(
       [
-        "shop.yaml:4:16 warning C052 lock: version 1: it is frozen, and nothing keeps it so",
+        "shop.yaml:4:16 warning C052 lock: version 1: it is frozen, but no lock protects it",
         "  |",
         '4 |   1: { status: frozen, packing: byte, doc: "First." } # spoken since March',
         "  |                ^^^^^^ lock it: hawser freeze 1 shop.yaml",
@@ -158,7 +158,7 @@ describe("hawser check", () => {
     save(schema.replace("draft", "frozen"));
     const refused = await runHawser(["check", "shop.yaml"]);
     expect(refused.exitCode).toBe(1);
-    expect(refused.stderr).toContain("shop.yaml:5:16 C052 lock: version 2: it is frozen, and nothing keeps it so");
+    expect(refused.stderr).toContain("shop.yaml:5:16 C052 lock: version 2: it is frozen, but no lock protects it");
   });
 
   test("compares with the lock, an older schema, and a commit", async () => {
@@ -244,7 +244,7 @@ describe("hawser check", () => {
     expect(await runHawser(["check", "shop.yaml"])).toMatchObject({ exitCode: 0, printed: "" });
     save(`${renamed}    Cancel: { tag: 3, since: 2, doc: "Something else." }\n`);
     expect((await runHawser(["check", "shop.yaml"])).stderr).toContain(
-      "C021 used before: client.Cancel has tag 3, and something of that name had tag 2 once",
+      "C021 used before: client.Cancel has tag 3, but that name previously had tag 2",
     );
   });
 
@@ -350,8 +350,8 @@ describe("a lock that is not as it was written", () => {
     ["says another type", (text) => text.replace('"type":"u32"', '"type":"u64"'), "version 1 says wire sha256:"],
     ["says another range", (text) => text.replace("1..100", "1..50"), "version 1 says accept sha256:"],
     ["says another name", (text) => text.replace('"name":"id"', '"name":"no"'), "version 1 says source sha256:"],
-    ["names no type", (text) => text.replace('"type":"Id"', '"type":"It"'), "version 1 makes no sense ("],
-    ["holds no type", (text) => text.replace('"type":"Id"', '"type":"<"'), "version 1 makes no sense ("],
+    ["names no type", (text) => text.replace('"type":"Id"', '"type":"It"'), "version 1 is invalid ("],
+    ["holds no type", (text) => text.replace('"type":"Id"', '"type":"<"'), "version 1 is invalid ("],
     ["forgets a tag", (text) => text.replace(',"Cancel":2', ""), '"taken" lacks client.Cancel of version 1'],
     ["is that of another protocol", (text) => text.replace('"shop"', '"ship"'), "it is that of the protocol ship"],
   ];
@@ -394,7 +394,7 @@ From \`old.yaml\` to \`shop.yaml\`.
 
 ### Warnings
 
-- **C003** wider, line 8: version 1: Id took 1..100 and takes 1..200. Older programs refuse more, also in stored rows; keep the old form by before: { 2: { range: 1..100 } }.
+- **C003** wider, line 8: version 1: Id took 1..100 and takes 1..200. Older programs refuse more, also in stored rows; keep the old form with before: { 2: { range: 1..100 } }.
 
 ### Release notes
 

@@ -96,7 +96,7 @@ test("check and freeze say what a release does to each call, and check warns of 
   expect(stderr.match(/warning D012.*|(?<=\^ ).*/g)).toMatchInlineSnapshot(`
     [
       "warning D012 old clients: one row in which Status is Blocked makes List fail for clients of version 1",
-      "name what they see instead by olderAs, let the handlers look at callVersion, or retire version 1",
+      "set olderAs to the value that they should see instead, let the handlers look at callVersion, or retire version 1",
       "warning D012 old clients: one row in which Issue.votes is beyond its old limit makes List fail for clients of version 1",
       "let the handlers look at callVersion, or retire version 1",
       "warning D012 old clients: one row in which Issue.reporter has a value other than its default makes List fail for clients of version 1",

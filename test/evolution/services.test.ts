@@ -33,11 +33,11 @@ beforeEach(async () => {
 test.each([
   [/Charge\b/g, "Collect", "workers lose the route /work/Charge, and jobs that wait as Charge must end"],
   [/\b([Cc])harge\b/g, "$1ollect", "workers lose the route /work/Charge"],
-  [/Open\b/g, "Start", "callers over HTTP lose the route /commands/Open"],
-  [/Balance\b/g, "Total", "callers over HTTP lose the routes /queries/Balance and /watch/Balance"],
-  [/Forbidden/g, "Denied", 'callers in JSON lose the type "Forbidden"'],
-  [/\baccount\b/g, "owner", 'callers in JSON lose the field "account"'],
-  [/Small/g, "Basic", 'callers in JSON lose the value "Small"'],
+  [/Open\b/g, "Start", "HTTP callers lose the route /commands/Open"],
+  [/Balance\b/g, "Total", "HTTP callers lose the routes /queries/Balance and /watch/Balance"],
+  [/Forbidden/g, "Denied", 'JSON callers lose the type "Forbidden"'],
+  [/\baccount\b/g, "owner", 'JSON callers lose the field "account"'],
+  [/Small/g, "Basic", 'JSON callers lose the value "Small"'],
   [/credit/g, "funds", "keep credit, or allow it with --allow-source and release a new major version"],
   [/payer/g, "debtor", "timers that are set stay"],
 ])("the rename of %s says what breaks, and needs one flag", async (name, other, harm) => {

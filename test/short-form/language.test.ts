@@ -33,7 +33,7 @@ describe("a problem points at the short file, in its words", () => {
     ],
     [
       withField("{ type: int, since: 2 }"),
-      '3:34 S011 unknown key "since" | hawser works that out. Write only what the service has today',
+      '3:34 S011 unknown key "since" | hawser derives that itself. Write only what the service has today',
     ],
     [
       withField("{ type: string, pattern: a+ }"),
@@ -67,7 +67,7 @@ describe("a problem points at the short file, in its words", () => {
     ],
     [
       "service: s\ncommands: { A: {} }\nqueries: { A: {} }",
-      "3:12 H001 A is among the commands too | take another name",
+      "3:12 H001 A is among the commands too | choose another name",
     ],
     [
       `service: s\nmigrations: { fill: a }\n${ping}`,

@@ -48,7 +48,7 @@ function numberNotes({ model: { all } }: ManualSource): Block[] {
   const scaling =
     "Where a formula is given, raw is the integer on the wire, and programs see its value. Units, limits and examples are about this value. Encoders write the raw number whose value is nearest, and of two that are equally near the one further from 0. They refuse a value whose raw number is not allowed.";
   const orders =
-    "The fields from one whole byte to the next have one order of bits. If it is the lowest bits first, they fill each byte from its lowest bit up, although the pictures list them from left to right. A number of whole bytes that begins inside a byte has the order of the fields before it.";
+    "The fields between two byte boundaries have the same bit order. If it is the lowest bits first, they fill each byte from its lowest bit up, although the pictures list them from left to right. A number of whole bytes that begins inside a byte has the order of the fields before it.";
   return [
     ...(steps.some((step) => hasScaling(step, all)) ? [paragraph(scaling)] : []),
     ...(steps.some((step) => hasLowBitsFirst(step, all)) ? [paragraph(orders)] : []),

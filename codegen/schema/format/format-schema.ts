@@ -41,7 +41,7 @@ function requireSame(data: SchemaValue, before: string, after: string, file: str
   const sink = new DiagnosticSink(after, file);
   const again = readSchemaSource(after, sink);
   if (again === undefined || canonicalText(again.data) !== canonicalText(data)) {
-    throw new FormatError(`the formatted text of ${file} would say something else`);
+    throw new FormatError(`the formatted text of ${file} would change its meaning`);
   }
   const lost = missing(texts(before), texts(after));
   if (lost !== undefined) throw new FormatError(`the formatted text of ${file} would not have the comment "${lost}"`);

@@ -63,7 +63,7 @@ class Resolver {
     if (!chain.includes(imported)) return this.scopeOf(imported, chain);
     const circle = [...chain.slice(chain.indexOf(imported)), imported].map((one) => one.file).join(" → ");
     const hint = "move what they share into a file of its own";
-    file.sink.report("I001", file.source.key(child("/imports", path)), `the imports form a circle: ${circle}`, hint);
+    file.sink.report("I001", file.source.key(child("/imports", path)), `the imports form a cycle: ${circle}`, hint);
     return undefined;
   }
 }
@@ -112,7 +112,7 @@ function add(entry: Entry, { file, span, name }: ImportSite, own: Scope, scope: 
     file.sink.report(
       "I003",
       span,
-      `${subject} is imported with another order of bytes or bits already`,
+      `${subject} is already imported with another byte order or bit order`,
       `write frame.byteOrder and frame.bitOrder in ${other.home.file}`,
     );
   else

@@ -52,7 +52,7 @@ export class SchemaFiles {
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       const orPackage = path.includes("/") && !path.startsWith(".") ? ", or with the name of an installed package" : "";
-      return refuse(`cannot read ${file}: ${reason}`, `the path begins at the folder of this file${orPackage}`);
+      return refuse(`cannot read ${file}: ${reason}`, `the path must start at the folder of this file${orPackage}`);
     }
     const sink = this.#root.sink.imported(text, this.#imports.nameOf?.(file) ?? file);
     const source = this.#readLong(text, sink, file);

@@ -17,7 +17,7 @@ export function withoutAllowed(findings: readonly Finding[], text: string, sourc
     .filter((allowance) => !findings.some((finding) => isAllowed(finding, allowance)))
     .map(({ id, span }): Finding => {
       const isLint = Object.hasOwn(lints, id);
-      const message = isLint ? `there is nothing here that ${id} has anything to say about` : `there is no lint ${id}`;
+      const message = isLint ? `${id} reports nothing here` : `there is no lint ${id}`;
       return { lint: "L022", span, message, hint: isLint ? "remove the comment" : "see hawser lint --help" };
     });
   const left = findings.filter((finding) => !allowances.some((allowance) => isAllowed(finding, allowance)));

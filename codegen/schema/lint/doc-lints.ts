@@ -14,9 +14,14 @@ function lintSentence(context: LintContext, { doc, pointer }: DocumentedThing): 
   // Georgian has capital letters but does not begin sentences with them.
   if (/(?!\p{Script=Georgian})\p{Ll}/u.test(first)) {
     const hint = `begin with "${first.toUpperCase()}", or with another word`;
-    context.reportValue("L010", pointer, `a doc begins like a sentence, this one with "${first}"`, hint);
+    context.reportValue(
+      "L010",
+      pointer,
+      `a doc should start with a capital letter, but this one starts with "${first}"`,
+      hint,
+    );
   } else if (!sentenceEnd.test(text)) {
-    context.reportValue("L010", pointer, "a doc ends like a sentence", "end it with a full stop");
+    context.reportValue("L010", pointer, "a doc should end like a sentence", "end it with a full stop");
   }
 }
 
@@ -30,7 +35,7 @@ function lintMeaning(context: LintContext, { doc, pointer, names }: DocumentedTh
   const said = wordsOf(doc).filter((word) => !emptyWords.has(word));
   if (said.some((word) => !known.has(word))) return;
   const hint = "describe its purpose, the meaning of its values, or their source";
-  context.reportValue("L011", pointer, `this says no more than the name "${name}"`, hint);
+  context.reportValue("L011", pointer, `this doc only repeats the name "${name}"`, hint);
 }
 
 /**

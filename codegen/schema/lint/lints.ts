@@ -47,7 +47,7 @@ export const lints: Readonly<Record<LintId, Lint>> = {
   },
   L012: {
     topic: "unit",
-    summary: "An integer has a `unit` if its name is that of a time or a size.",
+    summary: "An integer has a `unit` if its name suggests a time or a size.",
     reason: "Otherwise somebody confuses seconds and milliseconds.",
   },
   L013: {
@@ -57,7 +57,7 @@ export const lints: Readonly<Record<LintId, Lint>> = {
   },
   L014: {
     topic: "no effect",
-    summary: "A constraint excludes some value of the type.",
+    summary: "A constraint excludes at least one value of the type.",
     reason: "A limit without effect misleads readers.",
   },
   L015: {
@@ -92,12 +92,12 @@ export const lints: Readonly<Record<LintId, Lint>> = {
   },
   L021: {
     topic: "pattern",
-    summary: "A pattern does not repeat a repetition.",
+    summary: "A pattern has no nested repetitions.",
     reason: "Otherwise the time to match a peer's text can double with every character.",
   },
   L022: {
     topic: "lint comment",
-    summary: "A comment that allows a lint has an effect.",
+    summary: "A `lint: allow` comment suppresses at least one finding.",
     reason: "Otherwise it would hide the next problem in this place.",
   },
   L023: {
@@ -107,8 +107,8 @@ export const lints: Readonly<Record<LintId, Lint>> = {
   },
   L024: {
     topic: "range",
-    summary: "An end of a range of physical values is not just short of a step.",
-    reason: "Otherwise that step is outside, and encoders refuse the end itself.",
+    summary: "A bound of a physical range does not round to a step outside that range.",
+    reason: "Otherwise encoders refuse the bound itself.",
   },
   L025: {
     topic: "long claims",
@@ -135,7 +135,7 @@ export const lints: Readonly<Record<LintId, Lint>> = {
   },
   L029: {
     topic: "default of a flag",
-    summary: "A default does not set a flag.",
+    summary: "A default does not turn on the flag of a `when`.",
     reason:
       "A message whose flag is off would have it on in another version. `check` and `generate` also warn of this.",
   },

@@ -55,7 +55,7 @@ function lintUnit(context: LintContext, { name, pointer, site, definition }: Typ
   if (!measureName.test(name) || definition.unit !== undefined || inheritsUnit(context, site.type)) return;
   // A type whose name is a measure was already reported.
   if (site.type.kind === "named" && measureName.test(site.type.name)) return;
-  const message = `"${name}" is a time or a size, and nothing says in which unit`;
+  const message = `"${name}" looks like a time or a size, but has no unit`;
   context.reportKey("L012", pointer, message, "add a unit, such as unit: ms or unit: bytes");
 }
 
@@ -85,5 +85,5 @@ function lintSafety(context: LintContext, { name, site, definition, lifetime }: 
   if (!isSafe && !isMeasure) return;
   const why = isSafe ? `with the range ${definition.range}` : `of ${definition.unit}`;
   const hint = `write ${type.name.replace("64", "53")}: the same bytes, and a number in TypeScript`;
-  context.reportType("L015", site, type, `"${name}" ${why} never leaves the safe integers`, hint);
+  context.reportType("L015", site, type, `"${name}" ${why} is always a safe integer`, hint);
 }

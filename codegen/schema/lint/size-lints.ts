@@ -59,7 +59,7 @@ function lintLimit(context: LintContext, { name, site, definition }: TypedThing,
   if (limit !== undefined && parseRange(limit).max !== undefined) return;
   const subject = isWhole ? `"${name}"` : `${typeText(part)} in "${name}"`;
   const most = lengthRangeOf(part.length).max;
-  const message = `${subject} has a ${word} of up to ${most}, and nothing says that less is meant`;
+  const message = `${subject} has a ${word} of up to ${most}, and no constraint limits it`;
   const hint = isWhole
     ? `add ${word}: ..1000, or frame.maxSize`
     : "give it a name under types with a limit, or add frame.maxSize";

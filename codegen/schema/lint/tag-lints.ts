@@ -10,7 +10,7 @@ export function lintTags(context: LintContext): void {
     if ("enum" in type) {
       lintGaps(context, `${pointer}/values`, Object.values(type.values), type.reserved, "add reserved:");
       if (type.unknown === undefined && context.isOpen(context.lifetimeOf(name))) {
-        const message = `${name} does not say what becomes of a number that no value has`;
+        const message = `${name} does not say how to treat an unlisted number`;
         const hint = "unknown: reject refuses the message; unknown: keep gives { unknown: number }";
         context.reportKey("L019", pointer, message, `add one: ${hint}`);
       }

@@ -19,7 +19,7 @@ export function lintValues(context: LintContext): void {
   for (const { pointer, definition } of typedThings(context)) {
     if (definition.pattern === undefined || !repeatsRepetition(definition.pattern)) continue;
     const message = "this repeats a group that holds a repetition, which can take exponential time";
-    context.reportValue("L021", `${pointer}/pattern`, message, "write it without one of the two");
+    context.reportValue("L021", `${pointer}/pattern`, message, "remove one of the two repetitions");
   }
   lintFlagDefaults(context);
 }

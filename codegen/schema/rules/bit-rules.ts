@@ -133,7 +133,7 @@ class BitRule {
     // After a wrong field, the author may mean another position.
     const first = progress.hasProblem ? undefined : progress.first;
     if (first !== undefined && place.bit === undefined) {
-      const message = `${what} at a bit that differs between frames, because of "${progress.composite?.name}"`;
+      const message = `${what} at a bit offset that differs between frames, because of "${progress.composite?.name}"`;
       this.#report(progress.composite ?? first, [message, fillHint(place)]);
     } else if (first !== undefined && !isFilled) {
       const message = `${what} inside a byte: ${place.bit} of 8 bits are used from "${first.name}" on`;
@@ -197,7 +197,7 @@ class BitRule {
     const hint = !this.#isPacked
       ? fillHint(place)
       : first === undefined
-        ? "an optional value is simple there: a number, enum, string or bytes"
+        ? "there, an optional value must be a number, enum, string or bytes"
         : "fill the byte before it: fill: align<1>";
     if (role?.kind === "check") return [starts, hint];
     if (form === "shifted") return role?.kind !== "used" && canShift(step, place, version) ? undefined : [starts, hint];
@@ -208,14 +208,14 @@ class BitRule {
     const other = steps.find((one) => !canShare(one, version));
     if (other === undefined) {
       const list = steps.find((one) => one.kind === "list" && leastBits(one.item, version) === 0);
-      return list && [`an element of "${name}" can take no bits`, "give every element a field that is always there"];
+      return list && [`an element of "${name}" can take no bits`, "give every element a field that is always present"];
     }
     if (base.kind === "float") return [starts, `read it as u${base.bits} and convert it in the program; or ${hint}`];
     if (place.bit !== 0 || hasPresenceBit(base)) return [starts, hint];
     const what = other === base ? `it is ${other.notation}` : `it holds ${other.notation ?? "another kind of value"}`;
     const ends = bitAfter(step, 0, version) === 0 ? "has elements that end" : "can end";
     return [
-      `"${name}" ${ends} inside a byte, and ${what}; only integers with a count or a condition can`,
+      `"${name}" ${ends} inside a byte, and ${what}; only integers can share bytes, also in counted lists and conditional fields`,
       base.kind === "list" && base.extent.kind === "end"
         ? "nothing would tell elements from the bits that fill the last byte: give the list a count, or read bytes<rest> and split it in the program"
         : "use a struct that ends with fill: align<1>",

@@ -16,14 +16,14 @@ export function checkCallers(context: RuleContext): void {
 
 function checkCaller(context: RuleContext, caller: string): void {
   if (!callKinds.some((kind) => Object.hasOwn(context.document.messages, kind))) {
-    const message = "caller is for services, and this schema has no commands, queries or work";
+    const message = "caller is for services, and this schema has no commands, queries or jobs";
     context.reportKey("D008", "/caller", message, "remove it");
   }
   const type = context.typeNamed(caller);
   // T002 reports a type that does not exist.
   if (type === undefined || "struct" in type) return;
   const hint = `name a struct with a field for each claim, such as struct: { role: ${caller} }`;
-  context.reportValue("D008", "/caller", `${caller} is not a struct, so its values have no claims by name`, hint);
+  context.reportValue("D008", "/caller", `${caller} is not a struct, so it has no named claims`, hint);
 }
 
 function checkClaimsFamily(context: RuleContext): void {

@@ -31,9 +31,10 @@ type Earlier = ReadonlyMap<string, Field>;
 /** A field that says how long a later one is. */
 function lengthProblem(context: RuleContext, field: Field, earlier: Earlier): Problem | undefined {
   const is = `"${field.name}" is the length of a later field`;
-  if (isComputed(field)) return [`${is}, and has its number already`, "write a plain integer, or a fixed size there"];
+  if (isComputed(field))
+    return [`${is}, but its value is already determined`, "write a plain integer, or a fixed size there"];
   if (isNullable(context, field)) return [`${is}, so it cannot be null`, "write null<n, bytes<u16>>"];
-  return isConditional(field, earlier) ? [`${is}, so it is always there`, inStruct] : undefined;
+  return isConditional(field, earlier) ? [`${is}, so it cannot be absent`, inStruct] : undefined;
 }
 
 /** A field with `when` or `by`. */
@@ -46,7 +47,7 @@ function decisionProblem(
   const { when, by, value } = field.definition;
   const condition = when === undefined ? undefined : conditionOf(when);
   if (value !== undefined && condition?.values !== undefined && isConditional(field, earlier))
-    return [`"${field.name}" never changes, so it is always there`, inStruct];
+    return [`"${field.name}" is a constant, so it cannot be absent`, inStruct];
   // `when: size` on what `size` counts only says that an empty value is absent.
   const isOwnLength = when !== undefined && lengthsIn(field.site.type).includes(when);
   for (const name of [isOwnLength ? undefined : condition?.part, by]) {
@@ -71,8 +72,8 @@ function elementProblem(context: RuleContext, type: TypeExpression): Problem | u
       visitFieldLengths(inner, (part, { name }) => {
         if (part.kind === "sized" && isFixed(context, part.content, [])) return;
         problem = [
-          `"${name}" is the length of elements that can differ`,
-          `write sized<${name}, T> with a T of one size`,
+          `"${name}" is the length of elements whose sizes can differ`,
+          `write sized<${name}, T> with a T of fixed size`,
         ];
       });
   });
@@ -139,4 +140,4 @@ export function isFixed(context: RuleContext, type: TypeExpression, open: readon
   );
 }
 
-const inStruct = "put the fields that come together into a struct, and give when to the field with the struct";
+const inStruct = "put the fields that belong together into a struct, and put when on the field of that struct";

@@ -124,7 +124,7 @@ function checkRanges(
     if (text === undefined) return;
     const others = inherited.map((constraints) => constraints[key]).filter((other) => other !== undefined);
     const message = `no value is left: ${typeText(site.type)} has ${key} ${others.join(" and ")} already`;
-    context.reportValue("R007", `${site.pointer}/${key}`, message, "narrow the range of the type, not beyond it");
+    context.reportValue("R007", `${site.pointer}/${key}`, message, "choose a range that overlaps the type's range");
     return;
   }
   checkSomethingLeft(context, site, left, inherited);
@@ -146,11 +146,11 @@ function checkPhysicalRange(
   const left = rawNumbersLeft(carried, [...constraints, own], scaling);
   const all = `the physical values of this ${typeText(type)} are ${physicalText(carried, scaling)}`;
   if (min === undefined && max === undefined)
-    report("R002", `".." has no end, so it says nothing`, "give it one, or remove range");
+    report("R002", `".." has no bounds, so it has no effect`, "add a bound, or remove range");
   else if (min !== undefined && max !== undefined && min > max)
     report("R002", `${own.range} is empty: ${min} is greater than ${max}`, `write ${max}..${min}`);
   else if ([raw.min, raw.max].some((end) => end !== undefined && (end < carried.min || end > carried.max)))
-    report("R003", `${own.range} is beyond what ${typeText(type)} carries with its scale and offset`, all);
+    report("R003", `${own.range} is beyond what ${typeText(type)} can hold with its scale and offset`, all);
   else if (left.min > left.max)
     report("R007", `no value is left: no step of ${scaling.scale} is in all ranges of this number`, "widen the range");
 }
@@ -181,11 +181,11 @@ function checkRange(
   const key = pointer.slice(pointer.lastIndexOf("/") + 1);
   if (!isIntegerRange(text)) {
     const hint = "write whole numbers, or give it a scale";
-    context.reportValue("R003", pointer, `${text} has an end that is no integer of ${typeText(base)}`, hint);
+    context.reportValue("R003", pointer, `${text} has a bound that is not an integer of ${typeText(base)}`, hint);
     return false;
   }
   if (min === undefined && max === undefined) {
-    context.reportValue("R002", pointer, `".." has no end, so it says nothing`, `give it one, or remove ${key}`);
+    context.reportValue("R002", pointer, `".." has no bounds, so it has no effect`, `add a bound, or remove ${key}`);
     return false;
   }
   if (min !== undefined && max !== undefined && min > max) {
@@ -194,7 +194,7 @@ function checkRange(
   }
   const beyond = [min, max].find((end) => end !== undefined && (end < range.min || end > range.max));
   if (beyond === undefined) return true;
-  const message = `${beyond} is beyond what ${typeText(base)} carries`;
+  const message = `${beyond} is beyond what ${typeText(base)} can hold`;
   context.reportValue("R003", pointer, message, `the ${key} of ${typeText(base)} is ${range.min}..${range.max}`);
   return false;
 }
@@ -225,7 +225,7 @@ function checkNot(
   const seen = new Set<number | bigint | string>();
   for (const [index, value] of (site.own.not ?? []).entries()) {
     const pointer = `${site.pointer}/not/${index}`;
-    if (seen.has(value)) context.reportValue("R006", pointer, `${value} is listed twice`, "once is enough");
+    if (seen.has(value)) context.reportValue("R006", pointer, `${value} is listed twice`, "remove the duplicate");
     seen.add(value);
     if (range !== undefined) {
       const fits = isInteger(value) && BigInt(value) >= range.min && BigInt(value) <= range.max;
@@ -254,7 +254,7 @@ function isInteger(value: number | bigint | string): value is number | bigint {
 function checkWithoutEffect(context: RuleContext, site: ConstraintSite, base: TypeExpression): void {
   const { pointer, own } = site;
   if (own.check !== undefined && constraintKeys.every((key) => own[key] === undefined)) {
-    const message = "check belongs to the constraints beside it, but there are none";
+    const message = "check applies to the constraints beside it, but there are none";
     context.reportKey("R005", `${pointer}/check`, message, "remove it, or write it where the constraints are");
   }
   const isFloat = /^f(32|64)/.test(typeText(base));

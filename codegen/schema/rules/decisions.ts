@@ -60,7 +60,10 @@ export class Decisions {
           ];
     if (range === undefined)
       return [
-        [`"${name}" is ${typeText(site.type)}, which cannot decide anything`, "refer to a number, a flag or a text"],
+        [
+          `"${name}" is ${typeText(site.type)}, which when and by cannot refer to`,
+          "refer to a number, a flag or a text",
+        ],
       ];
     const problems = [
       tooWide(integerOf(this.#context, type)),
@@ -111,7 +114,7 @@ export class Decisions {
     if (last - first < listedNumbersMax) return undefined;
     return [
       `a range of an enum that keeps unknown values has at most ${listedNumbersMax} numbers`,
-      `turn it round: ${name}!=…`,
+      `negate the condition: ${name}!=…`,
     ];
   }
 }

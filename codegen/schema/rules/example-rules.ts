@@ -20,7 +20,7 @@ export function checkExamples(context: RuleContext): void {
     if (context.typeNamed(alias.name)?.example !== undefined) continue;
     const lacking = lackingExample(context, alias.site.type, alias.constraints.count);
     if (lacking === undefined) continue;
-    const message = `type ${alias.name} can give no example: ${lacking}`;
+    const message = `type ${alias.name} needs an example: ${lacking}`;
     context.reportKey("E004", alias.pointer, message, "add example: and a value");
   }
   for (const group of context.groups) {
@@ -56,7 +56,7 @@ function checkField(context: RuleContext, group: FieldGroup, field: Field): void
   checkCases(context, field);
   const lacking = lackingExample(context, site.type, definition.count);
   if (lacking !== undefined) {
-    const message = `"${field.name}" of ${group.name} can give no example: ${lacking}`;
+    const message = `"${field.name}" of ${group.name} needs an example: ${lacking}`;
     context.reportKey("E004", pointer, message, "add example: and a value, or use a type that has one");
     return;
   }
@@ -68,7 +68,7 @@ function checkWithoutValue(context: RuleContext, { name, pointer, definition }: 
   const isKnown = fieldSequences(context).some(({ entries }) => entries.some(({ field }) => field.pointer === pointer));
   for (const key of ["example", "default", "ignorable"] as const) {
     if (definition[key] === undefined || !isKnown) continue;
-    const message = `"${name}" follows from the rest of the message, so no value has it`;
+    const message = `"${name}" is computed by the encoder, so it is not part of the value`;
     context.reportKey("E006", `${pointer}/${key}`, message, `remove ${key}`);
   }
 }
@@ -78,7 +78,7 @@ function checkCases(context: RuleContext, { name, cases }: Field): void {
   for (const site of cases) {
     const lacking = lackingExample(context, site.type, undefined);
     if (lacking === undefined) continue;
-    const message = `this type of "${name}" can give no example: ${lacking}`;
+    const message = `this type of "${name}" needs an example: ${lacking}`;
     context.reportType("E004", site, site.type, message, "add example:, or give this type a name that has one");
   }
 }
@@ -92,7 +92,7 @@ function checkInherited(context: RuleContext, field: Field): void {
     return;
   const [problem] = ofExample(valueProblems(context, type, [field.definition], inherited, field.pointer));
   if (problem === undefined) return;
-  const message = `the example of ${type.name} is none for "${field.name}": ${problem.message}`;
+  const message = `the example of ${type.name} is not valid for "${field.name}": ${problem.message}`;
   context.reportKey("E004", field.pointer, message, "add example: and a value that fits");
 }
 
@@ -106,11 +106,11 @@ function lackingExample(context: RuleContext, type: TypeExpression, count: strin
       return undefined;
     case "primitive":
     case "simple":
-      return type.name === "bool" || isBit(type.name) ? undefined : `nothing says what a typical ${type.name} is`;
+      return type.name === "bool" || isBit(type.name) ? undefined : `there is no example of ${type.name}`;
     case "string":
     case "bytes":
     case "fixedBytes":
-      return `nothing says what a typical ${typeText(type)} is`;
+      return `there is no example of ${typeText(type)}`;
     case "list":
       return lackingExample(context, type.element, undefined);
     case "map": {
@@ -122,7 +122,7 @@ function lackingExample(context: RuleContext, type: TypeExpression, count: strin
     case "null":
       return lackingExample(context, type.content, undefined);
     case "function":
-      return `nothing says what a typical value of ${type.name} is`;
+      return `there is no example of ${type.name}`;
     case "message":
     case "tag":
     case "length":

@@ -72,7 +72,7 @@ function checkRefusals(context: RuleContext, flow: FlowDefinition, pointer: stri
       context.reportValue("F004", at, `${refusal} is an answer of this flow already`, "list it once");
     } else if (ask?.owner.family === "work") {
       const hint = "list it under answer; a worker throws an error to get another attempt";
-      context.reportValue("F004", at, `${flow.ask} is work, which has no refusals`, hint);
+      context.reportValue("F004", at, `${flow.ask} is a job, and jobs have no refusals`, hint);
     }
   }
 }
@@ -95,10 +95,10 @@ function checkCalls(context: RuleContext): void {
       const [first, ...others] = flows.filter(([, { ask }]) => ask === name).map(([flow]) => flow);
       if (first === undefined) {
         const hint = `add to flows: ${camelCase(name)}: { ask: ${name}, answer: [...] }`;
-        context.reportKey("F005", `/messages/${kind}/${name}`, `no flow says what answers ${name}`, hint);
+        context.reportKey("F005", `/messages/${kind}/${name}`, `no flow lists the answers to ${name}`, hint);
       }
       for (const other of others) {
-        const message = `${name} asks in the flow ${first} already`;
+        const message = `${name} is already the ask of the flow ${first}`;
         context.reportValue("F005", `${child("/flows", other)}/ask`, message, "list all its answers in one flow");
       }
     }

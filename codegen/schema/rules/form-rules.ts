@@ -47,7 +47,8 @@ function checkForm(
   if (form.encoding !== undefined)
     report("encoding", encodingProblem(context, form.encoding, type, "fill" in form || "terminator" in form));
   if (form.trailingZeros !== undefined) report("trailingZeros", trimmingProblem(context, type));
-  else if (form.bytesMin !== undefined) report("bytesMin", ["nothing is left out", "add trailingZeros: omit"]);
+  else if (form.bytesMin !== undefined)
+    report("bytesMin", ["bytesMin has no effect without trailingZeros", "add trailingZeros: omit"]);
 }
 
 function encodingProblem(
@@ -70,7 +71,7 @@ function encodingProblem(
     ];
   const isOdd = typeof type.length === "number" && type.length % 2 === 1;
   return isOdd
-    ? [`${type.length} bytes are no whole number of code units`, "string[n] counts bytes, two for each"]
+    ? [`${type.length} bytes are not a whole number of code units`, "string[n] counts bytes, two for each"]
     : undefined;
 }
 
@@ -79,7 +80,7 @@ function trimmingProblem(context: RuleContext, type: TypeExpression | undefined)
   const content = typeText(type.content);
   if (!isFixed(context, type.content, []))
     return [
-      `${content} has no fixed size, so nothing says how many zeros are missing`,
+      `${content} has no fixed size, so decoders cannot tell how many zeros are missing`,
       "use numbers, bytes[n], string[n] and list[n, T]",
     ];
   if (hasComputed(context, type.content))

@@ -36,7 +36,7 @@ function checkRoles(context: RuleContext): void {
   }
   for (const { site, name } of context.aliases.values()) {
     if (!roles.has(site.type.kind)) continue;
-    const message = `${typeText(site.type)} is about the bytes around a field, so ${name} cannot stand for it`;
+    const message = `${typeText(site.type)} describes the bytes around a field, so ${name} cannot be an alias of it`;
     context.reportType("P003", site, site.type, message, "write it in the field");
   }
   for (const group of context.groups) {
@@ -50,7 +50,7 @@ function checkRole(context: RuleContext, group: FieldGroup, field: Field, tag: F
   const { type } = site;
   if (!roles.has(type.kind)) return;
   const report = (message: string, hint: string) => context.reportType("P003", site, type, message, hint);
-  if (site.optional) report(`"${name}" is always there`, "leave the ? out");
+  if (site.optional) report(`"${name}" cannot be optional`, "leave the ? out");
   if (type.kind === "length" && group.kind === "tail") {
     report(`nothing follows "${name}" that it could count`, "write it in the header");
   }
@@ -74,7 +74,7 @@ function checkKeys(context: RuleContext): void {
   const { frame, messages } = context.document;
   for (const key of ["magic", "version", "tag"] as const) {
     if (frame.head === undefined || frame[key] === undefined) continue;
-    const message = `the header has the place of ${key}`;
+    const message = `the header replaces ${key}`;
     const field = key === "tag" ? "tag<u8>" : key === "magic" ? "value:" : "a number with value:";
     context.reportKey("P004", `/frame/${key}`, message, `write it as a field of the header, with ${field}`);
   }
@@ -151,7 +151,7 @@ function checkFunctions(context: RuleContext): void {
         return;
       }
       if (functions !== undefined) return;
-      const message = `nothing says where the function "${name}" is`;
+      const message = `the schema names no module for the function "${name}"`;
       const known = part.kind === "check" ? checksumHint(name) : undefined;
       const hint = known ?? "name its module at the root of the schema: functions: ./functions.ts";
       context.reportType("P005", site, part, message, hint);

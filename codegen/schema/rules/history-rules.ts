@@ -25,7 +25,7 @@ export function checkHistory(context: RuleContext): readonly number[] {
           "declare it under versions",
         );
       else if (changed <= since) {
-        const message = `it is there only since version ${since}, so it has no form before version ${changed}`;
+        const message = `it exists only since version ${since}, so it has no form before version ${changed}`;
         context.reportKey("V011", `${pointer}/before/${changed}`, message, "write the first version with the new form");
       } else if (changed >= removed) {
         const message = `it is removed in version ${removed}, so no version has the new form`;
@@ -52,7 +52,7 @@ function checkField(context: RuleContext, group: FieldGroup, field: Field): void
     !["head", "tail"].includes(group.kind) &&
     !["tag", "length", "check", "align"].includes(site.type.kind) &&
     [definition.value, definition.by, definition.inline].every((key) => key === undefined);
-  const problem = isPlain ? referenceTo(name, context) : "is no ordinary field of a message, struct or case";
+  const problem = isPlain ? referenceTo(name, context) : "is not an ordinary field of a message, struct or case";
   if (problem !== undefined) {
     const hint = "add a new field with since, and write removed on this one";
     context.reportKey("V011", `${pointer}/before`, `"${name}" ${problem}, so it cannot change`, hint);
@@ -64,7 +64,7 @@ function checkField(context: RuleContext, group: FieldGroup, field: Field): void
       context.reportValue(
         "V011",
         `${pointer}/before/${changed}/name`,
-        "tokens have a claim's name, so it cannot change",
+        "tokens contain the name of a claim, so it cannot change",
         hint,
       );
     }
@@ -162,7 +162,7 @@ function shrinkage(before: Step, after: Step, all: VersionModel): string | undef
   }
   const [was, is] = [before, after].map((step) => acceptedValues(step, all, () => undefined).extent);
   if (was !== undefined && is !== undefined && (is.min > was.min || is.max < was.max))
-    return `takes ${is.min}..${is.max}, and the one before it ${was.min}..${was.max}`;
+    return `takes ${is.min}..${is.max}, but the one before it takes ${was.min}..${was.max}`;
   if (before.kind === "list" && after.kind === "list")
     return (
       shrinkage(before.item, after.item, all) ?? (before.key && after.key && shrinkage(before.key, after.key, all))

@@ -54,7 +54,7 @@ function checkInline(context: RuleContext, group: FieldGroup, { name, pointer, d
   const values = { by: valuesOfCases(definition.cases), when: condition?.values };
   for (const key of ["by", "when"] as const) {
     if (decided[key] === undefined || (decided[key] === tag?.name && isDecided(context, group, values[key]))) continue;
-    const message = `"${name}" is inlined, so its fields are known before a message is read`;
+    const message = `"${name}" is inlined, so its fields must be the same in every frame of a message`;
     const hint = "only the tag of the header can decide on them, where each message has one tag; or leave inline out";
     context.reportKey("P006", `${pointer}/${key}`, message, hint);
   }
@@ -91,16 +91,16 @@ function checkConstant(context: RuleContext, { name, pointer, definition, site }
   const at = `${pointer}/value`;
   const condition = definition.when === undefined ? undefined : conditionOf(definition.when);
   if (!isPlain(context, base)) {
-    const message = `${typeText(site.type)} has no value that could be in a schema as a constant`;
+    const message = `${typeText(site.type)} cannot be a constant`;
     context.reportKey(
       "P007",
       at,
       message,
-      "a constant is an integer, a text or bytes[n]; give the parts of a struct theirs",
+      "a constant is an integer, a text or bytes[n]; for a struct, make each of its fields a constant",
     );
   } else if (site.optional || (condition !== undefined && condition.values === undefined)) {
-    const message = `"${name}" never changes, so no program could say whether it is there`;
-    context.reportKey("P007", at, message, "leave it always there, or leave value out");
+    const message = `"${name}" is a constant, so a program cannot choose whether it is present`;
+    context.reportKey("P007", at, message, "make it required, or remove value");
   } else {
     for (const problem of valueProblems(context, site.type, [], definition.value ?? null, at)) {
       context.reportValue(problem.rule, problem.pointer, problem.message, problem.hint);
@@ -108,7 +108,7 @@ function checkConstant(context: RuleContext, { name, pointer, definition, site }
   }
   for (const key of withoutMeaning) {
     if (definition[key] === undefined) continue;
-    context.reportKey("P007", `${pointer}/${key}`, `"${name}" never changes, so ${key} says nothing`, "remove it");
+    context.reportKey("P007", `${pointer}/${key}`, `"${name}" is a constant, so ${key} has no effect`, "remove it");
   }
 }
 
@@ -127,29 +127,25 @@ function checkPairs(context: RuleContext, { name, pointer, definition, site, cas
     context.reportKey("P008", `${pointer}/${key}`, message, hint);
   const { by, when, fill } = definition;
   if (by !== undefined && definition.cases === undefined) {
-    report("by", `"${by}" decides on the type, and there is only one`, "add cases: with the types of some values");
+    report("by", `"${by}" chooses the type, but there are no cases`, "add cases: with the types of some values");
   }
   if (by === undefined && definition.cases !== undefined) {
-    report("cases", "nothing says which case it is", "add by: and the name of an earlier field");
+    report("cases", "cases needs a field that chooses between them", "add by: and the name of an earlier field");
   }
   if (when !== undefined && site.optional) {
-    report("when", `"${name}" has a flag of its own (?), and when says the same`, "leave one of them out");
+    report("when", `"${name}" has both a presence flag (?) and when`, "leave one of them out");
   }
   for (const one of definition.refusesOthers ? [site, ...cases] : cases) {
     if (!one.optional) continue;
     context.reportType("T001", one, one.type, "only a field can be optional, not a case of it", "leave the ? out");
   }
   if ((by !== undefined || when !== undefined) && roles.has(site.type.kind)) {
-    report(by === undefined ? "when" : "by", `"${name}" is always there, and has one type`, "remove it");
+    report(by === undefined ? "when" : "by", `"${name}" must always be present, with one type`, "remove it");
   }
   const isFilled =
     site.type.kind === "fixedBytes" || (site.type.kind === "string" && typeof site.type.length === "number");
   if (fill !== undefined && !isFilled && !reportNamedType(context, { pointer, site }, "fill")) {
-    report(
-      "fill",
-      `${typeText(site.type)} is as long as its content, so nothing fills it`,
-      "use string[n], or remove it",
-    );
+    report("fill", `${typeText(site.type)} has no fixed size, so fill has no effect`, "use string[n], or remove it");
   }
 }
 
@@ -216,7 +212,7 @@ function checkType(context: RuleContext, name: string, definition: TypeDefinitio
       context.reportKey("P008", `${pointer}/invalid`, message, "add unknown: keep");
     }
     if (definition.unknown !== "keep" || definition.size !== undefined) return;
-    const message = `nothing says how long a case is that ${name} does not know`;
+    const message = `${name} has no size, so decoders cannot tell where an unknown case ends`;
     context.reportKey("P008", `${pointer}/unknown`, message, "add size: and the type of the length, or reject them");
   } else if ("type" in definition) {
     checkVarintForm(context, pointer, definition, definition.type);
@@ -233,7 +229,7 @@ function isPlainLength(text: string): boolean {
 function checkLonger(context: RuleContext, pointer: string, type: string, longer: readonly string[]): void {
   const bits = bitsOf(type);
   if (bits === undefined) {
-    const message = `${type} has no greatest numbers that could announce a longer one`;
+    const message = `${type} cannot have longer forms`;
     context.reportKey("P008", `${pointer}/longer`, message, "longer is for u8 and other unsigned integers");
     return;
   }
@@ -264,7 +260,7 @@ function nullProblem(context: RuleContext, { number, content }: NullType): reado
     "length" in base ? prefixRange(context, base.length) : withinBytesMax(integerRangeOf(base), constraints);
   const isInteger = base.kind === "primitive" || base.kind === "simple" || "length" in base;
   if (range === undefined || !isInteger || base.kind === "length") {
-    const message = `${typeText(content)} has no number before it that could stand for null`;
+    const message = `${typeText(content)} has no length prefix that could stand for null`;
     return [message, "null<n, T> is for integers, and for types with a length such as string<i16>; T? has a flag"];
   }
   if (number >= range.min && number <= range.max) {
@@ -279,7 +275,7 @@ function nullProblem(context: RuleContext, { number, content }: NullType): reado
   const isOtherSign = number < 0 === (range.min === 0n) && sameBits >= range.min && sameBits <= range.max;
   const isFixed = integerOf(context, content)?.varies === false && !/53/.test(typeText(base));
   const cure = isOtherSign && isFixed ? `; for the same bits write ${sameBits}` : "";
-  return [`${carrier} is never ${number}`, `it is ${range.min}..${range.max}${cure}`];
+  return [`${carrier} cannot be ${number}`, `its range is ${range.min}..${range.max}${cure}`];
 }
 
 /** The numbers that a length before a value can have on the wire. */

@@ -18,7 +18,7 @@ export function checkLaterTypes(context: RuleContext): void {
     for (const { site, part, since } of laterTypes(context, version)) {
       if (reported.has(part)) continue;
       reported.add(part);
-      const message = `version ${version} uses ${part.name} here, which is there only since version ${since}`;
+      const message = `version ${version} uses ${part.name} here, which exists only since version ${since}`;
       context.reportType("V008", site, part, message, "write an older since on the type");
     }
   }

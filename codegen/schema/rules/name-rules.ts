@@ -13,7 +13,7 @@ export function checkNames(context: RuleContext): void {
   for (const family of Object.keys(context.document.messages)) {
     const pointer = child("/messages", family);
     if (reservedWords.has(family))
-      context.reportKey("N002", pointer, `"${family}" is a reserved word`, "take another name");
+      context.reportKey("N002", pointer, `"${family}" is a reserved word`, "choose another name");
     else checkMember(context, family, pointer);
   }
 }
@@ -39,7 +39,7 @@ function checkTypeNames(context: RuleContext): void {
     }
     if (takenTypeNames.has(generated.name)) {
       const message = `${generated.name} is a type that generated code needs`;
-      context.reportKey("N002", generated.pointer, message, "take another name");
+      context.reportKey("N002", generated.pointer, message, "choose another name");
     }
   }
 }
@@ -66,7 +66,11 @@ function* generatedTypesOf(context: RuleContext): Generator<GeneratedType> {
     }
     const pointer = child("/messages", family);
     yield { name: `${pascalCase(family)}Message`, what: `the union of the family ${family}`, pointer };
-    yield { name: `Decoded${pascalCase(family)}Message`, what: `what decoders of the family ${family} give`, pointer };
+    yield {
+      name: `Decoded${pascalCase(family)}Message`,
+      what: `the result of the decoders of the family ${family}`,
+      pointer,
+    };
   }
 }
 
@@ -107,7 +111,7 @@ function checkSequence(context: RuleContext, { owner, entries }: FieldSequence):
     if (field.definition.inline === true && !isScoped) continue;
     if (name === "type" && owner.kind !== "struct" && valueFields(context).has(field)) {
       const message = `a field of a ${owner.kind} cannot be called "type": that is where generated code keeps its name`;
-      context.reportKey("N002", pointer, message, "say which type: kind, reason, contentType, ...");
+      context.reportKey("N002", pointer, message, "use a more specific name: kind, reason, contentType, ...");
     }
     if (name === "tag" && hasTagProperty(context, owner)) {
       const message = `${owner.name} has several tags, so its property "tag" says which one a frame has`;
@@ -134,7 +138,7 @@ function hasTagProperty(context: RuleContext, owner: FieldGroup): boolean {
 function checkMember(context: RuleContext, name: string, pointer: string): void {
   if (!objectMembers.has(name)) return;
   const message = `every object of JavaScript has a "${name}", or is treated in a special way when it has one`;
-  context.reportKey("N002", pointer, message, "take another name");
+  context.reportKey("N002", pointer, message, "choose another name");
 }
 
 /** Words that cannot be the name of a variable in TypeScript. */

@@ -94,7 +94,7 @@ function integerNamed(context: RuleContext, name: string): Integer | undefined {
 function lengthProblem(context: RuleContext, length: Length, isField = false): Problem | undefined {
   const integer = integerOfLength(context, length);
   if (integer?.varies === true && typeof length === "object" && length.times !== 1)
-    return [`${length.name} has no fixed size, so it counts one by one`, "give it one size, such as u16"];
+    return [`${length.name} has no fixed size, so it cannot have a factor`, "give it a fixed size, such as u16"];
   const hint = "give the number a field of its own, and name it: bytes<size> or list<count, T>";
   return (isField ? undefined : partOfByte(integer, hint)) ?? tooWide(integer);
 }

@@ -39,11 +39,11 @@ function fieldProblem(
   if (definition.value !== undefined || kind === "length" || kind === "check" || kind === "align")
     return ["which is not part of the message", "refer to a plain field"];
   if (context.baseOf(site.type)?.type.kind === "null") return ["which can be null", "write a plain integer there"];
-  if (entry.sites.length > 1) return ["whose type another field decides on", "refer to a field with one type"];
+  if (entry.sites.length > 1) return ["whose type depends on another field", "refer to a field with one type"];
   const tag =
     sequence.owner.kind === "message" ? tagFieldOf(headerOf(context.groups, sequence.owner.family)) : undefined;
   if (site.optional || (definition.when !== undefined && !isDecidedByTag(context, sequence, definition.when, tag)))
-    return ["which can be absent", "refer to a field that is always there"];
+    return ["which can be absent", "refer to a field that is always present"];
   if (!covers(entry.field, user.field))
     return [`which some versions with "${user.field.name}" lack`, "refer to a field that all of them have"];
   return undefined;
@@ -59,7 +59,7 @@ function versionProblem(
   const inType = fieldSequences(context).flatMap(({ owner, entries }) => (owner.typeName === type ? entries : []));
   const fields = [...users, ...inType.filter((one) => namesUsedBy(one).includes(name)).map(({ field }) => field)];
   if (fields.every((field) => covers(field, entry.field))) return undefined;
-  return ["but only in some versions, and encoders work it out in the others", "give the type a field of its own"];
+  return ["but only in some versions, and encoders compute it in the others", "give the type a field of its own"];
 }
 
 /** Whether a field is in every version that has another one. */

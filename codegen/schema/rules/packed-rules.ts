@@ -28,7 +28,7 @@ function flagProblem(context: RuleContext, { site, name }: Field, owner: string,
     return [`"${name}" holds bools, which version ${version} writes as bits`, "use u8 elements"];
   if (!site.optional || !isFlag) return undefined;
   const message = `"${name}" is an optional bool, which version ${version} would write as one bit or as two`;
-  return [message, "use an enum, so that what follows has one place"];
+  return [message, "use an enum, so that the later fields have fixed bit offsets"];
 }
 
 function holdsBools(context: RuleContext, type: TypeExpression, seen: Set<TypeExpression> = new Set()): boolean {

@@ -5,7 +5,7 @@ import { type RuleContext, sitesOfField, visitType } from "./rule-context.ts";
 
 /** P002: a length that takes more bytes for a greater number does not count padding, because each would depend on the other. */
 export function checkPadding(context: RuleContext): void {
-  const hint = "give the length one size, such as u32";
+  const hint = "give the length a fixed size, such as u32";
   for (const { entries } of fieldSequences(context)) {
     const length = entries.findIndex(
       ({ field: { site } }) => site.type.kind === "length" && varies(context, site.type.length),

@@ -45,9 +45,12 @@ function depthProblem(
   if (circle.length === 0) return [`${name} does not contain itself`, "remove depth"];
   const alias = context.aliases.get(name);
   if (alias !== undefined && !/\b(list|map)\b/.test(String(context.source.dataAt(alias.site.pointer))))
-    return [`${name} is only another name`, "give depth to the struct, union, list or map that it names"];
+    return [`${name} is only an alias`, "give depth to the struct, union, list or map that it names"];
   if (!canEnd)
-    return [`every ${name} contains another one, so none ends`, "let a list be empty, a field absent, or add a case"];
+    return [
+      `every ${name} contains another one, so no value is finite`,
+      "let a list be empty, a field absent, or add a case",
+    ];
   const levels = circle.reduce((sum, one) => sum + (depthOf(context, one) ?? 0), 0);
   const most = Math.floor(openTypesMax / circle.length);
   if (levels <= most) return undefined;

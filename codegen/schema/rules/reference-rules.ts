@@ -92,12 +92,9 @@ function lengthProblem(
   if (isScaled(context, field.site.type, field.definition)) return scaledLengthProblem(`"${field.name}"`);
   const content = base?.kind === "null" ? context.baseOf(base.content)?.type : base;
   if (content !== undefined && (integerRangeOf(content) === undefined || sites.length > 1))
-    return [
-      `"${field.name}" is ${type}, so it cannot say how long something is`,
-      "give it an integer type, such as u16",
-    ];
+    return [`"${field.name}" is ${type}, so it cannot be a length`, "give it an integer type, such as u16"];
   if (tooWide(integer) !== undefined || !isComputed || integer?.varies !== true) return tooWide(integer);
-  const message = `"${field.name}" takes more bytes for a greater number, and is written before that is known`;
+  const message = `"${field.name}" has a variable size, but is written before its value is known`;
   return [message, `write the length right before what it counts: string<${type}>`];
 }
 
@@ -163,7 +160,7 @@ class ReferenceRule {
       report("P002")(`it covers "${other.field.name}", which covers it too`, "let one of them leave the other out");
     const moving = covered.find(({ field }) => this.#isVarintLength(field.site.type));
     if (moving === undefined) return;
-    const message = `it covers "${moving.field.name}", which takes more bytes for a greater number and is written last`;
+    const message = `it covers "${moving.field.name}", which has a variable size and is written last`;
     report("P002")(message, "give the length a fixed size, such as length<u32>");
   }
 
@@ -182,7 +179,7 @@ class ReferenceRule {
     if (decisions.isFlag && /^[\w.]+ *= *true$/.test(when)) return;
     if (decisions.isFlag && /^[\w.]+ *(?:= *(?:false|0)|!= *(?:true|1))$/.test(when)) {
       const hint = `give "${earlier.field.name}" an integer type such as u1 or u8, and write when: ${condition.part}=0`;
-      this.#context.reportValue("P002", pointer, "a flag can only say that a field is there", hint);
+      this.#context.reportValue("P002", pointer, "a condition on a flag can only test that it is set", hint);
       return;
     }
     const problems = decisions.problems(condition.values, /^[^=]*[<>]/.test(when));
@@ -260,7 +257,7 @@ class ReferenceRule {
       return member;
     unfit(
       `"${name}" is not in every value of "${field.name}"`,
-      "refer to a field that is always there, and that the program gives",
+      "refer to a field that is always present, and that the program sets",
     );
     return undefined;
   }
@@ -281,7 +278,10 @@ class ReferenceRule {
     if (own?.field.name === name) {
       report(`"${name}" refers to itself`, "name a field before it");
     } else if (entries.some(({ field }) => field.name === name)) {
-      report(`"${name}" comes later, and is not known here yet`, `only a field before "${own?.field.name}" can say it`);
+      report(
+        `"${name}" comes later, and is not known here yet`,
+        `only a field before "${own?.field.name}" can be used here`,
+      );
     } else if (isComplete) {
       const type = canBeOuter ? owner.typeName : undefined;
       const outer = type === undefined ? "unknown" : outerEntry(this.#context, type, name, report);
@@ -291,7 +291,7 @@ class ReferenceRule {
         return undefined;
       const names = before.map(({ field }) => field.name);
       const known = names.length === 0 ? "there is none before it" : `those before it are ${names.join(", ")}`;
-      const where = own?.place === "own" ? owner.name : `${owner.name}, whose frame this begins or ends,`;
+      const where = own?.place === "own" ? owner.name : `${owner.name}, which has this header or trailer,`;
       const isTag = own?.field.site.type.kind === "check" && /^(?:tag|kind|type|magic|version)$/.test(name);
       const isApart = isTag && owner.kind === "message" && headerOf(this.#context.groups, owner.family) === undefined;
       report(
@@ -318,9 +318,12 @@ class ReferenceRule {
     const { lifetime } = this.#sequence.owner;
     if (own !== undefined && removed < Math.min(own.lifetime.removed, lifetime.removed)) {
       const hint = `write removed: ${removed} on "${own.name}" too, and add a new field in its place`;
-      report(`"${field.name}" is removed in version ${removed}, and would say nothing then`, hint);
+      report(`"${field.name}" is removed in version ${removed}, so later versions cannot refer to it`, hint);
     } else if (own !== undefined && since > Math.max(own.lifetime.since, lifetime.since))
-      report(`"${field.name}" is new in version ${since}, and would say nothing before`, "only a new field can use it");
+      report(
+        `"${field.name}" is new in version ${since}, so older versions cannot refer to it`,
+        "only a new field can use it",
+      );
   }
 
   /** A field that can be absent says nothing then. It is enough if both are there under the same condition. */
@@ -332,7 +335,10 @@ class ReferenceRule {
     const own = this.#sequence.entries[this.#index]?.field;
     this.#checkVersions(entry, report);
     if (!field.site.optional && (when === undefined || when === own?.definition.when)) return;
-    report(`"${field.name}" can be absent, and would say nothing then`, "refer to a field that is always there");
+    report(
+      `"${field.name}" can be absent, so other fields cannot depend on it`,
+      "refer to a field that is always present",
+    );
   }
 }
 

@@ -58,7 +58,7 @@ function checkParts(context: RuleContext, site: TypeSite): void {
 function checkPresence(context: RuleContext, { name, site }: Field): boolean {
   const base = context.baseOf(site.type)?.type;
   if (!site.optional || base?.kind === "named") return true;
-  const message = `"${name}" reaches to the end of the frame, so it is always there: without bytes it is empty`;
+  const message = `"${name}" reaches to the end of the frame, so it cannot be optional: without bytes it is empty`;
   context.reportType("T005", site, site.type, message, "leave the ? out");
   return false;
 }
@@ -98,5 +98,5 @@ function checkAfterRest(context: RuleContext, { entries }: FieldSequence, index:
 function sizedHint(part: TypeExpression, rest: TypeExpression): string {
   if (part.kind === "named" || !(rest.kind in parameterizedTypes)) return "give it a length: sized<u16, T>";
   const way = Object.entries(parameterizedTypes).find(([name]) => name === rest.kind)?.[1];
-  return `let it say where it ends: ${way}`;
+  return `give it a length: ${way}`;
 }

@@ -78,7 +78,7 @@ function useProblem(context: RuleContext, type: TypeExpression): Problem | undef
 }
 
 export function scaledLengthProblem(name: string): Problem {
-  const [message] = scaledProblem(name, "say how long something is");
+  const [message] = scaledProblem(name, "be a length");
   return [message, "leave them out; a length in units of four bytes is written bytes<words*4>"];
 }
 
@@ -108,7 +108,12 @@ function checkFractions(context: RuleContext, pointer: string, own: Definition):
   });
   if (wrong.length > 0) return false;
   if (scalingIn([own]) !== undefined) return true;
-  context.reportValue("P013", `${pointer}/scale`, "with a scale of 0 all numbers mean the same", "leave it out");
+  context.reportValue(
+    "P013",
+    `${pointer}/scale`,
+    "with a scale of 0 all raw numbers have the same value",
+    "leave it out",
+  );
   return false;
 }
 

@@ -15,7 +15,7 @@ export function checkStreams(context: RuleContext): void {
       const at = child(pointer, index);
       if (!isFamily(context, name)) context.reportValue("B002", at, ...missingFamily(context, name));
       else if (Object.hasOwn(openings, name)) {
-        const hint = "list all that comes first in one place, under the family of the usual frames";
+        const hint = "list all openings in one place, under the family of the regular frames";
         context.reportValue("B002", at, `${name} has openings, so it cannot be one`, hint);
       }
     }
@@ -24,7 +24,7 @@ export function checkStreams(context: RuleContext): void {
 
 function checkLine(context: RuleContext, { escaping, escaped, delimiter }: LineDefinition): void {
   if (escaping === undefined && delimiter === undefined) {
-    context.reportKey("B001", "/frame/line", "nothing says where a frame ends", "add escaping or delimiter");
+    context.reportKey("B001", "/frame/line", "line does not define where a frame ends", "add escaping or delimiter");
   } else if (escaping !== undefined && delimiter !== undefined) {
     context.reportKey("B001", "/frame/line/delimiter", `${escaping} has a delimiter of its own`, "leave it out");
   }
@@ -37,7 +37,7 @@ function checkLine(context: RuleContext, { escaping, escaped, delimiter }: LineD
     const { min = 1, max = 0 } = numbersOf(entry) ?? {};
     const at = child("/frame/line/escaped", index);
     if (min < 0 || max > 0xff || min > max) {
-      context.reportValue("B001", at, `${entry} is no byte and no range of bytes`, "write 0x11, or 0x00..0x1f");
+      context.reportValue("B001", at, `${entry} is neither a byte nor a range of bytes`, "write 0x11, or 0x00..0x1f");
     } else if (min <= 0x5e && max >= 0x5e) {
       context.reportValue("B001", at, "0x5e would be written as 7d 7e, which aborts a frame", "leave this byte out");
     }

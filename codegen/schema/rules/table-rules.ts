@@ -47,7 +47,7 @@ function checkSystemTables(context: RuleContext): void {
   const { systemTables, tables, timers, messages } = context.document;
   if (systemTables === undefined || tables !== undefined || timers !== undefined) return;
   if (callKinds.some((kind) => Object.hasOwn(messages, kind))) return;
-  const message = "systemTables is for services, and this schema has no commands, queries, work, tables or timers";
+  const message = "systemTables is for services, and this schema has no commands, queries, jobs, tables or timers";
   context.reportKey("D007", "/systemTables", message, "remove it");
 }
 
@@ -195,7 +195,7 @@ function isSortable(context: RuleContext, expression: TypeExpression): boolean {
 
 function checkName(context: RuleContext, name: string, pointer: string): void {
   if (objectMembers.has(name)) {
-    context.reportKey("N002", pointer, `every object of JavaScript has a "${name}"`, "take another name");
+    context.reportKey("N002", pointer, `every object of JavaScript has a "${name}"`, "choose another name");
   }
 }
 

@@ -46,9 +46,9 @@ function checkTagless(context: RuleContext, family: string): void {
     if (unknown !== undefined) continue;
     const pointer = child(child("/messages", family), name);
     if (hasTags && tag === undefined) {
-      context.reportKey("U002", pointer, `${name} has no tag, so nothing tells it apart`, "add tag: and a number");
+      context.reportKey("U002", pointer, `${name} has no tag, so decoders cannot identify it`, "add tag: and a number");
     } else if (!hasTags && (tag !== undefined || index > 0)) {
-      const message = `frames have no tag, so nothing tells ${tag === undefined ? "the messages apart" : `that this is ${name}`}`;
+      const message = `frames have no tag, so decoders cannot tell ${tag === undefined ? "the messages apart" : `that this is ${name}`}`;
       const hint = "add tag: u8 to the frame, or keep one message in the family, without a tag";
       context.reportKey("U002", pointer, message, hint);
     }
@@ -113,18 +113,18 @@ function checkMembers(context: RuleContext, group: TagGroup): void {
     const owner = owners.get(tag);
     const hint = () => sharedTagHint(context, group, name) ?? freeTagHint(group, used);
     if (owner !== undefined) {
-      const message = `tag ${showPlain(tag)} is already that of ${owner} (line ${context.lineOf(child(group.pointer, owner))})`;
+      const message = `tag ${showPlain(tag)} is already used by ${owner} (line ${context.lineOf(child(group.pointer, owner))})`;
       context.reportValue("U001", `${pointer}/tag`, message, hint());
     } else {
       owners.set(tag, name);
     }
     checkFit(context, group, `${pointer}/tag`, tag, name);
     if (group.reserved.some((entry) => reserves(group, entry, tag))) {
-      const message = `tag ${showPlain(tag)} is reserved in ${group.label}: something else had it`;
+      const message = `tag ${showPlain(tag)} is reserved in ${group.label}: a removed definition had it`;
       context.reportValue("U003", `${pointer}/tag`, message, hint());
     }
     if (group.reserved.includes(name)) {
-      context.reportKey("U003", pointer, `the name ${name} is reserved in ${group.label}`, "take another name");
+      context.reportKey("U003", pointer, `the name ${name} is reserved in ${group.label}`, "choose another name");
     }
   }
 }
@@ -215,7 +215,7 @@ function sharedTagHint(context: RuleContext, group: TagGroup, name: string): str
 }
 
 function freeTagHint(group: TagGroup, used: ReadonlySet<Tag>): string | undefined {
-  if (isText(group.tagType)) return "take another text";
+  if (isText(group.tagType)) return "choose another text";
   const free = freeTag(group, tagMaxOf(group.tagType), used);
   return free === undefined ? undefined : `${free} is free`;
 }

@@ -49,7 +49,7 @@ function checkNamedLength(
   if (typeof part.length !== "object" || context.typeNamed(part.length.name) === undefined) return;
   const base = context.baseOf({ kind: "named", name: part.length.name });
   if (base === undefined || integerRangeOf(base.type) !== undefined) return;
-  const message = `${part.length.name} is not an integer, so it cannot say how long something is`;
+  const message = `${part.length.name} is not an integer, so it cannot be a length`;
   context.reportType("T001", site, part, message, "write an integer type, such as u16");
 }
 
@@ -60,7 +60,7 @@ function checkMessagePart(context: RuleContext, site: TypeSite, part: TypeExpres
     return;
   }
   if (headerOf(context.groups, site.family) !== undefined) {
-    const message = "frames have a header, and it is not clear what a message inside another one has of it";
+    const message = "frames have a header, and it is not clear which of its fields a nested message would have";
     context.reportType("T004", site, part, message, "use sized<u32, T> with a union, or bytes<u32>");
     return;
   }
@@ -73,7 +73,7 @@ function checkMessagePart(context: RuleContext, site: TypeSite, part: TypeExpres
   }
   const members = context.groups.filter((group) => group.kind === "message" && group.family === site.family);
   if (members.some((member) => !member.fields.some((field) => holdsMessage(field.site.type)))) return;
-  const message = `family ${site.family} has no message that this could hold: only those without message<L> can be held`;
+  const message = `family ${site.family} has no message that can be nested here: only those without message<L> can`;
   context.reportType("T004", site, part, message, "add such a message, or use bytes<u32>");
 }
 
@@ -146,7 +146,7 @@ function checkDocs(context: RuleContext): void {
       const { name, pointer, definition, site } = field;
       if (definition.doc !== undefined || definition.inline === true || site.type.kind === "named") continue;
       if (!valueFields(context).has(field)) continue;
-      const message = `"${name}" says only that it is ${definition.type}`;
+      const message = `"${name}" has no doc, only the type ${definition.type}`;
       context.reportKey("L002", pointer, message, "add a doc, or give the type a name that has one");
     }
   }

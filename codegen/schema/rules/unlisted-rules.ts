@@ -16,7 +16,7 @@ export function checkUnlisted(context: RuleContext): void {
       const range = integerRangeOf({ kind: "simple", name: tagType ?? "" });
       const listed = new Set(Object.values(members).flatMap((message) => message.tag ?? []));
       if (tagType === undefined) report("frames have no tag, so no message is unknown", "remove unknown");
-      else if (tag !== undefined) report(`${name} has all tags that no other message has`, "remove its tag");
+      else if (tag !== undefined) report(`${name} is the message for all unlisted tags`, "remove its tag");
       else if (index > 0) report(`${keepers[0]?.[0]} has the unlisted tags already`, "give this message a tag");
       else if (range !== undefined && listed.size > range.max - range.min)
         report(`other messages have all tags of ${tagType}`, "remove this message");
@@ -47,7 +47,7 @@ function checkHeader(
   for (const field of head.fields.slice(0, head.fields.indexOf(tag))) {
     if (!inFamily.has(field.name) || used.has(field.name) || valueFields(context).has(field)) continue;
     report(
-      `nothing in this message has the length "${field.name}"`,
+      `no field of this message uses the length "${field.name}"`,
       `give it fields, with bytes<${field.name}> among them`,
     );
   }

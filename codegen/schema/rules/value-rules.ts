@@ -192,7 +192,7 @@ function physicalProblems(at: ValueSite, carried: IntegerRange, value: SchemaVal
   }
   const nearest = physicalOf(raw, scaling);
   if (Object.is(nearest, value)) return [];
-  const message = `${value} is between two steps of ${scaling.scale}, so no frame could have it`;
+  const message = `${value} is between two steps of ${scaling.scale}, so it cannot be encoded exactly`;
   return [{ rule: "E003", pointer, message, hint: `write ${nearest}`, isRounded: true }];
 }
 

@@ -71,7 +71,7 @@ function checkWireNumbers(context: RuleContext): void {
         "V007",
         at,
         `versions ${owner} and ${version} are both ${number} on the wire`,
-        "number them apart",
+        "give them different numbers",
       );
     }
     owners.set(number, version);
@@ -93,7 +93,7 @@ function checkStatuses(context: RuleContext): void {
   }
   const newest = versions.at(-1);
   if (newest !== undefined && versions.every((version) => statusOf(version) === "retired")) {
-    const message = "every version is retired, so nothing is left to speak";
+    const message = "every version is retired, so there is none left to use";
     context.reportValue("V009", `/versions/${newest}/status`, message, "keep the newest version frozen or draft");
   }
 }
@@ -154,20 +154,20 @@ function checkLifetime(context: RuleContext, pointer: string, definition: Lifeti
   if (!isDeclared) return;
   const { since = container.since, removed = container.removed, deprecated } = definition;
   if (since < container.since) {
-    const message = `cannot be there before what contains it, which is there since version ${container.since}`;
+    const message = `cannot be older than its container, which exists since version ${container.since}`;
     context.reportValue("V003", `${pointer}/since`, message, "leave since out");
   } else if (since >= container.removed) {
-    const message = `what contains it is removed in version ${container.removed}`;
-    context.reportValue("V003", `${pointer}/since`, message, "it would never be there");
+    const message = `its container is removed in version ${container.removed}`;
+    context.reportValue("V003", `${pointer}/since`, message, "no version would have it");
   } else if (removed > container.removed) {
-    const message = `cannot outlive what contains it, which is removed in version ${container.removed}`;
+    const message = `cannot outlive its container, which is removed in version ${container.removed}`;
     context.reportValue("V003", `${pointer}/removed`, message, "leave removed out");
   } else if (removed <= since) {
-    const message = `removed in version ${removed}, but there only since version ${since}`;
-    context.reportValue("V003", `${pointer}/removed`, message, "it would never be there");
+    const message = `removed in version ${removed}, but exists only since version ${since}`;
+    context.reportValue("V003", `${pointer}/removed`, message, "no version would have it");
   } else if (deprecated !== undefined && (deprecated < since || deprecated >= removed)) {
     const end = removed === Number.POSITIVE_INFINITY ? "" : ` up to ${removed - 1}`;
-    const message = `deprecated in version ${deprecated}, but there since version ${since}${end}`;
+    const message = `deprecated in version ${deprecated}, but exists since version ${since}${end}`;
     context.reportValue("V003", `${pointer}/deprecated`, message, "deprecate it in a version that has it");
   }
 }
@@ -211,10 +211,10 @@ function checkDefault(context: RuleContext, group: FieldGroup, field: Field): vo
     const [problem, hint] = valueFields(context).has(field)
       ? [
           "needs a default, or an optional type",
-          `what is reported for a version without it? default: ..., or ${absent}`,
+          `choose what decoders return for a version without it: default: ..., or ${absent}`,
         ]
       : [
-          "follows from other fields, so it can have no default",
+          "is computed from other fields, so it cannot have a default",
           "put it into a struct with them, which a version adds or removes as a whole",
         ];
     context.reportKey("V005", pointer, `"${name}" ${missing} and ${problem}`, hint);
@@ -237,7 +237,7 @@ function checkAvailability(context: RuleContext, group: FieldGroup, field: Field
     if (part.kind !== "named") return;
     const since = context.typeNamed(part.name)?.since ?? 1;
     if (since <= field.lifetime.since) return;
-    const message = `"${field.name}" is there in version ${field.lifetime.since}, its type ${part.name} only since version ${since}`;
+    const message = `"${field.name}" exists in version ${field.lifetime.since}, but its type ${part.name} only since version ${since}`;
     const hint =
       group.lifetime.since < since
         ? `write since: ${since} on the field, or an older one on the type`

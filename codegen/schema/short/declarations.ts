@@ -150,7 +150,7 @@ export class Declarations {
         : Object.entries(item).map(([name, more]) => ({ ...this.#declared(name, `${at}/${index}/${name}`), ...more })),
     );
     for (const value of values.filter((one, index) => values.findIndex(({ name }) => name === one.name) < index))
-      this.#report(value.at, `${value.name} is here twice`, "once is enough");
+      this.#report(value.at, `${value.name} is here twice`, "remove the duplicate");
     return values;
   }
 
@@ -184,7 +184,7 @@ export class Declarations {
       const word = written.match(/[A-Za-z]\w*/g)?.findLast((one) => !/^(list|map)$/.test(one)) ?? "";
       const hint = /[<[]/.test(written) ? "write list<T> or map<T>, and ? only at the end" : undefined;
       const meant = item === undefined ? this.#meant(word) : `list<${item}>`;
-      this.#reportValue(at, `"${written}" is no type`, meant === word ? hint : this.#hintFor(meant));
+      this.#reportValue(at, `"${written}" is not a type`, meant === word ? hint : this.#hintFor(meant));
     }
     return type;
   }
@@ -231,9 +231,10 @@ export class Declarations {
   #call(kind: CallKind, name: string, call: ShortCall): Call {
     const at = child(`/${sectionOf[kind]}`, name);
     // A client with a method `then` would be taken for a promise.
-    if (name === "Then") this.#report(at, "a call cannot be named Then", "take another name");
+    if (name === "Then") this.#report(at, "a call cannot be named Then", "choose another name");
     const other = callKinds.find((one) => own(this.#file.document[sectionOf[one]], name) !== undefined);
-    if (other !== kind) this.#report(at, `${name} is among the ${other && sectionOf[other]} too`, "take another name");
+    if (other !== kind)
+      this.#report(at, `${name} is among the ${other && sectionOf[other]} too`, "choose another name");
     const answersIn = (key: "returns" | "refuses", written: ShortCall["returns"]) =>
       listOf(written).flatMap((answer, index) =>
         this.#answers(answer, Array.isArray(written) ? `${at}/${key}/${index}` : `${at}/${key}`, key, name, call),

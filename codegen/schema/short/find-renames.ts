@@ -126,7 +126,7 @@ function renamesIn(group: Group, history: SchemaDocument, next: NextRelease): Re
     else if (owner !== "work") renames.set(was, name);
     else {
       const hint = `add ${name} without was, and keep the handler of ${was} until its jobs have ended`;
-      next.refuse(at, "a job cannot be renamed, because workers and waiting jobs know it by its name", hint);
+      next.refuse(at, "a job cannot be renamed, because workers and waiting jobs refer to it by name", hint);
     }
   }
   for (const member of added.filter(({ was }) => was !== null)) {
@@ -149,7 +149,7 @@ function nameProblem(
   { shortForm }: SchemaDocument,
 ): readonly [string, string] | undefined {
   const free = (release: number | string) =>
-    owner === "timers" ? "take another name" : `take another name. This one is free again with oldest: ${release}`;
+    owner === "timers" ? "choose another name" : `choose another name. This one is free again with oldest: ${release}`;
   const removed = own(released, name)?.removed;
   if (removed !== undefined) return [`${name} was removed in release ${removed}`, free(removed)];
   const isLive = (one: string) => Object.hasOwn(released, one) && released[one]?.removed === undefined;

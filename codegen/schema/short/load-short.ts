@@ -49,7 +49,7 @@ function readHistory({ document, source, sink }: ShortFile, { imports, loadLong 
   const path = historyPathOf(imports.path);
   const refuse = (message: string, hint: string): undefined =>
     void sink.report("H003", source.key(release === 0 ? "/service" : "/release"), message, hint);
-  const recover = "take it from version control, or run hawser recover with a deployed build or store";
+  const recover = "restore it from version control, or run hawser recover with a deployed build or store";
   let text: string;
   try {
     text = imports.read(path);
@@ -63,7 +63,7 @@ function readHistory({ document, source, sink }: ShortFile, { imports, loadLong 
   const history = loadLong(text);
   if (typeof history === "string") return refuse(`${path} is damaged: ${history}`, recover);
   const last = Object.keys(history.versions).length;
-  if (history.shortForm === undefined) return refuse(`${path} is no history`, recover);
+  if (history.shortForm === undefined) return refuse(`${path} is not a history file`, recover);
   if (history.protocol !== service)
     return refuse(`${path} is the history of the service ${history.protocol}`, "a released service keeps its name");
   if (last === release) return asWritten(history);

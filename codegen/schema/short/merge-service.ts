@@ -186,7 +186,7 @@ export class ServiceMerger {
       const table = written[name] ?? "";
       const refuse = (message: string, hint: string) => this.#next.refuse(now.at, message, hint);
       const { removed = this.#next.number } = own(tables, table) ?? { removed: 0 };
-      if (old?.isDropped) refuse(`release ${old.since} has had a migration ${name}`, "take another name");
+      if (old?.isDropped) refuse(`release ${old.since} has had a migration ${name}`, "choose another name");
       else if (old !== undefined && old.table !== table)
         refuse(`${name} has run in release ${old.since}, for the table ${old.table}`, `write ${name}: ${old.table}`);
       if (old !== undefined) return [name, old];

@@ -128,7 +128,7 @@ export class TypeMerger {
     if (now.fallback !== undefined) field.default = now.fallback;
     else if (holders.length === 0) this.#addEmptyDefault(field);
     else {
-      const hint = `make it optional by ?, or write { type: ${shortType(field.type)}, fallback: VALUE }`;
+      const hint = `make it optional with ?, or write { type: ${shortType(field.type)}, fallback: VALUE }`;
       const choice = { label: "a value that you type", at: now.at, key: "fallback" } as const;
       this.#next.ask(now.at, `${label} is new. What do ${listText(holders)} have there?`, hint, [choice]);
     }

@@ -37,7 +37,7 @@ export function obstaclesIn(document: SchemaDocument): readonly string[] {
     ...(frame.version === undefined || !/^[ui]/.test(frame.tag ?? "")
       ? ["its frame lacks a version or a numeric tag"]
       : []),
-    ...(functions === undefined ? [] : ["it has functions of its own"]),
+    ...(functions === undefined ? [] : ["it has custom functions"]),
     ...Object.keys(messages).flatMap((family) => (families.includes(family) ? [] : `it has the family ${family}`)),
     ...forms.flatMap(([name, form]) =>
       Object.keys(form).flatMap((key) => (KNOWN_KEYS.has(key) ? [] : `${name} has ${key}`)),

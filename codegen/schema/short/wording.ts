@@ -73,7 +73,7 @@ const PUT_BACK = "put it back. For another form, add a field with a new name, an
 
 /** These replace advice about `since`, `removed` and the like, which the short form lacks. */
 const ADVICE: Readonly<Record<string, string>> = {
-  V011: "take another name. A claim keeps its name, so add a new one and remove the old one",
+  V011: "choose another name. A claim keeps its name, so add a new one and remove the old one",
   V012: PUT_BACK,
   D004: "the fields of a key are required, and never change. For another key, add a table or a timer with a new name",
   D012: "let the handlers look at callVersion, or set oldest once those clients are gone",
@@ -83,5 +83,5 @@ const ADVICE: Readonly<Record<string, string>> = {
   C040: PUT_BACK,
   C013: "give the imported value since, with the number of the next release",
   C050: "the history is older than the lock. Take both from the same commit, or run hawser recover",
-  C052: "take the lock from version control, or run hawser recover",
+  C052: "restore the lock from version control, or run hawser recover",
 };

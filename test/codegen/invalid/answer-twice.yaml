@@ -1,7 +1,7 @@
 # answer-twice.yaml:16:30 S010 shape: "answer" names "Ping" twice
 #    |
 # 16 |   ping: { ask: Ping, answer: [Ping, Ping] }
-#    |                              ^^^^^^^^^^^^ once is enough
+#    |                              ^^^^^^^^^^^^ remove the duplicate
 
 protocol: bad
 doc: A protocol.

@@ -11,7 +11,7 @@
 # bit-packing.yaml:39:9 K020 bits: "urgent" is an optional bool, which version 1 would write as one bit or as two
 #    |
 # 39 |         urgent: Flag?
-#    |         ^^^^^^ use an enum, so that what follows has one place
+#    |         ^^^^^^ use an enum, so that the later fields have fixed bit offsets
 
 protocol: bad
 doc: A protocol.

@@ -1,4 +1,4 @@
-# caller-no-service.yaml:13:1 D008 caller: caller is for services, and this schema has no commands, queries or work
+# caller-no-service.yaml:13:1 D008 caller: caller is for services, and this schema has no commands, queries or jobs
 #    |
 # 13 | caller: Claims
 #    | ^^^^^^ remove it

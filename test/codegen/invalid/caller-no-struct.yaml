@@ -1,4 +1,4 @@
-# caller-no-struct.yaml:10:9 D008 caller: Role is not a struct, so its values have no claims by name
+# caller-no-struct.yaml:10:9 D008 caller: Role is not a struct, so it has no named claims
 #    |
 # 10 | caller: Role
 #    |         ^^^^ name a struct with a field for each claim, such as struct: { role: Role }

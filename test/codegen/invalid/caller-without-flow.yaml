@@ -1,4 +1,4 @@
-# caller-without-flow.yaml:17:12 F005 service: no flow says what answers Count
+# caller-without-flow.yaml:17:12 F005 service: no flow lists the answers to Count
 #    |
 # 17 |   query: { Count: { tag: 1, doc: Has no flow. } }
 #    |            ^^^^^ add to flows: count: { ask: Count, answer: [...] }

@@ -8,7 +8,7 @@
 # 100 |         b: "check<u16, crc-16/ccitt>"
 #     |             ^^^^^^^^^^^^^^^^^^^^^^^^ several CRCs have this name; for 123456789 crc-16/ccitt-false gives 0x29b1, crc-16/kermit 0x2189, crc-16/xmodem 0x31c3
 #
-# checksums.yaml:101:13 P005 function: nothing says where the function "modbus" is
+# checksums.yaml:101:13 P005 function: the schema names no module for the function "modbus"
 #     |
 # 101 |         c: "check<u16, modbus>"
 #     |             ^^^^^^^^^^^^^^^^^^ the language has crc-16/modbus
@@ -53,7 +53,7 @@
 # 116 |         b: "check<u8, crc(width=8 width=8)>"
 #     |                           ^^^^^^^^^^^^^^^ write crc(width=8 poly=0x07 init=0x00 refin=false refout=false xorout=0x00)
 #
-# checksums.yaml:117:27 T001 type: "size=8" is no parameter of a CRC
+# checksums.yaml:117:27 T001 type: "size=8" is not a parameter of a CRC
 #     |
 # 117 |         c: "check<u8, crc(size=8)>"
 #     |                           ^^^^^^ write crc(width=8 poly=0x07 init=0x00 refin=false refout=false xorout=0x00)

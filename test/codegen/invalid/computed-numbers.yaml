@@ -3,10 +3,10 @@
 # 21 |         more: { type: u8, when: size=4, example: 1, doc: "A number." }
 #    |         ^^^^ refer to a plain field, or use function<name>
 #
-# computed-numbers.yaml:27:9 P010 computed number: "size" is the length of elements that can differ
+# computed-numbers.yaml:27:9 P010 computed number: "size" is the length of elements whose sizes can differ
 #    |
 # 27 |         items: { type: "list<u8, bytes<size>>", example: [a], doc: "Some bytes each." }
-#    |         ^^^^^ write sized<size, T> with a T of one size
+#    |         ^^^^^ write sized<size, T> with a T of fixed size
 protocol: computed
 doc: Numbers that no encoder can work out.
 frame: { tag: u8 }

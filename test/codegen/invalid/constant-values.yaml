@@ -8,27 +8,27 @@
 # 47 |         b: { type: u8, value: one, doc: "A text." }
 #    |                               ^^^
 #
-# constant-values.yaml:48:27 P007 constant: Point has no value that could be in a schema as a constant
+# constant-values.yaml:48:27 P007 constant: Point cannot be a constant
 #    |
 # 48 |         c: { type: Point, value: { x: 1 }, doc: "A struct." }
-#    |                           ^^^^^ a constant is an integer, a text or bytes[n]; give the parts of a struct theirs
+#    |                           ^^^^^ a constant is an integer, a text or bytes[n]; for a struct, make each of its fields a constant
 #
-# constant-values.yaml:49:25 P007 constant: "d" never changes, so no program could say whether it is there
+# constant-values.yaml:49:25 P007 constant: "d" is a constant, so a program cannot choose whether it is present
 #    |
 # 49 |         d: { type: u8?, value: 1, doc: "May be there." }
-#    |                         ^^^^^ leave it always there, or leave value out
+#    |                         ^^^^^ make it required, or remove value
 #
-# constant-values.yaml:50:34 P007 constant: "e" never changes, so range says nothing
+# constant-values.yaml:50:34 P007 constant: "e" is a constant, so range has no effect
 #    |
 # 50 |         e: { type: u8, value: 1, range: 1..2, example: 1, doc: "Says too much." }
 #    |                                  ^^^^^ remove it
 #
-# constant-values.yaml:50:47 P007 constant: "e" never changes, so example says nothing
+# constant-values.yaml:50:47 P007 constant: "e" is a constant, so example has no effect
 #    |
 # 50 |         e: { type: u8, value: 1, range: 1..2, example: 1, doc: "Says too much." }
 #    |                                               ^^^^^^^ remove it
 #
-# constant-values.yaml:52:29 E006 example: "flag" follows from the rest of the message, so no value has it
+# constant-values.yaml:52:29 E006 example: "flag" is computed by the encoder, so it is not part of the value
 #    |
 # 52 |         flag: { type: bool, example: true, doc: "Follows from what is there." }
 #    |                             ^^^^^^^ remove example

@@ -1,4 +1,4 @@
-# constraint-without-effect.yaml:22:20 R005 no effect: check belongs to the constraints beside it, but there are none
+# constraint-without-effect.yaml:22:20 R005 no effect: check applies to the constraints beside it, but there are none
 #    |
 # 22 |   Id: { type: u32, check: encode, example: 7, doc: "A number." }
 #    |                    ^^^^^ remove it, or write it where the constraints are

@@ -3,7 +3,7 @@
 # 61 |         number: { type: u8, encoding: latin1, example: 1, doc: "No text." }
 #    |                             ^^^^^^^^ write it beside the string itself, in a named type if that is a part of another type
 #
-# content-forms.yaml:62:35 P012 form: 3 bytes are no whole number of code units
+# content-forms.yaml:62:35 P012 form: 3 bytes are not a whole number of code units
 #    |
 # 62 |         odd: { type: "string[3]", encoding: utf-16le, example: a, doc: "Has half a code unit." }
 #    |                                   ^^^^^^^^ string[n] counts bytes, two for each
@@ -33,7 +33,7 @@
 # 66 |         gap: { type: u8, padding: keep, example: 0, doc: "No padding." }
 #    |                          ^^^^^^^ remove it
 #
-# content-forms.yaml:67:42 P012 form: Open has no fixed size, so nothing says how many zeros are missing
+# content-forms.yaml:67:42 P012 form: Open has no fixed size, so decoders cannot tell how many zeros are missing
 #    |
 # 67 |         open: { type: "sized<u8, Open>", trailingZeros: omit, doc: "Of no fixed size." }
 #    |                                          ^^^^^^^^^^^^^ use numbers, bytes[n], string[n] and list[n, T]
@@ -43,7 +43,7 @@
 # 68 |         plain: { type: u8, trailingZeros: omit, example: 0, doc: "Has no length." }
 #    |                            ^^^^^^^^^^^^^ write it beside that type itself
 #
-# content-forms.yaml:69:42 P012 form: nothing is left out
+# content-forms.yaml:69:42 P012 form: bytesMin has no effect without trailingZeros
 #    |
 # 69 |         least: { type: "sized<u8, u16>", bytesMin: 1, example: 0, doc: "Is always whole." }
 #    |                                          ^^^^^^^^ add trailingZeros: omit

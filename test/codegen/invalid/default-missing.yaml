@@ -1,14 +1,14 @@
 # default-missing.yaml:35:9 V005 default: "gone" is removed in version 2 and needs a default, or an optional type
 #    |
 # 35 |         gone: { type: Id, removed: 2 }
-#    |         ^^^^ what is reported for a version without it? default: ..., or type: Id?
+#    |         ^^^^ choose what decoders return for a version without it: default: ..., or type: Id?
 #
 # default-missing.yaml:36:9 V005 default: "fresh" is new in version 2 and needs a default, or an optional type
 #    |
 # 36 |         fresh: { type: Id, since: 2 }
-#    |         ^^^^^ what is reported for a version without it? default: ..., or type: Id?
+#    |         ^^^^^ choose what decoders return for a version without it: default: ..., or type: Id?
 #
-# default-missing.yaml:37:9 V005 default: "hasMore" is new in version 2 and follows from other fields, so it can have no default
+# default-missing.yaml:37:9 V005 default: "hasMore" is new in version 2 and is computed from other fields, so it cannot have a default
 #    |
 # 37 |         hasMore: { type: bool, since: 2, doc: "Whether more follows." }
 #    |         ^^^^^^^ put it into a struct with them, which a version adds or removes as a whole
@@ -16,7 +16,7 @@
 # default-missing.yaml:38:9 V005 default: "more" is new in version 2 and needs a default, or an optional type
 #    |
 # 38 |         more: { type: Id, when: hasMore, since: 2 }
-#    |         ^^^^ what is reported for a version without it? default: ..., or default: null for absent
+#    |         ^^^^ choose what decoders return for a version without it: default: ..., or default: null for absent
 
 protocol: bad
 doc: A protocol.

@@ -3,12 +3,12 @@
 # 34 |   Flat: { depth: 2, doc: "Does not nest.", struct: { isSet: { type: bool, doc: "A flag." } } }
 #    |           ^^^^^ remove depth
 #
-# depth.yaml:35:14 A003 depth: every Endless contains another one, so none ends
+# depth.yaml:35:14 A003 depth: every Endless contains another one, so no value is finite
 #    |
 # 35 |   Endless: { depth: 2, doc: "Never ends.", struct: { isSet: { type: bool, doc: "A flag." }, next: Endless } }
 #    |              ^^^^^ let a list be empty, a field absent, or add a case
 #
-# depth.yaml:36:24 A003 depth: Named is only another name
+# depth.yaml:36:24 A003 depth: Named is only an alias
 #    |
 # 36 |   Named: { type: Node, depth: 2, doc: "Only a name." }
 #    |                        ^^^^^ give depth to the struct, union, list or map that it names

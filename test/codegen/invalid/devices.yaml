@@ -1,4 +1,4 @@
-# devices.yaml:40:19 P001 earlier field: Data, whose frame this begins or ends, has no field "tag" before this one
+# devices.yaml:40:19 P001 earlier field: Data, which has this header or trailer, has no field "tag" before this one
 #    |
 # 40 |     crc: { type: "check<u16le, crc-16/modbus, tag>", doc: Begins at the tag. }
 #    |                   ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^ to begin at the tag, make it a field: header: { kind: tag<u8> } in place of frame.tag
@@ -8,22 +8,22 @@
 # 47 |         level: { type: u8, scale: 0.392157, range: 0..100, example: 100, doc: Any. }
 #    |                                                                     ^^^ it rounds to 100.000035, which is outside the range; widen that, or give the scale as an exact fraction
 #
-# devices.yaml:48:26 T006 null: i16 is never 32768
+# devices.yaml:48:26 T006 null: i16 cannot be 32768
 #    |
 # 48 |         signed: { type: "null<0x8000, i16>", example: 1, doc: Any. }
-#    |                          ^^^^^^^^^^^^^^^^^ it is -32768..32767; for the same bits write -32768
+#    |                          ^^^^^^^^^^^^^^^^^ its range is -32768..32767; for the same bits write -32768
 #
-# devices.yaml:49:28 T006 null: u8 is never -1
+# devices.yaml:49:28 T006 null: u8 cannot be -1
 #    |
 # 49 |         unsigned: { type: "null<-1, u8>", example: 1, doc: Any. }
-#    |                            ^^^^^^^^^^^^ it is 0..255; for the same bits write 255
+#    |                            ^^^^^^^^^^^^ its range is 0..255; for the same bits write 255
 #
 # devices.yaml:51:17 P009 number: a checksum takes whole bytes, and u4 has 4 bits
 #    |
 # 51 |         small: "check<u4, crc(width=4 poly=3 init=0 refin=true refout=true xorout=0), level>"
 #    |                 ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^ write u8, whose high bits are then zeros
 #
-# devices.yaml:56:40 T001 type: a checksum begins at a field, and the keys of frame are none
+# devices.yaml:56:40 T001 type: a checksum must start at a field, and the keys of frame are not fields
 #    |
 # 56 |         dotted: "check<u8, sum-8, frame.tag>"
 #    |                                        ^ to begin at the tag, make it a field: header: { kind: tag<u8> } in place of frame.tag

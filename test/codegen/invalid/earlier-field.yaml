@@ -1,7 +1,7 @@
 # earlier-field.yaml:109:23 P001 earlier field: "size" comes later, and is not known here yet
 #     |
 # 109 |         text: { type: string<size>, example: a, doc: "A text." }
-#     |                       ^^^^^^^^^^^^ only a field before "text" can say it
+#     |                       ^^^^^^^^^^^^ only a field before "text" can be used here
 #
 # earlier-field.yaml:111:24 P001 earlier field: Later has no field "siez" before this one
 #     |
@@ -13,15 +13,15 @@
 # 112 |         own: { type: bytes<own>, example: a, doc: "Bytes." }
 #     |                      ^^^^^^^^^^ name a field before it
 #
-# earlier-field.yaml:122:20 P002 earlier field: "name" is string<u8>, so it cannot say how long something is
+# earlier-field.yaml:122:20 P002 earlier field: "name" is string<u8>, so it cannot be a length
 #     |
 # 122 |         a: { type: bytes<name>, example: a, doc: "Bytes." }
 #     |                    ^^^^^^^^^^^ give it an integer type, such as u16
 #
-# earlier-field.yaml:123:20 P002 earlier field: "maybe" can be absent, and would say nothing then
+# earlier-field.yaml:123:20 P002 earlier field: "maybe" can be absent, so other fields cannot depend on it
 #     |
 # 123 |         b: { type: bytes<maybe>, example: a, doc: "Bytes." }
-#     |                    ^^^^^^^^^^^^ refer to a field that is always there
+#     |                    ^^^^^^^^^^^^ refer to a field that is always present
 #
 # earlier-field.yaml:124:30 P002 earlier field: "kind" is never "Three"
 #     |
@@ -38,10 +38,10 @@
 # 127 |         f: { type: u8, when: maybe, example: 1, doc: "A number." }
 #     |         ^ refer to a plain field, or use function<name>
 #
-# earlier-field.yaml:127:30 P002 earlier field: "maybe" can be absent, and would say nothing then
+# earlier-field.yaml:127:30 P002 earlier field: "maybe" can be absent, so other fields cannot depend on it
 #     |
 # 127 |         f: { type: u8, when: maybe, example: 1, doc: "A number." }
-#     |                              ^^^^^ refer to a field that is always there
+#     |                              ^^^^^ refer to a field that is always present
 #
 # earlier-field.yaml:128:30 P001 earlier field: Wrong has no field "nmae" before this one
 #     |
@@ -63,22 +63,22 @@
 # 131 |         j: { type: "check<u32, crc32, jj>", doc: "A checksum." }
 #     |                     ^^^^^^^^^^^^^^^^^^^^^ those before it are name, maybe, kind, flag, a, b, c, d, e, f, g, h, i
 #
-# earlier-field.yaml:138:23 P002 earlier field: "size" takes more bytes for a greater number, and is written before that is known
+# earlier-field.yaml:138:23 P002 earlier field: "size" has a variable size, but is written before its value is known
 #     |
 # 138 |         text: { type: string<size>, example: a, doc: "A text." }
 #     |                       ^^^^^^^^^^^^ write the length right before what it counts: string<v32>
 #
-# earlier-field.yaml:139:24 P002 earlier field: "long" takes more bytes for a greater number, and is written before that is known
+# earlier-field.yaml:139:24 P002 earlier field: "long" has a variable size, but is written before its value is known
 #     |
 # 139 |         bytes: { type: bytes<long>, example: a, doc: "Bytes." }
 #     |                        ^^^^^^^^^^^ write the length right before what it counts: string<Long>
 #
-# earlier-field.yaml:145:25 P002 earlier field: it covers "size", which takes more bytes for a greater number and is written last
+# earlier-field.yaml:145:25 P002 earlier field: it covers "size", which has a variable size and is written last
 #     |
 # 145 |         after: { type: "check<u32, crc32>", doc: "A checksum of all that follows." }
 #     |                         ^^^^^^^^^^^^^^^^^ give the length a fixed size, such as length<u32>
 #
-# earlier-field.yaml:147:26 P002 earlier field: it covers "size", which takes more bytes for a greater number and is written last
+# earlier-field.yaml:147:26 P002 earlier field: it covers "size", which has a variable size and is written last
 #     |
 # 147 |         before: { type: "check<u32, crc32, size>", doc: "A checksum from the length on." }
 #     |                          ^^^^^^^^^^^^^^^^^^^^^^^ give the length a fixed size, such as length<u32>
@@ -86,12 +86,12 @@
 # earlier-field.yaml:155:22 P002 earlier field: "gap" has padding, whose size depends on that of the length "size"
 #     |
 # 155 |         gap: { type: align<4>, doc: "Up to a multiple of four." }
-#     |                      ^^^^^^^^ give the length one size, such as u32
+#     |                      ^^^^^^^^ give the length a fixed size, such as u32
 #
 # earlier-field.yaml:160:25 P002 earlier field: the size of the padding inside depends on that of the length
 #     |
 # 160 |         inner: { type: "sized<v32, Padding>", doc: "Bytes and padding." }
-#     |                         ^^^^^^^^^^^^^^^^^^^ give the length one size, such as u32
+#     |                         ^^^^^^^^^^^^^^^^^^^ give the length a fixed size, such as u32
 protocol: bad
 doc: A protocol.
 frame: { tag: u8 }

@@ -1,4 +1,4 @@
-# earlier-forms-shrink.yaml:32:41 V012 earlier form: version 2 takes 0..255, and the one before it 0..65535
+# earlier-forms-shrink.yaml:32:41 V012 earlier form: version 2 takes 0..255, but the one before it takes 0..65535
 #    |
 # 32 |         narrower: { type: u8, before: { 2: { type: u16 } }, example: 1, doc: "Holds less." }
 #    |                                         ^ for another change, add a new field with since, and write removed on the old one

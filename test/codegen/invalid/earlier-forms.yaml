@@ -8,17 +8,17 @@
 # 63 |       Blue: { tag: 3, since: 2, olderAs: Gren, doc: "New." }
 #    |                                          ^^^^ did you mean "Green"?
 #
-# earlier-forms.yaml:64:80 V011 earlier form: tokens have a claim's name, so it cannot change
+# earlier-forms.yaml:64:80 V011 earlier form: tokens contain the name of a claim, so it cannot change
 #    |
 # 64 |   Claims: { doc: "A caller.", struct: { team: { type: u8, before: { 2: { name: org } }, example: 1, doc: "Renamed." } } }
 #    |                                                                                ^^^ add a new claim with since, and write removed and ignorable on this one
 #
-# earlier-forms.yaml:65:1 D008 caller: caller is for services, and this schema has no commands, queries or work
+# earlier-forms.yaml:65:1 D008 caller: caller is for services, and this schema has no commands, queries or jobs
 #    |
 # 65 | caller: Claims
 #    | ^^^^^^ remove it
 #
-# earlier-forms.yaml:73:60 V011 earlier form: it is there only since version 2, so it has no form before version 2
+# earlier-forms.yaml:73:60 V011 earlier form: it exists only since version 2, so it has no form before version 2
 #    |
 # 73 |         late: { type: u16, since: 2, default: 0, before: { 2: { type: u8 } }, example: 1, doc: "New." }
 #    |                                                            ^ write the first version with the new form

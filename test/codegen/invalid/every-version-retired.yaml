@@ -1,4 +1,4 @@
-# every-version-retired.yaml:9:16 V009 version status: every version is retired, so nothing is left to speak
+# every-version-retired.yaml:9:16 V009 version status: every version is retired, so there is none left to use
 #   |
 # 9 |   1: { status: retired, packing: byte, doc: "First." }
 #   |                ^^^^^^^ keep the newest version frozen or draft

@@ -63,7 +63,7 @@
 # 112 |         point: { type: Name, example: null }
 #     |                                       ^^^^ give it a value of Name
 #
-# example-wrong-type.yaml:113:34 T004 message type: family client has no message that this could hold: only those without message<L> can be held
+# example-wrong-type.yaml:113:34 T004 message type: family client has no message that can be nested here: only those without message<L> can
 #     |
 # 113 |         batch: { type: "list<u8, message<u8>>", example: [x], doc: "Messages." }
 #     |                                  ^^^^^^^^^^^ add such a message, or use bytes<u32>

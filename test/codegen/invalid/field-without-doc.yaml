@@ -1,4 +1,4 @@
-# field-without-doc.yaml:20:9 L002 missing doc: "count" says only that it is u32
+# field-without-doc.yaml:20:9 L002 missing doc: "count" has no doc, only the type u32
 #    |
 # 20 |         count: { type: u32, example: 7 }
 #    |         ^^^^^ add a doc, or give the type a name that has one

@@ -33,10 +33,10 @@
 # 73 |         name: { type: "string[4]", fill: 32, terminator: none, example: a, doc: "No zeros." }
 #    |                                              ^^^^^^^^^^ remove it
 #
-# forms.yaml:75:9 P010 computed number: "width" is the length of elements that can differ
+# forms.yaml:75:9 P010 computed number: "width" is the length of elements whose sizes can differ
 #    |
 # 75 |         names: { type: "map<u8, string<width>, u8>", example: { a: 1 }, doc: "Keys that can differ." }
-#    |         ^^^^^ write sized<width, T> with a T of one size
+#    |         ^^^^^ write sized<width, T> with a T of fixed size
 #
 # forms.yaml:76:29 P008 missing part: terminator cannot go with a named type such as Code
 #    |

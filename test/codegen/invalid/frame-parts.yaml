@@ -1,4 +1,4 @@
-# frame-parts.yaml:64:3 P004 frame: the header has the place of tag
+# frame-parts.yaml:64:3 P004 frame: the header replaces tag
 #    |
 # 64 |   tag: u8
 #    |   ^^^ write it as a field of the header, with tag<u8>
@@ -38,7 +38,7 @@
 # 74 |     note: { type: string<u8>, example: a, doc: "A note." }
 #    |     ^^^^ use a number, or bytes[n]
 #
-# frame-parts.yaml:78:17 P003 part of a frame: check<u32, crc32> is about the bytes around a field, so Sum cannot stand for it
+# frame-parts.yaml:78:17 P003 part of a frame: check<u32, crc32> describes the bytes around a field, so Sum cannot be an alias of it
 #    |
 # 78 |   Sum: { type: "check<u32, crc32>", doc: "A checksum." }
 #    |                 ^^^^^^^^^^^^^^^^^ write it in the field
@@ -48,7 +48,7 @@
 # 85 |         lengths: { type: "list<u8, length<u16>>", doc: "Lengths." }
 #    |                                    ^^^^^^^^^^^ write it as a field
 #
-# frame-parts.yaml:87:24 P003 part of a frame: "maybe" is always there
+# frame-parts.yaml:87:24 P003 part of a frame: "maybe" cannot be optional
 #    |
 # 87 |         maybe: { type: align<4>?, doc: "Padding." }
 #    |                        ^^^^^^^^ leave the ? out

@@ -1,9 +1,9 @@
-# functions.yaml:20:23 P005 function: nothing says where the function "name" is
+# functions.yaml:20:23 P005 function: the schema names no module for the function "name"
 #    |
 # 20 |         name: { type: function<name>, example: a, doc: "A name." }
 #    |                       ^^^^^^^^^^^^^^ name its module at the root of the schema: functions: ./functions.ts
 #
-# functions.yaml:21:23 P005 function: nothing says where the function "crc23" is
+# functions.yaml:21:23 P005 function: the schema names no module for the function "crc23"
 #    |
 # 21 |         sum: { type: "check<u32, crc23>", doc: "A checksum." }
 #    |                       ^^^^^^^^^^^^^^^^^ did you mean "crc32"?

@@ -6,7 +6,7 @@
 # inline.yaml:39:84 N002 reserved name: a field of a message cannot be called "type": that is where generated code keeps its name
 #    |
 # 39 |   Point: { doc: "A place.", struct: { x: { type: u8, example: 1, doc: "Across." }, type: { type: u8, example: 1, doc: "Which." } } }
-#    |                                                                                    ^^^^ say which type: kind, reason, contentType, ...
+#    |                                                                                    ^^^^ use a more specific name: kind, reason, contentType, ...
 #
 # inline.yaml:47:21 P006 inline: Id has no fields that could take the place of "id"
 #    |
@@ -18,7 +18,7 @@
 # 50 |         from: { type: Point?, inline: true }
 #    |         ^^^^ leave the ? out
 #
-# inline.yaml:51:42 P006 inline: "to" is inlined, so its fields are known before a message is read
+# inline.yaml:51:42 P006 inline: "to" is inlined, so its fields must be the same in every frame of a message
 #    |
 # 51 |         to: { type: Point, inline: true, when: flag, example: { x: 1, type: 1 } }
 #    |                                          ^^^^ only the tag of the header can decide on them, where each message has one tag; or leave inline out

@@ -1,4 +1,4 @@
-# line-without-end.yaml:14:3 B001 line: nothing says where a frame ends
+# line-without-end.yaml:14:3 B001 line: line does not define where a frame ends
 #    |
 # 14 |   line: { escaped: [0x11] }
 #    |   ^^^^ add escaping or delimiter

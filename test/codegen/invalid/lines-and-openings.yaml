@@ -3,17 +3,17 @@
 # 45 |   line: { escaping: hdlc, escaped: [0x11, 0x50..0x5f, 0x20..0x100, 9..3, "..7"], delimiter: [0x0a] }
 #    |                                           ^^^^^^^^^^ leave this byte out
 #
-# lines-and-openings.yaml:45:55 B001 line: 0x20..0x100 is no byte and no range of bytes
+# lines-and-openings.yaml:45:55 B001 line: 0x20..0x100 is neither a byte nor a range of bytes
 #    |
 # 45 |   line: { escaping: hdlc, escaped: [0x11, 0x50..0x5f, 0x20..0x100, 9..3, "..7"], delimiter: [0x0a] }
 #    |                                                       ^^^^^^^^^^^ write 0x11, or 0x00..0x1f
 #
-# lines-and-openings.yaml:45:68 B001 line: 9..3 is no byte and no range of bytes
+# lines-and-openings.yaml:45:68 B001 line: 9..3 is neither a byte nor a range of bytes
 #    |
 # 45 |   line: { escaping: hdlc, escaped: [0x11, 0x50..0x5f, 0x20..0x100, 9..3, "..7"], delimiter: [0x0a] }
 #    |                                                                    ^^^^ write 0x11, or 0x00..0x1f
 #
-# lines-and-openings.yaml:45:74 B001 line: ..7 is no byte and no range of bytes
+# lines-and-openings.yaml:45:74 B001 line: ..7 is neither a byte nor a range of bytes
 #    |
 # 45 |   line: { escaping: hdlc, escaped: [0x11, 0x50..0x5f, 0x20..0x100, 9..3, "..7"], delimiter: [0x0a] }
 #    |                                                                          ^^^^^ write 0x11, or 0x00..0x1f
@@ -31,7 +31,7 @@
 # lines-and-openings.yaml:47:22 B002 opening: usual has openings, so it cannot be one
 #    |
 # 47 |     usual: [greting, usual]
-#    |                      ^^^^^ list all that comes first in one place, under the family of the usual frames
+#    |                      ^^^^^ list all openings in one place, under the family of the regular frames
 #
 # lines-and-openings.yaml:48:5 B002 opening: there is no family "other"
 #    |

@@ -1,4 +1,4 @@
-# missing-kind-of-type.yaml:12:3 S012 key: type "Nothing" does not say what it is
+# missing-kind-of-type.yaml:12:3 S012 key: type "Nothing" has no definition
 #    |
 # 12 |   Nothing: { doc: "Says nothing." }
 #    |   ^^^^^^^ give it one of type, enum, union, struct

@@ -8,7 +8,7 @@
 # 33 |   client:
 #    |   ^^^^^^ rename one of them
 #
-# name-clash.yaml:33:3 N001 name clash: DecodedClientMessage would be what decoders of the family client give, and is a type already (line 31)
+# name-clash.yaml:33:3 N001 name clash: DecodedClientMessage would be the result of the decoders of the family client, and is a type already (line 31)
 #    |
 # 33 |   client:
 #    |   ^^^^^^ rename one of them

@@ -6,7 +6,7 @@
 # not-a-value.yaml:27:33 R006 not: 0 is listed twice
 #    |
 # 27 |   Id: { type: u8, not: [0, 300, 0, x], example: 7, doc: "A number." }
-#    |                                 ^ once is enough
+#    |                                 ^ remove the duplicate
 #
 # not-a-value.yaml:27:36 R006 not: "x" is not a value of u8
 #    |

@@ -1,14 +1,14 @@
 # nothing-left.yaml:34:32 R007 constraint: no value is left: Id has range 1..9 already
 #    |
 # 34 |         id: { type: Id, range: 10.., example: 7 }
-#    |                                ^^^^ narrow the range of the type, not beyond it
+#    |                                ^^^^ choose a range that overlaps the type's range
 #
 # nothing-left.yaml:34:47 E003 value: 7 breaks the constraint range: 10..
 #    |
 # 34 |         id: { type: Id, range: 10.., example: 7 }
 #    |                                               ^ change the value, or the constraint
 #
-# nothing-left.yaml:35:9 E004 example: the example of Id is none for "one": 7 breaks the constraint range: 1..2
+# nothing-left.yaml:35:9 E004 example: the example of Id is not valid for "one": 7 breaks the constraint range: 1..2
 #    |
 # 35 |         one: { type: Id, range: 1..2, not: [1, 2] }
 #    |         ^^^ add example: and a value that fits

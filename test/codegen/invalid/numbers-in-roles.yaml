@@ -3,10 +3,10 @@
 # 34 |         long: { type: bytes<u64>, example: a, doc: "A bigint as a length." }
 #    |                       ^^^^^^^^^^ write u53: its numbers have the same bytes
 #
-# numbers-in-roles.yaml:35:24 P009 number: v32 has no fixed size, so it counts one by one
+# numbers-in-roles.yaml:35:24 P009 number: v32 has no fixed size, so it cannot have a factor
 #    |
 # 35 |         words: { type: bytes<v32*4>, example: abcd, doc: "A varying length of words." }
-#    |                        ^^^^^^^^^^^^ give it one size, such as u16
+#    |                        ^^^^^^^^^^^^ give it a fixed size, such as u16
 #
 # numbers-in-roles.yaml:37:26 T006 null: 7 lies between the lengths of bytes<u8>
 #    |

@@ -21,7 +21,7 @@
 # outer-fields.yaml:66:59 P011 outer field: Row uses "revision", which can be absent
 #    |
 # 66 |     Perhaps: { tag: 4, doc: "Has it at times.", fields: { revision: Cell?, row: Row } }
-#    |                                                           ^^^^^^^^ refer to a field that is always there
+#    |                                                           ^^^^^^^^ refer to a field that is always present
 #
 # outer-fields.yaml:67:56 P011 outer field: Cells uses "columns", which is not part of the message
 #    |
@@ -31,7 +31,7 @@
 # outer-fields.yaml:73:36 P002 earlier field: "hasName" is not in every value of "flags"
 #    |
 # 73 |         first: { type: Cell, when: flags.hasName }
-#    |                                    ^^^^^^^^^^^^^ refer to a field that is always there, and that the program gives
+#    |                                    ^^^^^^^^^^^^^ refer to a field that is always present, and that the program sets
 #
 # outer-fields.yaml:74:37 P001 earlier field: "flags" has no field "hasNam"
 #    |
@@ -43,10 +43,10 @@
 # 75 |         third: { type: Cell, when: first.size }
 #    |                                    ^^^^^^^^^^ only a struct without inline has fields of its own
 #
-# outer-fields.yaml:75:36 P002 earlier field: "first" can be absent, and would say nothing then
+# outer-fields.yaml:75:36 P002 earlier field: "first" can be absent, so other fields cannot depend on it
 #    |
 # 75 |         third: { type: Cell, when: first.size }
-#    |                                    ^^^^^^^^^^ refer to a field that is always there
+#    |                                    ^^^^^^^^^^ refer to a field that is always present
 protocol: bad
 doc: Types that cannot get the fields which they use.
 frame: { tag: u8 }

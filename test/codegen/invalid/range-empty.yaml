@@ -3,10 +3,10 @@
 # 17 |   Id: { type: u32, range: 9..1, example: 7, doc: "A number." }
 #    |                           ^^^^ write 1..9
 #
-# range-empty.yaml:18:37 R002 range: ".." has no end, so it says nothing
+# range-empty.yaml:18:37 R002 range: ".." has no bounds, so it has no effect
 #    |
 # 18 |   Name: { type: string<u8>, length: .., example: a, doc: "A name." }
-#    |                                     ^^ give it one, or remove length
+#    |                                     ^^ add a bound, or remove length
 
 protocol: bad
 doc: A protocol.

@@ -16,7 +16,7 @@
 # ranges-in-conditions.yaml:43:35 P002 earlier field: a range of an enum that keeps unknown values has at most 1024 numbers
 #    |
 # 43 |         many: { type: Cell, when: code>0 }
-#    |                                   ^^^^^^ turn it round: code!=…
+#    |                                   ^^^^^^ negate the condition: code!=…
 #
 # ranges-in-conditions.yaml:44:49 P002 earlier field: a number of 5..9 has a case already
 #    |

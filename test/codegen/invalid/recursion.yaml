@@ -3,7 +3,7 @@
 # 32 |   Tree: { struct: { left: Tree?, right: "list<u8, Tree>" }, doc: "A tree." }
 #    |                           ^^^^ say how deep it may nest: add depth: 16 to Tree
 #
-# recursion.yaml:32:34 L002 missing doc: "right" says only that it is list<u8, Tree>
+# recursion.yaml:32:34 L002 missing doc: "right" has no doc, only the type list<u8, Tree>
 #    |
 # 32 |   Tree: { struct: { left: Tree?, right: "list<u8, Tree>" }, doc: "A tree." }
 #    |                                  ^^^^^ add a doc, or give the type a name that has one

@@ -16,7 +16,7 @@
 # rest.yaml:82:33 T005 rest: string<rest> reaches to the end of the frame, so it cannot be a part of another type
 #    |
 # 82 |         named: { type: "map<u8, string<rest>, Choice>", example: {}, doc: "Ends." }
-#    |                                 ^^^^^^^^^^^^ let it say where it ends: string<u16>
+#    |                                 ^^^^^^^^^^^^ give it a length: string<u16>
 #
 # rest.yaml:82:47 T005 rest: Choice reaches to the end of the frame, so it cannot be a part of another type
 #    |
@@ -33,7 +33,7 @@
 # 89 |         last: { type: list<rest>, doc: "A list?" }
 #    |                                ^ write list<u16, T>
 #
-# rest.yaml:90:68 T005 rest: "tail" reaches to the end of the frame, so it is always there: without bytes it is empty
+# rest.yaml:90:68 T005 rest: "tail" reaches to the end of the frame, so it cannot be optional: without bytes it is empty
 #    |
 # 90 |     Perhaps: { tag: 3, doc: "Has an end or none.", fields: { tail: Tail? } }
 #    |                                                                    ^^^^ leave the ? out

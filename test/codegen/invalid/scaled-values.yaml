@@ -8,7 +8,7 @@
 # 57 |   ends: Tenths
 #    |         ^^^^^^ use an integer without them there
 #
-# scaled-values.yaml:64:40 R003 range: 0..255 is beyond what u8 carries with its scale and offset
+# scaled-values.yaml:64:40 R003 range: 0..255 is beyond what u8 can hold with its scale and offset
 #    |
 # 64 |         beyond: { type: Tenths, range: 0..255 }
 #    |                                        ^^^^^^ the physical values of this u8 are 0..25.5
@@ -23,7 +23,7 @@
 # 66 |         reversed: { type: Tenths, range: 2.5..1 }
 #    |                                          ^^^^^^ write 1..2.5
 #
-# scaled-values.yaml:67:38 R003 range: 0..2.5 has an end that is no integer of u8
+# scaled-values.yaml:67:38 R003 range: 0..2.5 has a bound that is not an integer of u8
 #    |
 # 67 |         unscaled: { type: u8, range: 0..2.5, example: 1, doc: "A number." }
 #    |                                      ^^^^^^ write whole numbers, or give it a scale
@@ -38,7 +38,7 @@
 # 69 |         endless: { type: Tenths, example: .nan }
 #    |                                           ^^^^
 #
-# scaled-values.yaml:70:53 E003 value: 0.25 is between two steps of 0.1, so no frame could have it
+# scaled-values.yaml:70:53 E003 value: 0.25 is between two steps of 0.1, so it cannot be encoded exactly
 #    |
 # 70 |         rounded: { type: Tenths, since: 2, default: 0.25, example: 0.75 }
 #    |                                                     ^^^^ write 0.3

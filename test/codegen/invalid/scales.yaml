@@ -18,12 +18,12 @@
 # 123 |   Option: { doc: "A union.", union: u8, size: Tenths, cases: { One: { tag: 1, doc: "One." } } }
 #     |                                               ^^^^^^ write an integer type: u8, u16+4
 #
-# scales.yaml:123:47 P013 scale: Tenths has a scale or an offset, so it cannot say how long something is
+# scales.yaml:123:47 P013 scale: Tenths has a scale or an offset, so it cannot be a length
 #     |
 # 123 |   Option: { doc: "A union.", union: u8, size: Tenths, cases: { One: { tag: 1, doc: "One." } } }
 #     |                                               ^^^^^^ leave them out; a length in units of four bytes is written bytes<words*4>
 #
-# scales.yaml:130:34 P013 scale: with a scale of 0 all numbers mean the same
+# scales.yaml:130:34 P013 scale: with a scale of 0 all raw numbers have the same value
 #     |
 # 130 |         zero: { type: u8, scale: 0, example: 0, doc: "A number." }
 #     |                                  ^ leave it out
@@ -63,12 +63,12 @@
 # 138 |         other: { type: Tenths, not: [0] }
 #     |                                ^^^ use range, or null<n, T> for a raw number that means nothing
 #
-# scales.yaml:144:26 P002 earlier field: "size" has a scale or an offset, so it cannot say how long something is
+# scales.yaml:144:26 P002 earlier field: "size" has a scale or an offset, so it cannot be a length
 #     |
 # 144 |         counted: { type: bytes<size>, example: a, doc: "Bytes." }
 #     |                          ^^^^^^^^^^^ leave them out; a length in units of four bytes is written bytes<words*4>
 #
-# scales.yaml:145:27 P013 scale: Tenths has a scale or an offset, so it cannot say how long something is
+# scales.yaml:145:27 P013 scale: Tenths has a scale or an offset, so it cannot be a length
 #     |
 # 145 |         prefixed: { type: bytes<Tenths>, example: a, doc: "Bytes." }
 #     |                           ^^^^^^^^^^^^^ leave them out; a length in units of four bytes is written bytes<words*4>

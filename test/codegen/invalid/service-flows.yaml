@@ -1,4 +1,4 @@
-# service-flows.yaml:44:5 F005 service: no flow says what answers Release
+# service-flows.yaml:44:5 F005 service: no flow lists the answers to Release
 #    |
 # 44 |     Release: { tag: 2, doc: Has no flow. }
 #    |     ^^^^^^^ add to flows: release: { ask: Release, answer: [...] }
@@ -18,7 +18,7 @@
 # 56 |   hold: { ask: Hold, answer: [Held], refusal: [Held, Takn] }
 #    |                                                      ^^^^ declare it under messages
 #
-# service-flows.yaml:57:17 F005 service: Hold asks in the flow hold already
+# service-flows.yaml:57:17 F005 service: Hold is already the ask of the flow hold
 #    |
 # 57 |   again: { ask: Hold, answer: [Held] }
 #    |                 ^^^^ list all its answers in one flow
@@ -28,7 +28,7 @@
 # 58 |   look: { ask: Look, answer: [Hold] }
 #    |                               ^^^^ declare the answer under messages.queryResult
 #
-# service-flows.yaml:59:55 F004 refusal: Charge is work, which has no refusals
+# service-flows.yaml:59:55 F004 refusal: Charge is a job, and jobs have no refusals
 #    |
 # 59 |   charge: { ask: Charge, answer: [Charged], refusal: [Declined] }
 #    |                                                       ^^^^^^^^ list it under answer; a worker throws an error to get another attempt

@@ -1,22 +1,22 @@
 # status-values.yaml:25:19 S013 choice: "Full" cannot be 200
 #    |
 # 25 | statuses: { Full: 200, Busy: 503, Slow: 429, Stranger: 401 }
-#    |                   ^^^ one of 402, 403, 404, 409, 410, 412, 422, which clients neither repeat nor blame on their token
+#    |                   ^^^ one of 402, 403, 404, 409, 410, 412, 422, which do not make clients retry or ask for a new token
 #
 # status-values.yaml:25:30 S013 choice: "Busy" cannot be 503
 #    |
 # 25 | statuses: { Full: 200, Busy: 503, Slow: 429, Stranger: 401 }
-#    |                              ^^^ one of 402, 403, 404, 409, 410, 412, 422, which clients neither repeat nor blame on their token
+#    |                              ^^^ one of 402, 403, 404, 409, 410, 412, 422, which do not make clients retry or ask for a new token
 #
 # status-values.yaml:25:41 S013 choice: "Slow" cannot be 429
 #    |
 # 25 | statuses: { Full: 200, Busy: 503, Slow: 429, Stranger: 401 }
-#    |                                         ^^^ one of 402, 403, 404, 409, 410, 412, 422, which clients neither repeat nor blame on their token
+#    |                                         ^^^ one of 402, 403, 404, 409, 410, 412, 422, which do not make clients retry or ask for a new token
 #
 # status-values.yaml:25:56 S013 choice: "Stranger" cannot be 401
 #    |
 # 25 | statuses: { Full: 200, Busy: 503, Slow: 429, Stranger: 401 }
-#    |                                                        ^^^ one of 402, 403, 404, 409, 410, 412, 422, which clients neither repeat nor blame on their token
+#    |                                                        ^^^ one of 402, 403, 404, 409, 410, 412, 422, which do not make clients retry or ask for a new token
 protocol: shop
 doc: A service.
 versions:

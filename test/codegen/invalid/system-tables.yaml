@@ -1,4 +1,4 @@
-# system-tables.yaml:10:1 D007 system tables: systemTables is for services, and this schema has no commands, queries, work, tables or timers
+# system-tables.yaml:10:1 D007 system tables: systemTables is for services, and this schema has no commands, queries, jobs, tables or timers
 #    |
 # 10 | systemTables: { since: 1 }
 #    | ^^^^^^^^^^^^ remove it

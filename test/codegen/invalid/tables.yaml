@@ -13,7 +13,7 @@
 # 97 |   orders: { tag: 1, row: Order, key: [idd], indexes: { byWeight: [weight], size: [id], byParent: [parent] } }
 #    |                                                                            ^^^^ take a name such as byUser
 #
-# tables.yaml:98:19 U001 duplicate tag: tag 1 is already that of RowOfOrders (line 97)
+# tables.yaml:98:19 U001 duplicate tag: tag 1 is already used by RowOfOrders (line 97)
 #    |
 # 98 |   sameTag: { tag: 1, row: Order, key: [parent, shop] }
 #    |                   ^ 2 is free
@@ -48,7 +48,7 @@
 # 100 |   typos: { tag: 4, row: Ordre, key: [id] }
 #     |                         ^^^^^ did you mean "Order"?
 #
-# tables.yaml:101:18 U003 reserved: tag 5 is reserved in family row: something else had it
+# tables.yaml:101:18 U003 reserved: tag 5 is reserved in family row: a removed definition had it
 #     |
 # 101 |   reused: { tag: 5, row: Order, key: [shop], since: 2 }
 #     |                  ^ 2 is free

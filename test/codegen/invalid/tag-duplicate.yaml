@@ -1,9 +1,9 @@
-# tag-duplicate.yaml:21:19 U001 duplicate tag: tag 1 is already that of On (line 20)
+# tag-duplicate.yaml:21:19 U001 duplicate tag: tag 1 is already used by On (line 20)
 #    |
 # 21 |       Off: { tag: 1, doc: "Off." }
 #    |                   ^ 2 is free
 #
-# tag-duplicate.yaml:26:18 U001 duplicate tag: tag 1 is already that of Ping (line 25)
+# tag-duplicate.yaml:26:18 U001 duplicate tag: tag 1 is already used by Ping (line 25)
 #    |
 # 26 |     Pong: { tag: 1, doc: "I am.", fields: { state: State } }
 #    |                  ^ 2 is free

@@ -1,4 +1,4 @@
-# tag-missing.yaml:13:5 U002 tag range: frames have no tag, so nothing tells that this is Zoom
+# tag-missing.yaml:13:5 U002 tag range: frames have no tag, so decoders cannot tell that this is Zoom
 #    |
 # 13 |     Zoom:
 #    |     ^^^^ add tag: u8 to the frame, or keep one message in the family, without a tag

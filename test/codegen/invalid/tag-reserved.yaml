@@ -3,7 +3,7 @@
 # 34 |     reserved: [1, Off, 9..8]
 #    |                        ^^^^ write 8..9
 #
-# tag-reserved.yaml:36:18 U003 reserved: tag 1 is reserved in State: something else had it
+# tag-reserved.yaml:36:18 U003 reserved: tag 1 is reserved in State: a removed definition had it
 #    |
 # 36 |       On: { tag: 1, doc: "On." }
 #    |                  ^ 3 is free
@@ -11,9 +11,9 @@
 # tag-reserved.yaml:37:7 U003 reserved: the name Off is reserved in State
 #    |
 # 37 |       Off: { tag: 2, doc: "Off." }
-#    |       ^^^ take another name
+#    |       ^^^ choose another name
 #
-# tag-reserved.yaml:41:18 U003 reserved: tag 15 is reserved in family client: something else had it
+# tag-reserved.yaml:41:18 U003 reserved: tag 15 is reserved in family client: a removed definition had it
 #    |
 # 41 |     Ping: { tag: 15, doc: "Are you there?", fields: { state: State } }
 #    |                  ^^ 1 is free

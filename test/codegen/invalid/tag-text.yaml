@@ -1,17 +1,17 @@
-# tag-text.yaml:35:18 U001 duplicate tag: tag "PING" is already that of Ping (line 34)
+# tag-text.yaml:35:18 U001 duplicate tag: tag "PING" is already used by Ping (line 34)
 #    |
 # 35 |     Pong: { tag: PING, doc: "I am here." }
-#    |                  ^^^^ take another text
+#    |                  ^^^^ choose another text
 #
 # tag-text.yaml:36:18 U002 tag range: tag 3 is a number, and the tags of messages are texts here (string<u8>)
 #    |
 # 36 |     Push: { tag: 3, doc: "Here is something." }
 #    |                  ^ write a text, such as PUSH
 #
-# tag-text.yaml:37:18 U003 reserved: tag "OLD" is reserved in family client: something else had it
+# tag-text.yaml:37:18 U003 reserved: tag "OLD" is reserved in family client: a removed definition had it
 #    |
 # 37 |     Pull: { tag: OLD, doc: "Give me something." }
-#    |                  ^^^ take another text
+#    |                  ^^^ choose another text
 #
 # tag-text.yaml:38:27 U002 tag range: tag 7 is a number, and the tags of messages are texts here (string<u8>)
 #    |

@@ -1,4 +1,4 @@
-# type-message-alone.yaml:18:35 T004 message type: family client has no message that this could hold: only those without message<L> can be held
+# type-message-alone.yaml:18:35 T004 message type: family client has no message that can be nested here: only those without message<L> can
 #    |
 # 18 |         items: { type: "list<u16, message<u32>>", doc: "Messages." }
 #    |                                   ^^^^^^^^^^^^ add such a message, or use bytes<u32>

@@ -1,9 +1,9 @@
-# type-newer-than-case.yaml:18:26 V008 availability: version 1 uses Id here, which is there only since version 2
+# type-newer-than-case.yaml:18:26 V008 availability: version 1 uses Id here, which exists only since version 2
 #    |
 # 18 |   Ids: { type: "list<u8, Id>", doc: "Some numbers." }
 #    |                          ^^ write an older since on the type
 #
-# type-newer-than-case.yaml:26:50 V008 availability: version 1 uses Id here, which is there only since version 2
+# type-newer-than-case.yaml:26:50 V008 availability: version 1 uses Id here, which exists only since version 2
 #    |
 # 26 |         value: { type: u8, by: kind, cases: { 2: Id }, example: 1, doc: "Is chosen." }
 #    |                                                  ^^ write an older since on the type

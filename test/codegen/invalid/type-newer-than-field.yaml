@@ -1,4 +1,4 @@
-# type-newer-than-field.yaml:20:13 V008 availability: "id" is there in version 1, its type Id only since version 2
+# type-newer-than-field.yaml:20:13 V008 availability: "id" exists in version 1, but its type Id only since version 2
 #    |
 # 20 |         id: Id
 #    |             ^^ write since: 2 on the field, or an older one on the type

@@ -43,7 +43,7 @@
 # 97 |         h: { type: "Maybe[]", doc: "A list." }
 #    |                          ^ a list is written list<u16, T>, with the type of its count
 #
-# type-syntax.yaml:98:27 T001 type: one ? makes a field optional; a second says nothing more
+# type-syntax.yaml:98:27 T001 type: one ? makes a field optional; a second is not allowed
 #    |
 # 98 |         i: { type: "Maybe??", doc: "Perhaps." }
 #    |                           ^

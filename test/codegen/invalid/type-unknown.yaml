@@ -3,7 +3,7 @@
 # 49 |         id: SessionID
 #    |             ^^^^^^^^^ did you mean "SessionId"?
 #
-# type-unknown.yaml:50:9 L002 missing doc: "list" says only that it is list<u16, SesionId>
+# type-unknown.yaml:50:9 L002 missing doc: "list" has no doc, only the type list<u16, SesionId>
 #    |
 # 50 |         list: "list<u16, SesionId>"
 #    |         ^^^^ add a doc, or give the type a name that has one

@@ -1,4 +1,4 @@
-# unlisted-tags.yaml:46:13 U004 unlisted tags: nothing in this message has the length "size"
+# unlisted-tags.yaml:46:13 U004 unlisted tags: no field of this message uses the length "size"
 #    |
 # 46 |     Rest: { unknown: keep, doc: "Does not use the size." }
 #    |             ^^^^^^^ give it fields, with bytes<size> among them
@@ -18,7 +18,7 @@
 # 54 |     Second: { unknown: keep, doc: "Comes too late." }
 #    |               ^^^^^^^ give this message a tag
 #
-# unlisted-tags.yaml:55:23 U004 unlisted tags: Tagged has all tags that no other message has
+# unlisted-tags.yaml:55:23 U004 unlisted tags: Tagged is the message for all unlisted tags
 #    |
 # 55 |     Tagged: { tag: 3, unknown: keep, doc: "Has both." }
 #    |                       ^^^^^^^ remove its tag

@@ -1,4 +1,4 @@
-# yaml-duplicate-key.yaml:16:5 S003 duplicate key: "Ping" is here for the second time
+# yaml-duplicate-key.yaml:16:5 S003 duplicate key: "Ping" is a duplicate key
 #    |
 # 16 |     Ping: { tag: 3, doc: "Are you still there?" }
 #    |     ^^^^ the first is on line 14

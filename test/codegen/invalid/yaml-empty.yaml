@@ -1,5 +1,5 @@
-# yaml-empty.yaml:1:1 S005 schema: there is nothing here
+# yaml-empty.yaml:1:1 S005 schema: the file is empty
 #   |
-# 1 | # yaml-empty.yaml:1:1 S005 schema: there is nothing here
+# 1 | # yaml-empty.yaml:1:1 S005 schema: the file is empty
 #   | ^ a schema begins with protocol: and a name
 

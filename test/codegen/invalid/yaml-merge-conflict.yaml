@@ -1,7 +1,7 @@
 # yaml-merge-conflict.yaml:6:1 S001 yaml: a merge conflict begins here
 #   |
 # 6 | <<<<<<< HEAD
-#   | ^^^^^^^^^^^^ keep what is right of both sides, and take the lines <<<<<<<, ======= and >>>>>>> out
+#   | ^^^^^^^^^^^^ resolve it, and remove the lines <<<<<<<, ======= and >>>>>>>
 protocol: s
 <<<<<<< HEAD
 doc: S.

@@ -13,12 +13,12 @@ messages:
     Ping: { tag: 1, doc: "Are you there?", fields: { text: Text } } # lint: allow L010
 # lint: allow L011
 # ---
-# allowed-in-vain.yaml:1:15 warning L022 lint comment: there is nothing here that L010 has anything to say about
+# allowed-in-vain.yaml:1:15 warning L022 lint comment: L010 reports nothing here
 #   |
 # 1 | # lint: allow L010
 #   |               ^^^^ remove the comment
 #
-# allowed-in-vain.yaml:9:17 warning L022 lint comment: there is nothing here that L012 has anything to say about
+# allowed-in-vain.yaml:9:17 warning L022 lint comment: L012 reports nothing here
 #   |
 # 9 |   # lint: allow L012, L099, L001
 #   |                 ^^^^ remove the comment
@@ -33,12 +33,12 @@ messages:
 # 9 |   # lint: allow L012, L099, L001
 #   |                             ^^^^ see hawser lint --help
 #
-# allowed-in-vain.yaml:13:83 warning L022 lint comment: there is nothing here that L010 has anything to say about
+# allowed-in-vain.yaml:13:83 warning L022 lint comment: L010 reports nothing here
 #    |
 # 13 |     Ping: { tag: 1, doc: "Are you there?", fields: { text: Text } } # lint: allow L010
 #    |                                                                                   ^^^^ remove the comment
 #
-# allowed-in-vain.yaml:14:15 warning L022 lint comment: there is nothing here that L011 has anything to say about
+# allowed-in-vain.yaml:14:15 warning L022 lint comment: L011 reports nothing here
 #    |
 # 14 | # lint: allow L011
 #    |               ^^^^ remove the comment

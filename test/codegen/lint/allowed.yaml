@@ -21,12 +21,12 @@ messages:
   client:
     Ping: { tag: 1, doc: "Are you there?", fields: { text: Text, blob: Blob, colour: Colour } }
 # ---
-# allowed.yaml:14:10 warning L010 doc: a doc begins like a sentence, this one with "o"
+# allowed.yaml:14:10 warning L010 doc: a doc should start with a capital letter, but this one starts with "o"
 #    |
 # 14 |     doc: of a thing.
 #    |          ^^^^^^^^^^^ begin with "O", or with another word
 #
-# allowed.yaml:19:28 warning L010 doc: a doc begins like a sentence, this one with "l"
+# allowed.yaml:19:28 warning L010 doc: a doc should start with a capital letter, but this one starts with "l"
 #    |
 # 19 |       Blue: { tag: 2, doc: "like the sky." }
 #    |                            ^^^^^^^^^^^^^^^ begin with "L", or with another word

@@ -14,12 +14,12 @@ messages:
   client:
     Ask: { tag: 1, doc: "Ask.", fields: { a: Hindi, b: Arabic, c: Georgian, d: Thai, e: Quoted, f: Unended } }
 # ---
-# doc-scripts.yaml:12:42 warning L010 doc: a doc ends like a sentence
+# doc-scripts.yaml:12:42 warning L010 doc: a doc should end like a sentence
 #    |
 # 12 |   Unended: { type: u32, example: 7, doc: "これは数です" }
 #    |                                          ^^^^^^^^^^^^^^ end it with a full stop
 #
-# doc-scripts.yaml:15:25 warning L011 doc: this says no more than the name "Ask"
+# doc-scripts.yaml:15:25 warning L011 doc: this doc only repeats the name "Ask"
 #    |
 # 15 |     Ask: { tag: 1, doc: "Ask.", fields: { a: Hindi, b: Arabic, c: Georgian, d: Thai, e: Quoted, f: Unended } }
 #    |                         ^^^^^^ describe its purpose, the meaning of its values, or their source

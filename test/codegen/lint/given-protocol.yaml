@@ -14,7 +14,7 @@ messages:
         ids: { type: "list<u32, i64>", example: [1], doc: "Others that are there." }
     Pong: { tag: 3, doc: "a note." }
 # ---
-# given-protocol.yaml:15:26 warning L010 doc: a doc begins like a sentence, this one with "a"
+# given-protocol.yaml:15:26 warning L010 doc: a doc should start with a capital letter, but this one starts with "a"
 #    |
 # 15 |     Pong: { tag: 3, doc: "a note." }
 #    |                          ^^^^^^^^^ begin with "A", or with another word

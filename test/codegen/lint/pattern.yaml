@@ -15,14 +15,14 @@ messages:
 # pattern.yaml:7:37 warning L021 pattern: this repeats a group that holds a repetition, which can take exponential time
 #   |
 # 7 |   Bad: { type: string<u8>, pattern: "(a+)+", example: a, doc: "What takes long." }
-#   |                                     ^^^^^^^ write it without one of the two
+#   |                                     ^^^^^^^ remove one of the two repetitions
 #
 # pattern.yaml:8:39 warning L021 pattern: this repeats a group that holds a repetition, which can take exponential time
 #   |
 # 8 |   Worse: { type: string<u8>, pattern: "x(?:[a-z]{2,}(-b)?){3,}", example: xaaaaaa, doc: "The same." }
-#   |                                       ^^^^^^^^^^^^^^^^^^^^^^^^^ write it without one of the two
+#   |                                       ^^^^^^^^^^^^^^^^^^^^^^^^^ remove one of the two repetitions
 #
 # pattern.yaml:9:38 warning L021 pattern: this repeats a group that holds a repetition, which can take exponential time
 #   |
 # 9 |   Deep: { type: string<u8>, pattern: "((a*)b)*", example: b, doc: "The same." }
-#   |                                      ^^^^^^^^^^ write it without one of the two
+#   |                                      ^^^^^^^^^^ remove one of the two repetitions

@@ -20,17 +20,17 @@ messages:
         format: { type: u16, example: 5, doc: "A number." }
         isLifetime: { type: bool, doc: "Whether it is." }
 # ---
-# unit.yaml:8:3 warning L012 unit: "Timestamp" is a time or a size, and nothing says in which unit
+# unit.yaml:8:3 warning L012 unit: "Timestamp" looks like a time or a size, but has no unit
 #   |
 # 8 |   Timestamp: { type: i53, example: 5, doc: "Since the epoch." }
 #   |   ^^^^^^^^^ add a unit, such as unit: ms or unit: bytes
 #
-# unit.yaml:18:9 warning L012 unit: "payloadBytes" is a time or a size, and nothing says in which unit
+# unit.yaml:18:9 warning L012 unit: "payloadBytes" looks like a time or a size, but has no unit
 #    |
 # 18 |         payloadBytes: { type: u32, example: 5, doc: "How long it is." }
 #    |         ^^^^^^^^^^^^ add a unit, such as unit: ms or unit: bytes
 #
-# unit.yaml:19:9 warning L012 unit: "timeout" is a time or a size, and nothing says in which unit
+# unit.yaml:19:9 warning L012 unit: "timeout" looks like a time or a size, but has no unit
 #    |
 # 19 |         timeout: { type: u16, example: 5, doc: "When to give up." }
 #    |         ^^^^^^^ add a unit, such as unit: ms or unit: bytes

@@ -12,7 +12,7 @@ messages:
   client:
     Ping: { tag: 1, doc: "Are you there?", fields: { frozen: Frozen, open: { type: Open?, since: 2 }, said: { type: Said?, since: 2 } } }
 # ---
-# unknown-values.yaml:9:3 warning L019 unknown values: Open does not say what becomes of a number that no value has
+# unknown-values.yaml:9:3 warning L019 unknown values: Open does not say how to treat an unlisted number
 #   |
 # 9 |   Open: { doc: "It is not.", enum: u8, since: 2, values: { Red: { tag: 1, doc: "Like a rose." } } }
 #   |   ^^^^ add one: unknown: reject refuses the message; unknown: keep gives { unknown: number }

@@ -1,7 +1,7 @@
 # C001-bit-order.yaml:40:13 C001 wire: version 1: frame.bitOrder was big and is little
 #    |
 # 40 |   bitOrder: little
-#    |             ^^^^^^ put it back; another frame is another protocol
+#    |             ^^^^^^ put it back; a different frame makes it a different protocol
 protocol: shop
 doc: A shop.
 versions:

@@ -1,7 +1,7 @@
 # C001-claim.yaml:27:3 C001 wire: version 1: Role was u8 and is u16
 #    |
 # 27 |   Role: { type: u16, example: 1, doc: What a caller is. }
-#    |   ^^^^ begin a new version N, and keep the old form by before: { N: { type: u8 } }
+#    |   ^^^^ add a new version N, and keep the old form with before: { N: { type: u8 } }
 protocol: shop
 doc: A service.
 versions:

@@ -1,4 +1,4 @@
-# C001-field-of-a-row.yaml:34:62 C001 wire: version 1: field Order.price is new, and the bytes of a frozen version have no place for it
+# C001-field-of-a-row.yaml:34:62 C001 wire: version 1: field Order.price is new, but the layout of a frozen version cannot change
 #    |
 # 34 |   Order: { doc: A row., struct: { id: Id, user: Name, price: Id } }
 #    |                                                              ^^ write since: 2

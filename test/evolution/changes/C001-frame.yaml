@@ -1,22 +1,22 @@
 # C001-frame.yaml:40:17 C001 wire: version 1: frame.magic was shop and is shoq
 #    |
 # 40 | frame: { magic: shoq, version: u16, tag: u16, byteOrder: little }
-#    |                 ^^^^ put it back; another frame is another protocol
+#    |                 ^^^^ put it back; a different frame makes it a different protocol
 #
 # C001-frame.yaml:40:32 C001 wire: version 1: frame.version was u8 and is u16
 #    |
 # 40 | frame: { magic: shoq, version: u16, tag: u16, byteOrder: little }
-#    |                                ^^^ put it back; another frame is another protocol
+#    |                                ^^^ put it back; a different frame makes it a different protocol
 #
 # C001-frame.yaml:40:42 C001 wire: version 1: frame.tag was u8 and is u16
 #    |
 # 40 | frame: { magic: shoq, version: u16, tag: u16, byteOrder: little }
-#    |                                          ^^^ put it back; another frame is another protocol
+#    |                                          ^^^ put it back; a different frame makes it a different protocol
 #
 # C001-frame.yaml:40:58 C001 wire: version 1: frame.byteOrder was big and is little
 #    |
 # 40 | frame: { magic: shoq, version: u16, tag: u16, byteOrder: little }
-#    |                                                          ^^^^^^ put it back; another frame is another protocol
+#    |                                                          ^^^^^^ put it back; a different frame makes it a different protocol
 protocol: shop
 doc: A shop.
 versions:

@@ -1,7 +1,7 @@
 # C001-head.yaml:41:5 C001 wire: version 1: frame.head.version was tag<u8> and is u8 {"value":1}
 #    |
 # 41 |     version: { type: u8, value: 1, doc: "The version." }
-#    |     ^^^^^^^ put it back; another frame is another protocol
+#    |     ^^^^^^^ put it back; a different frame makes it a different protocol
 protocol: shop
 doc: A shop.
 versions:

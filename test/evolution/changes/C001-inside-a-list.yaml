@@ -1,7 +1,7 @@
 # C001-inside-a-list.yaml:33:9 C001 wire: version 1: client.Order.items (element) was u8 and is u16
 #    |
 # 33 |         items: { type: "list<u16, u16>", example: [1], doc: "A value." }
-#    |         ^^^^^ keep the old form by before: { 2: { type: u8 } }
+#    |         ^^^^^ keep the old form with before: { 2: { type: u8 } }
 protocol: shop
 doc: A shop.
 versions:

@@ -1,7 +1,7 @@
 # C001-line.yaml:22:3 C001 wire: version 1: frame.line was {"escaped":[17],"escaping":"hdlc"} and is {"escaping":"slip"}
 #    |
 # 22 |   line: { escaping: slip }
-#    |   ^^^^ put it back; another line is another protocol
+#    |   ^^^^ put it back; different escaping or delimiters make it a different protocol
 protocol: shop
 doc: A shop.
 versions:

@@ -1,12 +1,12 @@
 # C001-map.yaml:38:9 C001 wire: version 1: client.Order.m (key) was string<u8> and is string<u16>
 #    |
 # 38 |         m: { type: "map<u8, string<u16>, u16>", example: { a: 1 }, doc: "A value." }
-#    |         ^ keep the old form by before: { 2: { type: string<u8> } }
+#    |         ^ keep the old form with before: { 2: { type: string<u8> } }
 #
 # C001-map.yaml:38:9 C001 wire: version 1: client.Order.m (value) was u8 and is u16
 #    |
 # 38 |         m: { type: "map<u8, string<u16>, u16>", example: { a: 1 }, doc: "A value." }
-#    |         ^ keep the old form by before: { 2: { type: u8 } }
+#    |         ^ keep the old form with before: { 2: { type: u8 } }
 protocol: shop
 doc: A shop.
 versions:

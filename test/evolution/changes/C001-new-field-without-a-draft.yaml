@@ -1,7 +1,7 @@
-# C001-new-field-without-a-draft.yaml:32:9 C001 wire: version 1: field client.Order.more is new, and the bytes of a frozen version have no place for it
+# C001-new-field-without-a-draft.yaml:32:9 C001 wire: version 1: field client.Order.more is new, but the layout of a frozen version cannot change
 #    |
 # 32 |         more: { type: u8?, example: 1, doc: "More." }
-#    |         ^^^^ begin a new version, with status: draft, and write its number as since
+#    |         ^^^^ add a new version, with status: draft, and write its number as since
 protocol: shop
 doc: A shop.
 versions:

@@ -1,4 +1,4 @@
-# C001-new-field.yaml:34:9 C001 wire: version 1: field client.Order.more is new, and the bytes of a frozen version have no place for it
+# C001-new-field.yaml:34:9 C001 wire: version 1: field client.Order.more is new, but the layout of a frozen version cannot change
 #    |
 # 34 |         more: { type: u8, example: 1, doc: "A value." }
 #    |         ^^^^ write since: 2

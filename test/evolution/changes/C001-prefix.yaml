@@ -1,7 +1,7 @@
 # C001-prefix.yaml:33:9 C001 wire: version 1: client.Order.text was string<u8> and is string<u16>
 #    |
 # 33 |         text: { type: string<u16>, example: tea, doc: "A value." }
-#    |         ^^^^ keep the old form by before: { 2: { type: string<u8> } }
+#    |         ^^^^ keep the old form with before: { 2: { type: string<u8> } }
 protocol: shop
 doc: A shop.
 versions:

@@ -1,7 +1,7 @@
 # C001-scale.yaml:47:13 C001 wire: version 1: frame.head.length was length<u16+4> and is length<u16+2>
 #    |
 # 47 |     length: length<u16+2>
-#    |             ^^^^^^^^^^^^^ put it back; another frame is another protocol
+#    |             ^^^^^^^^^^^^^ put it back; a different frame makes it a different protocol
 #
 # C001-scale.yaml:65:9 C001 wire: version 1: client.Order.text was string<words*4> and is string<words*2>
 #    |

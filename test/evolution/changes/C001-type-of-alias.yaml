@@ -1,7 +1,7 @@
 # C001-type-of-alias.yaml:29:3 C001 wire: version 1: Id was u32 and is u53
 #    |
 # 29 |   Id: { type: u53, example: 7, doc: "A number." }
-#    |   ^^ keep the old form by before: { 2: { type: u32 } }
+#    |   ^^ keep the old form with before: { 2: { type: u32 } }
 protocol: shop
 doc: A shop.
 versions:

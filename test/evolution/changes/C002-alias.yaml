@@ -1,7 +1,7 @@
 # C002-alias.yaml:29:3 C002 narrower: version 1: Id took any and takes 1..
 #    |
 # 29 |   Id: { type: u32, range: "1..", example: 7, doc: "A number." }
-#    |   ^^ older programs send more; put it back, or allow it with --allow C002 --because TEXT
+#    |   ^^ older programs send values that are now refused; put it back, or allow it with --allow C002 --because TEXT
 protocol: shop
 doc: A shop.
 versions:

@@ -1,7 +1,7 @@
 # C002-and-wider.yaml:33:9 C002 narrower: version 1: client.Order.id took 1..100 and takes 5..200
 #    |
 # 33 |         id: { type: u32, example: 7, range: "5..200", doc: "A value." }
-#    |         ^^ older programs send more; put it back, or allow it with --allow C002 --because TEXT
+#    |         ^^ older programs send values that are now refused; put it back, or allow it with --allow C002 --because TEXT
 protocol: shop
 doc: A shop.
 versions:

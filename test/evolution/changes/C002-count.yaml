@@ -1,7 +1,7 @@
 # C002-count.yaml:33:9 C002 narrower: version 1: client.Order.m took any and takes ..9
 #    |
 # 33 |         m: { type: "list<u16, u8>", example: [1], count: "..9", doc: "A value." }
-#    |         ^ older programs send more; put it back, or allow it with --allow C002 --because TEXT
+#    |         ^ older programs send values that are now refused; put it back, or allow it with --allow C002 --because TEXT
 protocol: shop
 doc: A shop.
 versions:

@@ -1,4 +1,4 @@
-# C002-invalid.yaml:33:3 C002 narrower: version 1: Option kept invalid cases and refuses them
+# C002-invalid.yaml:33:3 C002 narrower: version 1: Option used to keep invalid cases and now refuses them
 #    |
 # 33 |   Option:
 #    |   ^^^^^^ older programs pass such cases on; write invalid: keep again

@@ -1,7 +1,7 @@
 # C002-not.yaml:33:9 C002 narrower: version 1: client.Order.t took any and takes not "milk"
 #    |
 # 33 |         t: { type: string<u8>, example: tea, not: [milk], doc: "A value." }
-#    |         ^ older programs send more; put it back, or allow it with --allow C002 --because TEXT
+#    |         ^ older programs send values that are now refused; put it back, or allow it with --allow C002 --because TEXT
 protocol: shop
 doc: A shop.
 versions:

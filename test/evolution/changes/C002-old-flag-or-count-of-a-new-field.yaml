@@ -13,7 +13,7 @@
 # 85 |       isOn: { type: bool, doc: "Whether it shines." }
 #    |       ^^^^ write when: isOn=true at that field, which leaves the flag in the message
 #
-# C002-old-flag-or-count-of-a-new-field.yaml:95:9 note C001 wire: version 2: client.Set.chosen is Second by kind { 2: Cell }, and a type in it has other bytes
+# C002-old-flag-or-count-of-a-new-field.yaml:95:9 note C001 wire: version 2: client.Set.chosen is Second by kind { 2: Cell }, and the layout of a type in it has changed
 #    |
 # 95 |         chosen: { type: Second, by: kind, cases: { 2: Cell }, doc: "Depends on the kind." }
 #    |         ^^^^^^
@@ -23,7 +23,7 @@
 # 96 |         count: Cell
 #    |                ^^^^ give that field a length or count of its own
 #
-# C002-old-flag-or-count-of-a-new-field.yaml:97:9 note C011 new field: version 2: field client.Set.cells is new, and [] in older versions; TypeScript programs must give it, also for those
+# C002-old-flag-or-count-of-a-new-field.yaml:97:9 note C011 new field: version 2: field client.Set.cells is new, and [] in older versions; TypeScript programs must set it, even when they write those versions
 #    |
 # 97 |         cells: { type: "list<count, Cell>", since: 2, default: [], doc: "Some numbers." }
 #    |         ^^^^^

@@ -3,7 +3,7 @@
 # 61 |           level: { type: Cell, when: isOn=true, since: 2, default: null }
 #    |           ^^^^^
 #
-# C002-old-flag-that-stays-is-fine.yaml:75:9 note C001 wire: version 2: client.Set.chosen is Second by kind { 2: Cell }, and a type in it has other bytes
+# C002-old-flag-that-stays-is-fine.yaml:75:9 note C001 wire: version 2: client.Set.chosen is Second by kind { 2: Cell }, and the layout of a type in it has changed
 #    |
 # 75 |         chosen: { type: Second, by: kind, cases: { 2: Cell }, doc: "Depends on the kind." }
 #    |         ^^^^^^

@@ -1,7 +1,7 @@
 # C002-physical-range.yaml:29:3 C002 narrower: version 1: Weight took 0.5..99.9 and takes 0.5..50.5
 #    |
 # 29 |   Weight: { type: u16, scale: 0.1, range: 0.5..50.5, example: 1, doc: "How heavy." }
-#    |   ^^^^^^ older programs send more; put it back, or allow it with --allow C002 --because TEXT
+#    |   ^^^^^^ older programs send values that are now refused; put it back, or allow it with --allow C002 --because TEXT
 protocol: shop
 doc: A shop.
 versions:

@@ -1,7 +1,7 @@
 # C002-trailing.yaml:25:1 C002 narrower: version 1: frame.trailing was ignore and is reject
 #    |
 # 25 | frame: { version: u8, tag: u8 }
-#    | ^^^^^ older programs may send bytes behind the last field; write ignore
+#    | ^^^^^ older programs may send bytes after the last field; write ignore
 protocol: shop
 doc: A shop.
 versions:

@@ -1,4 +1,4 @@
-# C002-unknown.yaml:33:3 C002 narrower: version 1: State kept unknown values and refuses them
+# C002-unknown.yaml:33:3 C002 narrower: version 1: State used to keep unknown values and now refuses them
 #    |
 # 33 |   State:
 #    |   ^^^^^ older programs send values that are not listed; write unknown: keep again

@@ -1,4 +1,4 @@
-# C003-decoders-only.yaml:33:9 note C003 wider: versions 1 and 2: client.Order.id took 1..50 and takes any (when encoding 1..50); what is sent stays as it is
+# C003-decoders-only.yaml:33:9 note C003 wider: versions 1 and 2: client.Order.id took 1..50 and takes any (when encoding 1..50); encoders send the same as before
 #    |
 # 33 |         id: { type: u32, example: 7, range: "1..50", check: encode, doc: "A value." }
 #    |         ^^

@@ -1,4 +1,4 @@
-# C003-invalid.yaml:32:3 warning C003 wider: version 1: Option refused invalid cases and keeps them
+# C003-invalid.yaml:32:3 warning C003 wider: version 1: Option used to refuse invalid cases and now keeps them
 #    |
 # 32 |   Option:
 #    |   ^^^^^^ older programs refuse them

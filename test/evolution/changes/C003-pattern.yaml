@@ -1,7 +1,7 @@
 # C003-pattern.yaml:33:9 warning C003 wider: version 1: client.Order.t took texts like [a-z]+ and takes any
 #    |
 # 33 |         t: { type: string<u8>, example: tea, doc: "A value." }
-#    |         ^ older programs refuse more; with check: encode beside the old constraint, decoders alone get wider
+#    |         ^ older programs refuse the new values; to widen only the decoders, keep the old constraint and add check: encode
 protocol: shop
 doc: A shop.
 versions:

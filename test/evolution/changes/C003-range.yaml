@@ -1,7 +1,7 @@
 # C003-range.yaml:33:9 warning C003 wider: version 1: client.Order.id took 1..50 and takes 1..100
 #    |
 # 33 |         id: { type: u32, example: 7, range: "1..100", doc: "A value." }
-#    |         ^^ older programs refuse more, also in stored rows; keep the old form by before: { 2: { range: 1..50 } }
+#    |         ^^ older programs refuse the new values, also in stored rows; keep the old form with before: { 2: { range: 1..50 } }
 protocol: shop
 doc: A shop.
 versions:

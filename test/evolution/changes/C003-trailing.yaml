@@ -1,4 +1,4 @@
-# C003-trailing.yaml:25:42 note C003 wider: versions 1 and 2: frame.trailing was reject and is ignore; what is sent stays as it is
+# C003-trailing.yaml:25:42 note C003 wider: versions 1 and 2: frame.trailing was reject and is ignore; encoders send the same as before
 #    |
 # 25 | frame: { version: u8, tag: u8, trailing: ignore }
 #    |                                          ^^^^^^

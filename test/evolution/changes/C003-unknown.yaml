@@ -1,4 +1,4 @@
-# C003-unknown.yaml:32:3 warning C003 wider: version 1: State refused unknown values and keeps them
+# C003-unknown.yaml:32:3 warning C003 wider: version 1: State used to refuse unknown values and now keeps them
 #    |
 # 32 |   State:
 #    |   ^^^^^ older programs refuse what is not listed, and switches over the type have a new case

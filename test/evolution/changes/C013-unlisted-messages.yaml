@@ -1,7 +1,7 @@
 # C013-unlisted-messages.yaml:28:5 warning C013 new member: version 1: message client.Unlisted (tag unlisted) is new, and peers of a frozen version do not know it
 #    |
 # 28 |     Unlisted: { unknown: keep, doc: "Any other." }
-#    |     ^^^^^^^^ begin a new version, with status: draft, and write its number as since
+#    |     ^^^^^^^^ add a new version, with status: draft, and write its number as since
 protocol: shop
 doc: A shop.
 versions:

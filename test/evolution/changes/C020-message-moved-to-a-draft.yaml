@@ -1,7 +1,7 @@
 # C020-message-moved-to-a-draft.yaml:35:5 C020 deleted: version 1: client.Cancel is no longer in this version
 #    |
 # 35 |     Cancel: { tag: 2, since: 2, doc: "Take it back." }
-#    |     ^^^^^^ leave it in; since and removed name versions that are drafts
+#    |     ^^^^^^ leave it in; since and removed may only name draft versions
 protocol: shop
 doc: A shop.
 versions:

@@ -3,7 +3,7 @@
 # 38 |       fields:
 #    |       ^^^^^^ put it back, and write removed: 2
 #
-# C020-names-that-move.yaml:39:9 C001 wire: version 1: field client.Order.c is new, and the bytes of a frozen version have no place for it
+# C020-names-that-move.yaml:39:9 C001 wire: version 1: field client.Order.c is new, but the layout of a frozen version cannot change
 #    |
 # 39 |         c: { type: u8, example: 1, doc: "A value." }
 #    |         ^ write since: 2

@@ -1,4 +1,4 @@
-# C021-after-a-version-is-retired.yaml:36:19 C021 used before: client.Track has tag 2; this tag or its name was that of Cancel
+# C021-after-a-version-is-retired.yaml:36:19 C021 used before: client.Track has tag 2; this tag or its name belonged to Cancel
 #    |
 # 36 |     Track: { tag: 2, since: 3, doc: "Follow it." }
 #    |                   ^ 3 is free

@@ -1,7 +1,7 @@
-# C021-name-after-a-version-is-retired.yaml:36:5 C021 used before: client.Cancel has tag 3, and something of that name had tag 2 once
+# C021-name-after-a-version-is-retired.yaml:36:5 C021 used before: client.Cancel has tag 3, but that name previously had tag 2
 #    |
 # 36 |     Cancel: { tag: 3, since: 3, doc: "Something else." }
-#    |     ^^^^^^ take another name
+#    |     ^^^^^^ choose another name
 protocol: shop
 doc: A shop.
 versions:

@@ -3,7 +3,7 @@
 # 34 |   client:
 #    |   ^^^^^^ put it back, and write removed: 2
 #
-# C021-tag-in-a-draft.yaml:40:19 C021 used before: client.Track has tag 2; this tag or its name was that of Cancel
+# C021-tag-in-a-draft.yaml:40:19 C021 used before: client.Track has tag 2; this tag or its name belonged to Cancel
 #    |
 # 40 |     Track: { tag: 2, since: 2, doc: "Follow it." }
 #    |                   ^ 3 is free

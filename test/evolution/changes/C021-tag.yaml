@@ -1,4 +1,4 @@
-# C021-tag.yaml:35:19 C021 used before: version 1: client.Track has tag 2, which is that of Cancel
+# C021-tag.yaml:35:19 C021 used before: version 1: client.Track has tag 2, which belongs to Cancel
 #    |
 # 35 |     Track: { tag: 2, doc: "Follow it.", fields: { where: { type: u8, example: 1, doc: "A place." } } }
 #    |                   ^ give it another tag, and put Cancel back

@@ -1,4 +1,4 @@
-# C030-alias.yaml:28:3 C030 renamed: version 1: OrderId is the new name of the type Id: the bytes stay, programs that import Id no longer compile
+# C030-alias.yaml:28:3 C030 renamed: version 1: OrderId is the new name of the type Id: the bytes are unchanged, but programs that import Id no longer compile
 #    |
 # 28 |   OrderId: { type: u32, example: 7, doc: "A number." }
 #    |   ^^^^^^^ keep Id, or allow it with --allow-source and release a new major version of the package

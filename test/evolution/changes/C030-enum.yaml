@@ -1,4 +1,4 @@
-# C030-enum.yaml:32:3 C030 renamed: version 1: Stage is the new name of the type State: the bytes stay, programs that import State no longer compile
+# C030-enum.yaml:32:3 C030 renamed: version 1: Stage is the new name of the type State: the bytes are unchanged, but programs that import State no longer compile
 #    |
 # 32 |   Stage:
 #    |   ^^^^^ keep State, or allow it with --allow-source and release a new major version of the package

@@ -1,4 +1,4 @@
-# C030-family.yaml:28:3 C030 renamed: version 1: family user is the new name of client: the bytes stay, the names of its functions and types change
+# C030-family.yaml:28:3 C030 renamed: version 1: family user is the new name of client: the bytes are unchanged, but the names of its functions and types change
 #    |
 # 28 |   user:
 #    |   ^^^^ keep client, or allow it with --allow-source and release a new major version of the package

@@ -1,4 +1,4 @@
-# C030-field-in-two-frozen-versions.yaml:33:9 C030 renamed: versions 1 and 2: client.Order.orderId is the new name of id: the bytes stay, programs that use id no longer compile
+# C030-field-in-two-frozen-versions.yaml:33:9 C030 renamed: versions 1 and 2: client.Order.orderId is the new name of id: the bytes are unchanged, but programs that use id no longer compile
 #    |
 # 33 |         orderId: { type: u32, example: 7, doc: "A value." }
 #    |         ^^^^^^^ keep id, or allow it with --allow-source and release a new major version of the package

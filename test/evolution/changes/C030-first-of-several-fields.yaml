@@ -1,14 +1,14 @@
-# C030-first-of-several-fields.yaml:57:7 C030 renamed: version 1: Place.across is the new name of x: the bytes stay, programs that use x no longer compile
+# C030-first-of-several-fields.yaml:57:7 C030 renamed: version 1: Place.across is the new name of x: the bytes are unchanged, but programs that use x no longer compile
 #    |
 # 57 |       across: { type: u8, example: 1, doc: "A value." }
 #    |       ^^^^^^ keep x, or allow it with --allow-source and release a new major version of the package
 #
-# C030-first-of-several-fields.yaml:67:11 C030 renamed: version 1: Payment.Card.card is the new name of number: the bytes stay, programs that use number no longer compile
+# C030-first-of-several-fields.yaml:67:11 C030 renamed: version 1: Payment.Card.card is the new name of number: the bytes are unchanged, but programs that use number no longer compile
 #    |
 # 67 |           card: { type: u32, example: 7, doc: "A value." }
 #    |           ^^^^ keep number, or allow it with --allow-source and release a new major version of the package
 #
-# C030-first-of-several-fields.yaml:75:9 C030 renamed: version 1: client.Order.orderId is the new name of id: the bytes stay, programs that use id no longer compile
+# C030-first-of-several-fields.yaml:75:9 C030 renamed: version 1: client.Order.orderId is the new name of id: the bytes are unchanged, but programs that use id no longer compile
 #    |
 # 75 |         orderId: { type: u32, example: 7, doc: "A value." }
 #    |         ^^^^^^^ keep id, or allow it with --allow-source and release a new major version of the package

@@ -1,4 +1,4 @@
-# C030-kept-padding.yaml:29:46 C030 renamed: version 1: Item.gap is now part of the message: the bytes stay, its type changes
+# C030-kept-padding.yaml:29:46 C030 renamed: version 1: Item.gap is now part of the message: the bytes are unchanged, but its type changes
 #    |
 # 29 |   Item: { doc: "A row.", struct: { id: Cell, gap: { type: align<4>, padding: keep, doc: "A gap." } } }
 #    |                                              ^^^ put it back, or allow it with --allow-source
@@ -6,7 +6,7 @@
 # C030-kept-padding.yaml:32:5 C052 lock: version 1: example client.Order changed, and is a test vector
 #    |
 # 32 |     Order: { tag: -1, doc: "Order things.", fields: { revision: Cell, item: Item } }
-#    |     ^^^^^ put it back, and write another one under examples; or allow it with --allow C052 --because TEXT
+#    |     ^^^^^ put it back, and add the new one under examples; or allow it with --allow C052 --because TEXT
 protocol: shop
 doc: A shop.
 versions:

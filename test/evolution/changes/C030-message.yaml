@@ -1,4 +1,4 @@
-# C030-message.yaml:35:5 C030 renamed: version 1: client.Withdraw is the new name of Cancel (tag 2): the bytes stay, programs that use Cancel no longer compile
+# C030-message.yaml:35:5 C030 renamed: version 1: client.Withdraw is the new name of Cancel (tag 2): the bytes are unchanged, but programs that use Cancel no longer compile
 #    |
 # 35 |     Withdraw: { tag: 2, doc: "Take it back." }
 #    |     ^^^^^^^^ keep Cancel, or allow it with --allow-source and release a new major version of the package

@@ -1,4 +1,4 @@
-# C030-value.yaml:38:7 C030 renamed: version 1: State.Shipped is the new name of Sent (tag 2): the bytes stay, programs that use Sent no longer compile
+# C030-value.yaml:38:7 C030 renamed: version 1: State.Shipped is the new name of Sent (tag 2): the bytes are unchanged, but programs that use Sent no longer compile
 #    |
 # 38 |       Shipped: { tag: 2, doc: "On its way." }
 #    |       ^^^^^^^ keep Sent, or allow it with --allow-source and release a new major version of the package

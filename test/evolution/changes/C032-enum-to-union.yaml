@@ -1,4 +1,4 @@
-# C032-enum-to-union.yaml:38:3 note C032 enum and union: versions 1 and 2: State was of the kind enum and is of the kind union: the bytes stay, the TypeScript changes
+# C032-enum-to-union.yaml:38:3 note C032 enum and union: versions 1 and 2: State was of the kind enum and is of the kind union: the bytes are unchanged, but the TypeScript type changes
 #    |
 # 38 |   State:
 #    |   ^^^^^

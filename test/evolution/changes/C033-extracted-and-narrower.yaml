@@ -1,7 +1,7 @@
 # C033-extracted-and-narrower.yaml:39:7 C002 narrower: version 1: client.Order.x took any and takes 1..9
 #    |
 # 39 |       fields:
-#    |       ^^^^^^ older programs send more; put it back, or allow it with --allow C002 --because TEXT
+#    |       ^^^^^^ older programs send values that are now refused; put it back, or allow it with --allow C002 --because TEXT
 #
 # C033-extracted-and-narrower.yaml:39:7 C033 struct: version 1: client.Order had the fields x, y and has at, with the same bytes
 #    |

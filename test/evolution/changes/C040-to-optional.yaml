@@ -1,7 +1,7 @@
 # C040-to-optional.yaml:33:9 C040 presence: version 1: client.Order.note was required and is optional
 #    |
 # 33 |         note: { type: "string<u8>?", example: hi, doc: "A word." }
-#    |         ^^^^ remove the question mark, or keep the old form by before: { 2: { type: string<u8> } }
+#    |         ^^^^ remove the question mark, or keep the old form with before: { 2: { type: string<u8> } }
 protocol: shop
 doc: A shop.
 versions:

@@ -1,7 +1,7 @@
 # C052-example-of-a-case.yaml:37:7 C052 lock: version 1: example Payment.Card changed, and is a test vector
 #    |
 # 37 |       Card: { tag: 2, doc: "By card.", fields: { number: { type: string<u8>, example: "5678", doc: "Its number." } } }
-#    |       ^^^^ put it back, and write another one under examples; or allow it with --allow C052 --because TEXT
+#    |       ^^^^ put it back, and add the new one under examples; or allow it with --allow C052 --because TEXT
 protocol: shop
 doc: A shop.
 versions:

@@ -1,7 +1,7 @@
 # C052-example.yaml:29:5 C052 lock: version 1: example client.Order changed, and is a test vector
 #    |
 # 29 |     Order:
-#    |     ^^^^^ put it back, and write another one under examples; or allow it with --allow C052 --because TEXT
+#    |     ^^^^^ put it back, and add the new one under examples; or allow it with --allow C052 --because TEXT
 protocol: shop
 doc: A shop.
 versions:

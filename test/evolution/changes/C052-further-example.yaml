@@ -1,7 +1,7 @@
 # C052-further-example.yaml:35:7 C052 lock: version 1: example client.Order.Big is deleted, and is a test vector
 #    |
 # 35 |       examples: { Small: { id: 1 } }
-#    |       ^^^^^^^^ put it back, and write another one under examples; or allow it with --allow C052 --because TEXT
+#    |       ^^^^^^^^ put it back, and add the new one under examples; or allow it with --allow C052 --because TEXT
 protocol: shop
 doc: A shop.
 versions:

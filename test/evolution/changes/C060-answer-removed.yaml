@@ -1,7 +1,7 @@
 # C060-answer-removed.yaml:47:3 warning C060 flow: version 1: flow order no longer has the answer Failed
 #    |
 # 47 |   order: { ask: Order, answer: [Done], match: id }
-#    |   ^^^^^ the bytes stay; programs may wait for what the flow promised
+#    |   ^^^^^ the bytes are unchanged, but programs may wait for an answer that the old flow promised
 protocol: shop
 doc: A shop.
 versions:

@@ -1,7 +1,7 @@
 # C060-deleted-and-new.yaml:51:1 warning C060 flow: version 1: flow order is deleted
 #    |
 # 51 | flows:
-#    | ^^^^^ the bytes stay; programs may wait for what the flow promised
+#    | ^^^^^ the bytes are unchanged, but programs may wait for an answer that the old flow promised
 #
 # C060-deleted-and-new.yaml:52:3 note C060 flow: versions 1 and 2: flow ordering is new
 #    |

@@ -1,7 +1,7 @@
 # C060-match.yaml:47:3 warning C060 flow: version 1: flow order matched on id and matches on other
 #    |
 # 47 |   order: { ask: Order, answer: [Done, Failed], match: other }
-#    |   ^^^^^ the bytes stay; programs may wait for what the flow promised
+#    |   ^^^^^ the bytes are unchanged, but programs may wait for an answer that the old flow promised
 protocol: shop
 doc: A shop.
 versions:

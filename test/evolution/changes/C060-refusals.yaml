@@ -1,9 +1,9 @@
 # C060-refusals.yaml:48:3 warning C060 flow: version 1: flow buy now has Later as a refusal
 #    |
 # 48 |   buy: { ask: Buy, answer: [Bought], refusal: [Later, Closed] }
-#    |   ^^^ the bytes stay; programs may wait for what the flow promised
+#    |   ^^^ the bytes are unchanged, but programs may wait for an answer that the old flow promised
 #
-# C060-refusals.yaml:48:3 warning C060 flow: version 1: flow buy has the further answer Closed
+# C060-refusals.yaml:48:3 warning C060 flow: version 1: flow buy has the new answer Closed
 #    |
 # 48 |   buy: { ask: Buy, answer: [Bought], refusal: [Later, Closed] }
 #    |   ^^^ older clients do not expect it; add a message with since

@@ -1,4 +1,4 @@
-# C070-renamed-field-is-fine.yaml:34:43 C030 renamed: version 1: Order.number is the new name of id: the bytes stay, programs that use id no longer compile
+# C070-renamed-field-is-fine.yaml:34:43 C030 renamed: version 1: Order.number is the new name of id: the bytes are unchanged, but programs that use id no longer compile
 #    |
 # 34 |   Order: { doc: A row., struct: { number: Id, user: Name } }
 #    |                                           ^^ keep id, or allow it with --allow-source and release a new major version of the package

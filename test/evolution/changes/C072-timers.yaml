@@ -1,12 +1,12 @@
 # C072-timers.yaml:48:1 C072 timer: version 1: timer reminds is deleted
 #    |
 # 48 | timers: { ends: Name, starts: Id }
-#    | ^^^^^^ timers that are set would find no handler; put it back, and write removed: 2
+#    | ^^^^^^ pending timers would have no handler; put it back, and write removed: 2
 #
 # C072-timers.yaml:48:17 C072 timer: version 1: timer ends had the key number and has string
 #    |
 # 48 | timers: { ends: Name, starts: Id }
-#    |                 ^^^^ timers that are set have the old key; put it back, and write removed: 2, and add a timer with since for the new key
+#    |                 ^^^^ pending timers have the old key; put it back, and write removed: 2, and add a timer with since for the new key
 #
 # C072-timers.yaml:48:31 note C072 timer: versions 1 and 2: timer starts is new
 #    |

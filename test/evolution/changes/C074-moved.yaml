@@ -1,4 +1,4 @@
-# C074-moved.yaml:40:1 C074 system tables: version 1: systemTables had since: 1 and begins later
+# C074-moved.yaml:40:1 C074 system tables: version 1: systemTables had since: 1 and now starts in a later version
 #    |
 # 40 | systemTables: { since: 2 }
 #    | ^^^^^^^^^^^^ stores have kept system tables from that version on; write systemTables: { since: 1 }

@@ -1,7 +1,7 @@
 # C075-deleted.yaml:20:1 C075 caller: version 1: caller is deleted, so everybody may make every call
 #    |
 # 20 | protocol: shop
-#    | ^^^^^^^^^^^^^^ a replay would apply commands that were forbidden; put it back, and let the rules allow what is open
+#    | ^^^^^^^^^^^^^^ a replay would apply commands that were forbidden; put it back, and let the rules allow the calls that are public
 protocol: shop
 doc: A service.
 versions:

@@ -1,7 +1,7 @@
-# C075-moved.yaml:26:9 C075 caller: version 1: caller begins in a later version
+# C075-moved.yaml:26:9 C075 caller: version 1: caller now starts in a later version
 #    |
 # 26 | caller: Claims
-#    |         ^^^^^^ the log has claims of this version; keep their struct, and give new claims since
+#    |         ^^^^^^ the log has claims of this version; keep their struct, and add new claims with since
 protocol: shop
 doc: A service.
 versions:

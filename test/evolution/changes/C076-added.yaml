@@ -1,7 +1,7 @@
 # C076-added.yaml:21:19 warning C076 status: version 1: refusal Full had the status 409 and has 422
 #    |
 # 21 | statuses: { Full: 422 }
-#    |                   ^^^ callers over HTTP may know it by its status; keep that, or add another refusal with since
+#    |                   ^^^ HTTP callers may rely on its status; keep that, or add another refusal with since
 protocol: shop
 doc: A service.
 versions:

@@ -1,7 +1,7 @@
 # C076-deleted.yaml:17:1 warning C076 status: version 1: refusal Full had the status 404 and has 409
 #    |
 # 17 | protocol: shop
-#    | ^^^^^^^^^^^^^^ callers over HTTP may know it by its status; keep that, or add another refusal with since
+#    | ^^^^^^^^^^^^^^ HTTP callers may rely on its status; keep that, or add another refusal with since
 protocol: shop
 doc: A service.
 versions:

@@ -3,7 +3,7 @@
 # 30 |   result: { Joined: { tag: 1, doc: It is done. }, Full: { tag: 2, doc: No room. }, Gone: { tag: 3, since: 2, doc: Closed. } }
 #    |                                                                                    ^^^^
 #
-# C076-new-refusal-is-fine.yaml:32:3 note C060 flow: version 2: flow join has the further answer Gone
+# C076-new-refusal-is-fine.yaml:32:3 note C060 flow: version 2: flow join has the new answer Gone
 #    |
 # 32 |   join: { ask: Join, answer: [Joined], refusal: [Full, Gone] }
 #    |   ^^^^

@@ -1,7 +1,7 @@
 # C077-changed.yaml:26:103 warning C077 substitute: version 2: value Rank.Top had olderAs: Low and has High
 #    |
 # 26 |   Rank: { doc: A rank., enum: u8, values: { Low: { tag: 1, doc: Low. }, High: { tag: 2, doc: High. }, Top: { tag: 3, since: 2, olderAs: High, doc: Top. } } }
-#    |                                                                                                       ^^^ commands of old clients get other results, so stop all members cleanly to deploy it; then --allow C077 --because TEXT
+#    |                                                                                                       ^^^ commands of old clients get different results, so stop all members cleanly to deploy it; then --allow C077 --because TEXT
 protocol: shop
 doc: A service.
 versions:
