@@ -29,9 +29,9 @@ export interface Diagnostic {
 export interface Span {
   readonly start: number;
   readonly end: number;
-  /** The imported file that has the text. Default: the file of the sink that gets the span. */
+  /** The imported file that contains the span. By default it is the file of the sink that the span is reported to. */
   readonly origin?: DiagnosticSink | undefined;
-  /** The text is in the short form, so a message about its long form needs other words. */
+  /** The span is in a short-form file, so a message about the long form must be translated. */
   readonly isShortForm?: boolean;
 }
 

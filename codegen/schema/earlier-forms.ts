@@ -1,4 +1,6 @@
-/** A schema writes each field and alias as it is today, and under `before` what older versions have instead. */
+/**
+ * A schema writes each field and alias in its current form, and lists under `before` how it differed in older versions.
+ */
 import { parseFieldType, type TypeExpression } from "../model/type-expression.ts";
 import {
   type EarlierForm,
@@ -20,7 +22,10 @@ export function changesOf({ before = {} }: History): readonly number[] {
     .toSorted((a, b) => a - b);
 }
 
-/** A definition as a version has it. `name` is set if a field has another name there. Version 0 has today's form. */
+/**
+ * The form of a definition in one version. `name` is set if the field has another name there. Version 0 gives the
+ * current form.
+ */
 export function formIn<Definition extends History>(definition: Definition, version: number): Definition & EarlierForm {
   const { before } = definition;
   if (before === undefined || version === 0) return definition;

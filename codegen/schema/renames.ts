@@ -1,4 +1,4 @@
-/** Gives the parts of a schema other names, wherever it mentions them. */
+/** Renames the members of a schema, including all references to them. */
 import { answeringFamilies, callKinds } from "../model/service-model.ts";
 import { parseFieldType, type TypeExpression } from "../model/type-expression.ts";
 import {
@@ -14,8 +14,8 @@ import {
 } from "./document.ts";
 
 /**
- * The new name of a member. Owners have their old names: `types`, `tables`, `timers`, a family, a type, `Union.Case` and
- * `family.Message`.
+ * Returns the new name of a member. `owner` is an old name: `types`, `tables`, `timers`, a family, a type, `Union.Case`
+ * or `family.Message`.
  */
 export type NewName = (owner: string, member: string) => string;
 

@@ -109,7 +109,7 @@ export type RuleId =
 export interface Rule {
   /** The subject of the rule in one or two words. Every diagnostic shows it. */
   readonly topic: string;
-  /** Describes a schema that keeps the rule. */
+  /** Describes a schema that satisfies the rule. */
   readonly summary: string;
 }
 

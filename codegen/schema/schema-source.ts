@@ -30,7 +30,7 @@ export class SchemaSource {
   readonly #places: Map<string, Place>;
   /** The parts of imported definitions: their source, and their pointer in it. */
   readonly #imported = new Map<string, readonly [SchemaSource, string]>();
-  /** The pointers of the messages that the author wrote, by those of the messages that are taken from them. */
+  /** Maps the pointer of a shared message's copy to the pointer of the original that the author wrote. */
   readonly #originals = new Map<string, string>();
 
   constructor(text: string, data: SchemaValue, places: Map<string, Place>) {
@@ -39,7 +39,10 @@ export class SchemaSource {
     this.#places = places;
   }
 
-  /** Takes over the places of imported definitions. `definitions` has their pointers here, and those in their own file. */
+  /**
+   * Adds the positions of imported definitions. `definitions` maps their pointers here to their pointers in their own
+   * file.
+   */
   adopt(definitions: ReadonlyMap<string, string>, source: SchemaSource, origin: DiagnosticSink): void {
     const pointersHere = new Map<string, readonly string[]>();
     for (const [here, there] of definitions) pointersHere.set(there, [...(pointersHere.get(there) ?? []), here]);
@@ -53,7 +56,10 @@ export class SchemaSource {
     }
   }
 
-  /** Gives the copied parts of shared messages the places of their originals. `has` still says what the author wrote. */
+  /**
+   * Gives the copies of shared messages the positions of their originals. `has` still reports only what the author
+   * wrote.
+   */
   locateCopies(messages: SchemaDocument["messages"]): void {
     for (const [family, members] of Object.entries(messages)) {
       for (const [name, { from }] of Object.entries(members)) {
@@ -63,14 +69,17 @@ export class SchemaSource {
     }
   }
 
-  /** A source for the long form of this short file. `origins` has pointers into the file, by those into the long form. */
+  /**
+   * Creates a source for the long form of this short file. `origins` maps pointers into the long form to pointers into
+   * the file.
+   */
   lowered(data: SchemaValue, origins: ReadonlyMap<string, string>): SchemaSource {
     const places = new Map<string, Place>();
     const visit = (value: SchemaValue, pointer: string, inherited: string) => {
       const origin =
         origins.get(pointer) ?? (this.#imported.has(pointer) && !this.has(inherited) ? pointer : inherited);
       const { key, value: span } = this.#nearest(origin);
-      // A type that stands alone is the value of its field.
+      // If a field is written as just a type, the field's value is the position of that type.
       const isWritten = this.has(origin) || (pointer.endsWith("/type") && this.has(origin.slice(0, -"/type".length)));
       const short = (one: Span) => ({ ...one, isShortForm: true });
       places.set(pointer, { key: short(key), value: short(isWritten ? span : key), verbatimStart: undefined });

@@ -57,7 +57,7 @@ function isExplained(error: ErrorObject, errors: readonly ErrorObject[]): boolea
         meantKey(String(other.params["additionalProperty"]), [missing]) === missing,
     );
   }
-  // One mistake can cause several errors: an empty text breaks both its minimum length and its pattern, and the
+  // One problem can cause several errors: an empty text breaks both its minimum length and its pattern, and the
   // meta-schema checks a field's type in two places.
   const first = errors.find((other) => other.instancePath === error.instancePath && isAboutValue(other));
   return isAboutValue(error) && first !== error;

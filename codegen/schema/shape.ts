@@ -8,7 +8,7 @@ import { describeShapeErrors } from "./shape-errors.ts";
 
 /** The result of the check against the meta-schema. */
 export interface ShapeResult {
-  /** The data in the shape of the meta-schema. Small mistakes were corrected in it. */
+  /** The data in the shape of the meta-schema. Unknown keys were removed from it, and missing docs added. */
   readonly document: SchemaDocument;
   /** Pointers to corrected definitions. Further problems there may be consequences of the correction. */
   readonly damaged: readonly string[];
@@ -72,7 +72,7 @@ const SHORT_HABITS: Readonly<Record<string, string>> = {
   errors: "write refuses",
 };
 
-/** The version of a schema that names none: its bytes carry no number. */
+/** The implicit version of a schema without `versions`. Its frames carry no version number. */
 const onlyVersion: SchemaDocument["versions"] = { 1: { status: "draft", packing: "byte", doc: "" } };
 
 /** The actual errors of the validation, without those of surrounding conditions. */

@@ -5,8 +5,9 @@ import type { FieldDefinitions, Lifetime, MessageDefinition, SchemaDocument } fr
 type Families = SchemaDocument["messages"];
 
 /**
- * Writes out the messages that take their fields `from` another family, and adds one for each answer that a service's flow takes from
- * there. So an author writes `Forbidden` once, and codecs, locks and all rules see an ordinary message in each family.
+ * Expands the messages that take their fields `from` another family, and adds a copy of each answer that a service's
+ * flow takes from another family. An author therefore writes `Forbidden` once, while codecs, locks and rules see an
+ * ordinary message in each family.
  */
 export function withSharedAnswers(document: SchemaDocument): SchemaDocument {
   const declared = describesService(document) ? withAnswersOfFlows(document) : document.messages;
@@ -20,7 +21,7 @@ export function withSharedAnswers(document: SchemaDocument): SchemaDocument {
   return { ...document, messages: Object.fromEntries(families) };
 }
 
-/** The message of a family, unless the family lacks it or takes it from another one itself. */
+/** The family's own definition of a message; `undefined` if the family lacks it or has it `from` another family. */
 export function originalIn(messages: Families, family: string, name: string): MessageDefinition | undefined {
   const message = familiesIn({ messages })(name).includes(family) ? messages[family]?.[name] : undefined;
   return message?.from === undefined ? message : undefined;
@@ -76,14 +77,16 @@ function completed(message: MessageDefinition, original: MessageDefinition): Mes
   };
 }
 
-/** The fields as the rules want them in a message that has only the versions from `first` up to `end`. */
+/**
+ * Adjusts the fields' lifetimes and defaults for a copy of a message that exists only from version `first` up to `end`.
+ */
 function fieldsWithin(fields: FieldDefinitions, first: number, end: number): FieldDefinitions {
   const left = Object.entries(fields).flatMap(([name, field]) => {
     if (typeof field === "string") return [[name, field]];
     const { since = 1, removed = never, deprecated: _, default: fallback, ignorable, before = {}, ...rest } = field;
     if (removed <= first || since >= end) return [];
     const lifetime = { ...(since > first && { since }), ...(removed < end && { removed }) };
-    // Only a field that some version of its message lacks has a value that stands for it.
+    // `default` and `ignorable` are allowed only if some version of the message lacks the field.
     const isLacking = Object.keys(lifetime).length > 0;
     const forLack = Object.entries({ default: fallback, ignorable }).filter(
       ([, one]) => isLacking && one !== undefined,

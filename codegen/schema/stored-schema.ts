@@ -6,8 +6,9 @@ import { type LoadResult, loadSchema } from "./load.ts";
 import { rowFamily } from "./table-rows.ts";
 
 /**
- * The text that a store keeps of its schema: one line of the schema language, with the imported definitions, and only those docs and
- * examples that the rules demand. Stores keep a schema instead of a model, because every later release reads the language.
+ * The text of a schema that a store records: one line in the schema language, with the imported definitions, and only
+ * the docs and examples that the rules require. Stores record a schema instead of a model, because every later release
+ * can read the language.
  */
 export function storedSchemaText({ imports: _, functions, ...document }: SchemaDocument): string {
   const hasRows = Object.keys(document.tables ?? {}).length > 0;
@@ -16,7 +17,7 @@ export function storedSchemaText({ imports: _, functions, ...document }: SchemaD
   // The folders of an imported module depend on where packages are installed.
   const module = functions === undefined ? {} : { functions: `./${posix.basename(functions)}` };
   const whole = { ...document, messages: Object.fromEntries(families), ...module };
-  // `hawser recover` makes a history of a short form's text, so that keeps all but its docs.
+  // `hawser recover` rebuilds the history from a short-form service's text, so that text keeps everything except docs.
   return valueText(whole, [], document.shortForm === undefined ? shortened : withoutDoc);
 }
 
@@ -58,7 +59,7 @@ function withoutDoc(mapping: Mapping, path: SchemaPath): Mapping {
   return Object.fromEntries(inKeyOrder(path, entries, ([key]) => key));
 }
 
-/** Only definitions change. Elsewhere `doc` and `example` are names of the author's. */
+/** Shortens only definitions. In other mappings `doc` and `example` can be names that the author chose. */
 function shortened(mapping: Mapping, path: SchemaPath): Mapping {
   switch (path.length === 0 ? "schema" : definitionAt(path)) {
     case "schema":
@@ -66,7 +67,7 @@ function shortened(mapping: Mapping, path: SchemaPath): Mapping {
     case "case":
       return { ...mapping, doc: "-", examples: undefined };
     case "value":
-      // It concerns only answers, and earlier releases could not read the schema with it.
+      // Drop `olderAs`: it affects only answers, and earlier releases cannot read a schema that has it.
       return { ...mapping, doc: "-", olderAs: undefined };
     case "message":
       return { ...mapping, doc: "-", examples: undefined, ...("from" in mapping && { fields: undefined }) };

@@ -51,7 +51,7 @@ function texts(text: string): string[] {
   return commentsOf(text).map((comment) => comment.text);
 }
 
-/** A text that `present` lacks. Repeated texts must be present as often. */
+/** Finds a text in `wanted` that `present` lacks. A repeated text must be present the same number of times. */
 function missing(wanted: readonly string[], present: readonly string[]): string | undefined {
   const left = [...present];
   return wanted.find((text) => {

@@ -2,7 +2,10 @@ import { definitionAt, inKeyOrder, type SchemaPath } from "./key-order.ts";
 import { blockScalar, flowScalar, keyText, lineWidth } from "./scalar-text.ts";
 import type { SourceCollection, SourceComment, SourceEntry, SourceValue } from "./source-nodes.ts";
 
-/** The canonical text of a schema. The paths of a short file begin with `service`, so the order of its keys stays. */
+/**
+ * The canonical text of a schema. For a short file all paths get the prefix `service`, so that its keys are not
+ * reordered.
+ */
 export function printTree(root: SourceCollection, isShortForm: boolean): string {
   return `${blockLines(root, 0, isShortForm ? ["service"] : []).join("\n")}\n`;
 }

@@ -3,14 +3,15 @@ import { child } from "../schema-source.ts";
 import type { Entry, Scope } from "./joined-document.ts";
 import { typesUsedBy, withTypeNames } from "./type-texts.ts";
 
-/** What one item of an import's list brings, or why it is wrong. */
+/** The definitions that one item of an import list adds, or why the item is wrong. */
 export type Brought =
   | { readonly name: string; readonly entries: readonly Entry[] }
   | { readonly problem: string; readonly hint: string };
 
 /**
- * Follows the list of an import. An item is `Name`, `Name as Other` or `without Name`, and a name is that of a type, a family, or
- * a message with its family: `request.Unlisted`. New names and omissions hold for all that the list brings.
+ * Resolves the list of an import. An item is `Name`, `Name as Other` or `without Name`. A name refers to a type, a
+ * family, or a message with its family, such as `request.Unlisted`. Renames and omissions apply to everything that the
+ * list imports.
  */
 export function broughtBy(list: readonly string[], path: string, offered: Scope): readonly Brought[] {
   const items = list.map(itemOf);

@@ -2,8 +2,8 @@ import { existsSync, realpathSync } from "node:fs";
 import { dirname, isAbsolute, join, relative, resolve } from "node:path";
 
 /**
- * The file that `importer` means by a path. The path begins at the folder in which the importer really is, behind all links.
- * If nothing is there, it begins beside the link, or names a file of a package in a `node_modules` above the importer.
+ * Resolves an import path. It is relative to the importer's real folder, after following symbolic links. If no file is
+ * there, it is tried relative to the link, and then as a file of a package in a `node_modules` above the importer.
  */
 export function locate(importer: string, path: string): string {
   const written = join(dirname(importer), path);
@@ -14,7 +14,7 @@ export function locate(importer: string, path: string): string {
   return isAbsolute(importer) ? found : relative(".", found);
 }
 
-/** The absolute path behind all links. A file that is not on the disk keeps its path. */
+/** The absolute path after following symbolic links. A file that is not on the disk keeps its path. */
 export function realPath(path: string): string {
   try {
     return realpathSync(path);

@@ -5,9 +5,9 @@ import { schemaLengthMax } from "../schema-source.ts";
 
 /** Where the imports of a schema come from. */
 export interface ImportSource {
-  /** The path of the schema itself. Those of its imports begin at its folder. */
+  /** The path of the schema itself. Import paths are relative to its folder. */
   readonly path: string;
-  /** Gives the text of a file. The message of its error says why it cannot. */
+  /** Returns the text of a file, or throws an error whose message gives the reason. */
   readonly read: (path: string) => string;
   /** The name of a file in diagnostics. Default: its path. */
   readonly nameOf?: (path: string) => string;

@@ -10,14 +10,14 @@ import { type Definition, hasBitFields, usesFunctions, withByteOrder } from "./t
 /** A type or a message, and where it comes from. */
 export interface Entry {
   readonly pointer: string;
-  /** Its pointer in its home, which differs if an import has renamed it. */
+  /** Its pointer in the file that defines it. This differs from `pointer` if an import has renamed it. */
   readonly homePointer: string;
-  /** Only a message has one. */
+  /** Set only for a message. */
   readonly family?: string;
   readonly name: string;
   readonly definition: Definition;
   readonly home: SchemaFile;
-  /** `undefined`: that of the schema which imports it. */
+  /** `undefined` means the byte order of the importing schema. */
   readonly byteOrder?: "big" | "little" | undefined;
   readonly bitOrder?: "big" | "little" | undefined;
 }
@@ -25,7 +25,10 @@ export interface Entry {
 /** The definitions that a file has or imports, by their pointers. */
 export type Scope = ReadonlyMap<string, Entry>;
 
-/** One document with all definitions of a scope, whose source gets their places. Returns `undefined` after an error. */
+/**
+ * Merges all definitions of a scope into one document, and adds their positions to the root's source. Returns
+ * `undefined` after an error.
+ */
 export function joinedDocument(root: SchemaFile, scope: Scope): SchemaDocument | undefined {
   const { document } = root;
   const imported = [...scope.values()].filter(({ home }) => home !== root);
@@ -61,7 +64,7 @@ export function joinedDocument(root: SchemaFile, scope: Scope): SchemaDocument |
   return homes.reduce<SchemaDocument>((all, home) => withRelationsOf(home, imported, all), joined);
 }
 
-/** No notation gives a single field its own order of bits. */
+/** Refuses imported bit fields with another `bitOrder`, because the import does not rewrite their types. */
 function checkBitOrder({ document, source, sink }: SchemaFile, imported: readonly Entry[]): boolean {
   const { bitOrder: usual = "big" } = document.frame;
   const others = imported.filter(({ bitOrder = usual, definition }) => bitOrder !== usual && hasBitFields(definition));
@@ -77,7 +80,7 @@ function checkBitOrder({ document, source, sink }: SchemaFile, imported: readonl
   return others.length === 0;
 }
 
-/** A schema without a module of its own takes that of the first imported definition which needs one. */
+/** A schema without its own `functions` uses the module of the first imported definition that needs one. */
 function functionsOf(root: SchemaFile, imported: readonly Entry[]): Pick<SchemaDocument, "functions"> {
   const user = imported.find(
     ({ home, definition }) => home.document.functions !== undefined && usesFunctions(definition),
@@ -88,7 +91,10 @@ function functionsOf(root: SchemaFile, imported: readonly Entry[]): Pick<SchemaD
   return { functions: path.startsWith("../") ? path : `./${path}` };
 }
 
-/** Imported families bring their reserved tags, the flows among their messages, and the statuses of refusals. The schema's own ones come first. */
+/**
+ * Imports the reserved tags of imported families, the flows among their messages, and the statuses of refusals. The
+ * schema's own entries take precedence.
+ */
 function withRelationsOf(home: SchemaFile, imported: readonly Entry[], document: SchemaDocument): SchemaDocument {
   const messages = imported.filter((entry) => entry.home === home && entry.family !== undefined);
   const reserved = Object.entries(home.document.reserved ?? {}).flatMap(([name, tags]) => {

@@ -9,8 +9,9 @@ import { type Entry, joinedDocument, type Scope } from "./joined-document.ts";
 import { type ReadLong, type SchemaFile, SchemaFiles } from "./schema-files.ts";
 
 /**
- * Adds the imported types and messages to a schema, with all types that they use. The rules then check them as a part of it, and their
- * diagnostics name the imported file. Returns `undefined` after an error, because every use of a missing type would be another one.
+ * Adds the imported types and messages to a schema, with all types that they use. The rules then check them as a part
+ * of it, and their diagnostics name the imported file. Returns `undefined` after an error, because every use of a
+ * missing type would cause a further error.
  */
 export function resolveImports(root: SchemaFile, imports: ImportSource, readLong: ReadLong): ShapeResult | undefined {
   if (root.document.imports === undefined) return root;
@@ -81,7 +82,9 @@ function ownEntries(home: SchemaFile): Scope {
   return new Map(entries.map((entry) => [entry.pointer, withOrderOf(home, { ...entry, homePointer: entry.pointer })]));
 }
 
-/** A definition keeps the orders of the first file that has some. A file with only types need not have any. */
+/**
+ * A definition keeps the byte and bit order of the first file that has them. A file with only types need not have any.
+ */
 function withOrderOf({ document }: SchemaFile, entry: Entry): Entry {
   const usual = isLibrary(document) ? undefined : "big";
   const { byteOrder = usual, bitOrder = usual } = document.frame;

@@ -32,7 +32,7 @@ export class SchemaFiles {
     this.#files.set(realPath(root.file), root);
   }
 
-  /** The file at a path that `importer` names. Without one, the reason is reported. */
+  /** Loads the file at a path in the imports of `importer`. If that fails, reports why and returns `undefined`. */
   imported(importer: SchemaFile, path: string): SchemaFile | undefined {
     const refuse = (message: string, hint: string): undefined => {
       importer.sink.report("I001", importer.source.key(child("/imports", path)), message, hint);

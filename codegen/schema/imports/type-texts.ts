@@ -33,7 +33,7 @@ export function hasBitFields(definition: Definition): boolean {
   return widths.some(([, bits = "1"]) => bits !== "53" && Number(bits) % 8 !== 0);
 }
 
-/** Writes the order of the bytes into every number that does not say its own. */
+/** Adds an explicit byte order to every number type that has none. */
 export function withByteOrder<One extends Definition>(definition: One, order: "big" | "little"): One {
   const suffix = order === "big" ? "be" : "le";
   return withTypeTexts(definition, (text) =>

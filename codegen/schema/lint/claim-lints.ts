@@ -7,12 +7,15 @@ import { claimsFamily } from "../caller-claims.ts";
 import type { LintContext } from "./lint-context.ts";
 
 /**
- * The most bytes of a frame of claims that fit beside a user whose name is a UUID, or beside a public key. The field `caller` of the log
- * has 255 bytes: `with `, the frame in base64url, a space, and an owner of 41.
+ * The maximum size of a claims frame that fits together with a public key, or with a user name that is a UUID. The
+ * log's field `caller` has 255 bytes: `with `, the frame in base64url, a space, and 41 bytes for the owner.
  */
 export const claimsBytesMax = 156;
 
-/** L025 to L028: the claims of callers fit into the log, belong there, can come from JSON, and shut nobody out when they go. */
+/**
+ * L025 to L028: claims fit into the log, contain no personal data, can be read from JSON, and lock nobody out when they
+ * are removed.
+ */
 export function lintClaims(context: LintContext): void {
   const { document, schema } = context;
   if (document.caller === undefined) return;

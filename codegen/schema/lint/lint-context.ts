@@ -17,7 +17,7 @@ export interface Finding {
 export class LintContext {
   readonly schema: RuleContext;
   readonly findings: Finding[] = [];
-  /** Whether the schema describes a protocol that was there before: it has no versions of its own. */
+  /** Whether the schema describes an existing protocol, which is assumed if it declares no versions. */
   readonly isGiven: boolean;
   /** The first version that may still change; infinite if there is none. */
   readonly #firstDraft: number;
@@ -34,8 +34,8 @@ export class LintContext {
   }
 
   /**
-   * Whether something with this lifetime may still change. Advice about the bytes or limits of a frozen version, or of a
-   * protocol that exists, would come too late.
+   * Whether a definition with this lifetime may still change. Advice on the bytes or limits of a frozen version, or of
+   * an existing protocol, would come too late.
    */
   isOpen({ since }: Pick<ResolvedLifetime, "since">): boolean {
     return !this.isGiven && since >= this.#firstDraft;
@@ -93,7 +93,7 @@ export interface DocumentedThing {
   readonly doc: string;
 }
 
-/** Every doc that the schema has. A version that it leaves out has none. */
+/** Every doc that the author wrote. The implicit version of a schema without `versions` has none. */
 export function* documentedThings(context: LintContext): Generator<DocumentedThing> {
   for (const thing of docsWithin(context.document, "", [])) {
     if (context.schema.source.has(thing.pointer)) yield thing;

@@ -44,7 +44,7 @@ function lintGaps(
   reserved: readonly ReservedEntry[] = [],
   advice: string,
 ): void {
-  // The tags of a protocol that exists are not up to its schema.
+  // The author cannot choose the tags of an existing protocol.
   if (context.isGiven) return;
   const used = members.flatMap(({ tag = [] }) => [tag].flat().filter((one) => typeof one === "number"));
   const taken = [...used.map((tag) => [tag, tag] as const), ...reserved.flatMap(reservedRange)];

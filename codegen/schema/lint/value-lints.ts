@@ -24,7 +24,10 @@ export function lintValues(context: LintContext): void {
   lintFlagDefaults(context);
 }
 
-/** Encoders set a flag if its fields have values. Unless one of these is in all versions, a default is all that they see. */
+/**
+ * Encoders set a flag if the fields that depend on it have values. Unless one of those fields is in all versions, a
+ * default alone can set it.
+ */
 function lintFlagDefaults(context: LintContext): void {
   const { schema } = context;
   const reported = new Set<string>();

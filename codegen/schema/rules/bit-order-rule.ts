@@ -3,13 +3,16 @@ import type { NumberStep, Step, VersionModel } from "../../model/model.ts";
 import { integerOf, integerOfLength } from "./number-rules.ts";
 import type { Field, RuleContext } from "./rule-context.ts";
 
-/** K021: the fields from one whole byte to the next have one order. Otherwise two of them could claim the same bits. */
+/**
+ * K021: the fields between two byte boundaries have the same bit order. Otherwise two of them could claim the same
+ * bits.
+ */
 export class BitOrderRule {
   readonly #context: RuleContext;
   readonly #version: VersionModel;
-  /** The field that begins at the last whole byte, and its type on the wire: `u12be`, `bit`. */
+  /** The field that starts at the last byte boundary, and its type on the wire: `u12be`, `bit`. */
   #first = { field: "", name: "" };
-  /** A struct, list, condition or choice has shared bytes since then. */
+  /** Whether a struct, list, conditional field or choice has shared bytes since that boundary. */
   #isMoving = false;
 
   constructor(context: RuleContext, version: VersionModel) {
@@ -30,7 +33,10 @@ export class BitOrderRule {
       for (const integer of integers) this.#checkNumber(field, name, integer, place.bit, order);
   }
 
-  /** An integer of whole bytes can begin at a whole byte in some frames, and inside one in others. Both must read the same. */
+  /**
+   * An integer of whole bytes can be byte-aligned in some frames and not in others. It must have the same order in both
+   * cases.
+   */
   #checkMoving(field: Field, integers: readonly NumberStep[], order: BitOrder): void {
     const other = integers.find((one) => one.bits !== 8 && one.order !== order);
     if (other === undefined) return;
@@ -50,7 +56,8 @@ export class BitOrderRule {
     }
     const first = this.#first;
     const usual = this.#context.document.frame.bitOrder ?? "big";
-    // Whole bytes take the order of the bits before them. Under frame.bitOrder alone their own order has always been passed over.
+    // An unaligned integer of whole bytes takes the order of the bits before it. Released schemas that set only
+    // `frame.bitOrder` rely on its own order being ignored.
     const isFree = isWhole && (ownOrder(name) === undefined || (ownOrder(first.name) === undefined && bits > 8));
     if (isFree || (ownOrder(name) ?? usual) === order) return;
     const message = `"${field.name}" (${name}) shares bytes with "${first.field}" (${first.name}), whose bits have the order ${order}`;

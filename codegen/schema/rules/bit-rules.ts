@@ -22,8 +22,8 @@ import type { Problem } from "./number-rules.ts";
 import type { Field, RuleContext } from "./rule-context.ts";
 
 /**
- * K020: only integers share bytes, also those in structs and lists. In a bit-packed version other simple values do too. The rule follows
- * the positions of the model, so it needs a schema that keeps all other rules.
+ * K020: only integers share bytes, including those in structs and lists. In a bit-packed version other simple values do
+ * too. This rule uses the bit positions of the model, so the schema must satisfy all other rules first.
  */
 export function checkBits(context: RuleContext): void {
   const { document } = context;
@@ -34,7 +34,7 @@ export function checkBits(context: RuleContext): void {
   );
   for (const number of context.versions) {
     const { packing = "byte" } = document.versions[String(number)] ?? {};
-    // A retired version can lack a type that it uses, and then has no positions.
+    // A retired version can lack a type that it uses, and then cannot be lowered.
     if ((hasBits || packing === "bit") && laterTypes(context, number).length === 0)
       new BitRule(context, lowerVersion(document, { number, packing, doc: "" })).check();
   }
@@ -46,16 +46,16 @@ function mentionsBits(text: string): boolean {
   return /\bbit(?:le|be)?\b|\balign\b/.test(text) || sizes.some((bits) => bits % 8 !== 0 && bits !== 53);
 }
 
-/** How far the fields of a message, struct or case are checked. */
+/** The state of the check while it walks the fields of a message, struct or case. */
 interface Progress {
   readonly sequence: FieldSequence;
   place: BitPlace;
-  /** The field that begins at the last whole byte, if bits have followed. */
+  /** The field that starts at the last byte boundary, if the current position is inside a byte. */
   first: Field | undefined;
-  /** A field since then that is no plain number. If the position is unknown, it is the cause. */
+  /** A field since that boundary that is not a plain integer. If the bit offset is unknown, this field is the cause. */
   composite: Field | undefined;
   hasProblem: boolean;
-  /** The last bool, which the author may mean as one bit. */
+  /** The last `bool`, which the author may have meant to be one bit. */
   byteFlag?: string | undefined;
   /** The fields that begin inside a byte. */
   readonly inside: Set<string>;
@@ -127,10 +127,10 @@ class BitRule {
     } else this.#requireEnd(this.#parts(parts, progress), this.#isPacked && body !== undefined);
   }
 
-  /** Requires a whole byte. `isFilled`: zeros fill the last byte, so it is enough to know how many. */
+  /** Requires a byte boundary. With `isFilled` zeros fill the last byte, so a known bit offset is enough. */
   #requireEnd(progress: Progress, isFilled: boolean, what = `${progress.sequence.owner.name} ends`): void {
     const { place } = progress;
-    // After a wrong field, the author may mean another position.
+    // After an invalid field the position may not be what the author meant, so report nothing more.
     const first = progress.hasProblem ? undefined : progress.first;
     if (first !== undefined && place.bit === undefined) {
       const message = `${what} at a bit offset that differs between frames, because of "${progress.composite?.name}"`;
@@ -173,7 +173,10 @@ class BitRule {
       Object.assign(progress, { place: wholeByte, first: undefined, composite: undefined });
   }
 
-  /** Checks what a value of whole bytes has within a length of its own. Named structs and unions are checked once, apart. */
+  /**
+   * Checks the content of a byte-aligned value that has its own length. Named structs and unions are checked once,
+   * separately.
+   */
   #contents(step: Step, field: Field): void {
     const base = baseOf(step, this.#version);
     if (this.#checked.has(base) || base.kind === "sequence" || (base.kind === "choice" && base.by.kind === "prefix"))
@@ -222,7 +225,7 @@ class BitRule {
     ];
   }
 
-  /** A length counts whole bytes from its own end on. */
+  /** A `length<L>` counts whole bytes, so it must end at a byte boundary. */
   #lengthProblem({ name, role }: Part, after: BitPlace, { composite }: Progress): Problem | undefined {
     if (role?.kind !== "length") return undefined;
     if (after.bit !== 0 || composite === undefined)
@@ -272,7 +275,7 @@ function canShare(step: Step, version: VersionModel): boolean {
   }
 }
 
-/** Whether a simple value of a bit-packed version can be moved behind the bits before it. */
+/** Whether a bit-packed version can write this simple value unaligned, directly after the bits before it. */
 function canShift(step: Step, place: BitPlace, version: VersionModel): boolean {
   const base = baseOf(step, version);
   if (place.order !== "big") return false;

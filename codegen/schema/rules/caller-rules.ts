@@ -29,7 +29,7 @@ function checkCaller(context: RuleContext, caller: string): void {
 function checkClaimsFamily(context: RuleContext): void {
   const { messages, frame } = context.document;
   const pointer = child("/messages", claimsFamily);
-  // An imported family has no place of its own, but its messages have.
+  // An imported family has no position in the source, but its messages do.
   const written = [pointer, ...Object.keys(messages[claimsFamily] ?? {}).map((name) => child(pointer, name))];
   const place = written.find((one) => context.source.has(one));
   if (place !== undefined) {

@@ -31,7 +31,7 @@ import { checkTypes } from "./type-rules.ts";
 import { checkUnlisted } from "./unlisted-rules.ts";
 import { checkVersions } from "./version-rules.ts";
 
-/** Checks all rules of the language, for today's forms and then for the earlier ones. */
+/** Checks all rules of the language, first for the current forms and then for the forms under `before`. */
 export function checkRules({ document, damaged }: ShapeResult, source: SchemaSource, sink: DiagnosticSink): void {
   const context = new RuleContext(document, source, sink, damaged);
   const changes = checkHistory(context);
@@ -42,12 +42,12 @@ export function checkRules({ document, damaged }: ShapeResult, source: SchemaSou
     checkDefinitions(new RuleContext(earlier, source, sink, damaged, changed));
   }
   if (changes.length > 0 && sink.diagnostics.length === 0) checkGrowth(context);
-  // The way through all types, and the positions of bits, need a valid schema.
+  // These two checks walk through all types and compute bit positions, so they need an otherwise valid schema.
   if (sink.diagnostics.length === 0) checkLaterTypes(context);
   if (sink.diagnostics.length === 0) checkBits(context);
 }
 
-/** Goes on after a rule has reported problems. */
+/** Runs all these rules, even if an earlier one has reported problems. */
 function checkDefinitions(context: RuleContext): void {
   checkVersions(context);
   checkTags(context);

@@ -6,7 +6,10 @@ import { idleChecksums } from "./idle-checksums.ts";
 import { integerOf, integerOfLength, type Problem } from "./number-rules.ts";
 import { type Field, type RuleContext, visitType } from "./rule-context.ts";
 
-/** P010: an encoder can work out each number that is not part of the message, and nothing that it writes before depends on it. */
+/**
+ * P010: an encoder can compute each number that is not part of the message, and nothing that it writes earlier depends
+ * on that number.
+ */
 export function checkComputed(context: RuleContext): void {
   for (const { field, problem, isTolerated } of idleChecksums(context))
     if (!isTolerated) context.reportKey("P010", field.pointer, ...problem);
@@ -28,7 +31,7 @@ export function checkComputed(context: RuleContext): void {
 
 type Earlier = ReadonlyMap<string, Field>;
 
-/** A field that says how long a later one is. */
+/** Checks a field that is the length of a later one. */
 function lengthProblem(context: RuleContext, field: Field, earlier: Earlier): Problem | undefined {
   const is = `"${field.name}" is the length of a later field`;
   if (isComputed(field))
@@ -37,7 +40,7 @@ function lengthProblem(context: RuleContext, field: Field, earlier: Earlier): Pr
   return isConditional(field, earlier) ? [`${is}, so it cannot be absent`, inStruct] : undefined;
 }
 
-/** A field with `when` or `by`. */
+/** Checks a field with `when` or `by`. */
 function decisionProblem(
   context: RuleContext,
   field: Field,
@@ -48,7 +51,7 @@ function decisionProblem(
   const condition = when === undefined ? undefined : conditionOf(when);
   if (value !== undefined && condition?.values !== undefined && isConditional(field, earlier))
     return [`"${field.name}" is a constant, so it cannot be absent`, inStruct];
-  // `when: size` on what `size` counts only says that an empty value is absent.
+  // `when: size` on the field that `size` measures is allowed: it only means that an empty value is absent.
   const isOwnLength = when !== undefined && lengthsIn(field.site.type).includes(when);
   for (const name of [isOwnLength ? undefined : condition?.part, by]) {
     const decider = earlier.get(name ?? "");
@@ -63,7 +66,10 @@ function decisionProblem(
   return undefined;
 }
 
-/** One length for all elements is known in advance only if they have a fixed size. */
+/**
+ * If one field gives the length of every element, encoders know its value in advance only if the elements have a fixed
+ * size.
+ */
 function elementProblem(context: RuleContext, type: TypeExpression): Problem | undefined {
   let problem: Problem | undefined;
   visitType(type, (outer) => {
@@ -80,7 +86,7 @@ function elementProblem(context: RuleContext, type: TypeExpression): Problem | u
   return problem;
 }
 
-/** A length or a checksum, which is about the bytes of other fields. */
+/** Checks the position of a length or checksum, whose value depends on the bytes of other fields. */
 function placeProblem(context: RuleContext, entries: readonly SequenceEntry[], index: number): Problem | undefined {
   const entry = entries[index];
   const type = entry?.field.site.type;
@@ -120,12 +126,15 @@ function isNullable(context: RuleContext, { site }: Field): boolean {
   return context.baseOf(site.type)?.type.kind === "null";
 }
 
-/** Whether messages of one type differ in having the field. What the tag decides is the same for all of them. */
+/**
+ * Whether the field can be absent in some frames of a message. A condition on the tag does not count, because it is the
+ * same for all of them.
+ */
 function isConditional({ definition: { when } }: Field, earlier: Earlier): boolean {
   return when !== undefined && earlier.get(conditionOf(when).part)?.site.type.kind !== "tag";
 }
 
-/** `open`: the structs around the type, which end the search in one that contains itself. */
+/** Whether a type has a fixed size. `open` has the enclosing structs, to end the search in a recursive type. */
 export function isFixed(context: RuleContext, type: TypeExpression, open: readonly string[]): boolean {
   const integer = integerOf(context, type);
   if (integer !== undefined) return !integer.varies;

@@ -38,7 +38,7 @@ export function checkConstraints(context: RuleContext): void {
   }
 }
 
-/** The type that constraints are about: what `null<n, T>` and `check<T, name>` hold. */
+/** The type that constraints apply to. For `null<n, T>` and `check<T, name>` it is `T`. */
 function contentOf(context: RuleContext, type: TypeExpression): BaseType | undefined {
   const base = context.baseOf(type);
   if (base?.type.kind !== "null" && base?.type.kind !== "check") return base;
@@ -57,7 +57,7 @@ function* constraintSitesOf(context: RuleContext): Generator<ConstraintSite> {
 
 const constraintKeys = ["range", "not", "length", "count", "pattern"] as const;
 
-/** The use of each constraint. */
+/** The types that each constraint applies to, for diagnostics. */
 const purposes: Readonly<Record<(typeof constraintKeys)[number], string>> = {
   range: "integers",
   not: "integers and strings",
@@ -93,7 +93,7 @@ function checkApplicable(context: RuleContext, site: ConstraintSite, base: TypeE
   return wrong.length === 0;
 }
 
-/** The constraint that counts the values of a type (the number itself, the length, or the count), and its range. */
+/** The constraint that bounds a type (`range`, `length` or `count`), and the range that the type itself allows. */
 function extentOf(
   base: TypeExpression,
   integers: IntegerRange | undefined,

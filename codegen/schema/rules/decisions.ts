@@ -11,11 +11,11 @@ import type { Field, RuleContext } from "./rule-context.ts";
 import { isScaled, scaledProblem } from "./scale-rules.ts";
 import { isFlag } from "./value-fields.ts";
 
-/** Checks the values that a `when`, or the cases of a `by`, list for the field that decides. */
+/** Checks the values in a `when`, or in the cases of a `by`, against the field that they refer to. */
 export class Decisions {
   readonly #context: RuleContext;
   readonly #field: Field;
-  /** What the field stands for, without the tag or null around it. */
+  /** The field's underlying type, without `tag<>` or `null<>` around it. */
   readonly #type: TypeExpression | undefined;
   readonly #enum: EnumDefinition | undefined;
   readonly #range: IntegerRange | undefined;
@@ -37,7 +37,7 @@ export class Decisions {
     return this.#type !== undefined && isFlag(this.#type);
   }
 
-  /** Why the field cannot have some values. Without values the condition is that it is not 0. */
+  /** The reasons why the field cannot have these values. Without `values` the condition is that the field is not 0. */
   problems(values: Listed | undefined, isComparison: boolean): readonly Problem[] {
     const is = values?.plains;
     const { name, site } = this.#field;
@@ -72,7 +72,7 @@ export class Decisions {
     return problems.filter((problem) => problem !== undefined);
   }
 
-  /** Notes the values of a case, and says if an earlier case has one of them. */
+  /** Records the values of a case, and reports a value that an earlier case already has. */
   take({ plains, texts }: Listed): readonly Problem[] {
     const is: readonly Plain[] = this.#type?.kind === "string" ? texts : plains;
     const twice = is.find((value) => this.#taken.some((other) => this.#overlap(value, other)));

@@ -29,7 +29,7 @@ export function checkExamples(context: RuleContext): void {
   for (const sequence of fieldSequences(context)) checkMessageExamples(context, sequence);
 }
 
-/** An example is rounded to its scale. A default is compared with values, so it must be one. */
+/** An example may be rounded to its scale. A default is compared with decoded values, so it must be exact. */
 function ofExample(problems: readonly ValueProblem[]): readonly ValueProblem[] {
   return problems.filter(({ isRounded }) => !isRounded);
 }
@@ -63,7 +63,7 @@ function checkField(context: RuleContext, group: FieldGroup, field: Field): void
   checkInherited(context, field);
 }
 
-/** E006. A field of an inlined struct that nothing inlines is in no value either, and its type is reported as unused. */
+/** E006. Skips the fields of a struct that no message uses, because that type is already reported as unused. */
 function checkWithoutValue(context: RuleContext, { name, pointer, definition }: Field): void {
   const isKnown = fieldSequences(context).some(({ entries }) => entries.some(({ field }) => field.pointer === pointer));
   for (const key of ["example", "default", "ignorable"] as const) {
@@ -73,7 +73,7 @@ function checkWithoutValue(context: RuleContext, { name, pointer, definition }: 
   }
 }
 
-/** E004: without an example of the field, each type that an earlier field can choose has one. */
+/** E004: if a field with `by` has no example, each of its possible types needs one. */
 function checkCases(context: RuleContext, { name, cases }: Field): void {
   for (const site of cases) {
     const lacking = lackingExample(context, site.type, undefined);
@@ -97,8 +97,9 @@ function checkInherited(context: RuleContext, field: Field): void {
 }
 
 /**
- * Explains why a type gives no example; `undefined` if it gives one. Named types give an example or are reported
- * themselves. Numbers, texts and bytes need one, because a made-up 1 or "a" would not show what really travels.
+ * Explains why a type has no example; `undefined` if it has one. Named types have an example or are reported
+ * separately. Numbers, texts and bytes need an explicit one, because a made-up 1 or "a" would not show what real
+ * messages contain.
  */
 function lackingExample(context: RuleContext, type: TypeExpression, count: string | undefined): string | undefined {
   switch (type.kind) {

@@ -24,11 +24,11 @@ export interface SequenceEntry {
   /** The types that the field can have here. The tag of a message can decide on one. */
   readonly sites: readonly TypeSite[];
   readonly place: "head" | "own" | "tail";
-  /** Whether it is a field of an inlined struct with a length of its own. */
+  /** Whether the field belongs to an inlined struct that has its own length. */
   readonly isScoped: boolean;
 }
 
-/** All sequences of a schema. A struct that is only used with `inline` has none of its own. */
+/** All field sequences of a schema. A struct that is only used with `inline` has no separate sequence. */
 export function fieldSequences(context: RuleContext): readonly FieldSequence[] {
   let sequences = known.get(context);
   if (sequences === undefined) {
@@ -123,7 +123,7 @@ function sitesHere(field: Field, tag: KnownTag | undefined): readonly TypeSite[]
   return sitesOfField(field).filter((site) => site.pointer === pointer);
 }
 
-/** The struct whose fields take the place of a field. With a length they stay together. */
+/** The struct that a field with `inline` is replaced by. If it has a length, its fields stay grouped. */
 export function inlinedStruct(
   context: RuleContext,
   site: TypeSite | undefined,

@@ -28,7 +28,7 @@ function widthHint(name: string): string | undefined {
   return `there are no ${what} of ${bits} bits: ${bits / 8} bytes are bytes[${bits / 8}]`;
 }
 
-/** Types that need more than another name. */
+/** Hints for types that have no direct equivalent. */
 const missing: ReadonlyMap<string, string> = new Map([
   ["varint", "write v32 or v64, which have seven bits in a byte; z32 and z64 are those with zigzag"],
   ["char", "a byte is u8, a text is string<u16>"],

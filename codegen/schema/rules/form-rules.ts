@@ -8,7 +8,7 @@ import { namesIn } from "./outer-fields.ts";
 import type { Field, RuleContext } from "./rule-context.ts";
 import { sitesOfType } from "./type-rules.ts";
 
-/** P012: the keys that change how a value is written have a type that they can change. */
+/** P012: `encoding`, `padding` and `trailingZeros` are only used on types that support them. */
 export function checkForms(context: RuleContext): void {
   for (const { name, pointer, site } of context.aliases.values()) {
     const definition = context.typeNamed(name);
@@ -99,7 +99,7 @@ function hasComputed(context: RuleContext, type: TypeExpression): boolean {
   return false;
 }
 
-/** A constant is compared as the bytes of its UTF-8. */
+/** Constants are compared as UTF-8 bytes, so their encoding must give the same bytes. */
 function checkConstant(context: RuleContext, { pointer, definition, site }: Field): void {
   const encoding = encodingOf([definition, ...(context.baseOf(site.type)?.constraints ?? [])]);
   if (encoding === undefined || (!isUtf16(encoding) && /^[\0-\x7f]*$/.test(String(definition.value)))) return;

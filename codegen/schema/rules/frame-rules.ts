@@ -10,7 +10,10 @@ import { integerOf } from "./number-rules.ts";
 import { type Field, type FieldGroup, type RuleContext, visitType } from "./rule-context.ts";
 import { roles } from "./value-fields.ts";
 
-/** P003 to P005: the fields around messages are where they can be read, and functions exist. */
+/**
+ * P003 to P005: header and trailer fields are in positions where decoders can read them, and custom functions have a
+ * module.
+ */
 export function checkFrame(context: RuleContext): void {
   checkRoles(context);
   checkKeys(context);
@@ -104,7 +107,7 @@ export function hasFixedSize(type: TypeExpression): boolean {
   return (type.kind === "primitive" || type.kind === "simple") && !/^[vz]/.test(type.name);
 }
 
-/** P002: what the tag decides concerns some message. */
+/** P002: every condition or case on the tag applies to at least one message. */
 function checkDecisions(context: RuleContext, head: FieldGroup): void {
   const tag = tagFieldOf(head);
   if (tag === undefined) return;
@@ -161,7 +164,7 @@ function checkFunctions(context: RuleContext): void {
   context.reportKey("P005", "/functions", "no type uses a function of this module", "remove functions");
 }
 
-/** What to write in place of a checksum that is neither in the language nor a function. */
+/** The hint for a checksum name that is neither built in nor a valid function name. */
 function checksumHint(name: string): string | undefined {
   const letters = (text: string) => text.toLowerCase().replaceAll(/[^a-z0-9]/g, "");
   if (/^crc(?:16)?ccitt$/.test(letters(name)))

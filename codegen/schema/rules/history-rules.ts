@@ -79,7 +79,7 @@ function namesOf({ name, definition }: Field): readonly string[] {
   return [name, ...Object.values(definition.before ?? {}).flatMap((form) => form.name ?? [])];
 }
 
-/** A named type can use a field of whatever contains it, so every use of the name counts. */
+/** A named type can refer to a field of any of its containers, so every use of the name in the schema counts. */
 function referenceTo(name: string, { groups, aliases, document }: RuleContext): string | undefined {
   const word = new RegExp(`[<,] *${name}\\b(?! *[<[])`);
   const decides = (text = "") =>
@@ -100,7 +100,7 @@ function referenceTo(name: string, { groups, aliases, document }: RuleContext): 
   return other === undefined ? undefined : `is used by "${other}"`;
 }
 
-/** Each substitute is older than its value, so a chain of them ends. */
+/** V013: the target of `olderAs` is older than its value, so a chain of them always ends. */
 function checkSubstitutes(context: RuleContext): void {
   for (const [type, definition] of Object.entries(context.document.types)) {
     if (!("enum" in definition)) continue;
@@ -121,7 +121,10 @@ function checkSubstitutes(context: RuleContext): void {
   }
 }
 
-/** V012, for a schema whose forms are all valid. Stored values move on to each next version, so that one must hold them. */
+/**
+ * V012, for a schema whose forms are all valid. Stored values are carried into each next version, so that version must
+ * be able to hold them.
+ */
 export function checkGrowth(context: RuleContext): void {
   const all = lowerVersion(context.document, { number: 0, packing: "byte", doc: "" });
   const check = (pointer: string, { step, earlier = [] }: Part | NamedType) => {
@@ -145,7 +148,7 @@ export function checkGrowth(context: RuleContext): void {
   }
 }
 
-/** Says why `after` is not just a wider `before`. */
+/** Explains why `after` is not simply a wider `before`; `undefined` if it is. */
 function shrinkage(before: Step, after: Step, all: VersionModel): string | undefined {
   const other = `has ${after.notation} in the place of ${before.notation}, which is another type`;
   if (after.kind === "optional" && before.kind === "optional") return shrinkage(before.step, after.step, all);
@@ -170,7 +173,7 @@ function shrinkage(before: Step, after: Step, all: VersionModel): string | undef
   return before.kind === "scope" && after.kind === "scope" ? shrinkage(before.step, after.step, all) : undefined;
 }
 
-/** What decides the type of a value in programs, apart from the width of a number. */
+/** The properties of a step that determine its type in generated code, apart from the width of an integer. */
 function fixedPartOf(step: Step): string {
   const extentOf = (extent: Extent) => (extent.kind === "prefix" ? [extent.null, extent.scale] : extent);
   switch (step.kind) {

@@ -12,8 +12,8 @@ export interface IntegerRange {
 const orders = { bytes: "big", bits: "big" } as const;
 
 /**
- * The range of an integer type; `undefined` for other types. `longer`: the types that its greatest numbers announce. The last one has
- * the greatest values.
+ * The range of an integer type; `undefined` for other types. `longer` lists its longer forms, of which the last has the
+ * largest values.
  */
 export function integerRangeOf(type: TypeExpression, longer: readonly string[] = []): IntegerRange | undefined {
   if (type.kind === "tag" || type.kind === "check" || type.kind === "null") return integerRangeOf(type.content, longer);
@@ -39,14 +39,14 @@ function rangeOfNumber(name: string): IntegerRange | undefined {
   return step === undefined ? undefined : numberRange(step);
 }
 
-/** The lengths or counts that a type can announce. Negative ones are never sent. */
+/** The lengths or counts that a length type can express. Negative ones are never sent. */
 export function lengthRangeOf(length: Length): IntegerRange {
   if (typeof length === "number") return { min: BigInt(length), max: BigInt(length) };
   const range = rangeOfNumber(typeof length === "object" ? length.name : length);
   return { min: 0n, max: range?.max ?? 2n ** 53n - 1n };
 }
 
-/** Parses a text such as `1..36`, `0..` or `..1024`. A missing bound is `undefined`, and so is one that is no integer. */
+/** Parses a text such as `1..36`, `0..` or `..1024`. A bound is `undefined` if it is missing or not an integer. */
 export function parseRange(text: string): { min: bigint | undefined; max: bigint | undefined } {
   const [min = "", max = ""] = text.split("..");
   const end = (one: string) => (integerForm.test(one) ? BigInt(one) : undefined);

@@ -10,7 +10,7 @@ import { type Field, type FieldGroup, type RuleContext, visitType } from "./rule
 import { isFlag, roles } from "./value-fields.ts";
 import { valueProblems } from "./value-rules.ts";
 
-/** P006 to P008 and T006: keys and types for protocols that exist have what they need. */
+/** P006 to P008 and T006: the keys and types for describing existing protocols are used in valid combinations. */
 export function checkKeys(context: RuleContext): void {
   for (const group of context.groups) {
     for (const field of group.fields) {
@@ -60,7 +60,7 @@ function checkInline(context: RuleContext, group: FieldGroup, { name, pointer, d
   }
 }
 
-/** Whether each message of a header decides among some tags, once for all of its frames. */
+/** Whether a condition on the tag has one result for all frames of each message that has this header. */
 function isDecided({ document, groups }: RuleContext, head: FieldGroup, values: Listed | undefined): boolean {
   const families = Object.entries(document.messages).filter(([family]) => headerOf(groups, family) === head);
   return families.every(([, family]) =>
@@ -160,7 +160,10 @@ function checkTerminator(context: RuleContext, { pointer, definition, site }: Fi
   context.reportKey("P008", `${pointer}/terminator`, message, "remove it");
 }
 
-/** P008, if only its name keeps a type from having the key. Removing the key would change what the bytes mean. */
+/**
+ * P008, for a key that would be valid if the field spelled out its named type. The hint must not suggest removing the
+ * key, because that would change what the bytes mean.
+ */
 function reportNamedType(
   context: RuleContext,
   { pointer, site }: Pick<Field, "pointer" | "site">,
@@ -244,7 +247,7 @@ function checkLonger(context: RuleContext, pointer: string, type: string, longer
   }
 }
 
-/** The size of an unsigned integer whose values all have the same. */
+/** The width in bits of a fixed-width unsigned integer type. */
 function bitsOf(name: string): number | undefined {
   const [, bits] = /^u([0-9]+)(?:le|be)?$/.exec(name) ?? [];
   return bits === undefined ? undefined : Number(bits);

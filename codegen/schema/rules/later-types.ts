@@ -10,7 +10,10 @@ export interface LaterType {
   readonly since: number;
 }
 
-/** V008 for the cases of a `by` and for aliases. Released schemas may have such a type where no version in use reaches it. */
+/**
+ * V008 for the cases of a `by` and for aliases. Only types that an active version reaches are reported, because
+ * released schemas may have others.
+ */
 export function checkLaterTypes(context: RuleContext): void {
   const reported = new Set<TypeExpression>();
   for (const version of context.versions) {
@@ -50,7 +53,10 @@ export function laterTypes(context: RuleContext, version: number): readonly Late
   return found;
 }
 
-/** The names that stay in the model. It has what the alias of a length, or that in `null<n, T>`, stands for. */
+/**
+ * The named types that the model still refers to by name. It inlines the alias of a length, and the `T` of
+ * `null<n, T>`.
+ */
 function namesIn(context: RuleContext, type: TypeExpression): readonly LaterType["part"][] {
   if (type.kind === "named") return [type];
   if (type.kind === "list") return namesIn(context, type.element);

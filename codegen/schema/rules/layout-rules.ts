@@ -2,7 +2,7 @@ import type { TypeExpression } from "../../model/type-expression.ts";
 import { typeText } from "../../model/type-notation.ts";
 import { type Field, type RuleContext, visitType } from "./rule-context.ts";
 
-/** A001: frames can be read with limited work. */
+/** A001: the work to decode a frame is bounded by its size. */
 export function checkLayout(context: RuleContext): void {
   const knownSizes = new Map<string, number>();
   for (const site of context.sites) {

@@ -107,7 +107,7 @@ function checkSequence(context: RuleContext, { owner, entries }: FieldSequence):
     const { name, pointer } = field;
     const other = seen.get(name.toLowerCase());
     seen.set(name.toLowerCase(), field);
-    // An inlined struct with a length has an entry of its own, whose name no value has.
+    // An inlined struct with a length has its own entry, but its name is not a property.
     if (field.definition.inline === true && !isScoped) continue;
     if (name === "type" && owner.kind !== "struct" && valueFields(context).has(field)) {
       const message = `a field of a ${owner.kind} cannot be called "type": that is where generated code keeps its name`;

@@ -6,10 +6,10 @@ import { typeText } from "../../model/type-notation.ts";
 import { child } from "../schema-source.ts";
 import { type RuleContext, visitType } from "./rule-context.ts";
 
-/** The message names the mistake, and the hint says what to write instead. */
+/** A diagnostic: the message describes the problem, and the hint says what to write instead. */
 export type Problem = readonly [message: string, hint: string];
 
-/** P009: a number that is a length, a tag, a checksum or an element has a type that can be one. */
+/** P009: an integer that is used as a length, tag, checksum or element has a suitable type. */
 export function checkNumbers(context: RuleContext): void {
   for (const site of context.sites) {
     visitType(site.type, (part) => {
@@ -42,11 +42,11 @@ export function checkNumbers(context: RuleContext): void {
   }
 }
 
-/** An integer type, without the names and the null around it. */
+/** An integer type, with aliases and `null<n, T>` resolved. */
 export interface Integer {
   readonly name: string;
   readonly step: NumberStep;
-  /** Whether a greater number takes more bytes. */
+  /** Whether its size depends on its value. */
   readonly varies: boolean;
 }
 
@@ -66,7 +66,7 @@ export function integerOfLength(context: RuleContext, length: Length): Integer |
   return integerNamed(context, typeof length === "object" ? length.name : String(length));
 }
 
-/** The `size` of a union as a length; `undefined` if it is none. */
+/** Parses the `size` of a union as a length; `undefined` if it is not a valid one. */
 export function parseLength(text: string): Length | undefined {
   try {
     const { type } = parseFieldType(`bytes<${text}>`);
@@ -77,7 +77,10 @@ export function parseLength(text: string): Length | undefined {
   }
 }
 
-/** Codecs count and compare with safe integers. A narrower type has the same bytes for them. */
+/**
+ * Refuses a bigint type, because codecs count and compare with safe integers. A narrower type has the same bytes for
+ * such values.
+ */
 export function tooWide(integer: Integer | undefined): Problem | undefined {
   if (integer?.step.value !== "bigint") return undefined;
   const { name, step } = integer;
@@ -117,7 +120,9 @@ function contentProblem(context: RuleContext, type: TypeExpression): Problem | u
   }
 }
 
-/** The range of a length limits a text, bytes or a list. The size of anything else follows from its parts. */
+/**
+ * The `range` of a length type can limit a string, bytes or a list. The size of anything else follows from its parts.
+ */
 function rangeProblem(context: RuleContext, length: Length): Problem | undefined {
   if (typeof length !== "object" || !context.aliases.has(length.name)) return undefined;
   const constraints = context.baseOf({ kind: "named", name: length.name })?.constraints ?? [];

@@ -14,21 +14,21 @@ export interface TypeUse {
   readonly user: SequenceEntry;
 }
 
-/** What a name means that a named type uses and does not have. */
+/** The result of resolving a field name that a named type uses but does not define. */
 export interface OuterField {
   readonly type: string;
   readonly name: string;
-  /** The nearest earlier field of this name, for each way that leads to the type. */
+  /** The nearest earlier field of this name, for each path that leads to the type. */
   readonly found: readonly (TypeUse & { readonly entry: SequenceEntry })[];
   /** The messages that contain the type and have no such field before it. */
   readonly missing: readonly TypeUse[];
-  /** The types on those ways, which pass the field on. */
+  /** The types on those paths, which pass the field on. */
   readonly passing: readonly string[];
-  /** The fields on those ways that contain the type. */
+  /** The fields on those paths that contain the type. */
   readonly users: readonly Field[];
 }
 
-/** Looks for a field in all that contains a type. */
+/** Resolves a field name in all containers of a type. */
 export function outerField(context: RuleContext, type: string, name: string): OuterField {
   const { uses, aliases } = usersOf(context);
   const found: OuterField["found"][number][] = [];
@@ -55,7 +55,7 @@ export function isOnlyInlined(context: RuleContext, type: string): boolean {
   return inlined.has(type) && !uses.has(type) && !aliases.has(type);
 }
 
-/** All names that named types use and do not have. */
+/** All field names that named types use but do not define. */
 export function outerFields(context: RuleContext): readonly OuterField[] {
   let fields = knownFields.get(context);
   if (fields === undefined) {

@@ -14,7 +14,10 @@ import { type OuterField, outerFields } from "./outer-fields.ts";
 import type { Field, RuleContext } from "./rule-context.ts";
 import { usedNames } from "./value-fields.ts";
 
-/** P011: one function reads a named type everywhere, and gets the fields that it uses from outside as arguments. */
+/**
+ * P011: one function reads a named type everywhere and gets its outer fields as arguments, so those must be alike in
+ * all places.
+ */
 export function checkOuterFields(context: RuleContext): void {
   for (const outer of outerFields(context)) {
     const [first] = outer.found;
@@ -49,7 +52,7 @@ function fieldProblem(
   return undefined;
 }
 
-/** A length or flag that encoders work out in one version cannot be part of the message in another. */
+/** A length or flag that encoders compute in one version cannot be a property of the message in another. */
 function versionProblem(
   context: RuleContext,
   { type, name, users }: OuterField,
@@ -62,7 +65,7 @@ function versionProblem(
   return ["but only in some versions, and encoders compute it in the others", "give the type a field of its own"];
 }
 
-/** Whether a field is in every version that has another one. */
+/** Whether the first field exists in every version that has the second. */
 function covers({ lifetime }: Field, { lifetime: other }: Field): boolean {
   return lifetime.since <= other.since && lifetime.removed >= other.removed;
 }

@@ -3,7 +3,7 @@ import { fieldSequences } from "./field-sequences.ts";
 import { integerOfLength } from "./number-rules.ts";
 import { type RuleContext, sitesOfField, visitType } from "./rule-context.ts";
 
-/** P002: a length that takes more bytes for a greater number does not count padding, because each would depend on the other. */
+/** P002: a variable-size length does not cover padding, because the size of each would depend on the other. */
 export function checkPadding(context: RuleContext): void {
   const hint = "give the length a fixed size, such as u32";
   for (const { entries } of fieldSequences(context)) {

@@ -9,8 +9,8 @@ import { type Field, type ResolvedLifetime, type RuleContext, sitesOfField, visi
 import { sitesOfType } from "./type-rules.ts";
 
 /**
- * A002 and A003. A type that contains itself is read by recursion, and without a limit the sender would decide how deep. `message<L>`
- * needs none, because it holds only messages that contain no messages.
+ * A002 and A003. Decoders read a recursive type by recursion, so without a `depth` the sender could overflow their
+ * stack. `message<L>` needs no limit, because a nested message cannot contain messages.
  */
 export function checkRecursion(context: RuleContext): void {
   checkCircles(context);
@@ -33,7 +33,10 @@ export function checkRecursion(context: RuleContext): void {
   checkUses(context);
 }
 
-/** The most named types that are open at once. Each takes up to three calls, and Python allows 1,000. */
+/**
+ * The maximum number of named types that are being decoded at once. Each takes up to three stack frames, and Python
+ * allows 1,000.
+ */
 const openTypesMax = 300;
 
 function depthProblem(
@@ -65,7 +68,7 @@ function depthOf(context: RuleContext, name: string): number | undefined {
   return definition !== undefined && "depth" in definition ? definition.depth : undefined;
 }
 
-/** A002: the circles that pass no type with a depth. */
+/** A002: reports the cycles in which no type has a `depth`. */
 function checkCircles(context: RuleContext): void {
   const reported = new Set<string>();
   const done = new Set<string>();
@@ -92,7 +95,7 @@ function checkCircles(context: RuleContext): void {
   for (const name of Object.keys(context.document.types)) if (!done.has(name)) search(name, [name]);
 }
 
-/** `inline` and `null<n, T>` take a type apart, so nothing would count its values. */
+/** `inline` and `null<n, T>` bypass a type's own function, so its depth would not be counted. */
 function checkUses(context: RuleContext): void {
   for (const field of context.groups.flatMap(({ fields }) => fields)) {
     for (const site of field.definition.inline === true ? sitesOfField(field) : []) {

@@ -30,7 +30,7 @@ import type { Alias, Field, RuleContext, TypeSite } from "./rule-context.ts";
 import { isScaled, scaledLengthProblem } from "./scale-rules.ts";
 import { valueFields } from "./value-fields.ts";
 
-/** P001 and P002: lengths, `when`, `by` and `check` refer to fields that can say what they need. */
+/** P001 and P002: lengths, `when`, `by` and `check` refer to earlier fields of a suitable type. */
 export function checkReferences(context: RuleContext): void {
   for (const sequence of fieldSequences(context)) {
     for (const [index, entry] of sequence.entries.entries()) {
@@ -43,7 +43,7 @@ export function checkReferences(context: RuleContext): void {
   for (const alias of context.aliases.values()) checkAlias(context, alias);
 }
 
-/** An alias has no fields, so a field that it names is one of what contains it. */
+/** An alias has no fields, so a field that it refers to belongs to its container. */
 function checkAlias(context: RuleContext, { name: type, site }: Alias): void {
   visitFieldLengths(site.type, (part, { name }) => {
     const report = (rule: "P001" | "P002") => (message: string, hint: string) =>
@@ -59,7 +59,10 @@ function checkAlias(context: RuleContext, { name: type, site }: Alias): void {
   });
 }
 
-/** The field that a type gets from what contains it. It is "unknown" if nothing has one, and reported if only some places do. */
+/**
+ * The outer field that a type refers to. Returns "unknown" if no container has it, and reports an error if only some
+ * do.
+ */
 function outerEntry(
   context: RuleContext,
   type: string,
@@ -78,7 +81,7 @@ function outerEntry(
   return found[0]?.entry;
 }
 
-/** Why a field cannot say how long something is. `isComputed`: the encoder writes it before it knows the number. */
+/** Why a field cannot be a length. With `isComputed` the encoder writes the field before it knows the value. */
 function lengthProblem(
   context: RuleContext,
   { field, sites }: SequenceEntry,
@@ -105,7 +108,7 @@ class ReferenceRule {
   readonly #sequence: FieldSequence;
   readonly #index: number;
 
-  /** `index`: the entry that refers to others. */
+  /** `index` is the entry whose references are checked. */
   constructor(context: RuleContext, sequence: FieldSequence, index: number) {
     this.#context = context;
     this.#sequence = sequence;
@@ -217,7 +220,7 @@ class ReferenceRule {
       report("tags");
   }
 
-  /** The field that decides: an earlier one, or a field of its struct. */
+  /** Resolves the field that a `when` or `by` refers to: an earlier field, or a member of its struct. */
   #decider({ part, path }: FieldPath, pointer: string): SequenceEntry | undefined {
     const report = (rule: "P001" | "P002") => (message: string, hint: string) =>
       this.#context.reportValue(rule, pointer, message, hint);
@@ -268,7 +271,10 @@ class ReferenceRule {
     return isOuter || entries.some(({ field }) => field.name === name);
   }
 
-  /** The last earlier entry of a name, here or around a named type. Without one it reports why. */
+  /**
+   * The nearest earlier entry with this name, in this sequence or in a container of the named type. Reports an error if
+   * there is none.
+   */
   #earlier(name: string, report: Report, canBeOuter = true): SequenceEntry | undefined {
     const { entries, isComplete, owner } = this.#sequence;
     const before = entries.slice(0, this.#index);
@@ -286,7 +292,7 @@ class ReferenceRule {
       const type = canBeOuter ? owner.typeName : undefined;
       const outer = type === undefined ? "unknown" : outerEntry(this.#context, type, name, report);
       if (outer !== "unknown") return outer;
-      // The schemas that import a type can have the field.
+      // The field may be in a schema that imports this type.
       if (type !== undefined && (isLibrary(this.#context.document) || isOnlyInlined(this.#context, type)))
         return undefined;
       const names = before.map(({ field }) => field.name);
@@ -302,7 +308,7 @@ class ReferenceRule {
     return undefined;
   }
 
-  /** The fields of the messages that contain this type, before it. */
+  /** The names of the fields that come before this type in the messages that contain it. */
   #namesAround(name: string): readonly string[] {
     const { typeName } = this.#sequence.owner;
     const { missing = [] } = typeName === undefined ? {} : outerField(this.#context, typeName, name);
@@ -311,7 +317,7 @@ class ReferenceRule {
     );
   }
 
-  /** Every version with this field has the earlier one. */
+  /** Checks that every version with this field also has the field that it refers to. */
   #checkVersions({ field }: SequenceEntry, report: Report): void {
     const own = this.#sequence.entries[this.#index]?.field;
     const { since = 1, removed = Number.POSITIVE_INFINITY } = field.definition;
@@ -326,9 +332,9 @@ class ReferenceRule {
       );
   }
 
-  /** A field that can be absent says nothing then. It is enough if both are there under the same condition. */
+  /** A field cannot depend on one that may be absent, unless both have the same `when`. */
   #checkPresence(entry: SequenceEntry, report: Report): void {
-    // P011 checks the fields around a type.
+    // P011 checks outer fields.
     if (!this.#sequence.entries.includes(entry)) return;
     const { field } = entry;
     const { when } = field.definition;

@@ -4,8 +4,8 @@ import { type FieldSequence, fieldSequences, type SequenceEntry } from "./field-
 import { type Field, type RuleContext, type TypeSite, visitType } from "./rule-context.ts";
 
 /**
- * T005, and V004 for fields that were added after a `rest`: a value that reaches to the end of the frame, or of a length around it,
- * comes last.
+ * T005, and V004 for fields that were added after a `rest`: a value that extends to the end of the frame, or of an
+ * enclosing length, comes last.
  */
 export function checkRests(context: RuleContext): void {
   for (const site of context.sites) checkParts(context, site);
@@ -18,12 +18,12 @@ export function checkRests(context: RuleContext): void {
   }
 }
 
-/** Whether a type reaches to the end of what is around it, by an alias or by its last field too. */
+/** Whether a type extends to the end of its container, directly or through an alias or its last field. */
 export function isRest(context: RuleContext, type: TypeExpression): boolean {
   return restOf(context, type, new Set()) !== undefined;
 }
 
-/** The type that reaches to the end. `seen` ends the search in a type that contains itself. */
+/** The type that extends to the end. `seen` ends the search in a recursive type. */
 function restOf(context: RuleContext, type: TypeExpression, seen: Set<string>): TypeExpression | undefined {
   const base = context.baseOf(type)?.type;
   if (base?.kind === "string" || base?.kind === "bytes" || base?.kind === "list") {
@@ -42,7 +42,7 @@ function restOf(context: RuleContext, type: TypeExpression, seen: Set<string>): 
   return undefined;
 }
 
-/** Elements follow one another, and so do the parts of a map. */
+/** A `rest` cannot be a list element or part of a map entry, because more can follow it. */
 function checkParts(context: RuleContext, site: TypeSite): void {
   visitType(site.type, (part) => {
     const parts = part.kind === "list" ? [part.element] : part.kind === "map" ? [part.key, part.value] : [];
@@ -63,7 +63,10 @@ function checkPresence(context: RuleContext, { name, site }: Field): boolean {
   return false;
 }
 
-/** Only fields that share a version with the `rest` can follow it on the wire. The size of a trailer is known. */
+/**
+ * Only fields that share a version with the `rest` can follow it on the wire. A trailer may follow, because its size is
+ * fixed.
+ */
 function checkFollowers(context: RuleContext, { entries }: FieldSequence, index: number): void {
   const entry = entries[index];
   if (entry === undefined) return;
@@ -86,7 +89,7 @@ function checkFollowers(context: RuleContext, { entries }: FieldSequence, index:
   context.reportType("T005", field.site, field.site.type, message, hint);
 }
 
-/** `when: rest` says that the message can end here, so nothing after it can be required. */
+/** The message can end before a field with `when: rest`, so no later field can be required. */
 function checkAfterRest(context: RuleContext, { entries }: FieldSequence, index: number): void {
   const [entry, next] = entries.slice(index);
   if (entry?.field.definition.when !== "rest" || next === undefined || next.place === "tail") return;

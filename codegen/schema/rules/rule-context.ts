@@ -40,23 +40,23 @@ export interface Field {
   readonly pointer: string;
   readonly definition: FieldDefinition;
   readonly site: TypeSite;
-  /** The types that an earlier field chooses among, besides `site`. */
+  /** The types under `cases`, in addition to `site`. */
   readonly cases: readonly TypeSite[];
   readonly lifetime: ResolvedLifetime;
 }
 
-/** A message, a struct, a case of a union, or the fields that frames begin or end with. */
+/** A message, a struct, a case of a union, a header or a trailer. */
 export interface FieldGroup {
   readonly kind: "message" | "struct" | "case" | "head" | "tail";
   readonly name: string;
   /** Pointer to the definition. */
   readonly pointer: string;
   readonly family: string | undefined;
-  /** The named type that it is, or that contains it as a case. */
+  /** The name of the struct, or of the union that has this case. */
   readonly typeName: string | undefined;
   readonly lifetime: ResolvedLifetime;
   readonly fields: readonly Field[];
-  /** Whether `fields` has all of them. */
+  /** Whether `fields` has all fields of the definition. Those with an invalid type are left out. */
   readonly isComplete: boolean;
 }
 
@@ -68,7 +68,7 @@ export interface Alias {
   readonly constraints: Constraints & Pick<AliasDefinition, "longer">;
 }
 
-/** The versions that have something: from `since` up to `removed`, which is not included. */
+/** The versions in which a definition exists: from `since` up to, but not including, `removed`. */
 export interface ResolvedLifetime {
   readonly since: number;
   readonly removed: number;
@@ -79,7 +79,7 @@ export interface BaseType {
   /** A built-in type, or the name of an enum, union or struct. */
   readonly type: TypeExpression;
   readonly constraints: readonly (Constraints & VarintForm & ContentForm & ScaleForm)[];
-  /** The types of longer integers that its greatest numbers announce. */
+  /** The types of its `longer` forms. */
   readonly longer?: readonly string[] | undefined;
 }
 
@@ -118,7 +118,7 @@ export class RuleContext {
     this.#groupsByType = groupedBy(this.groups, ({ typeName }) => typeName);
   }
 
-  /** Whether the document has earlier forms in the place of today's. */
+  /** Whether the document has older forms from `before` instead of the current ones. */
   get isEarlier(): boolean {
     return this.#before !== undefined;
   }
@@ -161,7 +161,7 @@ export class RuleContext {
     return this.#groupsByType.get(typeName) ?? [];
   }
 
-  /** Follows aliases. Returns `undefined` if they lead to nothing or form a circle. */
+  /** Follows aliases. Returns `undefined` if they lead to an unknown type or form a cycle. */
   baseOf(type: TypeExpression): BaseType | undefined {
     const constraints: Constraints[] = [];
     const seen = new Set<string>();
@@ -307,7 +307,7 @@ export function sitesOfField({ site, cases }: Field): readonly TypeSite[] {
   return [site, ...cases];
 }
 
-/** Visits a type and its inner types, outer ones first. A named type that says how long something is counts too. */
+/** Visits a type and its inner types, outer ones first. This includes a named type that is used as a length. */
 export function visitType(type: TypeExpression, visit: (part: TypeExpression) => void): void {
   visit(type);
   if ("length" in type && typeof type.length === "object" && /^[A-Z]/.test(type.length.name)) {

@@ -10,7 +10,10 @@ import { type RuleContext, visitType } from "./rule-context.ts";
 
 type Definition = Partial<AliasDefinition & FieldDefinition>;
 
-/** P013 and P014: a scale belongs to an integer that only programs use, and each raw number comes back from its physical value. */
+/**
+ * P013 and P014: a scaled integer is not used by the codec itself, and each raw number round-trips through its physical
+ * value.
+ */
 export function checkScales(context: RuleContext): void {
   for (const { pointer, site, constraints } of context.aliases.values())
     checkDefinition(context, pointer, constraints, site.type);
@@ -46,7 +49,7 @@ export function hasScale({ scale, offset }: ScaleForm): boolean {
   return scale !== undefined || offset !== undefined;
 }
 
-/** Why a number with a scale cannot be `what`. */
+/** The diagnostic for a scaled number in a role that it cannot have. `what` completes "so it cannot …". */
 export function scaledProblem(name: string, what: string): Problem {
   return [`${name} has a scale or an offset, so it cannot ${what}`, "use an integer without them there"];
 }

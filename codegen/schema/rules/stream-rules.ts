@@ -4,7 +4,7 @@ import type { LineDefinition } from "../document.ts";
 import { child } from "../schema-source.ts";
 import type { RuleContext } from "./rule-context.ts";
 
-/** B001 and B002: how frames lie on a line, and what opens a conversation. */
+/** B001 and B002: checks `frame.line` and `frame.openings`. */
 export function checkStreams(context: RuleContext): void {
   const { line, openings = {} } = context.document.frame;
   if (line !== undefined) checkLine(context, line);

@@ -212,5 +212,8 @@ const KEY_HINTS = {
 
 const SORTABLE = "use a string, bytes, uuid, integer, bool, or an enum that refuses unknown values";
 
-/** The members of a table in hawser/service, beside which its indexes stand. */
+/**
+ * The properties of a table in hawser/service. Indexes become properties of the same object, so they cannot have these
+ * names.
+ */
 const tableMembers: ReadonlySet<string> = new Set(["get", "has", "put", "delete", "range", "size"]);

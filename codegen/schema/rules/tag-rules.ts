@@ -10,7 +10,7 @@ import type { RuleContext } from "./rule-context.ts";
 
 type Tag = number | string;
 
-/** Things with different tags: the values of an enum, the cases of a union, or the messages of a family. */
+/** A set of members with distinct tags: the values of an enum, the cases of a union, or the messages of a family. */
 interface TagGroup {
   /** A description for "tag 9 is reserved in ...". */
   readonly label: string;
@@ -37,7 +37,7 @@ export function checkTags(context: RuleContext): void {
   }
 }
 
-/** U002: without tags in its frames a family has one message, and that has no tag. With tags every message has one. */
+/** U002: if frames have no tag, the family has one message, without a `tag`. Otherwise every message has a `tag`. */
 function checkTagless(context: RuleContext, family: string): void {
   const { messages } = context.document;
   const members = Object.entries(messages[family] ?? {});
@@ -202,7 +202,7 @@ function reserves(group: TagGroup, entry: ReservedEntry, tag: Tag): boolean {
   return ends !== undefined && typeof tag === "number" && tag >= ends.first && tag <= ends.last;
 }
 
-/** An answer that only a flow brings into a family keeps its tag, so its tag must be free in each. */
+/** An answer that a flow shares with another family keeps its tag, so that tag must be free in both families. */
 function sharedTagHint(context: RuleContext, group: TagGroup, name: string): string | undefined {
   const from = group.members[name]?.from;
   if (from === undefined || context.source.has(child(group.pointer, name))) return undefined;

@@ -40,7 +40,7 @@ function checkSite(context: RuleContext, site: TypeSite): void {
   });
 }
 
-/** A named type can say how long something is if it is an integer. */
+/** A named type can be used as a length only if it is an integer. */
 function checkNamedLength(
   context: RuleContext,
   site: TypeSite,
@@ -118,7 +118,7 @@ function checkUse(context: RuleContext): void {
   for (const name of Object.keys(context.document.types)) {
     if (used.has(name)) continue;
     const pointer = child("/types", name);
-    // An imported type that another imported one needs has no place of its own in this file.
+    // A type that is imported only because another imported type needs it has no position in this file.
     const place = context.source.key(pointer).origin === undefined ? pointer : importOf(context, name);
     if (place !== undefined) context.reportKey("L001", place, `no message uses type ${name}`, "use it, or remove it");
   }
@@ -139,7 +139,7 @@ export function sitesOfType(context: RuleContext, name: string): TypeSite[] {
   ];
 }
 
-/** L002. What is in no value is explained by its role: a constant, a length, padding. */
+/** L002. Constants, lengths and padding need no doc, because their role explains them. */
 function checkDocs(context: RuleContext): void {
   for (const group of context.groups) {
     for (const field of group.fields) {

@@ -5,7 +5,7 @@ import type { FieldGroup, RuleContext } from "./rule-context.ts";
 import { tagTypeOf } from "./tag-rules.ts";
 import { valueFields } from "./value-fields.ts";
 
-/** U004: the message with `unknown: keep` can be told from the others, and can be read. */
+/** U004: the message with `unknown: keep` can be distinguished from the others, and can be decoded. */
 export function checkUnlisted(context: RuleContext): void {
   for (const [family, members] of Object.entries(context.document.messages)) {
     const keepers = Object.entries(members).filter(([, { unknown }]) => unknown !== undefined);
@@ -25,7 +25,10 @@ export function checkUnlisted(context: RuleContext): void {
   }
 }
 
-/** Encoders compute a length before the tag for all messages alike, so one that this message does not use would have to be 0. */
+/**
+ * Encoders compute a length before the tag in the same way for all messages. If this message did not use that length,
+ * it would have to be 0.
+ */
 function checkHeader(
   context: RuleContext,
   head: FieldGroup | undefined,

@@ -6,7 +6,7 @@ import { integerRangeOf } from "./integer-range.ts";
 import { seenFields } from "./outer-fields.ts";
 import type { Field, RuleContext } from "./rule-context.ts";
 
-/** Types that say themselves what a field is for. */
+/** The types that give a field a role in the frame. */
 export const roles: ReadonlySet<string> = new Set(["tag", "length", "check", "align"]);
 
 /**
@@ -31,7 +31,7 @@ function readValueFields(context: RuleContext): ReadonlySet<Field> {
     const used = usedNames(context, sequence);
     for (const { field } of sequence.entries) {
       const isUsed = used.has(field.name);
-      // A number of the header that some message uses as a length says nothing else in the others.
+      // A header field that some message uses as a length is not a property of the other messages either.
       if (isUsed && field.pointer.startsWith("/frame/")) usedInHeaders.add(field);
       if (!isUsed && isGiven(field)) properties.add(field);
     }
@@ -50,13 +50,13 @@ export function propertiesOf(context: RuleContext, { owner, entries }: FieldSequ
   return entries
     .map(({ field }) => field)
     .filter((field) => {
-      // A message with several tags says which one it has.
+      // A message with several tags has its tag as a property.
       if (field.site.type.kind === "tag") return typeof tag === "object" || unknown !== undefined;
       return valueFields(context).has(field) && field.definition.inline !== true;
     });
 }
 
-/** Names of the fields that say how long later ones are, or only whether they are there. */
+/** The names of the fields that serve as the length or presence flag of later fields. */
 export function usedNames(context: RuleContext, { entries }: FieldSequence): ReadonlySet<string> {
   const used = new Set<string>();
   const earlier = new Map<string, Field>();

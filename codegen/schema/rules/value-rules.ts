@@ -23,7 +23,7 @@ export interface ValueProblem {
   readonly hint?: string;
   /** Whether the problem is about the key at the pointer. */
   readonly atKey?: boolean;
-  /** The value lies between two steps of a scale. An example is rounded then. */
+  /** The value lies between two steps of a scale. That is allowed for an example, which is rounded. */
   readonly isRounded?: boolean;
 }
 
@@ -107,7 +107,7 @@ export function fieldValueProblems(
     return [{ rule: "E002", pointer, message, hint: `give it a value of ${typeText(site.type)}` }];
   }
   const inner = field.cases.length > 0 && around.defaults.length > 0 ? { ...around, isVerbatim: true } : around;
-  // An earlier field decides on the type, so that any of them can be meant.
+  // With `by` the type depends on an earlier field, so the value may fit any of the types.
   const problems = sitesOfField(field).map((one) =>
     valueProblems(context, one.type, [definition], value, pointer, inner),
   );
@@ -126,7 +126,9 @@ export function defaultProblems(context: RuleContext, field: Field, outer: reado
 interface Surroundings {
   /** The pointers of the fields whose defaults contain the value. */
   readonly defaults: readonly string[];
-  /** Generated code has the default of a field with `by` as it is written, because only an earlier field says its type. */
+  /**
+   * Generated code contains the default of a field with `by` verbatim, because its type depends on an earlier field.
+   */
   readonly isVerbatim: boolean;
 }
 
@@ -383,7 +385,7 @@ function fieldsProblems(
   ];
 }
 
-/** A default stands in for its field, unless it would then contain itself without end. */
+/** A field with a default may be left out, unless its default would then contain itself. */
 function mayBeLeftOut({ context, around: { defaults, isVerbatim } }: ValueSite, field: Field): boolean {
   const { site, definition, pointer } = field;
   if (site.optional || definition.when !== undefined || site.type.kind === "align") return true;

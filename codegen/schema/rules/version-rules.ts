@@ -190,7 +190,10 @@ function checkFieldOrder(context: RuleContext, group: FieldGroup): void {
   }
 }
 
-/** Whether a field stands among new ones right before or after a constant that their version removes. They take its place. */
+/**
+ * Whether a field is one of the new fields directly before or after a constant that their version removes. They replace
+ * that constant.
+ */
 function takesReservedBits({ fields }: FieldGroup, field: Field): boolean {
   const { since } = field.lifetime;
   const index = fields.indexOf(field);

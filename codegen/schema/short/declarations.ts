@@ -1,4 +1,7 @@
-/** Reads what a short file declares, wherever it stands, into one list for each kind. It knows nothing of releases. */
+/**
+ * Collects the declarations of a short file, wherever they are written, into one list for each kind. It does not look
+ * at earlier releases.
+ */
 import { isDeepStrictEqual } from "node:util";
 import { pascalCase } from "../../model/naming.ts";
 import { type CallKind, callKinds } from "../../model/service-model.ts";
@@ -35,7 +38,7 @@ export interface Declared extends Renamed {
   readonly doc: string;
 }
 
-/** A field, or a named type that is no more than one. Its form has a type of the long form. */
+/** A field, or an alias. The type in `form` is already in the long form. */
 export interface Field extends Declared {
   readonly form: Form;
   readonly fallback?: SchemaValue;
@@ -72,7 +75,7 @@ export interface Call extends Fields {
 
 /** The input of `declarationsOf`: a short file with its imports. */
 export interface ShortFile {
-  /** It has the types of imported short files too. */
+  /** Includes the types of imported short files. */
   readonly document: ShortDocument;
   /** The imported types of the long form. */
   readonly imported: Readonly<Record<string, TypeDefinition>>;
@@ -83,7 +86,7 @@ export interface ShortFile {
 }
 
 export class Declarations {
-  /** Without the records that are answers. */
+  /** The named types, without the records that are answers. */
   readonly types: Map<string, DeclaredType> = new Map();
   readonly answers: Map<string, Fields> = new Map();
   readonly tables: readonly Table[];

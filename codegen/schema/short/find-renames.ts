@@ -1,4 +1,7 @@
-/** Gives the history today's names. A name changes only by `was`: where that may be missing, this asks. */
+/**
+ * Applies the short file's renames to the history. Only `was` renames a member; where it may be missing, the author
+ * gets a question.
+ */
 import { answeringFamilies, callKinds } from "../../model/service-model.ts";
 import {
   type FieldDefinitions,
@@ -17,9 +20,9 @@ interface Group {
   readonly owner: string;
   readonly today: readonly Declared[];
   readonly released: Readonly<Record<string, Lifetime>> | undefined;
-  /** The members that are gone and could be this new one. Default: all. */
+  /** Whether this new member could be a rename of the removed member `gone`. By default any could. */
   isAlike?(member: Declared, gone: string): boolean;
-  /** What happens if it is no rename. */
+  /** The consequence if it is not a rename, for the hint. */
   readonly loss?: string;
 }
 
@@ -56,7 +59,10 @@ function ownerGroups({ tables, timers, messages }: SchemaDocument, today: Declar
   ];
 }
 
-/** The type of a table's rows, of a timer's key and of the claims follows its user. Its name is in no stored byte. */
+/**
+ * The types of a table's rows, of a timer's key and of the claims can be renamed without `was`, because their names are
+ * not stored.
+ */
 function typeGroups({ types, tables, timers, caller }: SchemaDocument, today: Declarations): readonly Group[] {
   const formerly = new Map([
     ...today.tables.map(({ name, row }) => [row, own(tables, name)?.row] as const),
@@ -88,7 +94,7 @@ function fieldGroups({ types, messages }: SchemaDocument, today: Declarations): 
   const kindOf = (type: string, aliasOf: (name: string) => string | undefined) => {
     const resolved = (text: string, depth: number): string =>
       text.replace(/\b[A-Z]\w*/g, (name) => (depth > 0 ? resolved(aliasOf(name) ?? name, depth - 1) : name));
-    // Widths can grow, and a renamed enum or record has no `was` yet.
+    // Ignore widths and type names in the comparison: widths can grow, and a renamed enum or record has no `was` yet.
     return resolved(type, 8).replace(/\b[uivz]\d+\w*|\b[A-Z]\w*|[ ?]/g, (word) => (/^[A-Z]/.test(word) ? "T" : ""));
   };
   const add = (owner: string, fields: readonly Field[], old: FieldDefinitions | undefined) => {
@@ -111,7 +117,10 @@ function fieldGroups({ types, messages }: SchemaDocument, today: Declarations): 
   return groups;
 }
 
-/** Returns the new names by the old ones. A `was` that names nothing in the last release is from a draft or an earlier release. */
+/**
+ * Maps old names to new names. A `was` that names nothing in the last release is left over from a draft or an earlier
+ * release.
+ */
 function renamesIn(group: Group, history: SchemaDocument, next: NextRelease): ReadonlyMap<string, string> {
   const { owner, today, released = {}, isAlike = () => true, loss = "" } = group;
   const renames = new Map<string, string>();
@@ -142,7 +151,9 @@ function renamesIn(group: Group, history: SchemaDocument, next: NextRelease): Re
   return renames;
 }
 
-/** Callers in JSON know a member only by its name, so a name has one meaning in all releases that are served. */
+/**
+ * JSON callers identify a member only by its name, so a name must mean the same in all releases that are still served.
+ */
 function nameProblem(
   { name, was }: Declared,
   { owner, today, released = {} }: Group,

@@ -43,7 +43,7 @@ export function withDocs(document: SchemaDocument, from: string, to: string): Sc
   return replaced(document, []) as SchemaDocument;
 }
 
-/** The schema as a release leaves it: all versions are frozen, and the words that only a draft needs are gone. */
+/** The schema after a release: all versions are frozen, and the keys that only a draft needs are removed. */
 export function asReleased(loaded: SchemaDocument): SchemaDocument {
   const document = asWritten(loaded);
   const { was: _was, fallbacks: _fallbacks, replacements = {}, ...record } = document.shortForm ?? { format: 1 };

@@ -1,4 +1,7 @@
-/** Reads a short file with its imports and its history, and gives the long form with the places of its parts. */
+/**
+ * Reads a short file with its imports and its history, and returns the long form with the source positions of its
+ * parts.
+ */
 import { mergeConflictIn } from "../../text-file.ts";
 import type { DiagnosticSink } from "../diagnostics.ts";
 import type { SchemaDocument, SchemaValue, TypeDefinition } from "../document.ts";
@@ -16,15 +19,15 @@ import { isShortText, own, type ShortDocument } from "./short-document.ts";
 /** What loading a short file needs of the loader. */
 export interface ShortLoading {
   readonly imports: ImportSource;
-  /** Loads a schema in the long form; the text is its first problem. */
+  /** Loads a schema in the long form. If it is invalid, returns its first problem as a string. */
   loadLong(text: string): SchemaDocument | string;
-  /** Gives the types that these imports of files in the long form bring, and their places to the source. */
+  /** Returns the types imported from long-form files, and adds their positions to the source. */
   importLong(list: NonNullable<ShortDocument["imports"]>): SchemaDocument["types"] | undefined;
   readonly needsVersion?: boolean | undefined;
 }
 
 export interface ShortResult {
-  /** Its data is the long form, and its places are in the short file. It is `undefined` after a problem. */
+  /** The long form, with positions that point into the short file. It is `undefined` after a problem. */
   readonly source: SchemaSource | undefined;
   readonly history: SchemaDocument | undefined;
   readonly questions: readonly Question[];

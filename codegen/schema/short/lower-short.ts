@@ -1,7 +1,8 @@
 /**
- * The short form is only a front end. The author writes today's shape, and the history is the long form of the last release.
- * `lowerShort` joins the two into today's long form: what is new gets `since`, what is missing gets `removed`, and what has grown
- * or has a new name keeps its former state. The rules and the lock then judge the result like any other schema.
+ * The short form is only a front end. The author writes the current shape, and the history is the long form of the last
+ * release. `lowerShort` merges the two into the current long form: a new member gets `since`, a missing one gets
+ * `removed`, and one that has grown or was renamed keeps its former state. The rules and the lock then check the result
+ * like any other schema.
  */
 import { answeringFamilies, callKinds } from "../../model/service-model.ts";
 import type { SchemaDocument, SchemaValue, ShortFormRecord, TypeDefinition, VersionDefinition } from "../document.ts";
@@ -15,9 +16,9 @@ import { withoutRetired } from "./retire.ts";
 import { noDoc, own, picked } from "./short-document.ts";
 
 export interface Lowered {
-  /** The long form as plain data; `undefined` if the file's sink has got problems. */
+  /** The long form as plain data; `undefined` if problems were reported to the file's sink. */
   readonly long: SchemaDocument | undefined;
-  /** The pointers into the short file, by those into the long form. */
+  /** Maps pointers into the long form to pointers into the short file. */
   readonly origins: ReadonlyMap<string, string>;
   readonly questions: readonly Question[];
 }
@@ -31,10 +32,10 @@ export function lowerShort(file: ShortFile, released: SchemaDocument | undefined
   if (hasFailed()) return result();
   const oldest = oldestOf(released ?? NO_HISTORY, next);
   if (hasFailed()) return result();
-  // The names of what is retired are free again.
+  // The names of retired members can be used again.
   const served = released ? asReleased(withoutRetired(released, oldest, file.imported)) : NO_HISTORY;
   const history = withTodaysNames(served, today, next);
-  // An open rename would also be reported as a new field that lacks its fallback.
+  // Stop here, or an unanswered rename would also be reported as a new field without a fallback.
   if (hasFailed()) return result();
   next.isChanged ||= needsVersion || Object.values(file.imported).some((type) => mentions(type, next.number));
   const long = merged(history, today, next, oldest);
@@ -125,7 +126,10 @@ function versionsOf({ versions }: SchemaDocument, next: NextRelease, oldest: num
   return Object.fromEntries(next.isChanged ? [...all, [next.number, { status: "draft", packing, doc: noDoc }]] : all);
 }
 
-/** Fields have their former names under `before`. Those of tables and types are in no byte and no JSON. */
+/**
+ * Fields keep their former names under `before` instead. Former names of tables and types are not needed, because
+ * neither frames nor JSON contain them.
+ */
 function formerNames(history: SchemaDocument, next: NextRelease): NonNullable<ShortFormRecord["formerNames"]> {
   const all: Record<string, Record<string, Readonly<Record<string, string>>>> = structuredClone(
     history.shortForm?.formerNames ?? {},
@@ -139,7 +143,7 @@ function formerNames(history: SchemaDocument, next: NextRelease): NonNullable<Sh
   return sorted(Object.fromEntries(Object.entries(all).map(([owner, names]) => [owner, sorted(names)])));
 }
 
-/** `hawser dev` carries its data from one state of a draft to the next by these words. */
+/** `hawser dev` uses these keys to carry its data from one state of a draft to the next. */
 function draftWords(today: Declarations): Pick<ShortFormRecord, "was" | "fallbacks"> {
   const was: Record<string, Record<string, string | null>> = {};
   const fallbacks: Record<string, Record<string, SchemaValue>> = {};

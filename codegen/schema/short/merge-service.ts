@@ -1,4 +1,4 @@
-/** Writes today's tables, timers, calls and migrations in the long form, with what the history has of them. */
+/** Merges the current tables, timers, calls and migrations with their history, into the long form. */
 import { createHash } from "node:crypto";
 import { camelCase } from "../../model/naming.ts";
 import { answeringFamilies, type CallKind, callKinds } from "../../model/service-model.ts";
@@ -22,7 +22,10 @@ import { byName, inReleasedOrder, type NextRelease } from "./next-release.ts";
 import { listText, own, picked } from "./short-document.ts";
 
 export class ServiceMerger {
-  /** The answers that a call no longer gives. Its flow keeps them, because idempotency keys and old workers may still have them. */
+  /**
+   * The answers that a call no longer returns. Its flow keeps them, because idempotency keys may have stored them and
+   * old workers may still send them.
+   */
   readonly unusedAnswers: Record<string, readonly string[]> = {};
   readonly #history: SchemaDocument;
   readonly #today: Declarations;
@@ -101,7 +104,10 @@ export class ServiceMerger {
     return this.#merged(`/messages/${kind}`, messages[kind], calls, (now, old) => this.#message(kind, now, old, tagOf));
   }
 
-  /** An answer that no call gives stays, so it can come back. One family has its fields, and the others take them `from` there. */
+  /**
+   * An answer that no call returns any more is kept, so that it can be used again. One family defines its fields, and
+   * the others use `from`.
+   */
   #answers(kind: CallKind): FamilyDefinition {
     const { messages, reserved } = this.#history;
     const family = answeringFamilies[kind];
@@ -175,7 +181,7 @@ export class ServiceMerger {
     return { ...picked(old, "match", "doc"), ask: name, answer, ...(refusal.length > 0 && { refusal }) };
   }
 
-  /** The history keeps each name for ever, so that a line which has stayed in the file never runs again. */
+  /** The history keeps each migration's name for ever, so that a migration which stays in the file never runs again. */
   migrations(tables: Readonly<Record<string, TableDefinition>>): NonNullable<ShortFormRecord["migrations"]> {
     const released = this.#history.shortForm?.migrations ?? {};
     const written = this.#next.file.document.migrations ?? {};
@@ -215,12 +221,12 @@ export class ServiceMerger {
     return Object.fromEntries(merged);
   }
 
-  /** A new tag comes from its name, so other edits and merges do not move it. */
+  /** A new tag is derived from the member's name, so that other edits and merges do not change it. */
   #tagsBeside(
     released: Readonly<Record<string, Pick<MessageDefinition, "tag">>> = {},
     reserved: readonly ReservedEntry[] = [],
   ): Tags {
-    // An adopted schema keeps its own width.
+    // An adopted schema keeps the width of its tags.
     const count = TAG_COUNTS[this.#history.frame.tag ?? ""] ?? 30_000;
     const taken = new Set(Object.values(released).flatMap(({ tag = [] }) => tag));
     const ranges = reserved.map((entry) => String(entry).split("..").map(Number));

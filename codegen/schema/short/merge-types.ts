@@ -1,4 +1,4 @@
-/** Writes today's types and fields in the long form, with what the history has of them. */
+/** Merges the current types and fields with their history, into the long form. */
 import { isDeepStrictEqual } from "node:util";
 import {
   type AliasDefinition,
@@ -44,7 +44,10 @@ export class TypeMerger {
     this.replacements = structuredClone(history.shortForm?.replacements ?? {});
   }
 
-  /** Call it after `fields`. It has the types of the history too, because removed fields and calls may use them. */
+  /**
+   * Call this after `fields`. The result includes the types of the history, because removed fields and calls may use
+   * them.
+   */
   types(): SchemaDocument["types"] {
     const merged = inReleasedOrder(this.#history.types, [...this.#today.types.values()]).map(
       ({ name, now, old }) => [name, now ? this.#type(now, old) : (old as TypeDefinition)] as const,
@@ -157,13 +160,16 @@ export class TypeMerger {
     return Object.assign(form, picked(old, "since", "deprecated", "default", "ignorable"));
   }
 
-  /** Today's form, with the released one under `before` if they differ. The rules check that the form has only grown. */
+  /**
+   * The current form, with the released one under `before` if they differ. The rules check that the form has only
+   * grown.
+   */
   #releasedForm(label: string, now: Field, old: Form & History, formerName?: string): Form & History & { doc: string } {
     const { example = old.example, ...form } = now.form;
     const was = resolved(old, (name) => own(this.#history.types, name));
     const is = resolved(form, (name) => Reflect.get(this.#today.types.get(name) ?? this.#next.file.imported, "form"));
     const isSameName = bare(old.type) === bare(form.type);
-    // A named type with the same bytes and limits may take the place of a plain one, and the other way round.
+    // An alias may replace a plain type with the same bytes and limits, and the other way round.
     const [from, to] = isSameName ? [old, form] : [was, is];
     const fixed = FIXED.find((key) => !isDeepStrictEqual(from[key], to[key]));
     if (fixed !== undefined) this.#refuseChange(now, `${label} was released with another ${fixed}`);
@@ -182,7 +188,7 @@ export class TypeMerger {
     }
     const hasGrown = Object.keys(earlier).some((key) => key !== "name");
     const isPlain = !isSameName && (hasGrown || old.before !== undefined);
-    // All forms of a field are compared as they are written, so they use a named type either all or none.
+    // The forms of a field are compared as written, so either all of them use a named type or none does.
     const written = isPlain ? (hasGrown ? is : old) : form;
     const field: Writable<Form & History> & { doc: string } = {
       type: written.type,
@@ -311,7 +317,7 @@ function labelOf(owner: string, name: string): string {
   return `${owner.replace(/^[a-z]\w*\./, "")}.${name}`;
 }
 
-/** A form in which a named type that is only a form itself is replaced by that form. */
+/** Resolves aliases in a form. */
 function resolved(form: Form, typeNamed: (name: string) => object | undefined, depth = 8): Form {
   const alias = typeNamed(bare(form.type));
   if (alias === undefined || !("type" in alias) || depth === 0) return form;
@@ -320,7 +326,7 @@ function resolved(form: Form, typeNamed: (name: string) => object | undefined, d
   return { ...picked(inner, ...formKeys), ...picked(form, ...formKeys), type };
 }
 
-/** The limit that a width sets, which a wider type may then state. */
+/** The limit that a type's width implies. A wider type may state it as an explicit constraint. */
 function naturalLimit(type: string, key: (typeof LIMITS)[number]): string | undefined {
   const [, sign, width] = (key === "range" ? /^([ui])(8|16|32)\??$/ : /^\w+<(u)(8|16)\b/).exec(type) ?? [];
   if (width === undefined) return undefined;
@@ -350,5 +356,5 @@ function spaceless(type: string): string {
 
 const LIMITS = ["range", "length", "count"] as const;
 
-/** These are the same in all releases. */
+/** The keys that cannot change between releases. */
 const FIXED = ["pattern", "not", "scale", "offset", "encoding"] as const;

@@ -3,7 +3,10 @@ import type { Lifetime, SchemaDocument, SchemaValue } from "../document.ts";
 import type { Declared, ShortFile } from "./declarations.ts";
 import { own } from "./short-document.ts";
 
-/** An ambiguous change. Its answer is a key in the short file, so it is reviewed, and is the same on every machine. */
+/**
+ * An ambiguous change. The answer is written into the short file as a key, so it gets reviewed and is the same on every
+ * machine.
+ */
 export interface Question {
   readonly text: string;
   readonly choices: readonly Choice[];
@@ -14,18 +17,18 @@ export interface Choice {
   /** The pointer to the definition that gets the key. */
   readonly at: string;
   readonly key: "was" | "fallback" | "replaces";
-  /** Without one, the author types it. */
+  /** If absent, the author types the value. */
   readonly value?: SchemaValue;
 }
 
-/** What the steps of a lowering share about the release that the short file would become. */
+/** The state that the lowering steps share about the next release. */
 export class NextRelease {
   readonly number: number;
   readonly file: ShortFile;
   readonly questions: Question[] = [];
-  /** The pointers into the short file, by those into the long form. */
+  /** Maps pointers into the long form to pointers into the short file. */
   readonly origins: Map<string, string> = new Map();
-  /** The names in the last release, by owner and today's name. */
+  /** The names in the last release, by owner and current name. */
   readonly renames: Map<string, Map<string, string>> = new Map();
   /** Whether the long form needs a new version. */
   isChanged: boolean;

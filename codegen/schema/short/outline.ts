@@ -13,7 +13,7 @@ export interface Member {
   readonly kind: "table" | "timer" | "type" | "command" | "query" | "job" | "answer" | "field" | "value" | "case";
   /** Its definition in the long form. */
   readonly definition: Partial<FieldDefinition> & { readonly row?: string; readonly olderAs?: string };
-  /** The name by which `usesIn` knows it, or else its owner. */
+  /** The key under which `usesIn` has the uses of this member, or else of its owner. */
   readonly useKey: string;
   /** The names that the history and `was` give it. */
   readonly formerNames: readonly string[];
@@ -68,7 +68,7 @@ export function outlineOf(document: SchemaDocument | undefined): Outline {
 
 /** The members of one owner in two states. */
 export interface Matched {
-  /** The earlier names, by the later ones, of the members that both states have. */
+  /** Maps the later name to the earlier name, for the members that both states have. */
   readonly kept: ReadonlyMap<string, string>;
   readonly added: readonly string[];
   readonly gone: readonly string[];
@@ -76,7 +76,10 @@ export interface Matched {
   readonly after: ReadonlyMap<string, Member>;
 }
 
-/** Returns the members of an owner, which has its later name. A member is the same one only if a name says so. */
+/**
+ * Returns a function that matches the members of an owner, given by its later name. Members match only by current or
+ * former names.
+ */
 export function matchMembers(before: Outline, after: Outline): (owner: string) => Matched {
   const tables = matched(before.get("tables"), after.get("tables"));
   const owners = new Map(matched(before.get("types"), after.get("types")).kept);

@@ -6,8 +6,8 @@ import { own } from "./short-document.ts";
 type Mapping<Value> = Readonly<Record<string, Value>>;
 
 /**
- * Leaves out what only the releases before `oldest` have, and the types that nothing uses. Timers stay, because they can wait for
- * years. Tags need not be reserved: every frame has its version, and retired ones are refused.
+ * Removes what only the releases before `oldest` have, and the types that nothing uses. Timers are kept, because they
+ * can be pending for years. Tags need not be reserved: every frame has its version, and retired versions are refused.
  */
 export function withoutRetired(document: SchemaDocument, oldest: number, imported: object): SchemaDocument {
   const served = <Member extends Lifetime>(all: Mapping<Member> = {}, change = (one: Member) => one): Mapping<Member> =>

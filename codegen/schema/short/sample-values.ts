@@ -20,7 +20,10 @@ export function exampleValue(form: Form, types: Types): SchemaValue {
 class Samples {
   readonly #types: Types;
   readonly #isEmpty: boolean;
-  /** The types around the present value. A type that contains itself without end gets its error from the rules. */
+  /**
+   * The types that enclose the current value, to stop at a type that contains itself endlessly. The rules report such a
+   * type.
+   */
   readonly #open = new Set<string>();
 
   constructor(types: Types, isEmpty: boolean) {

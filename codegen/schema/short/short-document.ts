@@ -21,7 +21,7 @@ export interface ShortDocument {
 }
 
 export interface Renamed {
-  /** The former name. `null` says that there is none. */
+  /** The former name. `null` states that the member is new. */
   readonly was?: string | null;
 }
 
@@ -49,7 +49,7 @@ export interface ShortField extends Form, Renamed {
 
 export type ShortFields = Readonly<Record<string, string | ShortField>>;
 
-/** It has one of `type`, `enum`, `cases` and `fields`. Only an answer may have none. */
+/** A named type. It has one of `type`, `enum`, `cases` and `fields`; only an answer may have none. */
 export interface ShortType extends Partial<Form>, Renamed {
   readonly enum?: readonly (string | Readonly<Record<string, ShortValue>>)[];
   readonly cases?: Readonly<Record<string, ShortFields | null>>;
@@ -89,7 +89,7 @@ export type ShortAnswer = string | ShortFields | Readonly<Record<string, ShortFi
 /** The section of the short form for each family of calls. */
 export const sectionOf = { command: "commands", query: "queries", work: "jobs" } as const;
 
-/** The long form needs a doc everywhere. The loader takes this one for none. */
+/** A placeholder, because the long form requires docs everywhere. The loader treats it as no doc. */
 export const noDoc = "-";
 
 /** Whether a text is in the short form, also if its YAML has errors. */

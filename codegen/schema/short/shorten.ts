@@ -13,7 +13,7 @@ import { rowNameOf } from "./declarations.ts";
 import { yamlText } from "./history.ts";
 import { type Form, formKeys, noDoc, own, picked, sectionOf } from "./short-document.ts";
 
-/** Says what a schema has that the short form cannot say. `document` is as `asWritten` gives it. */
+/** Lists the features of a schema that the short form cannot express. `document` must be the result of `asWritten`. */
 export function obstaclesIn(document: SchemaDocument): readonly string[] {
   const { messages, types, frame, systemTables, functions } = document;
   const families = [...callKinds, ...Object.values(answeringFamilies)] as readonly string[];

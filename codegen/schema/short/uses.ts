@@ -3,7 +3,7 @@ import { type FieldDefinitions, fieldDefinition, indexesOf, type SchemaDocument 
 import { typesUsedBy } from "../imports/type-texts.ts";
 import { own } from "./short-document.ts";
 
-/** Who has values of a type or a message, directly or inside other types. */
+/** Where values of a type or a message occur, directly or inside other types. */
 export interface Use {
   /** The tables whose rows have it. */
   readonly tables: ReadonlySet<string>;
@@ -13,7 +13,7 @@ export interface Use {
   readonly read: ReadonlySet<string>;
   /** The keys of tables and timers that have it. */
   readonly keys: ReadonlySet<string>;
-  /** It is not empty if the claims have it. */
+  /** Not empty if the claims contain it. */
   readonly claims: ReadonlySet<string>;
 }
 

@@ -1,4 +1,4 @@
-/** Translates between the words of the short form and those of the long form. */
+/** Translates between the terms of the short form and those of the long form. */
 import { own } from "./short-document.ts";
 
 /** The types that only the short form has. */
@@ -12,7 +12,7 @@ export const shortWords: Readonly<Record<string, string>> = {
   bytes: "bytes<v32>",
 };
 
-/** Writes out the short words, and gives lists and maps their counts. Types of the long form stay as they are. */
+/** Expands the short type names, and adds the count types of lists and maps. Long-form types are unchanged. */
 export function longType(text: string): string {
   const words = text.trim().replace(/\b[a-z]+\b(?! *[<[])/g, (word) => own(shortWords, word) ?? word);
   const withComma = bracketsWithComma(words);
@@ -45,7 +45,7 @@ export function shortType(text: string): string {
 
 const WORD_OF: Readonly<Record<string, string>> = { i53: "int", u53: "id", f64: "number", boo: "boolean" };
 
-/** A problem that a rule of the long form has found, in the words of the short form. */
+/** Translates a diagnostic about the long form into the terms of the short form. */
 export function inShortWords(rule: string, message: string, hint?: string): readonly [string, string | undefined] {
   const advice = own(ADVICE, rule) ?? hint;
   return [translated(message), advice && translated(advice)];

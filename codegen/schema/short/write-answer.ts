@@ -39,7 +39,7 @@ export function withAnswer(text: string, { at, key }: Choice, value: string): st
         .replace(/^\ufeff/, ""),
     );
   }
-  // In braces over several lines, the last entry may have a comment behind it.
+  // If the braces span several lines, the last entry may be followed by a comment, so insert at the start.
   const inner = text.slice(start + 1, end - 1);
   if (inner.includes("\n")) return replace(start + 1, start + 1, ` ${entry},`);
   return replace(start, end, `{ ${[inner.trim().replace(/,$/, ""), entry].filter(Boolean).join(", ")} }`);
