@@ -4,12 +4,15 @@ import { type Diagnostic, DiagnosticSink } from "./schema/diagnostics.ts";
 import { lintSchema } from "./schema/lint/lint-schema.ts";
 import { loadSchema } from "./schema/load.ts";
 
-/** What `check` says about a valid schema: the grave lints, a service without system tables, and messages without vectors. */
+/**
+ * The warnings of `check` for a valid schema: the serious lints, a service without system tables, and messages without
+ * vectors.
+ */
 export function schemaWarnings(schema: Parameters<typeof exampleWarnings>[0]): readonly Diagnostic[] {
   return [...graveLints(schema), ...systemTablesWarnings(schema), ...exampleWarnings(schema)];
 }
 
-/** D011. It is no lint, because `hawser lint` would then fail for schemas that it has passed. */
+/** D011. It is not a lint, because `hawser lint` would then fail for schemas that it used to pass. */
 function systemTablesWarnings({ document, text, file }: Parameters<typeof exampleWarnings>[0]): readonly Diagnostic[] {
   const loaded = describesService(document) && document.systemTables === undefined ? loadSchema(text, file) : undefined;
   if (loaded?.ok !== true) return [];
@@ -23,7 +26,7 @@ function systemTablesWarnings({ document, text, file }: Parameters<typeof exampl
 
 /** The lints of which `check` and `generate` warn too: checksums that cover nothing, claims that can get a caller refused, and defaults that set a flag. */
 export function graveLints({ text, file }: { readonly text: string; readonly file: string }): readonly Diagnostic[] {
-  // Lints load the schema again, which most schemas can spare.
+  // Linting loads the schema again, so skip it if none of these lints can apply.
   const isPossible = /check|caller/.test(text) || (/\bwhen\W?:/.test(text) && text.includes("default"));
   const lints = isPossible ? lintSchema(text, file).diagnostics : [];
   return lints.filter(({ rule }) => ["L023", "L025", "L027", "L028", "L029"].includes(rule));

@@ -5,19 +5,19 @@ import { physicalText } from "../model/scaling.ts";
 import type { ProjectedVersion } from "./projected-version.ts";
 import { rangeText } from "./projection.ts";
 
-/** The accepted values of both sides. They differ if a constraint has `check: encode`. */
+/** The values that decoders and encoders accept. They differ if a constraint has `check: encode`. */
 export interface AcceptedBySide {
   readonly decode: AcceptedValues;
   readonly encode: AcceptedValues;
-  /** What the type carries without constraints. */
+  /** The bounds of the type itself, without constraints. */
   readonly natural: Bounds | undefined;
   readonly isNumber: boolean;
-  /** The numbers are raw ones, which programs see with this scaling. */
+  /** If set, the bounds are raw numbers, which programs see with this scaling. */
   readonly scaling: Scaling | undefined;
   readonly form: AcceptedForm;
 }
 
-/** Which bytes a decoder takes for a value. Each member is absent by default. */
+/** Restrictions on the encodings of a value that a decoder accepts. Each is absent by default. */
 export interface AcceptedForm {
   readonly isShortest?: boolean | undefined;
   readonly bytesMax?: number | undefined;
@@ -39,14 +39,14 @@ export function acceptedBySide(step: Step, { version }: ProjectedVersion): Accep
   return { decode, encode: left(checks), natural: left([]).extent, isNumber, scaling, form: formOf(base) };
 }
 
-/** That of a varint, of a length prefix, or of a string of a fixed size. */
+/** The accepted form of a varint, of a length prefix, or of a fixed-size string. */
 function formOf(base: Step): AcceptedForm {
   if (base.kind === "number") return { isShortest: base.isShortest, bytesMax: base.bytesMax };
   if ("extent" in base && base.extent.kind === "prefix") return formOf(base.extent.number);
   return base.kind === "bytes" ? { keepsZeros: base.keepsZeros } : {};
 }
 
-/** Whether a decoder for `outer` reads everything as one for `inner` does. */
+/** Whether a decoder for `outer` accepts all encodings that one for `inner` accepts, and reads them the same way. */
 export function isFormWithin(inner: AcceptedForm, outer: AcceptedForm): boolean {
   return (
     (!outer.isShortest || inner.isShortest === true) &&

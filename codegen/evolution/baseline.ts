@@ -10,7 +10,7 @@ import { type Units, unitsOf } from "./units.ts";
 export interface Baseline {
   readonly versions: ReadonlyMap<number, BaselineVersion>;
   readonly taken: Taken;
-  /** Present if the baseline is a schema. A lock only knows frozen versions. */
+  /** Present if the baseline is a schema. A lock records only frozen versions. */
   readonly document: SchemaDocument | undefined;
 }
 

@@ -3,7 +3,7 @@ import { child } from "../schema/schema-source.ts";
 import { type Comparison, newVersionHint } from "./comparison.ts";
 import type { VersionProjection } from "./projection.ts";
 
-/** C075 and C076. The rules for fields explain a change of the claims' struct. */
+/** C075 and C076. Changes inside the claims struct are reported by the rules for fields. */
 export function compareCallers(comparison: Comparison): void {
   if (changesCaller(comparison)) reportCaller(comparison);
   compareStatuses(comparison);
@@ -30,7 +30,7 @@ function reportCaller(comparison: Comparison): void {
   }
 }
 
-/** C060 and C030 explain a refusal that comes, goes or gets another name. */
+/** C076 for refusals that both states have. C060 and C030 report a refusal that is added, removed or renamed. */
 function compareStatuses({ before, after, findings }: Comparison): void {
   const [from, to] = [before.projection, after.projection];
   for (const name of new Set(Object.keys({ ...from.statuses, ...to.statuses }))) {

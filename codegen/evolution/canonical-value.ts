@@ -4,9 +4,9 @@ import type { SchemaValue } from "../schema/document.ts";
 import type { JsonValue } from "./canonical-json.ts";
 
 /**
- * A default or example in the form in which it travels: fields by position, enums and unions by tag, bytes in
- * hexadecimal. A case without fields looks like an enum's value. So different spellings of a value are equal, and
- * renaming something changes nothing.
+ * The canonical form of a default or example, which follows the wire: fields by position, enums and unions by tag,
+ * bytes in hexadecimal. A case without fields looks like an enum value. Different spellings of a value are therefore
+ * equal, and a rename changes nothing.
  */
 export function canonicalValue(value: SchemaValue, step: Step, version: VersionModel): JsonValue {
   const base = baseOf(step, version);
@@ -23,7 +23,7 @@ export function canonicalValue(value: SchemaValue, step: Step, version: VersionM
       if (base.value === "name") return base.names?.find(({ name }) => name === value)?.number ?? null;
       return plainValue(value);
     case "choice": {
-      // Without a tag of its own, an earlier field says which type it has.
+      // With `by` the type depends on an earlier field, so the value is kept as written.
       if (base.by.kind === "part") return plainValue(value);
       const name = memberOf(value, "type");
       const chosen = base.cases.find((one) => one.step.kind === "sequence" && one.step.type?.name === name);

@@ -3,8 +3,8 @@ import { isRecursive } from "../model/recursion.ts";
 import type { JsonValue } from "./canonical-json.ts";
 
 /**
- * Lets a view of a type that contains itself end. Within the outermost such type, each of them is described once, and later only by
- * its number. So the view has no names, and grows no faster than the schema.
+ * Keeps the view of a recursive type finite. Within the outermost recursive type, each one is described once, and later
+ * only referred to by number. The view therefore contains no names, and grows no faster than the schema.
  */
 export class CircleVisits {
   readonly #version: VersionModel;

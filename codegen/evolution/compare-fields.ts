@@ -163,7 +163,7 @@ function defaultText({ default: value = null, step }: Field, { version }: Projec
   return JSON.stringify(namedValue(value as JsonValue, step, version));
 }
 
-/** What decides on a field besides its type: whether it is there, and whether a program says its value. */
+/** A field with its type erased, so that only its presence and its role are compared. */
 function withoutType(field: Field): Field {
   const anything: Step = { kind: "padding", to: 1 };
   const { step } = field;
@@ -171,12 +171,12 @@ function withoutType(field: Field): Field {
   return { ...field, step: isThere ? { ...step, step: anything } : anything };
 }
 
-/** Whether the field has a flag of its own. */
+/** Whether the field has its own presence flag. */
 function isOptional({ step }: Field): boolean {
   return step.kind === "optional" && step.by.kind === "prefix";
 }
 
-/** What a field is besides its name and constraints, with what decides on it. */
+/** Describes a field's type, constant value and condition, for diagnostics. */
 function fieldText({ step, role }: Field): string {
   const value = role?.kind === "constant" ? ` with the value ${canonicalJson(role.value)}` : "";
   return `${textOf(contentOf(step))}${value}${step.kind === "optional" ? conditionText(step.by) : ""}`;
@@ -189,7 +189,9 @@ function conditionText(by: Presence): string {
   return `, when ${deciderText(by)}${values}`;
 }
 
-/** `shown`: the default for people, if the version has the field and so knows its type. */
+/**
+ * `shown` is the default in readable form. It is set only if the version has the field, because that gives its type.
+ */
 type Lack = LackProjection & { readonly shown?: string };
 
 function lackOf(field: Field, from: ProjectedVersion): Lack {

@@ -9,7 +9,10 @@ import { givenOrIdle } from "./idle-fields.ts";
 import { resolveProjection } from "./projected-version.ts";
 import { versionOf } from "./projection.ts";
 
-/** C002 and C030: a field of another version takes a field of a frozen one out of its message, or no longer does. */
+/**
+ * C002 and C030: a field of a frozen version becomes computed, or stops being computed, because a field of another
+ * version refers to it.
+ */
 export function compareIdleFields(
   known: BaselineVersion,
   document: SchemaDocument,
@@ -37,7 +40,7 @@ export function compareIdleFields(
   }
 }
 
-/** Older locks do not list idle fields, but their examples can show that a field was idle already. */
+/** Older locks do not list idle fields, but their examples can show that a field was already idle. */
 function examplesShowIdle({ examples }: BaselineVersion, part: Part, version: VersionModel): boolean {
   const [copy, given] = structuredClone([version, part] as const);
   Reflect.deleteProperty(given, "role");

@@ -13,7 +13,7 @@ export interface TaggedMember {
   readonly sequence: SequenceStep;
   /** Equal for members whose fields have the same bytes. */
   readonly wire: string;
-  /** It is the message of unlisted tags, which older programs refuse as they always did. */
+  /** Whether it is the message for unlisted tags. Older programs refuse those tags as they always did. */
   readonly isOther?: boolean;
 }
 
@@ -103,7 +103,10 @@ function reportAdded(comparison: Comparison, group: TaggedGroup, member: TaggedM
   comparison.findings.report("C013", verdict, named, change, addedHint(comparison, place));
 }
 
-/** An answer that only a flow brings into a family has no `since` of its own, and that of its original may be frozen. */
+/**
+ * An answer that a flow shares with another family has no `since` of its own, and the version of its original may be
+ * frozen.
+ */
 function addedHint(comparison: Comparison, { pointer }: Place): string {
   const [, section, family = ""] = pointer.split("/");
   const isShared =

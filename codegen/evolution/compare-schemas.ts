@@ -42,7 +42,7 @@ export function compareSchemas(baseline: Baseline, current: SchemaState): readon
   return findings.length === 0 ? compareProse(baseline, current.document) : withoutEchoes(findings);
 }
 
-/** Removes notes that repeat what is refused or warned of in another version. */
+/** Removes notes that repeat an error or warning about another version. */
 function withoutEchoes(findings: readonly Finding[]): readonly Finding[] {
   const definitionOf = ({ pointer }: Finding) => pointer.replace(/\/(tag|default|ignorable)$/, "");
   const grave = findings.filter(({ verdict }) => verdict !== "note").map(definitionOf);
@@ -128,7 +128,7 @@ function compareProjections(
     comparedTypes: new Set(),
     compareUse,
     draftVersion: versionNumbers(document).findLast((one) => document.versions[String(one)]?.status === "draft"),
-    // The author declares the message of a row by its table.
+    // The author declares a row's message by declaring its table.
     isDeclared: (pointer) => source.has(pointer) || source.has(pointerInTables(pointer)),
   });
   return findings;
@@ -142,7 +142,7 @@ function compareExamples(before: BaselineVersion, document: SchemaDocument, numb
   for (const [name, digest] of Object.entries(before.examples)) {
     const [owner = "", member = "", example] = name.split(".");
     if (after[name] === digest || !names.includes(`${owner}.${member}`)) continue;
-    // Another order of values or cases changes the examples that are made from them, and the old vectors stay valid.
+    // Reordering values or cases changes the examples that are derived from them, but the old vectors stay valid.
     inOldOrder ??= exampleDigests(withFirstMembers(document, before.projection, before.firstTags), number);
     if (inOldOrder[name] === digest) continue;
     // Names of types begin with a capital letter, those of families do not.

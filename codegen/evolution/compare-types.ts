@@ -109,7 +109,10 @@ function putBack(comparison: Comparison, before: Step, after: Step): string {
   return `put ${text} back; a new version can have a new field of another type`;
 }
 
-/** Finds where two uses begin to differ, and how both are written there. That can be the place itself or an alias. */
+/**
+ * Finds the definition in which two uses of a type first differ, and how both are written there. It can be the place
+ * itself or an alias.
+ */
 function blame(
   comparison: Comparison,
   before: Step,

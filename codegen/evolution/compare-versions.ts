@@ -66,7 +66,7 @@ function compareFrames(comparison: Comparison): void {
   }
 }
 
-/** C001, for the fields before and behind those of the messages. */
+/** C001, for the fields of the header and the trailer. */
 function compareSurroundings({ before, after, findings }: Comparison): void {
   const [from, to] = [before, after].map(({ projection: { frame } }) => {
     const heads = Object.entries(frame.heads ?? {}).map(([family, fields]) => [`heads/${family}`, fields] as const);
@@ -76,7 +76,7 @@ function compareSurroundings({ before, after, findings }: Comparison): void {
     const [known, present] = [from?.get(place) ?? [], to?.get(place) ?? []];
     const [longer, shorter] = known.length > present.length ? [known, present] : [present, known];
     const text = (field: FieldProjection | undefined) => (field === undefined ? "absent" : fieldText(field));
-    // What follows the first difference has only moved.
+    // Report only the first difference. The fields after it have merely moved.
     const index = longer.findIndex((field, position) => fieldText(field) !== text(shorter[position]));
     if (index < 0) continue;
     const name = (present[index] ?? known[index])?.name ?? "";
@@ -86,13 +86,14 @@ function compareSurroundings({ before, after, findings }: Comparison): void {
   }
 }
 
-/** What a field of the frame is, without its name. */
+/** Describes a header or trailer field without its name. */
 function fieldText({ name: _, type, ...more }: FieldProjection): string {
   return Object.keys(more).length === 0 ? type : `${type} ${canonicalJson(more)}`;
 }
 
 function compareFamilies(comparison: Comparison): void {
-  // C075 explains why the family of the claims comes or goes. A family of the author's with its name is compared as usual.
+  // C075 reports that the claims family was added or removed. An author's own family with that name is compared as
+  // usual.
   const familiesOf = ({ version, projection }: ProjectedVersion) =>
     version.families.filter(
       ({ name }) => !(name === claimsFamily && projection.hasCaller && changesCaller(comparison)),
@@ -177,7 +178,7 @@ function compareFlows({ before, after, findings }: Comparison): void {
       for (const change of flowChanges(from, to)) findings.report("C060", "warning", place, change, flowHint);
       const added = to.answer.filter((answer) => !from.answer.includes(answer));
       if (added.length === 0) continue;
-      // The clients of a service have the answers of each call as its type.
+      // In a service's client, the answers of a call are part of its return type.
       const isTyped = ["command", "query"].some((family) =>
         Object.hasOwn(after.projection.messages[family] ?? {}, to.ask),
       );
@@ -226,8 +227,8 @@ const wireRules: readonly EvolutionRuleId[] = [
 const acceptRules: readonly EvolutionRuleId[] = [...wireRules, "C002", "C003"];
 
 /**
- * Refuses a difference for which no rule above gave a reason. The digests decide whether something changed; the rules
- * only explain it.
+ * Refuses a difference that no rule above has reported. The digests decide whether something changed; the rules only
+ * explain it.
  */
 function reportUnexplained({ number, findings }: Comparison, before: VersionDigests, after: VersionDigests): void {
   const has = (rules: readonly EvolutionRuleId[]) => findings.list.some(({ rule }) => rules.includes(rule));

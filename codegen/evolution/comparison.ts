@@ -12,7 +12,7 @@ export interface Comparison {
   readonly isDraft: boolean;
   /** Pairs of named types that were already compared. Types share parts, and each pair is compared only once. */
   readonly comparedTypes: Set<string>;
-  /** The version that can have new things; `undefined` if every version is frozen. */
+  /** The version that new members can be added to; `undefined` if every version is frozen. */
   readonly draftVersion: number | undefined;
   /** Whether the newer schema has anything at a pointer, in any version. */
   readonly isDeclared: (pointer: string) => boolean;

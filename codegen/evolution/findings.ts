@@ -13,7 +13,7 @@ export interface Finding {
   readonly message: string;
   /** Suggests a solution. */
   readonly hint?: string;
-  /** Pointer into the newer schema. If the part is gone, it stands for the nearest part around it. */
+  /** Pointer into the newer schema. If that part was deleted, diagnostics show the nearest enclosing part. */
   readonly pointer: string;
 }
 

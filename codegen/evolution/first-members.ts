@@ -1,4 +1,7 @@
-/** The example of an enum or union is its first member, but a projection sorts the members by tag. */
+/**
+ * The example of an enum or union is its first member, but a projection sorts the members by tag. So the lock records
+ * the first one separately.
+ */
 
 import type { SchemaDocument, TypeDefinition } from "../schema/document.ts";
 import type { TypeProjection, VersionProjection } from "./projection.ts";
@@ -16,7 +19,10 @@ export function firstTagsOf(document: SchemaDocument, projection: VersionProject
   return Object.fromEntries(entries);
 }
 
-/** The schema with each enum and union beginning as it did in an older state of a version. */
+/**
+ * The schema with the members reordered, so that each enum and union starts with the same member as in an older state
+ * of a version.
+ */
 export function withFirstMembers(
   document: SchemaDocument,
   before: VersionProjection,

@@ -1,6 +1,7 @@
 /**
- * A flag or length that only fields of other versions use is idle. It is no part of the message, and has only one valid value. So a
- * new field can take an old one out of a frozen version, although no definition of that version has changed.
+ * A flag or length is idle if only fields of other versions use it. It is not a property of the message, and has only
+ * one valid value. A new field can therefore remove an old one from a frozen version's message, although no definition
+ * of that version has changed.
  */
 import { fieldsOf, isProperty, sequencesOf } from "../model/measure.ts";
 import type { Part, VersionModel } from "../model/model.ts";
@@ -22,7 +23,7 @@ export function idleLabels(version: VersionModel): readonly string[] {
     .toSorted();
 }
 
-/** The fields of a version that programs give, and the idle ones. */
+/** The fields of a version that programs set, and the idle ones. */
 export function givenOrIdle({ families, types }: VersionModel): readonly PlacedField[] {
   const owners = [
     ...families.map(({ name, frame }) => ({ name, step: frame, members: child("/messages", name) })),

@@ -16,7 +16,7 @@ import type { Units } from "./units.ts";
 import { digestsOf, type VersionDigests } from "./views.ts";
 
 /**
- * The promises made to peers and programs: every frozen version in the state in which it was frozen. The lock of
+ * The record of every frozen version as it was when it was frozen. Peers and programs rely on these. The lock of
  * `X.yaml` is `X.lock.json`.
  */
 export interface Lock {
@@ -24,7 +24,7 @@ export interface Lock {
   readonly lock: 1 | 2;
   readonly protocol: string;
   readonly versions: Readonly<Record<string, LockedVersion>>;
-  /** Stays even if the versions and definitions are removed. */
+  /** Used tags and names. They stay even if their versions and definitions are removed. */
   readonly taken: Taken;
 }
 
@@ -89,7 +89,7 @@ function checkedVersion(
     const { resolved, digests } = readProjection(number, projection);
     const key = (["wire", "accept", "source"] as const).find((one) => digests[one] !== locked[one]);
     if (key === undefined) return { ...locked, projection };
-    // The digests of such a version cannot be verified. Its projection still says what was frozen.
+    // The digests of a misread version cannot be verified, but its projection still records what was frozen.
     if (format === 1 && wasMisread(resolved)) corrected = { ...locked, ...digests, projection };
     problem = `${key} ${locked[key].slice(0, 15)}…, but its content gives ${digests[key].slice(0, 15)}…`;
   }
@@ -141,8 +141,8 @@ export function lockBaseline(lock: Lock): Baseline {
 }
 
 /**
- * A schema may lose the parts of a retired version, so only the lock knows what this version was. That counts when the version
- * is frozen again, as for a service that still stores something in it.
+ * A schema may delete the definitions of a retired version, so only the lock records that version. This matters when
+ * the version is frozen again, for example by a service that still stores data in it.
  */
 export function withRetiredVersionsOf(lock: Lock | undefined, baseline: Baseline): Baseline {
   if (lock === undefined) return baseline;

@@ -4,9 +4,9 @@ import type { ProjectedVersion } from "./projected-version.ts";
 import type { FieldProjection, VersionProjection } from "./projection.ts";
 
 /**
- * Whether releases before 0.3.0 may have computed other digests for a version, because they misread it. They split the texts of `when`
- * and `cases` as if a number decided, gave a trailer that begins inside a byte a fractional size, and left magic and version out of
- * the digest of a family with its own header.
+ * Whether releases before 0.3.0 may have computed other digests for a version, because they misread it. They split the
+ * texts of `when` and `cases` as if the field were a number, gave a trailer that begins inside a byte a fractional
+ * size, and left magic and version out of the digest of a family with its own header.
  */
 export function wasMisread({ projection, version }: ProjectedVersion): boolean {
   const parts = version.families.flatMap((family) =>

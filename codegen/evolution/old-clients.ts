@@ -12,7 +12,7 @@ import { child } from "../schema/schema-source.ts";
 
 /** One difference between the client's version and a newer one. */
 export interface Change {
-  /** The version that has brought it. */
+  /** The version that introduced the change. */
   readonly version: number;
   readonly kind: "added" | "removed" | "renamed" | "grown" | "optional" | "value" | "removedValue";
   /** The type or message, and its field, value or case. */
@@ -89,7 +89,7 @@ export class OldClient {
     ];
   }
 
-  /** The changes in these types, and in those that their members use if they are `followed`. */
+  /** The changes in these types, and in the types of their members for which `isFollowed` holds. */
   #inTypes(first: readonly string[], isFollowed: (member: Lifetime) => boolean): readonly Change[] {
     const names = new Set(first);
     const changes: Change[] = [];
@@ -165,7 +165,10 @@ export class OldClient {
   }
 }
 
-/** When an answer has no place in the client's version because of a change; `undefined` if it always has. */
+/**
+ * The condition under which a change keeps the client's version from representing an answer; `undefined` if it never
+ * does.
+ */
 export function whenTooNew({ kind, owner, member, isIgnorable, shownAs }: Change): string | undefined {
   const subject = member === undefined ? owner : `${owner}.${member}`;
   if (kind === "added") return isIgnorable ? undefined : `${subject} has a value other than its default`;

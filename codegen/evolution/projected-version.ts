@@ -78,7 +78,7 @@ function typeDefinition(type: TypeProjection): TypeDefinition {
 }
 
 function fieldDefinitions(fields: readonly FieldProjection[]): FieldDefinitions {
-  // The values of a projection are plain JSON in the form in which they travel.
+  // A projection's values are already plain JSON in canonical form.
   return Object.fromEntries(fields.map(({ name, ...field }) => [name, field as FieldDefinition]));
 }
 

@@ -31,10 +31,11 @@ import { idleLabels } from "./idle-fields.ts";
 import { projectService, type ServiceProjection } from "./service-projection.ts";
 
 /**
- * One version of a schema, reduced to what it defines: without docs, examples and units, and without things that only
- * other versions have. It stays the same when the schema changes elsewhere, for example by a newer version.
+ * One version of a schema, reduced to what it defines: without docs, examples and units, and without definitions that
+ * only other versions have. It stays the same when the schema changes elsewhere, for example when a newer version is
+ * added.
  *
- * It is plain JSON. Things whose order means nothing are sorted by tag or name, so moving a definition changes nothing.
+ * It is plain JSON. Definitions whose order does not matter are sorted by tag or name, so moving one changes nothing.
  */
 export interface VersionProjection extends ServiceProjection {
   readonly packing: "bit" | "byte";
@@ -47,7 +48,7 @@ export interface VersionProjection extends ServiceProjection {
   readonly types: Readonly<Record<string, TypeProjection>>;
   /** Flows, with only those answers that the version has. */
   readonly flows: Readonly<Record<string, FlowProjection>>;
-  /** Flags and lengths that only fields of other versions use, which are no part of their messages. */
+  /** Flags and lengths that only fields of other versions use. They are not properties of their messages. */
   readonly idle?: readonly string[];
 }
 
@@ -65,7 +66,7 @@ export interface FrameProjection {
   readonly tail?: readonly FieldProjection[];
 }
 
-/** One tag, or all that mean a message. */
+/** The tag of a message, or its list of tags. */
 export type TagProjection = number | string | readonly (number | string)[];
 
 /** A message, or the case of a union. */
@@ -116,7 +117,7 @@ export interface LackProjection {
 export interface FieldProjection extends LackProjection, ConstraintsProjection {
   /** The type in the notation of schemas, with a `?` if the field is optional. */
   readonly type: string;
-  /** The value of a constant, in the form in which it travels. */
+  /** The value of a constant, in canonical form. */
   readonly value?: JsonValue;
   readonly when?: string;
   readonly by?: string;
@@ -141,7 +142,7 @@ export interface EnumProjection {
   readonly unknown: "reject" | "keep";
   /** Tags by name. */
   readonly values: Readonly<Record<string, number>>;
-  /** What older versions get in the place of the values that are new in this one, if any has a substitute. */
+  /** The `olderAs` of the values that are new in this version, if any has one. */
   readonly olderAs?: Readonly<Record<string, string>>;
 }
 
@@ -266,7 +267,7 @@ class Projector {
     };
   }
 
-  /** `since`: the first version of what has the fields. */
+  /** `since` is the first version of the fields' owner. */
   #fields(definitions: FieldDefinitions, since: number, sequence: SequenceStep | undefined): FieldProjection[] {
     return Object.entries(definitions).flatMap(([name, written]): FieldProjection[] => {
       const definition = fieldDefinition(written);
@@ -430,7 +431,7 @@ function partNamed(name: string, sequence: SequenceStep | undefined): Part | und
   return sequence === undefined ? undefined : fieldsOf(sequence).find((part) => part.name === name);
 }
 
-/** A type in the notation of schemas, always written alike. */
+/** A type expression in its canonical spelling. */
 function fieldTypeText(text: string): string {
   const { type, optional } = parseFieldType(text);
   return `${typeText(type)}${optional ? "?" : ""}`;

@@ -1,4 +1,4 @@
-/** Says in plain words what changes between two states of a short-form service, for stored data and for old clients. */
+/** Writes the release notes of a short-form service: what changes for stored data and for old clients. */
 import { indexesOf, type SchemaDocument } from "../schema/document.ts";
 import { valueText } from "../schema/short/merge-types.ts";
 import { type Matched, type Member, matchMembers, outlineOf } from "../schema/short/outline.ts";
@@ -9,7 +9,7 @@ import { shortType } from "../schema/short/wording.ts";
 export interface Note {
   /** It begins with `+`, `-` or `~`. */
   readonly title: string;
-  /** Whatever loses data or breaks a caller has a word in capitals. */
+  /** An effect that loses data or breaks a caller contains a word in capitals. */
   readonly effects: readonly string[];
 }
 
@@ -46,7 +46,7 @@ class Notes {
   all(): readonly Note[] {
     for (const owner of this.#owners) {
       const { kept, added, gone, before, after } = this.#membersOf(owner);
-      // The members of a new owner are no news of their own.
+      // The members of a new owner are not listed separately.
       if (/^[A-Z]/.test(owner) && !this.#isKept(owner)) continue;
       const useKey = [...before.values()][0]?.useKey ?? this.#formerUseKey(owner);
       for (const name of added) this.#added(owner, name, after.get(name) as Member, this.#useOf(useKey));

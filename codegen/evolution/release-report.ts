@@ -64,7 +64,7 @@ function answerText(change: Change, isOfRow: boolean): string | readonly [] {
   return kind === "renamed" ? renamedText(change) : [];
 }
 
-/** A job loses nothing, so neither `ignorable` nor `olderAs` helps. */
+/** Jobs never drop or substitute values, so neither `ignorable` nor `olderAs` helps. */
 function jobText(change: Change): string | readonly [] {
   if (change.kind === "renamed") return renamedText(change);
   if (change.kind === "removed")
@@ -81,7 +81,7 @@ function subjectOf({ owner, member }: Change): string {
   return member === undefined ? owner : `${owner}.${member}`;
 }
 
-/** D012: the places at which a stored row can make an answer that a frozen version cannot hold. */
+/** D012: the places at which a stored row can lead to an answer that a frozen version cannot represent. */
 export function rowWarnings(schema: {
   readonly document: SchemaDocument;
   readonly source: SchemaSource;

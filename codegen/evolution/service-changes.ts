@@ -4,7 +4,9 @@ import type { Findings } from "./findings.ts";
 import type { VersionProjection } from "./projection.ts";
 import { sorted, type TableProjection } from "./service-projection.ts";
 
-/** C070 to C074. The rules for messages explain tables that come, go, or get another name, tag or row. */
+/**
+ * C070 to C074. The rules for messages report tables that are added or removed, or that get another name, tag or row.
+ */
 export function compareServices(comparison: Comparison): void {
   const { before, after } = comparison;
   for (const [name, to] of sorted(after.projection.tables)) {
@@ -21,7 +23,7 @@ export function compareServices(comparison: Comparison): void {
   compareSystemTables(comparison);
 }
 
-/** C077. Members with different substitutes give an old client's command different outcomes. */
+/** C077. Cluster members with different `olderAs` would give an old client's command different outcomes. */
 export function compareSubstitutes(before: VersionProjection, after: VersionProjection, findings: Findings): void {
   const inResults = new Set(namesIn(after.messages["result"]));
   for (const name of inResults) for (const inner of namesIn(after.types[name])) inResults.add(inner);

@@ -5,20 +5,23 @@ import { claimsFamily } from "../schema/caller-claims.ts";
 import { type FlowDefinition, indexesOf, type SchemaDocument } from "../schema/document.ts";
 import { rowFamily, rowMessageOf } from "../schema/table-rows.ts";
 
-/** What a version has as a service. A schema without one of these lacks its key, so its digests stay as they were. */
+/**
+ * The service features of a version. A key is absent if the schema lacks the feature, so that existing digests stay the
+ * same.
+ */
 export interface ServiceProjection {
   readonly tables?: Readonly<Record<string, TableProjection>>;
   /** The kind of each timer's key: `string`, or `{ event: number, seat: string }`. */
   readonly timers?: Readonly<Record<string, string>>;
-  /** Only this version and later ones have it, so that a new version can begin to keep system tables. */
+  /** Present only in that version and later ones, so that a new version can introduce system tables. */
   readonly systemTablesSince?: number;
-  /** The bytes of the claims are among the messages. */
+  /** Only a marker, because the layout of the claims is among the messages. */
   readonly hasCaller?: true;
   /** The refusals of this version that do not have the usual status. */
   readonly statuses?: Readonly<Record<string, number>>;
 }
 
-/** The bytes of the rows are among the messages. */
+/** A table. The layout of its rows is among the messages. */
 export interface TableProjection {
   readonly tag: number;
   readonly row: string;

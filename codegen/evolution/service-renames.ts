@@ -5,8 +5,8 @@ import { type Comparison, earlierFormHint, renameHint } from "./comparison.ts";
 import type { Place } from "./findings.ts";
 
 /**
- * The advice for a renamed message, field, case or enum value. A service also has these names in its routes, in its JSON and
- * in its stored jobs, so there a rename breaks more than programs that are compiled again.
+ * The hint for a renamed message, field, case or enum value. A service also has these names in its routes, its JSON and
+ * its stored jobs, so recompiling programs is not enough there.
  */
 export function memberRenameHint(comparison: Comparison, place: Place, oldName: string): string {
   const { after } = comparison;

@@ -1,8 +1,9 @@
 import type { Finding } from "./findings.ts";
 
 /**
- * The findings against a lock that concern the author of a short file. The lowering keeps the names that old clients need, and
- * `hawser release` announces new names, answers and statuses. So the lock judges the bytes alone, and it must be there.
+ * Selects the findings against a lock that concern the author of a short file. The lowering keeps the names that old
+ * clients need, and `hawser release` announces new names, answers and statuses. So only changes of the bytes count, and
+ * the lock must exist.
  */
 export function forShortForm(findings: readonly Finding[]): readonly Finding[] {
   return findings.flatMap((finding): readonly Finding[] => {

@@ -86,7 +86,7 @@ function tagGroupsOf(document: SchemaDocument): Readonly<Record<keyof Taken, rea
   return { messages, types };
 }
 
-/** The only message of a family without tags takes none. */
+/** The only message of a family without tags uses no tag. */
 function membersOf(
   members: Readonly<Record<string, Lifetime & { readonly tag?: TagProjection }>>,
   containerSince: number,

@@ -15,7 +15,7 @@ export function unitsOf(document: SchemaDocument, projection: VersionProjection)
   return units;
 }
 
-/** C045. A unit that is only added or removed says nothing new about the numbers. */
+/** C045. Adding or removing a unit does not change what the numbers mean, so only a replacement is reported. */
 export function compareUnits(
   before: Units,
   document: SchemaDocument,
@@ -24,7 +24,7 @@ export function compareUnits(
 ): void {
   for (const { key, value, place, aliases } of meaningsIn(document, projection)) {
     const old = before[place.label]?.[key] ?? value;
-    // The warning about an alias stands for all its uses.
+    // If an alias has changed its unit, one warning about the alias covers all its uses.
     if (old === value || aliases.some((alias) => before[alias]?.[key] === old)) continue;
     const hint =
       "stored and sent numbers would mean something else; put it back, or allow it with --allow C045 --because TEXT";
@@ -80,7 +80,7 @@ function innermostName(type: TypeExpression): string | undefined {
   return "content" in type ? innermostName(type.content) : undefined;
 }
 
-/** The projection says what the version has, and the document has the units. */
+/** The projection determines which fields the version has, and the document supplies their units. */
 function sitesIn({ frame, messages, types }: SchemaDocument, projection: VersionProjection): Site[] {
   const ofFrame = (["head", "tail"] as const).flatMap((part) =>
     fieldSites(`frame.${part}`, `/frame/${part}`, frame[part], projection.frame[part]),

@@ -55,7 +55,10 @@ function wireView(from: ProjectedVersion): JsonValue {
   return { packing, ...(wire === undefined ? {} : { wire }), frame: { ...classic }, families: sorted(families) };
 }
 
-/** The bytes up to the tag of a head, which all messages share. Magic, version and tag are those of the frame. */
+/**
+ * The layout of the header up to the tag, which all messages share. Magic, version and a plain `frame.tag` are covered
+ * with the frame.
+ */
 export function openingOf({ frame }: Family, from: ProjectedVersion): JsonValue[] {
   if (from.projection.frame.tag !== undefined || frame.type !== undefined) return [];
   return frame.parts.flatMap((part): JsonValue[] => {
@@ -72,7 +75,7 @@ function acceptView(from: ProjectedVersion): JsonValue {
 }
 
 function acceptOfParts(parts: readonly Part[], from: ProjectedVersion): JsonValue[] {
-  // A constant with a zero in it keeps its zeros without a key in the schema, so locks of format 1 do not say so.
+  // A constant that contains a zero gets `keepsZeros` implicitly. Locks of format 1 do not have it, so it is left out.
   return parts.flatMap(({ step, role }) =>
     acceptOf(role?.kind === "constant" && step.kind === "bytes" ? { ...step, keepsZeros: undefined } : step, from),
   );

@@ -17,9 +17,7 @@ import { lengthText } from "../model/type-notation.ts";
 import type { JsonValue } from "./canonical-json.ts";
 import type { ProjectedVersion } from "./projected-version.ts";
 
-/**
- * The numbers of the parts that others refer to. Their names do not matter for the bytes, but it does which part it is.
- */
+/** Numbers for the parts that others refer to. The view must show which part is meant, but not depend on its name. */
 type References = ReadonlyMap<string, number>;
 
 const none: References = new Map();

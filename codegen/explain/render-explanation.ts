@@ -3,7 +3,7 @@ import { type FrameReading, wireNumber } from "../interpret/read-frame.ts";
 import type { Model } from "../model/model.ts";
 import { type Paint, plain } from "../paint.ts";
 
-/** What a table needs: the parts of a frame, and why it is no message. */
+/** The input of the table: the parts of a frame, and its error if it is invalid. */
 type Explained = Pick<FrameReading, "parts" | "problem">;
 
 /**

@@ -1,4 +1,4 @@
-/** Why a text does not say which bytes it means. The message is a clause that can follow a colon. */
+/** Thrown if a text is not valid or not unambiguous as bytes. The message is a clause that can follow a colon. */
 export class HexError extends Error {
   override readonly name = "HexError";
 }

@@ -39,7 +39,7 @@ function parseList(source: string): Uint8Array | undefined {
   return Uint8Array.from(items, byteOf);
 }
 
-/** What may stand before a list: a type and a name, a call, or the JSON of Node's buffers. */
+/** What may come before a list: a type and a name, a call, or the JSON of Node's buffers. */
 const declaration = /^\s*(?:\{\s*"?type"?:\s*["']Buffer["'],\s*"?data"?:\s*$|[a-z_[][\w\s[\]().:=*&<>;!]*$)/i;
 
 function withoutComments(source: string): string {

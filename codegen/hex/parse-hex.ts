@@ -13,7 +13,7 @@ export function parseHex(text: string): Uint8Array {
   const plain = stripVTControlCharacters(text)
     .replace(/^\ufeff/, "")
     .replaceAll(/\r\n?/g, "\n");
-  // Web pages and mail programs keep the columns of a dump by spaces that do not break.
+  // Web pages and mail programs align the columns of a dump with non-breaking spaces.
   return parseDump(plain.replaceAll("\u00a0", " ")) ?? parseLiteral(plain) ?? parseDigits(plain);
 }
 

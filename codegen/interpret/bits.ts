@@ -13,8 +13,8 @@ export interface NumberOrder {
 }
 
 /**
- * Knows the order of each number of a frame. One that begins within a byte follows the bits before it. In a bit-packed version the
- * values after a flag also begin within bytes, but keep the order of their bytes.
+ * Tracks the byte or bit order of each number in a frame. A number that starts inside a byte has the order of the bits
+ * before it. In a bit-packed version the values after a flag also start inside bytes, but keep their byte order.
  */
 export class NumberOrders {
   isBitPacked = false;

@@ -1,6 +1,9 @@
 import type { ChecksumAlgorithm, Crc } from "../model/checksums.ts";
 
-/** Computes a checksum by its definition, without the tables of the runtimes, so that vectors show a fault in those. */
+/**
+ * Computes a checksum from its definition, without the lookup tables of the runtimes, so that vectors reveal a bug in
+ * those.
+ */
 export function checksumOf(algorithm: ChecksumAlgorithm, bytes: Uint8Array): bigint {
   switch (algorithm.kind) {
     case "crc":

@@ -2,7 +2,10 @@ import { typeNamed } from "../model/measure.ts";
 import type { NamedStep, NamedType, Step, VersionModel } from "../model/model.ts";
 import { circleOf, namesIn } from "../model/recursion.ts";
 
-/** Decides how far the example of a type that contains itself goes. It nests in one place until it is deep enough, and nowhere else. */
+/**
+ * Controls how deep the example of a recursive type nests. It nests in one place until it is deep enough, and nowhere
+ * else.
+ */
 export class ExampleGrowth {
   readonly #version: VersionModel;
   readonly #goal: { readonly type: string; readonly depth: number } | undefined;
@@ -11,7 +14,7 @@ export class ExampleGrowth {
   /** Whether a value has reached the goal. */
   isAtGoal = false;
 
-  /** Without a goal, examples have one value in another. */
+  /** Without a goal, an example nests one value inside another. */
   constructor(version: VersionModel, goal?: { readonly type: string; readonly depth: number }) {
     this.#version = version;
     this.#goal = goal;
@@ -38,12 +41,12 @@ export class ExampleGrowth {
     return this.#isGrown && this.#leadsBack(step);
   }
 
-  /** Whether a step should be taken, in place of any example that the schema has. */
+  /** Whether the example should nest further through this step, instead of using the schema's own example. */
   seeks(step: Step): boolean {
     return !this.#isGrown && this.#leadsBack(step) && this.#hasGoal(this.#open.at(-1)?.name ?? "");
   }
 
-  /** Whether a type is in one circle with that of the goal. */
+  /** Whether a type is mutually recursive with the type of the goal. */
   #hasGoal(name: string): boolean {
     return circleOf(name, this.#version).some((type) => type.name === this.#goal?.type);
   }

@@ -161,7 +161,7 @@ export class ExampleValues {
       const inner = part.step.kind === "optional" ? part.step.step : part.step;
       const isChosen = inner.kind === "choice" && inner.by.kind === "part";
       const context = { ...around, values, parts };
-      // The example of a type serves all places, whose outer fields can leave out a part of it.
+      // A type has one example for all its uses, but the outer fields of a use can make one of its fields absent.
       const { by } = part.step.kind === "optional" ? part.step : { by: undefined };
       if (by?.kind === "part" && around.outer.has(by.part) && !this.#isPresent(by, context)) continue;
       const step = isChosen ? this.#caseOf(inner, context) : part.step;
@@ -259,7 +259,7 @@ export class ExampleValues {
     );
   }
 
-  /** What a named type knows of the fields around it. */
+  /** The context inside a named type, which has only the outer fields that the type refers to. */
   #inside({ outer = [] }: NamedStep, around: FieldContext): FieldContext {
     const known = outer.map((part) => [part, this.#known({ kind: "part", part }, around)] as const);
     return { family: around.family, values: {}, parts: [], outer: new Map(known) };
@@ -300,7 +300,7 @@ export class ExampleValues {
 
   #isPresent(by: Presence, context: FieldContext): boolean {
     const earlier = by.kind === "part" ? this.#known(by, context) : undefined;
-    // A number that is not a field of the value says what the value has.
+    // If the encoder computes the deciding number, it adapts to the value, so the field can be present.
     return by.kind !== "part" || earlier === undefined || isAnnounced(by, earlier);
   }
 
@@ -326,7 +326,7 @@ export class ExampleValues {
 /** An earlier field can ask for billions of elements. The example is then refused, and its message gets a warning. */
 const exampleCountMax = 1 << 20;
 
-/** What the fields around a value say, by their names. */
+/** The values of the outer fields, by name. */
 export type OuterValues = ReadonlyMap<string, Known | undefined>;
 
 const none: OuterValues = new Map();

@@ -1,7 +1,7 @@
 import { NotEncodable } from "./number-form.ts";
 import { isRecord, type Value, type ValueRecord } from "./value.ts";
 
-/** A writer takes these kinds of values, and refuses others. */
+/** Type checks for the values that the frame writer accepts. */
 
 export function required(value: Value | undefined): Value {
   if (value === undefined) throw new NotEncodable("a value is missing");

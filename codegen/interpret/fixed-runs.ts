@@ -32,7 +32,8 @@ function fixedRunOf(part: Part, owner: string, version: VersionModel, following?
   const whole = isScalar ? fixedBits(base) : undefined;
   const bits = whole ?? announcedBits(base);
   if (bits === undefined) return undefined;
-  // A chain ends at a value of unknown length. What follows a length must be looked for within it.
+  // A chain ends at a value of unknown length, and at a `length<L>`, because later fields are checked against that
+  // length.
   const next = whole === undefined || part.role?.kind === "length" ? undefined : following;
   return { path: `${owner}.${part.name}`, size: bits / 8, next, totalSize: bits / 8 + (next?.totalSize ?? 0) };
 }

@@ -8,7 +8,7 @@ import type { WireScalar } from "./wire-problem.ts";
 
 type TextForm = Exclude<BytesStep["form"], "bytes">;
 
-/** The text that bytes stand for; `undefined` if they are none in this encoding. */
+/** Decodes bytes as the text of a form; `undefined` if they are invalid in this encoding. */
 export function textOf(bytes: Uint8Array, form: TextForm, encoding?: string): string | undefined {
   switch (form) {
     case "utf8":
@@ -24,7 +24,7 @@ export function textOf(bytes: Uint8Array, form: TextForm, encoding?: string): st
   }
 }
 
-/** The bytes of a text; `undefined` if the form has no such text. */
+/** Encodes the text of a form; `undefined` if the text is not valid for it. */
 export function bytesOfText(text: string, form: BytesStep["form"], encoding?: string): Uint8Array | undefined {
   switch (form) {
     case "bytes":
@@ -44,7 +44,7 @@ export function shownContent({ form, encoding }: BytesStep, content: Uint8Array,
   if (form === "bytes") return content.length === 0 ? "empty" : bytesText(content);
   if (text === undefined) return bytesText(content);
   if (form !== "utf8") return text;
-  // What `utf-8-escaped` has kept is shown as the byte that it is.
+  // An invalid byte that `utf-8-escaped` has kept is shown as that byte.
   return encoding === escapedUtf8
     ? quotedText(text).replace(/(?<!\\)((?:\\\\)*)\\u\{10fe([89a-f].)\}/g, "$1\\x$2")
     : quotedText(text);

@@ -7,10 +7,13 @@ import { shortestForm } from "./number-form.ts";
 import { isSafe, unsafe } from "./number-meaning.ts";
 import { outOfRange, truncatedValue, type WireProblem } from "./wire-problem.ts";
 
-/** A problem further on, which decoders report before one with the present value. It is worked out only when it is needed. */
+/**
+ * An error further on in the frame, which decoders report before an error in the current value. It is computed only
+ * when needed.
+ */
 export type PendingProblem = () => WireProblem;
 
-/** The place up to which a frame is read. Everything after it is still to be read, up to the end of the innermost scope. */
+/** The read position in a frame, and the end of the innermost scope. */
 export class FrameCursor {
   frame: Uint8Array;
   /** The parts in the order in which they were read. */
@@ -20,7 +23,7 @@ export class FrameCursor {
   bit = 0;
   /** Where the innermost scope ends, in bytes. */
   end: number;
-  /** Whether a pending problem has taken the place of an earlier one. */
+  /** Whether a pending error has replaced an error in an earlier field. */
   hasHiddenProblem = false;
   #copy = new Uint8Array(0);
 
@@ -40,7 +43,10 @@ export class FrameCursor {
     if (end > this.end) throw truncatedValue(path, at, this.end, end - at);
   }
 
-  /** The problem of the first run that is incomplete. It comes before problems of the value in front of the fixed-size runs. */
+  /**
+   * The error for the first fixed-size run that is truncated. Decoders report it before any error in the value in front
+   * of those runs.
+   */
   missing(first: FixedRun | undefined, start: number = this.byte): PendingProblem | undefined {
     const { end } = this;
     if (first === undefined || first.totalSize <= end - start) return undefined;

@@ -14,7 +14,7 @@ export interface FramePart {
   readonly doc: string | undefined;
   /** The number on the wire, if the part is one. */
   readonly number?: bigint;
-  /** The tag, if it says which message or case begins here. */
+  /** Set if the part is the tag of a message or case. */
   readonly tag?: Plain;
   /** Set if the bits are counted from the least significant one of each byte. */
   readonly isLowFirst?: boolean;

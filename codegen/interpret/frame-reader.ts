@@ -60,8 +60,8 @@ export interface ReadingContext {
 /**
  * Reads values by the steps of a version, and records the meaning of every bit.
  *
- * It checks things in the order of generated decoders, which check the presence of several fields at once. So it reports the same
- * problem if bytes have more than one. Fields before the problem are still recorded.
+ * It makes its checks in the same order as generated decoders, which check the bounds of several fields at once. So if
+ * a frame has several errors, it reports the same one. Fields before the error are still recorded.
  */
 export class FrameReader {
   readonly #cursor: FrameCursor;
@@ -111,7 +111,7 @@ export class FrameReader {
 
   #readBase(step: Step, place: Place, names: Names, following: FixedRun | undefined): Known {
     const base = baseOf(step, this.#version);
-    // A spread with further properties would take a quarter of the time for a value.
+    // Destructuring is deliberate: an object spread here would take a quarter of the time per value.
     const { path, doc, unit } = place;
     const typed = { path, doc, unit, step, checks: checksOf(step, this.#version), at: this.#cursor.byte };
     switch (base.kind) {
@@ -247,7 +247,7 @@ export class FrameReader {
 
   // ----------------------------------------------------------------- choices
 
-  /** A step that an earlier part decides on. */
+  /** Reads a field with `by`. */
   #chosen(choice: ChoiceStep, by: Decider, place: Place, names: Names): Known {
     const earlier = deciding(by, names.get(by.part), this.#version);
     const step = chosenBy(choice, earlier);
@@ -271,7 +271,7 @@ export class FrameReader {
     const shown = found === undefined ? String(tag.value) : `${String(tag.value)} ${found.type.name}`;
     this.#cursor.note(from, { path, doc: found?.type.doc }, shown, { tag: plainOf(tag.value) });
     if (size?.kind === "prefix" && size.number.coding !== "fixed") {
-      // Decoders report what is wrong inside such a number at its own first byte.
+      // Decoders report an error in a varint size at the varint's first byte, not at the tag.
       const { bit, byte } = this.#cursor;
       this.#cursor.integer(size.number, path, byte);
       this.#cursor.bit = bit;
@@ -387,7 +387,7 @@ export class FrameReader {
     return value;
   }
 
-  /** Begins the fields of a message, struct or case. */
+  /** Starts to track the unused size fields of a message, struct or case. */
   #watch({ parts }: SequenceStep, names: Names): void {
     names.unused = new UnusedNumbers(parts, this.#family.frame.parts, this.#version);
     const problem = names.unused.after(undefined, names);
@@ -446,7 +446,7 @@ export class FrameReader {
     });
   }
 
-  /** Checks a number that follows from the rest of the sequence, or uses it. */
+  /** Verifies a constant or checksum, or applies a length. */
   #role(
     role: Role,
     read: Required<Known>,
@@ -528,7 +528,7 @@ function typedSequence({ step }: Case): TypedSequence {
   return { ...step, type: step.type };
 }
 
-/** The problem with a value that follows from something else, and is another. */
+/** The error for a constant or checksum that does not have the expected value. */
 function otherValue(path: string, at: number, value: Value | undefined, expected: Value): WireProblem {
   if (value instanceof Uint8Array) {
     const bytes = typeof expected === "string" ? Buffer.from(expected) : expected;

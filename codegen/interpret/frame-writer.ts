@@ -36,7 +36,9 @@ export interface WritingContext {
   readonly functions: OwnFunctions;
 }
 
-/** An earlier part, for those that use it: one that the value has, or a number that they say. */
+/**
+ * An earlier part that later ones refer to: either its known value, or the index of a number that they will determine.
+ */
 type Source = Known | { readonly later: number };
 
 /** The earlier parts of a message, struct or case by name, and where they begin. */
@@ -47,10 +49,11 @@ class Sources extends Map<string, Source> {
 }
 
 /**
- * Writes values by the steps of a version, and records the parts. It ignores constraints, so that it can make frames that break them.
+ * Writes values by the steps of a version, and records the parts. It ignores constraints, so that it can make frames
+ * that break them.
  *
- * Numbers that follow from later bytes are taken from `known`, in the order in which they stand. `computed()` gives what they must be. If the
- * two differ, the frame has to be written again.
+ * Numbers that depend on later bytes, such as lengths, are taken from `known` in wire order. `computed()` returns what
+ * they must be. If the two differ, the frame has to be written again.
  */
 export class FrameWriter {
   readonly #version: VersionModel;
@@ -62,13 +65,13 @@ export class FrameWriter {
   /** Memory of the schema's custom functions. */
   readonly #memory = new Map<string, number>();
   readonly #computed: (Computed | undefined)[] = [];
-  /** Indexes in `#computed` that only flags have said so far. */
+  /** The indexes in `#computed` that so far only presence flags have set. */
   readonly #flags = new Set<number>();
-  /** Give a number to the size fields that nothing has set. */
+  /** Callbacks that give a value to the size fields that nothing has set. */
   readonly #unused: (() => void)[] = [];
   /** Bytes that are still to follow the last field of the message. */
   #ignored: Uint8Array | undefined;
-  /** How many held messages with padding have been written. */
+  /** How many nested messages with padding have been written. */
   #paddedHeld = 0;
 
   constructor({ version, family, functions }: WritingContext, known: readonly Computed[]) {
@@ -102,7 +105,7 @@ export class FrameWriter {
     try {
       this.#sequence(frame, value, new Sources());
     } catch (error) {
-      // Numbers do not know their path.
+      // The code that encodes numbers has no path, so add it here.
       if (!(error instanceof NotEncodable) || error.message.startsWith(this.#out.id)) throw error;
       throw new NotEncodable(`${this.#out.id} cannot be written: ${error.message}`, { cause: error });
     }
@@ -123,7 +126,7 @@ export class FrameWriter {
     const refuse = (depth: number) => {
       throw new NotEncodable(`${this.#out.id} is nested more than ${depth} deep`);
     };
-    // One level too many can be written, like every other value that breaks a constraint.
+    // Allow one level too many, so that vectors can break `depth` like any other constraint.
     this.#nesting.within(step, () => this.#writeBase(step, value, sources), refuse, 1);
   }
 
@@ -408,7 +411,7 @@ export class FrameWriter {
     if (value === undefined && base.kind !== "optional" && base.kind !== "padding")
       throw new NotEncodable(`${this.#out.id} has no value`);
     this.#write(step, value, sources);
-    // Only now, because the part can use an outer one of the same name.
+    // Register the part only now, because it can itself refer to an outer part of the same name.
     if (value !== undefined) sources.set(name, knownAs(value, step, this.#version));
   }
 
@@ -458,7 +461,7 @@ export class FrameWriter {
     }
   }
 
-  /** Writes a number or bytes without a part of their own. */
+  /** Writes a number or bytes without recording a separate part. */
   #plain(step: Step, value: Value): void {
     const base = baseOf(step, this.#version);
     if (base.kind === "number") this.#out.number(base, integerOf(base, value));
@@ -482,7 +485,7 @@ export class FrameWriter {
 
   // ----------------------------------------------------------------- lengths
 
-  /** Writes or says how many bytes or elements there are. */
+  /** Writes a length or count prefix, or sets the earlier size field. */
   #writeSize(kind: "length" | "count", extent: Extent, count: number, sources: Sources): void {
     if (extent.kind === "prefix")
       this.#out.part(kind, () => this.#out.number(extent.number, this.#scaled(count, extent.scale)));
@@ -507,7 +510,7 @@ export class FrameWriter {
     throw new NotEncodable(`${this.#out.id} has ${count} bytes, which its length field cannot express`);
   }
 
-  /** Writes a number that later bytes say. Returns its index in `#computed`. */
+  /** Writes a number that depends on later bytes. Returns its index in `#computed`. */
   #reserve(kind: PartKind, step: NumberStep): number {
     const index = this.#computed.push(undefined) - 1;
     const known = this.#known[index];
@@ -515,7 +518,7 @@ export class FrameWriter {
     return index;
   }
 
-  /** Says what an earlier part must be. A flag is any number but 0. */
+  /** Sets the value that an earlier part must have. With `isFlag` any non-zero number will do. */
   #setSize(name: string, number: bigint, sources: Sources, isFlag = false): void {
     const source = sources.get(name);
     if (source === undefined) throw new NotEncodable(`${this.#out.id} needs ${name}, which does not come before it`);
@@ -529,7 +532,7 @@ export class FrameWriter {
       throw new NotEncodable(`${this.#out.id} does not fit ${name}, which is ${given}`);
   }
 
-  /** A flag can also be a length or count, which says what number it is. */
+  /** A presence flag can also be a length or count, which then determines the exact number. */
   #setFlag(later: number, number: bigint): void {
     this.#setNumber(later, number);
     this.#flags.add(later);
@@ -561,5 +564,5 @@ function typeNameOf(step: Step): string | undefined {
   return step.kind === "named" ? step.name : undefined;
 }
 
-/** What stands for a number that follows from the rest of the frame. */
+/** The value of a length or checksum that is computed from the rest of the frame. */
 export type Computed = bigint | Uint8Array;

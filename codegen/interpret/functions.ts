@@ -26,7 +26,7 @@ export function ownType(functions: OwnFunctions, name: string): OwnType {
   throw new Error(`the functions of the schema have no type ${name}, with read, sizeMax and write`);
 }
 
-/** A checksum by its name: one that every schema has, or one of its own. */
+/** Looks up a checksum by name, among the built-in ones or the schema's custom functions. */
 export function checksum(functions: OwnFunctions, name: string): Checksum {
   if (checksumIdentity(name) === "crc32") return crc32;
   const algorithm = checksumAlgorithm(name);

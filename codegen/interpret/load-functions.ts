@@ -8,7 +8,8 @@ import type { OwnFunctions } from "./functions.ts";
 /**
  * Loads the module with a schema's custom functions. `module` is its path from the schema's folder.
  *
- * Node 20 runs no TypeScript, so its JavaScript is beside it while it is loaded. Imports work from there.
+ * Node 20 cannot run TypeScript, so a temporary JavaScript file is written beside the module, where its imports still
+ * resolve.
  */
 export async function loadFunctions(schema: string, module: string): Promise<OwnFunctions> {
   const path = resolve(dirname(schema), module);

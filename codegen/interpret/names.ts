@@ -4,7 +4,7 @@ import type { ChoiceStep, Decider, NamedStep, Part, Presence, Step, VersionModel
 import { integerOf } from "./number-form.ts";
 import { isRecord, type Value } from "./value.ts";
 
-/** What an earlier part says, for the parts that use it as a length, count, tag or flag. */
+/** The value of an earlier part, for the parts that use it as a length, count, tag or flag. */
 export interface Known {
   readonly number: number | bigint | undefined;
   /** The name of the number, or the text. */
@@ -18,7 +18,7 @@ export interface Known {
 /** The earlier parts by name. */
 export type Names = Map<string, Known> & { unused?: Watcher };
 
-/** Is told which earlier parts are used, and finds those that are not. */
+/** Records which earlier parts are used, and reports those that are not. */
 interface Watcher {
   readonly use: (name: string) => void;
   readonly after: (field: Part | undefined, names: ReadonlyMap<string, Known>) => Error | undefined;
@@ -29,7 +29,7 @@ export function known(value: Value | undefined): Known {
   return { value, number: undefined };
 }
 
-/** What the value of a part says. */
+/** Converts the value of a part to a `Known`. */
 export function knownAs(value: Value | undefined, step: Step | undefined, version: VersionModel): Known {
   const base = step && baseOf(step.kind === "optional" ? step.step : step, version);
   if (base?.kind === "number" && value !== undefined && value !== null)
@@ -37,7 +37,7 @@ export function knownAs(value: Value | undefined, step: Step | undefined, versio
   return { value, number: typeof value === "number" ? value : undefined };
 }
 
-/** What decides: an earlier part, or a property of its struct. */
+/** The value that a `when` or `by` refers to: an earlier part, or a property of its struct. */
 export function deciding(
   { path, decider }: Decider,
   part: Known | undefined,
@@ -48,7 +48,7 @@ export function deciding(
   return value === undefined ? undefined : knownAs(value, decider, version);
 }
 
-/** Whether a field is there. */
+/** Whether a field's `when` holds. */
 export function isAnnounced(by: Extract<Presence, Decider>, decider: Known | undefined): boolean {
   return by.is === undefined
     ? Number(decider?.number ?? 0) !== 0
@@ -66,7 +66,7 @@ export function isAmong(known: Known | undefined, is: Values["is"], ranges?: Val
   return known?.number !== undefined && hasValue(Number(known.number), { is, ranges });
 }
 
-/** The earlier parts that a named type knows. */
+/** The outer fields that a named type refers to. */
 export function outerEntries<Entry>({ outer = [] }: NamedStep, around: ReadonlyMap<string, Entry>): [string, Entry][] {
   return outer.flatMap((name) => {
     const entry = around.get(name);

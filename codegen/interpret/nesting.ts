@@ -1,7 +1,7 @@
 import { typeNamed } from "../model/measure.ts";
 import type { NamedType, Step, VersionModel } from "../model/model.ts";
 
-/** Counts the values that are open, for each type that contains itself. */
+/** Counts the current nesting depth of each recursive type. */
 export class Nesting {
   readonly #version: VersionModel;
   readonly #open = new Map<NamedType, number>();
@@ -10,7 +10,7 @@ export class Nesting {
     this.#version = version;
   }
 
-  /** Runs `inside` with one more value of a step open. `extra` more than the depth allows are let through. */
+  /** Runs `inside` one level deeper. Calls `tooDeep` instead if the type's `depth` plus `extra` would be exceeded. */
   within<Result>(step: Step, inside: () => Result, tooDeep: (depth: number) => Result, extra = 0): Result {
     if (step.kind !== "named") return inside();
     const type = typeNamed(step.name, this.#version);

@@ -38,7 +38,9 @@ export interface WireInteger {
   readonly order: "big" | "little";
 }
 
-/** The shortest form of a number: itself, the bytes with seven bits each, or the announcement of a longer one and that. */
+/**
+ * The shortest encoding of a number: the number itself, the bytes of a varint, or a marker followed by a longer form.
+ */
 export function shortestForm(step: NumberStep, number: bigint): readonly WireInteger[] {
   const { bits, order, isSigned, coding, longer = [] } = step;
   if (coding !== "fixed") {

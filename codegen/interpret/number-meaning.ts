@@ -13,7 +13,7 @@ export interface NumberMeaning {
   readonly text: string;
   /** The doc of the value itself, such as that of an enum's value. */
   readonly doc?: string;
-  /** Why it means nothing. */
+  /** Set if the number is invalid. */
   readonly problem?: WireProblem;
 }
 

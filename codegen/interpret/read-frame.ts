@@ -19,7 +19,10 @@ export interface FrameReading {
   readonly parts: readonly FramePart[];
   /** Why the frame is not a valid message. A generated decoder throws the same error. */
   readonly problem: WireProblem | undefined;
-  /** A field before `problem` is wrong too. A reader that checks one field at a time reports that one. */
+  /**
+   * Set if a field before `problem` is invalid too. A reader that checks one field at a time would report that field
+   * instead.
+   */
   readonly hasHiddenProblem?: boolean;
 }
 

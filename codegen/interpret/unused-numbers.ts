@@ -4,8 +4,8 @@ import type { Known } from "./names.ts";
 import { invalidValue, type WireProblem } from "./wire-problem.ts";
 
 /**
- * Watches the lengths, counts and flags of one message, struct or case. One that nothing uses in a frame must be what encoders write.
- * Otherwise the bytes that it counts would be read as something else.
+ * Tracks the lengths, counts and flags of one message, struct or case. One that nothing uses in a frame must have the
+ * value that encoders write. Otherwise the bytes that it counts would be read as something else.
  */
 export class UnusedNumbers {
   readonly #parts: readonly Part[];
@@ -26,7 +26,9 @@ export class UnusedNumbers {
     this.#used.add(name);
   }
 
-  /** The problem that is certain after a field, or without one after the header. */
+  /**
+   * Returns the error that is certain once `field` has been read, or with `undefined` once the header has been read.
+   */
   after(field: Part | undefined, names: ReadonlyMap<string, Known>): WireProblem | undefined {
     const candidates = field === undefined ? names.keys() : [field.name ?? "", ...mentionedIn(field.step)];
     for (const name of candidates) {
@@ -52,7 +54,7 @@ type LastUsers = ReadonlyMap<string, Part>;
 function lastUsersOf(parts: readonly Part[]): LastUsers {
   let users = lastUsers.get(parts);
   if (users === undefined) {
-    // Inlined fields with a length can be within those that a trailer ends.
+    // An inlined struct with a length can be nested in the body before a trailer.
     const inline = (part: Part): readonly Part[] =>
       part.name === undefined && part.step.kind === "scope" && part.step.step.kind === "sequence"
         ? [part, ...part.step.step.parts.flatMap(inline)]

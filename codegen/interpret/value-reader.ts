@@ -46,7 +46,7 @@ export interface TypedPlace extends Place {
 export interface Amount {
   /** `null` if the number stands for null. */
   readonly count: number | null;
-  /** Whether the number comes right before them. */
+  /** Whether the number is a prefix directly before the content. */
   readonly isBefore: boolean;
 }
 
@@ -238,12 +238,15 @@ export function leastOf(extent: Extent): number {
   return "scale" in extent ? leastCounted(extent.scale) : 0;
 }
 
-/** What a number on the wire counts. */
+/** The size that a length field stands for. */
 export function scaled(number: number, { times, more }: Scale): number {
   return number * times - more;
 }
 
-/** The fixed-size runs whose presence is checked with a value. After one that can be null, or that a byte ends, each is checked on its own. */
+/**
+ * The fixed-size runs whose bounds are checked together with a value. After a nullable or terminated value they are
+ * checked separately.
+ */
 export function checkedAfter(extent: Extent, following: FixedRun | undefined): FixedRun | undefined {
   return extent.kind === "stop" || (extent.kind === "prefix" && extent.null !== undefined) ? undefined : following;
 }

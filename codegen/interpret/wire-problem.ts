@@ -69,7 +69,7 @@ export function countOutOfRange(path: string, offset: number, count: number, lim
   return new WireProblem("ERR_WIRE_OUT_OF_RANGE", path, offset, `has ${count} entries, ${limit}`);
 }
 
-/** Bytes are no text in an encoding, or in UTF-8 without one. */
+/** The bytes are not valid text in `encoding`, which by default is UTF-8. */
 export function invalidText(path: string, offset: number, encoding: string | undefined): WireProblem {
   if (encoding === undefined) return new WireProblem("ERR_WIRE_INVALID_UTF8", path, offset, "is not valid UTF-8");
   return new WireProblem("ERR_WIRE_INVALID_TEXT", path, offset, `is not valid ${encoding}`);
@@ -83,7 +83,7 @@ export function invalidValue(path: string, offset: number, value: WireScalar, ex
   return new WireProblem("ERR_WIRE_INVALID_VALUE", path, offset, `is ${describe(value)}, expected ${expected}`);
 }
 
-/** Bytes are others than a constant or a checksum. */
+/** The bytes differ from a constant or a checksum. */
 export function wrongBytes(path: string, offset: number, found: string, expected: string): WireProblem {
   return new WireProblem("ERR_WIRE_INVALID_VALUE", path, offset, `is ${found}, expected ${expected}`);
 }

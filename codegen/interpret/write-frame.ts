@@ -35,7 +35,10 @@ export function writeNested(
   return settled(version, family, functions, (writer) => writer.held(value)).bytes;
 }
 
-/** Writes until every number is what later bytes say. A length can change the size of others, and a checksum covers lengths. */
+/**
+ * Writes the frame repeatedly until all computed numbers are stable. A length can change the size of others, and a
+ * checksum covers lengths.
+ */
 function settled(
   version: VersionModel,
   family: string,

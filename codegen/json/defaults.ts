@@ -7,7 +7,7 @@ import { canHold } from "../plan/literals.ts";
 import { shapesOf } from "../plan/shapes.ts";
 import { hasNull } from "./records.ts";
 
-/** The JSON text that stands for a field which is left out. An optional field has none, because it is absent then. */
+/** The JSON text of the default for an omitted field. An optional field has none, because omitting it means absent. */
 export function defaultText({ step, default: given }: Part, all: VersionModel): string | undefined {
   // Kept padding is empty if it has only zeros.
   if (step.kind === "padding") return '""';
@@ -36,7 +36,7 @@ function takesNull(step: Step, all: VersionModel): boolean {
 
 const hasFunction = stepSearch(({ kind }) => kind === "function");
 
-/** The JSON of a value. `isOwn`: the value is that of one of the schema's own functions, whose JSON names its types. */
+/** The JSON of a value. With `isOwn` it is the value of a custom function, whose JSON marks its types. */
 export function valueText(value: Value, isOwn: boolean): string {
   const marked = (mark: string, text: string) => (isOwn ? `{"${mark}":"${text}"}` : `"${text}"`);
   if (typeof value === "bigint") return marked("$bigint", String(value));

@@ -39,7 +39,7 @@ import {
   objectSchema,
 } from "./scalar-schemas.ts";
 
-/** The places in which a document may say more or less than the exact JSON Schema. */
+/** The points at which a document may be stricter or looser than the exact JSON Schema. */
 export interface Dialect {
   reference(name: string): JsonSchema;
   scalar(exact: JsonSchema, step: NumberStep | FloatStep | BytesStep): JsonSchema;
@@ -238,7 +238,10 @@ class Schemas {
   }
 }
 
-/** The `null` that stands for a field which is left out. It is one object, so that it can be told from that of `null<n, T>`. */
+/**
+ * The `null` that means an omitted field. It is a single object, so that it can be distinguished from the null of
+ * `null<n, T>`.
+ */
 export const absent: JsonSchema = { type: "null" };
 
 function orAbsent(schema: JsonSchema, part: Part, { all }: JsonRecord): JsonSchema {
@@ -267,7 +270,7 @@ function tagsSchema({ tags, family }: JsonRecord, oldestVersion: number): JsonSc
   return listed.length === 0 ? {} : { not: { enum: listed } };
 }
 
-/** The tags that no supported version takes for unknown ones. */
+/** The tags that are known in every supported version. */
 function lastingTags({ cases }: ChoiceStep, oldestVersion: number): readonly Plain[] {
   const typed = cases.flatMap(({ is, step }) => (step.kind === "sequence" && step.type ? [{ is, ...step.type }] : []));
   const first = typed.reduce((least, { since }) => Math.min(least, since), Number.POSITIVE_INFINITY);
@@ -276,7 +279,10 @@ function lastingTags({ cases }: ChoiceStep, oldestVersion: number): readonly Pla
   );
 }
 
-/** Says when a field with `when` is there. A field with a default gets no rule, because JSON does not name the version. */
+/**
+ * The rules for when a field with `when` is present. A field with a default gets none, because JSON does not name the
+ * version.
+ */
 function presenceRules(part: Part, record: JsonRecord): readonly JsonSchema[] {
   const { step } = part;
   if (step.kind !== "optional" || step.by.kind === "prefix" || part.default !== undefined) return [];
@@ -296,19 +302,19 @@ function presenceRules(part: Part, record: JsonRecord): readonly JsonSchema[] {
   const isAny = by.is === undefined && by.ranges === undefined;
   const condition = conditionSchema(isAny ? { is: [0] } : by, by, record);
   if (condition !== undefined) return [{ oneOf: [isAny || by.isNot ? condition : { not: condition }, isThere] }];
-  // A value is never empty if its own length says that it is there.
+  // A value whose own length is its presence condition cannot be empty.
   const value = presentStep(step, record.all);
   const extent = value.kind === "bytes" || value.kind === "list" ? value.extent : undefined;
   if (isAny && extent?.kind === "part" && extent.part === by.part && extent.scale.more === 0)
     return [{ properties: { [part.name ?? ""]: { not: { enum: ["", [], {}] } } } }];
-  // A flag that is no field is set for all of its fields or for none.
+  // A computed flag is not in the JSON, so the fields that depend on it must be all present or all absent.
   const flag = fieldsOf(record.step).findLast((one) => one.name === by.part);
   const base = flag && presentStep(flag.step, record.all);
   const isFlag = base?.kind === "number" && base.value === "boolean";
   return before === undefined || !isFlag ? [] : [{ oneOf: [{ not: present(before, record) }, isThere] }];
 }
 
-/** Says that `part` follows an empty value with `when: rest`, which would otherwise read as absent. */
+/** Requires `part` after an empty value with `when: rest`, which would otherwise read as absent. */
 function emptyRules(earlier: Part, part: Part, record: JsonRecord): readonly JsonSchema[] {
   const base = presentStep(earlier.step, record.all);
   const hasSize = base.kind === "bytes" || (base.kind === "list" && base.key === undefined);
@@ -334,7 +340,7 @@ function endsBytesOf(earlier: Part, part: Part, { step, all }: JsonRecord): bool
   return presentStep(earlier.step, all).kind !== "function" && !isApart(step.parts);
 }
 
-/** Says that a value which reaches to the end is empty if the bytes end before an earlier field with `when: rest`. */
+/** Requires a `rest` value to be empty if an earlier field with `when: rest` is absent. */
 function restRules(part: Part, record: JsonRecord): readonly JsonSchema[] {
   const base = baseOf(part.step, record.all);
   if (part.step.kind === "optional" || (base.kind !== "bytes" && base.kind !== "list") || base.extent.kind !== "end")
@@ -354,7 +360,9 @@ function noSteps(key: string, value: unknown): unknown {
   return key === "decider" ? undefined : value;
 }
 
-/** Holds if the field that decides has one of some values. `undefined` if the record does not show this field. */
+/**
+ * A schema that holds if the deciding field has one of `values`. `undefined` if that field is not in the record's JSON.
+ */
 function conditionSchema(values: Values, by: Decider, record: JsonRecord): JsonSchema | undefined {
   // A field can be called `tag`, like the part of the frame before it.
   const part = fieldsOf(record.step).findLast(({ name }) => name === by.part);

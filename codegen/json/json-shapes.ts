@@ -29,7 +29,10 @@ import {
   surroundingsOf,
 } from "./records.ts";
 
-/** What a value looks like in JSON. The runtimes of all languages read and write by it; `JsonShape` of hawser/wire explains it. */
+/**
+ * The JSON representation of a value. The runtimes of all languages read and write JSON from it; `JsonShape` of
+ * hawser/wire documents it.
+ */
 export type Shape =
   | { readonly kind: "boolean" | "text" | "bytes" | "uuid" | "ipv4" | "ipv6" | "own" }
   | IntegerShape
@@ -110,7 +113,7 @@ interface ChosenShape<Value> {
   readonly shape: Shape;
 }
 
-/** Adds to a shape what one language needs besides it. `isCase`: an earlier field has chosen the step. */
+/** Lets an emitter add language-specific data to a shape. With `isCase` the step is a case of a field with `by`. */
 export type ExtendShape = (
   shape: Shape,
   step: Step,
@@ -145,7 +148,7 @@ export function jsonShapes(
   ]);
 }
 
-/** Another name for a scalar needs no shape of its own. */
+/** An alias of a scalar needs no separate shape. */
 function isInlined({ kind, step }: NamedType, all: VersionModel): boolean {
   return kind === "alias" && isScalar(step, all);
 }
@@ -184,7 +187,7 @@ function recordShape(record: JsonRecord & Context, deciders: ReadonlySet<string>
   return { kind: "record", fields, ...(constants.length === 0 ? {} : { constants: Object.fromEntries(constants) }) };
 }
 
-/** Nothing for a field that all versions of its record have under one name. */
+/** The version information of a field. It is empty if all versions of the record have the field under one name. */
 function versionsOf(part: Part, record: JsonRecord): { readonly versions?: FieldVersions } {
   const { name = "", since, removed, isIgnorable, earlier = [] } = part;
   const isRenamed = earlier.some((form) => form.name !== undefined);
@@ -229,7 +232,7 @@ function conditionalDefault(part: Part, record: JsonRecord): ConditionalDefault 
   const base = presentStep(by.decider ?? decider.step, record.all);
   const isFlag = base.kind === "number" && base.value === "boolean";
   if (fields.some(({ name, role }) => name === by.part && role?.kind === "used")) {
-    // The flag is not in the JSON, so another field that it announces shows whether it is set.
+    // The flag is not in the JSON, so another field that depends on it shows whether it is set.
     const source = flagSource(fieldsWhen(by.part, fields));
     if (!isFlag || source?.name === undefined || hasConditionalDefault(source)) return undefined;
     return { text, choice: { kind: "choice", by: [source.name], cases: [] }, isNot: true };
@@ -282,7 +285,7 @@ function presentShape(step: Exclude<Step, NumberStep>, around: Context): Shape {
   }
 }
 
-/** The bounds are those of the constraints, so that an error names the limit which counts. `step` has them. */
+/** The bounds come from the constraints of `step`, so that an error names the effective limit. */
 function numberShape(base: NumberStep, step: Step, all: VersionModel): Shape {
   if (base.value === "boolean") return { kind: "boolean" };
   // The encoder checks the bounds, after it has rounded.

@@ -77,7 +77,7 @@ function messageRecords(family: Family, all: VersionModel): readonly JsonRecord[
   });
 }
 
-/** The values of the field that decides, as JSON has them: an enum has names, and a number can stand for null. */
+/** The values of the deciding field in their JSON form: names for an enum, and null for the number that means null. */
 export function decidingValues(
   { is = [], ranges = [] }: Partial<Pick<Case, "is" | "ranges">>,
   by: Decider,
@@ -97,7 +97,7 @@ export function decidingValues(
   return hasNull ? [...values, null] : values;
 }
 
-/** The step of a value that is there, without names. */
+/** The type of a value when it is present, with named types resolved. */
 export function presentStep(step: Step, all: VersionModel): Step {
   const base = baseOf(step, all);
   return base.kind === "optional" ? presentStep(base.step, all) : base;

@@ -76,7 +76,7 @@ export function bytesSchema(step: BytesStep, accepted: AcceptedValues): JsonSche
   };
 }
 
-/** JSON Schema counts characters, so the limits are those that any text of so many bytes keeps. */
+/** JSON Schema counts characters and not bytes, so these limits are the loosest that the byte limits imply. */
 function textSchema({ encoding, extent, fill, keepsZeros }: BytesStep, accepted: AcceptedValues): JsonSchema {
   const { min = 0n, max = safeMax } = accepted.extent ?? {};
   const isWide = isUtf16(encoding);

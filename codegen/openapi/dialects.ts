@@ -37,7 +37,7 @@ export function requestDialect({ reference, add }: Components): Dialect {
       return { ...withDefaultType(exact), required, ...onlyForValidators(rules) };
     },
     union(name, cases, unknown) {
-      // The client for Java cannot write a union within a union, so the unlisted case stands beside the others.
+      // The client for Java cannot write a union within a union, so the unlisted case is a sibling of the others.
       if (unknown === undefined) return unionSchema("oneOf", cases, [], reference);
       // In a `oneOf`, openapi-typescript would require a `type` of the unlisted case, which the server refuses.
       return unionSchema("anyOf", cases, [add(`Unlisted${name}`, unknown)], reference);
@@ -70,7 +70,7 @@ export function answerDialect({ reference, add }: Components): Dialect {
   };
 }
 
-/** A choice of these cases, and of a last one for all that they do not list. `keywords`: what that one has. */
+/** A union of these cases, plus a last one for all unlisted cases. `keywords` describes that last one. */
 export function openUnionSchema(
   { reference, add }: Components,
   name: string,

@@ -134,7 +134,10 @@ export class MessageSchemas {
     return Object.fromEntries(examples);
   }
 
-  /** The schemas to which `root` refers, directly or by others. Rows of tables and their like stay out of the API. */
+  /**
+   * The schemas to which `root` refers, directly or indirectly. Others, such as the rows of tables, stay out of the
+   * API.
+   */
   usedBy(root: unknown): Readonly<Record<string, JsonSchema>> {
     const names = new Set(referencesIn(root));
     for (const name of names) for (const other of referencesIn(this.#definitions.get(name))) names.add(other);

@@ -12,7 +12,8 @@ export function codePointsOf(atom: string): CodePoints {
   if (atom !== "." && atom === String.fromCodePoint(literal)) return isSurrogate(literal) ? [] : [[literal, literal]];
   let found = known.get(atom);
   if (found === undefined) {
-    // An atom that names nothing beyond Latin-1 treats all later characters like the first of them.
+    // An atom that names nothing beyond Latin-1 treats all higher characters alike, so testing the first of them is
+    // enough.
     const isNarrow = atom !== "." && !/\\[pPsSu]|[^ -~]/.test(atom);
     if (!isNarrow) allCharacters ||= charactersUpTo(lastCodePoint);
     found = search(atom, isNarrow ? charactersUpTo(0x100) : allCharacters);

@@ -10,7 +10,10 @@ export interface ProvenSchema {
   readonly file: string;
 }
 
-/** Something that the generator gets wrong in a valid schema. Programs that only decode can live with G002. */
+/**
+ * A failure of the generator on a valid schema. G002 is only a warning, because programs that only decode are
+ * unaffected.
+ */
 export interface Failure {
   readonly rule: "G001" | "G002";
   /** Absent if no single message causes it. */

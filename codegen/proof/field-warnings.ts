@@ -10,7 +10,10 @@ import { type Diagnostic, DiagnosticSink } from "../schema/diagnostics.ts";
 import { child } from "../schema/schema-source.ts";
 import type { ProvenSchema } from "./failures.ts";
 
-/** T005, V010, P002 and K021: warns of fields that do not work as they read. Released schemas have them, so they are no errors. */
+/**
+ * T005, V010, P002 and K021: warns of fields that do not behave as their definitions suggest. These are not errors,
+ * because released schemas have them.
+ */
 export function fieldWarnings({ source, text, file }: ProvenSchema, model: Model): readonly Diagnostic[] {
   const sink = new DiagnosticSink(text, file);
   for (const version of model.versions) {
@@ -58,7 +61,7 @@ export function fieldWarnings({ source, text, file }: ProvenSchema, model: Model
   return sink.diagnostics;
 }
 
-/** The limit of a length in a part that counts a held message with padding. */
+/** The limit on a part's length if it counts a nested message with padding. */
 function lengthMaxOf(part: Part, parts: readonly Part[], version: VersionModel): bigint | undefined {
   const base = baseOf(part.step, version);
   const later = parts.slice(parts.indexOf(part) + 1).map(({ step }) => step);
@@ -71,7 +74,7 @@ function lengthMaxOf(part: Part, parts: readonly Part[], version: VersionModel):
   return within(part.step);
 }
 
-/** What a decoder would take for a missing field within a part. */
+/** Describes the bytes that a decoder would mistake for an absent `when: rest` field inside a part. */
 function followerOfEarlyEnd({ step }: Part, next: Part | undefined, version: VersionModel): string | undefined {
   const contentOf = (one: Step): Step => (one.kind === "optional" || one.kind === "scope" ? contentOf(one.step) : one);
   const isInList = (one: Step, base = baseOf(contentOf(one), version)) =>
@@ -96,7 +99,7 @@ function ignoredOrders(parts: readonly Part[], version: VersionModel): ReadonlyM
   return found;
 }
 
-/** The texts in a part's `when` and `cases` that no reader gives for the field that decides. */
+/** The texts in a part's `when` and `cases` that decoders can never return for the deciding field. */
 function impossibleTexts({ step }: Part, parts: readonly Part[], version: VersionModel): readonly string[] {
   const choice = step.kind === "optional" ? step.step : step;
   const decisions = [

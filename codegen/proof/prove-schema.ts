@@ -9,9 +9,9 @@ import { fieldWarnings } from "./field-warnings.ts";
 import { vectorFailures } from "./vector-failures.ts";
 
 /**
- * G001 and G002: generates the codec of every version, and runs the vectors through it. The interpreter makes the vectors from the model
- * alone, so the two agree only if the generator has understood the schema. `wire` is the module `hawser/wire`. The schema's own
- * functions are not run, so messages that need them are only generated.
+ * G001 and G002: generates the codec of every version, and runs the vectors through it. The interpreter makes the
+ * vectors from the model alone, so the two agree only if the generator is right. `wire` is the module `hawser/wire`.
+ * Custom functions are not run, so messages that need them are only generated.
  */
 export function proveSchema(schema: ProvenSchema, wire: object): readonly Diagnostic[] {
   const { document } = schema;

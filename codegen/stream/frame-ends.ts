@@ -16,24 +16,24 @@ export interface FrameEnd {
   readonly instructions: readonly Instruction[];
   /** The schema's `maxSize` in bytes. */
   readonly maxSize?: number;
-  /** The line that the frames lie on. Its delimiters end them, so there are no instructions. */
+  /** The schema's `frame.line`. Its delimiters end the frames, so there are no instructions. */
   readonly line?: Line;
   /** The family is among `frame.openings`, so its frame can be missing. */
   readonly isOpening?: true;
   readonly search: FrameSigns;
 }
 
-/** What tells the frames of a family from other bytes, when a reader searches the next one. */
+/** What distinguishes the frames of a family from other bytes, when a reader resynchronizes. */
 export interface FrameSigns {
   readonly marker?: FrameMarker;
   readonly checkedBits: number;
   /** The name of the message that has all unlisted tags. */
   readonly unlisted?: string;
-  /** Set if the header has the length behind the tag. These instructions also measure a frame with an unknown tag. */
+  /** Set if the header has the length after the tag. These instructions also measure a frame with an unknown tag. */
   readonly instructions?: readonly Instruction[];
 }
 
-/** Plans the way to the end of a frame, or says why the frames of a family have none. */
+/** Plans how to find the end of a frame, or gives the reason why that is impossible for this family. */
 export function frameEnd(model: Model, family: Family): FrameEnd | { readonly reason: string } {
   const { line, maxSize, all } = model;
   const limit = maxSize === undefined ? {} : { maxSize: byteCount(maxSize) };
@@ -96,7 +96,7 @@ export function byteCount(size: string): number {
   return Number(count) * 1024 ** ["", "KiB", "MiB", "GiB"].indexOf(unit);
 }
 
-/** Plans twice, because only the first plan shows which of the parts that others use are needed before the end is known. */
+/** Plans twice, because only the first plan shows which referenced parts must be read before the end is known. */
 function versionBlock(
   version: VersionModel,
   family: Family,
@@ -133,7 +133,10 @@ class FrameBlocks {
     return block;
   }
 
-  /** After the length it goes on as long as parts have a fixed size, because wrong constants and tags are refused early. */
+  /**
+   * After the length, this continues as long as parts have a fixed size, so that wrong constants and tags are refused
+   * early.
+   */
   #parts(parts: readonly Part[], owner: string, knowsLength: boolean): Block {
     let hasLength = knowsLength;
     const blocks: Block[] = [];
@@ -174,7 +177,7 @@ class FrameBlocks {
     );
   }
 
-  /** The way from an unknown tag to the length, if it has the same place for all messages. */
+  /** The instructions from an unknown tag to the length, if the length is at the same position in all messages. */
   #anyHeader(choice: ChoiceStep, hasLength: boolean): Block | undefined {
     if (hasLength) return [];
     const places = sequencesOf(choice).map(({ parts }) => {

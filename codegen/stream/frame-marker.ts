@@ -10,7 +10,10 @@ export interface FrameMarker {
   readonly bytes: readonly number[];
 }
 
-/** The first constant of a header by which frames can be found among other bytes. One byte counts only at the start. */
+/**
+ * The first constant of a header by which frames can be found among other bytes. A single byte is used only if it is
+ * first.
+ */
 export function frameMarker({ frame }: Family, version: VersionModel): FrameMarker | undefined {
   let bits = 0;
   for (const part of frame.parts) {

@@ -43,7 +43,7 @@ export interface SwitchCase {
   readonly body: Block;
 }
 
-/** A choice by the number. Cases with the same body share it. */
+/** A switch on the current number. Cases with the same body share it. */
 export function switchOn(cases: readonly SwitchCase[], otherwise: Block): Block {
   const byBody = new Map<string, SwitchCase>();
   for (const { ranges, body } of cases) {

@@ -91,17 +91,17 @@ export class ScalarBlocks {
   }
 }
 
-/** Turns a number on the wire into what it counts. */
+/** Converts the current number from a length field to the size that it stands for. */
 export function scaled({ times, more }: Scale, isSigned: boolean, path: string): Block {
   return times === 1 && more === 0 && !isSigned ? [] : [{ op: "scale", times, more, path }];
 }
 
-/** Sets the number. */
+/** Sets the current number to a constant. */
 export function fixedNumber(number: number): Statement {
   return { op: "scale", times: 0, more: 0 - number, path: "" };
 }
 
-/** Finds the text that was just passed over among some. Decoders compare a tag with all of its bytes. */
+/** Looks up the text that was just skipped among `texts`. Decoders compare a tag with all of its bytes. */
 export function matchOf(
   step: BytesStep,
   texts: readonly string[],

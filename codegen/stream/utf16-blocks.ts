@@ -5,15 +5,15 @@ import { fixedNumber } from "./scalar-blocks.ts";
 
 const readUnit: Statement = { op: "read", bits: 16, isSigned: false, order: "big" };
 
-/** Passes over a text in UTF-16 and the code unit 0 that ends it. */
+/** Skips a text in UTF-16 and the zero code unit that ends it. */
 export const untilZeroUnit: Block = [
   fixedNumber(Number.MAX_SAFE_INTEGER),
   { op: "loop", size: 0, body: [readUnit, ...switchOn([{ ranges: only(0), body: [{ op: "last" }] }], [])] },
 ];
 
 /**
- * Passes over such a text, and gives each register the index that the text has in its list. It compares unit by unit, because
- * every `read` moves the mark at which `match` would begin.
+ * Skips such a text, and stores in each register the index of the text in that register's list. It compares unit by
+ * unit, because every `read` moves the mark at which `match` would begin.
  */
 export function matchUnits({ encoding }: BytesStep, registers: ReadonlyMap<string, readonly string[]>): Block {
   const store = (text: string | undefined): Block =>

@@ -24,10 +24,12 @@ import { type References, referenceOf } from "./references.ts";
 import { fixedNumber, matchOf, refusal, ScalarBlocks, scaled } from "./scalar-blocks.ts";
 import { matchUnits, untilZeroUnit } from "./utf16-blocks.ts";
 
-/** Only the transport can say where such a frame ends. */
+/** Thrown if a frame's bytes do not show where it ends, so that only the transport can delimit it. */
 export class NoEnd extends Error {}
 
-/** Makes the blocks that pass over the values of one version. They read only what sizes depend on, and constants. */
+/**
+ * Makes the blocks that skip the values of one version. They read only constants and the fields that sizes depend on.
+ */
 export class ValueBlocks {
   readonly scalars: ScalarBlocks;
   readonly #version: VersionModel;
@@ -46,7 +48,7 @@ export class ValueBlocks {
     this.#routines = routines;
   }
 
-  /** `prefixes`: the names under which later parts know the struct that has these parts. */
+  /** `prefixes` are the names by which later parts refer to the struct that has these parts. */
   parts(parts: readonly Part[], owner: string, prefixes: readonly string[] = []): Block {
     const lengthAt = parts.findIndex(({ role, step }) => role?.kind === "length" && step.kind !== "lacking");
     const walked = lengthAt === -1 ? parts : parts.slice(0, lengthAt + 1);
@@ -56,14 +58,16 @@ export class ValueBlocks {
     ]);
   }
 
-  /** Passes over the parts after a length, which is the number. It reads those that fields after the struct use. */
+  /**
+   * Skips the parts after a length, which is the current number. It reads only those that fields after the struct use.
+   */
   #counted(parts: readonly Part[], owner: string, prefixes: readonly string[]): Block {
     const lastUsed = parts.findLastIndex((part) => this.#prefixesUsing(part, prefixes).length > 0);
     if (lastUsed === -1) return [takeBytes];
     const bitsOf = (count: number) => fixedBits({ kind: "sequence", parts: parts.slice(0, count) }, this.#version);
     const last = parts.findIndex((_, index) => index >= lastUsed && (bitsOf(index + 1) ?? 1) % 8 === 0);
     if (last === -1) return this.parts(parts, owner, prefixes);
-    // The length finds the end also where the last field reaches to it.
+    // Store the length, because it gives the end even if the last field is a `rest`.
     const name = `length of ${owner}`;
     return [
       { op: "store", name },
@@ -81,7 +85,7 @@ export class ValueBlocks {
     return prefixes.filter((prefix) => fields.some(({ name }) => isUsed(`${prefix}.${name}`)));
   }
 
-  /** After a length the number says how many bytes follow. */
+  /** The block for one part. If the part is a length, the current number is then the number of bytes that follow. */
   part(part: Part, owner: string, prefixes: readonly string[] = []): Block {
     const fields = fieldsBeforeTrailer(part);
     if (fields === undefined) return this.scalars.field(part.step, () => this.#part(part, owner, prefixes));
@@ -200,7 +204,7 @@ export class ValueBlocks {
     }
   }
 
-  /** Passes over a value with a length. It looks inside only for parts that later ones may use. */
+  /** Skips a value with a length. It looks inside only for parts that later ones may use. */
   #scope(scope: ScopeStep, path: string, names: readonly string[]): Block {
     const { extent, step, trimmed } = scope;
     const isUsed =
@@ -227,7 +231,7 @@ export class ValueBlocks {
       for (const part of outer) this.#steps.set(part.name, part.step);
       const block = [...(depth === undefined ? [] : depthCheck(name, depth)), ...this.#value(step, name, prefixes)];
       for (const [part, earlier] of before) this.#steps.set(part, earlier);
-      // The parts of the type hide others of the same name only within it.
+      // The type's parts shadow outer parts of the same name only inside the type.
       const hidden = [...new Set(registersIn(block, "store"))].filter(
         (one) => !prefixes.some((prefix) => one.startsWith(`${prefix}.`)),
       );
@@ -245,7 +249,7 @@ export class ValueBlocks {
     return block.length <= 2 && block.every(({ op }) => op !== "switch" && op !== "loop") ? block : call;
   }
 
-  /** Passes over a text that decides on later parts. */
+  /** Skips a text that later parts depend on. */
   #text(step: BytesStep, path: string, names: readonly string[]): Block {
     const used = names.filter((name) => this.#references.has(name));
     const texts = new Map(used.map((name) => [name, this.#references.get(name) ?? []]));
@@ -265,7 +269,7 @@ export class ValueBlocks {
     return extent.kind === "stop" ? [{ op: "until", byte: extent.byte }] : [...this.#amount(extent, path), takeBytes];
   }
 
-  /** Sets the number to a length or count. Null has 0. */
+  /** Sets the current number to a length or count. For null it is 0. */
   #amount(extent: Exclude<Extent, { readonly kind: "stop" }>, path: string): Block {
     if (extent.kind === "end") throw new NoEnd(`${path} reaches to the end of the frame`);
     if (extent.kind === "fixed") return [fixedNumber(extent.count)];
@@ -330,7 +334,7 @@ export class ValueBlocks {
     return this.tagged(step, path, bodyOf, keepsUnknown ? content : refused);
   }
 
-  /** The numbers that a register has for some values. That of a text is its index. */
+  /** The register values that stand for `is` and `ranges`. A text is represented by its index. */
   #ranges({ is = [], ranges = [] }: Values, by: Decider): readonly NumberRange[] {
     const step = by.decider ?? this.#steps.get(by.part);
     const base = step && baseOf(step.kind === "optional" ? step.step : step, this.#version);

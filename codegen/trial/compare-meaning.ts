@@ -6,17 +6,17 @@ import { type Difference, propertyOf, shownValue } from "./difference.ts";
 import { isObject } from "./frames-file.ts";
 import { WireFacts } from "./wire-facts.ts";
 
-/** How a frame's value compares with the meaning that people gave it. */
+/** The result of comparing a frame's value with its expected `meaning`. */
 export interface Comparison {
   readonly difference: Difference | undefined;
-  /** Fields that the meaning calls otherwise: its name for each path. */
+  /** The fields that have another name in the meaning: that name, by path. */
   readonly renamed: ReadonlyMap<string, string>;
 }
 
 /**
- * Compares a value with a meaning in JSON. It is lenient where both say the same in another way: a tag, or the name of its message; a
- * number, or its name in an enum; bytes, or their text. Numbers that are no part of the value, such as lengths and flags, are compared
- * with what stood on the wire. A field can have another name if its value is the same.
+ * Compares a value with its expected meaning in JSON. It accepts equivalent forms: a tag or the name of its message, a
+ * number or its name in an enum, bytes or their text. Numbers that are not part of the value, such as lengths and
+ * flags, are compared with the wire. A field can have another name if its value is the same.
  */
 export function compareMeaning(
   meaning: Readonly<Record<string, unknown>>,
@@ -38,7 +38,7 @@ class Comparer {
     this.#facts = facts;
   }
 
-  /** `owners` are the paths below which the fields of the object can stand. */
+  /** `owners` are the paths under which the object's fields are looked up. */
   object(
     meaning: Readonly<Record<string, unknown>>,
     value: ValueRecord,
@@ -115,14 +115,16 @@ class Comparer {
     if (isPlain && String(found) === String(expected)) return true;
     if (typeof found === "number" && typeof expected === "number" && Math.fround(expected) === found) return true;
     if (found === expected) return true;
-    // A case without fields is no more than its tag.
+    // A case without fields can be given as just its tag.
     if (isRecord(found) && Object.keys(found).join() === "type") return this.#isTag(expected, found, [path]);
     const bytes = bytesOf(expected);
     if (found instanceof Uint8Array && bytes !== undefined && Buffer.compare(found, bytes) === 0) return true;
     return this.#isSameOnWire(expected, path);
   }
 
-  /** Compares with the number or the bytes at a path: those of a value, or a length, flag, constant or checksum that is no part of it. */
+  /**
+   * Compares with the number or bytes on the wire at a path. This also covers lengths, flags, constants and checksums.
+   */
   #isSameOnWire(expected: unknown, path: string): boolean {
     const number = this.#facts.numberOf(path);
     const plain = typeof expected === "boolean" ? Number(expected) : expected;
@@ -145,7 +147,7 @@ function bytesOf(expected: unknown): Uint8Array | undefined {
   try {
     return hex === undefined ? undefined : hex.trim() === "" ? new Uint8Array(0) : parseHex(hex);
   } catch (error) {
-    // Digits that spell no bytes are equal to nothing, so the difference shows them.
+    // Invalid hexadecimal digits match nothing, so they are reported as a difference.
     if (error instanceof HexError) return undefined;
     throw error;
   }

@@ -4,7 +4,7 @@ import { nearestName } from "../nearest-name.ts";
 
 /** A frame that was captured, and what it means. */
 export interface CapturedFrame {
-  /** A family of the schema, or a word for people. */
+  /** A family of the schema, or any other label. */
   readonly family: string | undefined;
   readonly name: string;
   readonly bytes: Uint8Array;

@@ -12,7 +12,7 @@ export function loadCodec(model: Model, wire: object, functions: OwnFunctions): 
   const wireImport = "hawser/wire";
   const source = emitCodec(model, { emit: ["typescript"], wireImport, importExtension: ".js", sourceName: "" });
   const { code } = transformSync(source, { loader: "ts", format: "cjs" });
-  // Plain copies, marked as modules, spare each call a getter.
+  // Plain copies, marked as modules, save a getter in each call.
   const require = (name: string) => ({ ...(name === wireImport ? wire : functions), __esModule: true });
   const module = { exports: {} };
   compileFunction(code, ["module", "require"])(module, require);

@@ -7,7 +7,7 @@ import { type Comparison, compareMeaning } from "./compare-meaning.ts";
 import type { Difference } from "./difference.ts";
 import { type CapturedFrame, isObject } from "./frames-file.ts";
 
-/** What became of a frame. */
+/** The result of trying one frame. */
 export interface Trial {
   readonly frame: CapturedFrame;
   /** The family as which it was read. */
@@ -23,7 +23,7 @@ export function tryFrame(frame: CapturedFrame, model: Model, functions: OwnFunct
   const all = (model.versions[0]?.families ?? []).map(({ name }) => name);
   const named = all.filter((name) => name === frame.family);
   const trials = (named.length > 0 ? named : all).map((family) => tryAs(frame, family, model, functions));
-  // A frame that is read belongs to the family more likely than one that is not, and so does one that is read further.
+  // Prefer the family that decodes the frame, or else the one that gets furthest.
   const [best] = trials.toSorted((a, b) => b.progress - a.progress);
   if (best === undefined) throw new Error("a schema has at least one family");
   return best.trial;
@@ -54,7 +54,7 @@ function tryAs(
   return { trial: { ...trial, renamed, difference: found }, progress };
 }
 
-/** Writes a value again, and finds the first byte that another one has replaced. */
+/** Encodes a decoded value again, and finds the first byte that differs from the frame. */
 function differenceInBytes(bytes: Uint8Array, reading: FrameReading, functions: OwnFunctions): Difference | undefined {
   const { family, version, value, message, parts } = reading;
   if (version === undefined || value === undefined) throw new Error("a frame with a problem has no value");

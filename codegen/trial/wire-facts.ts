@@ -1,7 +1,7 @@
 import type { FramePart } from "../interpret/frame-part.ts";
 import type { Plain } from "../model/model.ts";
 
-/** What stood on the wire, by the paths of a reading. */
+/** The raw numbers and bytes of a frame, by the paths of its reading. */
 export class WireFacts {
   readonly #frame: Uint8Array;
   readonly #parts: readonly FramePart[];
