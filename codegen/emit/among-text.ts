@@ -1,6 +1,6 @@
 import type { Values } from "../model/conditions.ts";
 
-/** How a language compares. */
+/** The comparison operators of a language. */
 export interface Operators {
   readonly equals: string;
   readonly and: string;
@@ -33,7 +33,7 @@ export function hasRanges(cases: readonly Values[]): boolean {
   return cases.some(({ ranges = [] }) => ranges.length > 0);
 }
 
-/** The condition that one of some holds. `truth` has the language's literals for false and true. */
+/** Joins conditions with "or". The last parameter has the language's literals for false and true. */
 export function anyText(conditions: readonly string[], or: string, [no, yes]: readonly [string, string]): string {
   return conditions.includes(yes) ? yes : conditions.filter((one) => one !== no).join(` ${or} `) || no;
 }

@@ -1,7 +1,7 @@
 import type { Scale } from "../model/model.ts";
 import type { Depth } from "../plan/inherited.ts";
 
-/** What a number on the wire counts: `length * 4 - 20`. */
+/** The size that a length field stands for: `length * 4 - 20`. */
 export function scaledText(number: string, { times, more }: Scale = { times: 1, more: 0 }): string {
   const product = times === 1 ? number : `${number} * ${times}`;
   if (more === 0) return product;

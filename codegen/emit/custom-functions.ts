@@ -1,11 +1,11 @@
 import type { Model, Step } from "../model/model.ts";
 import { stepSearch } from "../model/step-search.ts";
 
-/** The names of the schema's own functions that codecs call. */
+/** The names of the custom functions that codecs call. */
 export interface CustomFunctions {
   /** The names of the functions that read and write a `function<name>`. */
   readonly values: readonly string[];
-  /** The names of the functions that compute a `check<T, name>`. The checksums of the language are left out. */
+  /** The names of the functions that compute a `check<T, name>`, without the built-in checksums. */
   readonly checksums: readonly string[];
 }
 

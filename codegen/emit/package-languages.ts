@@ -8,7 +8,7 @@ import * as rust from "./rust/names.ts";
 
 /** What the rest of the generator knows about a language whose codec is a package with a runtime of its own. */
 export interface PackageLanguage {
-  /** The extension of its source files: those of the runtime, and that of the schema's own functions. */
+  /** The extension of its source files: those of the runtime, and that of the custom functions. */
   readonly extension: string;
   /** The paths of the files that the generator writes, from the output directory. */
   readonly files: RegExp;
@@ -18,7 +18,9 @@ export interface PackageLanguage {
   readonly valueNames: (name: string) => readonly string[];
   /** What a program declares for `check<T, name>`. */
   readonly checksumName: (name: string) => string;
-  /** Whether an entry of the package's folder has the schema's own functions. `text` gives nothing for a generated file. */
+  /**
+   * Whether an entry of the package's folder has the custom functions. `text` returns `undefined` for a generated file.
+   */
   readonly hasFunctions: (entry: string, text: () => string | undefined, needed: readonly string[]) => boolean;
 }
 
@@ -61,7 +63,7 @@ export const packageLanguages: Readonly<Record<PackageLanguageName, PackageLangu
 
 export type PackageLanguageName = Extract<OutputName, "python" | "go" | "rust">;
 
-/** All that a program must declare for the schema's own functions. */
+/** All names that a program must declare for the schema's custom functions. */
 export function neededNames({ valueNames, checksumName }: PackageLanguage, model: Model): readonly string[] {
   const { values, checksums } = customFunctions(model);
   return [...values.flatMap(valueNames), ...checksums.map(checksumName)];

@@ -1,4 +1,4 @@
-/** The schema has something that a codec in C or Rust cannot do. The message names it. */
+/** Thrown if the schema uses a feature that a target language does not support. The message names it. */
 export class Unsupported extends Error {
   override readonly name = "Unsupported";
 }
@@ -7,6 +7,6 @@ export class Unsupported extends Error {
 export function cannotSpell(language: string, value: unknown): Unsupported {
   const shown = JSON.stringify(value, (_, one) => (typeof one === "bigint" ? `${one}` : one));
   return new Unsupported(
-    `${language} cannot spell the default or constant ${shown}, because a function or another field says what it is`,
+    `${language} cannot express the default or constant ${shown}, because its type depends on a custom function or on another field`,
   );
 }

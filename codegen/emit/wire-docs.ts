@@ -2,7 +2,7 @@ import { describeChecks, describeLifetime, wireLine } from "../model/documentati
 import type { Lifetime, Part, Plain, Step } from "../model/model.ts";
 import { formulaText } from "../model/scaling.ts";
 
-/** Whether a part or value is not there as long as its owner. */
+/** Whether a part or value has another lifetime than its owner. */
 export function isYounger(part: Lifetime, owner: Lifetime): boolean {
   return part.since !== owner.since || part.removed !== undefined || part.deprecated !== undefined;
 }

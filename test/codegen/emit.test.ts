@@ -109,7 +109,7 @@ test.each(["python", "go", "rust", "c"] as const)(
     if (!loaded.ok) throw new Error(loaded.diagnostics.map(({ message }) => message).join("\n"));
     const options = { emit: [language], wireImport: "", importExtension: ".ts", sourceName: "chosen.yaml" } as const;
     expect(() => generate(loaded.document, options)).toThrow(Unsupported);
-    expect(() => generate(loaded.document, options)).toThrow("cannot spell the default or constant 2");
+    expect(() => generate(loaded.document, options)).toThrow("cannot express the default or constant 2");
   },
 );
 

@@ -60,7 +60,7 @@ export function wrapped(line: string): string {
 
 const columnsMax = 120;
 
-/** Compilers warn of comments with marks of direction, trigraphs, or the start of another comment. */
+/** Makes a line safe inside a C comment. Compilers warn of bidirectional marks, trigraphs and nested comment starts. */
 function harmless(line: string): string {
   return line.replaceAll(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, " ").replaceAll(/\*(?=\/)|\/(?=\*)|\?(?=\?)/g, "$& ");
 }
@@ -86,7 +86,10 @@ export function integerText(value: bigint | number): string {
   return number >= 2n ** 63n ? `${number}u` : `${number}`;
 }
 
-/** With `-fsingle-precision-constant` a plain `0.1` is a float, so a number that no float holds is an integer or a long double. */
+/**
+ * Prints a double. With `-fsingle-precision-constant` a plain `0.1` is a float, so a number that a float cannot hold is
+ * printed as an integer or a long double.
+ */
 export function floatText(value: number): string {
   if (!Number.isFinite(value)) return Number.isNaN(value) ? "WIRE_NAN" : `${value < 0 ? "-" : ""}WIRE_INFINITY`;
   if (Math.fround(value) !== value) return `(double)${Number.isSafeInteger(value) ? value : `${hexadecimal(value)}L`}`;
@@ -94,7 +97,7 @@ export function floatText(value: number): string {
   return /[.e]/.test(text) ? text : `${text}.0`;
 }
 
-/** Unlike decimal digits, these are not rounded on the way through a long double. */
+/** Prints a hexadecimal float. Unlike decimal digits, it is not rounded when it passes through a long double. */
 function hexadecimal(value: number): string {
   let [digits, exponent] = [Math.abs(value), 0];
   for (; digits >= 2; exponent++) digits /= 2;

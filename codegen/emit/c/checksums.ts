@@ -1,7 +1,7 @@
 import type { ChecksumAlgorithm } from "../../model/checksums.ts";
 import type { CWriter } from "./c-text.ts";
 
-/** The parameters of the functions for checksums. The bytes in the hole count as zeros. */
+/** The parameters of the checksum functions. The hole is the checksum's own bytes, which count as zeros. */
 export const checksumParameters = "bytes, size_t hole, size_t hole_size";
 
 /** Prints the body of the function for a checksum of the schema language. */
@@ -30,7 +30,10 @@ export function printChecksum(writer: CWriter, algorithm: ChecksumAlgorithm): vo
   }
 }
 
-/** It takes four bits at a time. That table has 16 entries, where one for bytes would take a kilobyte of flash. */
+/**
+ * The CRC function processes four bits at a time. Its table has 16 entries, where one for bytes would take a kilobyte
+ * of flash.
+ */
 function printCrc(
   writer: CWriter,
   { width, poly, init, refin, refout, xorout }: Extract<ChecksumAlgorithm, { kind: "crc" }>,

@@ -17,7 +17,10 @@ import { CLiterals } from "./literals.ts";
 import { type CNames, checksumName } from "./names.ts";
 import type { CTypes } from "./value-types.ts";
 
-/** Collects the functions and constants of the source, and the declarations of the public ones. Each is there only if something uses it. */
+/**
+ * Collects the functions and constants of the source, and the declarations of the public ones. Each is emitted only if
+ * something uses it.
+ */
 export class CodecFile {
   readonly model: Model;
   readonly types: CTypes;
@@ -25,7 +28,7 @@ export class CodecFile {
   readonly literals: CLiterals;
   readonly decoders: DecoderPlan;
   readonly encoders: EncoderProgram;
-  /** The type of what the schema's own writers remember within a message, if they have one. */
+  /** The type of the state that custom writers share within a message, if they have any. */
   readonly memoryType: string | undefined;
   /** The end of the header. */
   readonly header: CWriter = new CWriter();
@@ -116,7 +119,7 @@ export class CodecFile {
     return `&${this.constant("forms", "wire_forms", forms)}`;
   }
 
-  /** The checksum of some bytes, as a number or with `isBytes` as bytes. Only those of the language take a hole. */
+  /** The checksum of some bytes, as a number or with `isBytes` as bytes. Only built-in checksums take a hole. */
   checksum(name: string, bytes: string, isBytes: boolean, hole = "0, 0"): string {
     const algorithm = checksumAlgorithm(name);
     if (algorithm === undefined && !isBytes) return `${checksumName(name)}(${bytes})`;

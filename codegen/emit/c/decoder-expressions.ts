@@ -9,7 +9,7 @@ import { type CodecFile, patternRefusal } from "./codec-file.ts";
 import { localName, type Scope } from "./names.ts";
 import { lengthText } from "./numbers.ts";
 
-/** Spells the expressions and conditions of one function of a decoder. */
+/** Prints the expressions and conditions of one decoder function. */
 export class DecoderExpressions {
   readonly names: Scope;
   /** The locals that are read right into the message, by their ids. */

@@ -8,7 +8,10 @@ export interface Definition {
   readonly code: string;
 }
 
-/** Splits a file after each line that ends a definition outside of braces, comments and conditions. What defines no name has none. */
+/**
+ * Splits a file after each line that ends a definition outside of braces, comments and preprocessor conditions. A piece
+ * that defines no name gets no `names`.
+ */
 export function definitionsIn(source: string): readonly Definition[] {
   const definitions: Definition[] = [];
   const bareLines = bareCode(source).split("\n");

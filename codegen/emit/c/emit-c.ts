@@ -83,7 +83,7 @@ export function emitC(
   }));
 }
 
-/** The spelling of a schema's types. `functions` is the source of its own functions. */
+/** The C types of a schema. `functions` is the source of its custom functions. */
 export function typesOf(model: Model, functions: string | undefined): CTypes {
   const runtime = [...runtimeOf(model, "h", 1), ...runtimeOf(model, "c", 1)].flatMap(({ names }) => names);
   const own = definitionsIn(functions ?? "").flatMap(({ names }) => names);
@@ -100,7 +100,7 @@ function runtimeOf(
   const source = ["wire", "stream"].map((name) => runtimeSource(`c/runtime/${name}.${extension}`)).join("\n");
   return definitionsIn(
     source
-      // On a line the delimiters end the frames, so readers need no finder and no search.
+      // With `frame.line` delimiters end the frames, so readers need no finder and no search.
       .replaceAll(/#ifndef PROTO_WIRE_LINE\n([^#]*)(?:#else\n([^#]*))?#endif\n/g, line === undefined ? "$1" : "$2")
       // Only with `trailingZeros` does the size of a frame depend on the bytes that an encoder counts.
       .replaceAll(/#ifdef PROTO_WIRE_TRIMS\n(.*?)(?:#else\n(.*?))?#endif\n/gs, trims ? "$1" : "$2")
@@ -110,7 +110,10 @@ function runtimeOf(
   );
 }
 
-/** The header needs the types of the schema's own functions, so the codec cannot be written without them. */
+/**
+ * The definitions in the source of the custom functions. The header needs their types, so the codec cannot be generated
+ * without them.
+ */
 function ownDefinitions(model: Model, source: string | undefined): readonly Definition[] {
   const definitions = definitionsIn(source ?? "");
   const { values, checksums } = customFunctions(model);

@@ -21,7 +21,7 @@ export function familyNames(types: CTypes, { typeName }: Family): Readonly<Recor
   const { names } = types;
   const verb = (name: string) => names.lower(`the function ${name} of ${typeName}`, `${name}_${typeName}`);
   const macro = (name: string) => names.upper(`the ${name} of ${typeName}`, `${typeName}_${name}`);
-  // The names of a schema's types were public first, so the function gives way to one that has its name.
+  // The names of a schema's types were public first, so on a clash the function gets another name.
   const sizeOf = acronymSnakeCase(`size_of_${typeName}`);
   const isTaken = types.declarations.some(({ name }) => acronymSnakeCase(name) === sizeOf);
   return {
@@ -100,7 +100,7 @@ export function emitScales(file: CodecFile): void {
   }
 }
 
-/** Emits the most elements or bytes that the constraints of fields allow, for the arrays of programs. */
+/** Emits the maximum count or length that each field's constraints allow, so that programs can size their arrays. */
 export function emitFieldBounds({ header, model, names, types }: CodecFile): void {
   for (const record of types.declarations) {
     for (const { name, part } of record.kind === "record" ? record.fields : []) {
@@ -151,7 +151,7 @@ export function emitBounds(file: CodecFile, family: Family): void {
     define("A buffer of this size holds every such frame as it is on the line.", names.lineMax, `${size}u`);
   }
   const isSearched = model.line === undefined && familiesWithEnds(model).some((one) => one.family.name === family.name);
-  // One more than `wire_kept_bytes`, because a full buffer makes room at once.
+  // One more than `wire_kept_bytes`, because a full buffer is compacted at once.
   const searchBytes = 8 * frameMax + 129;
   if (isSearched && searchBytes < sizeMax) {
     define(
@@ -159,7 +159,7 @@ export function emitBounds(file: CodecFile, family: Family): void {
       names.searchBytes,
       `${searchBytes}u`,
     );
-    // One can wait at each byte of the largest frame, and one where the reader lost its way.
+    // A candidate can be pending at each byte of the largest frame, plus one where the reader lost sync.
     define(
       `With so many candidates, ${names.find} forgets no place at which a frame begins.`,
       names.searchCandidates,
@@ -185,7 +185,7 @@ export function emitBounds(file: CodecFile, family: Family): void {
 
 type Bounds = ReturnType<typeof planBounds>;
 
-/** A greater bound helps nobody, and does not fit a machine of 32 bits. */
+/** A larger bound would be useless, and would not fit a 32-bit machine. */
 const sizeMax = 2 ** 30;
 
 export function emitDecode(file: CodecFile, family: Family): void {
@@ -245,8 +245,8 @@ export function emitEncode(file: CodecFile, family: Family): void {
 }
 
 /**
- * An encoder without room counts its bytes, so the size needs no code of its own for each message. With `readsFrame` the schema's own
- * writers look at earlier bytes, and only a real frame has the right size.
+ * An encoder without a buffer counts its bytes, so the size needs no separate code for each message. With `readsFrame`
+ * custom writers look at earlier bytes, so only a real frame gives the right size.
  */
 export function emitSizeOf(file: CodecFile, family: Family, readsFrame: boolean): void {
   const isWithVersion = isVersioned(file.model);

@@ -19,7 +19,7 @@ class TypesFile {
   readonly #structs = new CWriter();
   /** By key: false while a struct waits for those that it contains. */
   readonly #isComplete = new Map<string, boolean>();
-  /** What structs only point to. It can come after them. */
+  /** The types that structs only point to. They can be declared after those structs. */
   readonly #later: Shape[];
   readonly #maps: Shape[] = [];
 

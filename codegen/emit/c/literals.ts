@@ -8,7 +8,7 @@ import type { CTypes, Member } from "./value-types.ts";
 
 export type Comparison = "<" | ">" | ">=" | "==" | "!=";
 
-/** Spells the defaults and constants of a schema, and comparisons with them. */
+/** Prints the defaults and constants of a schema, and comparisons with them. */
 export class CLiterals {
   readonly #types: CTypes;
 
@@ -100,7 +100,10 @@ export class CLiterals {
     }
   }
 
-  /** Compares a value with a number, a text or the name of an enum's value. Compilers warn of what the type decides already. */
+  /**
+   * Compares a value with a number, a text or the name of an enum value. It avoids comparisons whose result the type
+   * already determines, because compilers warn of them.
+   */
   compare(value: string, wanted: Shape, operator: Comparison, bound: bigint | number | string | Uint8Array): string {
     const { shapes } = this.#types;
     const shape = shapes.resolved(wanted);

@@ -41,7 +41,7 @@ export class CNames {
   readonly #public = new PublicNames("C");
   readonly #given = new Map<string, string>();
 
-  /** `runtime` has the names that the runtime defines, and `own` those of the schema's own functions. */
+  /** `runtime` has the names that the runtime defines, and `own` those of the custom functions. */
   constructor(protocol: string, runtime: readonly string[], own: readonly string[]) {
     const reserved = new Set([...runtime, ...own]);
     this.prefix = protocol;

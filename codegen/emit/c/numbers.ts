@@ -31,7 +31,7 @@ function isUsual(bits: number): boolean {
   return bits === 16 || bits === 32 || bits === 64;
 }
 
-/** What a number on the wire counts, as an `int64_t`. `isHuge` says that its type is `uint64_t`. */
+/** The size that a length field stands for, as an `int64_t`. With `isHuge` the field's type is `uint64_t`. */
 export function lengthText(number: string, isHuge: boolean, scale: BoundedScale | undefined): string {
   const { times = 1, more = 0, limit } = scale ?? {};
   const bounded = isHuge

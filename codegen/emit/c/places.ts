@@ -7,7 +7,7 @@ export interface Place {
   readonly text: string;
   readonly shape: Shape;
   readonly isBoxed?: boolean;
-  /** The statements that say that an option is there, or which case a union has, on the way to this place. */
+  /** The statements that mark the options and union cases on the path to this place as present. */
   readonly marks?: readonly string[];
 }
 

@@ -90,7 +90,7 @@ class Printer {
 
   // ------------------------------------------------------------------ places
 
-  /** Lets a local live where it ends up, so that nothing is copied and little is on the stack. */
+  /** Stores a local directly in its final place, so that nothing is copied and little is on the stack. */
   #place(value: Expression, wanted: Place): void {
     if (value.kind !== "record" && (value.kind !== "local" || typeof value.type === "string")) return;
     const place = narrowed(this.#types, wanted, this.#x.shapeOf(value));
@@ -110,7 +110,7 @@ class Printer {
     return { text: this.#x.name(local), shape: this.#x.shapeOf(local) };
   }
 
-  /** Says that a place has a value of a shape, and returns where that value is. */
+  /** Marks a place as holding a value of a shape, and returns where that value is. */
   #enter(wanted: Place, shape: Shape): Place {
     const place = narrowed(this.#types, wanted, shape) ?? wanted;
     for (const mark of place.marks ?? []) this.#writer.line(mark);

@@ -3,8 +3,8 @@ import { type CWriter, quoted, sized } from "./c-text.ts";
 import type { CodecFile } from "./codec-file.ts";
 
 /**
- * Prints the way to the end of a frame as a function that can stop for more bytes. It goes on at the step `state->next`, so each byte is
- * looked at once. Returns its name.
+ * Prints the function that finds the end of a frame, and returns its name. The function can stop for more bytes and
+ * resume at the step `state->next`, so it reads each byte once.
  */
 export function printFinder(file: CodecFile, wanted: string, instructions: readonly Instruction[]): string {
   const name = file.names.internal(`finder ${JSON.stringify(instructions)}`, `measure_${wanted}`);

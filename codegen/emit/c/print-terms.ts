@@ -9,7 +9,7 @@ import { localName, type Scope } from "./names.ts";
 import { lengthText } from "./numbers.ts";
 import { printDecoder } from "./print-decoder.ts";
 
-/** Spells the terms of one function of an encoder. */
+/** Prints the terms of one encoder function. */
 export class TermPrinter {
   readonly names: Scope;
   readonly #file: CodecFile;

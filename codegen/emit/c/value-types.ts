@@ -17,12 +17,12 @@ export interface Alternative extends Member {
 
 type OtherName = readonly [own: string, shared: string];
 
-/** Spells shapes in C. */
+/** Maps shapes to C types. */
 export class CTypes {
   readonly shapes: Shapes;
   readonly names: CNames;
   readonly #circular = new Map<string, boolean>();
-  /** By the key of a record its fields by name, and by that of a union its cases by their keys. */
+  /** By shape key: the fields of a record by name, or the cases of a union by their keys. */
   readonly #members = new Map<string, ReadonlyMap<string, Member>>();
   /** By key, the types of fields with `by`. The first such field names the type. */
   readonly #choices = new Map<string, string>();
@@ -54,7 +54,10 @@ export class CTypes {
     return this.names.lower(`the choice of ${record}.${field}`, `${record}_${field}`);
   }
 
-  /** The names that a field with `by` would have alone, if another field has named its type. The field has the last of the types. */
+  /**
+   * The names that a field with `by` would have had if another field had not named its type first. The last entry of
+   * `types` is the field's own type.
+   */
   otherNames(record: Shape, field: string): Readonly<Record<"types" | "constants", readonly OtherName[]>> {
     const { names } = this;
     const [{ name }, { shape }] = [this.shapes.declared("record", record), this.field(record, field)];
@@ -101,7 +104,7 @@ export class CTypes {
     if ("of" in shape) return `${shape.kind === "option" ? "optional" : `${shape.kind}_of`}_${inner(shape.of)}`;
     if (shape.kind === "custom") return valueNames(shape.name)[0];
     if (!("name" in shape)) return acronymSnakeCase(shape.kind);
-    // A struct `Text` is not the text of the language.
+    // Keeps a struct named `Text` apart from the built-in text type.
     return acronymSnakeCase(shape.name).replace(/^(?:[uif]\d+|bool|bytes|text|uuid|ipv[46]|unknown_case)$/, "$&_");
   }
 
@@ -268,7 +271,9 @@ export class CTypes {
     return shape.kind === "option" ? [this.value(shape)] : [];
   }
 
-  /** An upper bound for `sizeof` on a machine with pointers of this size. The type of a schema's own function has none. */
+  /**
+   * An upper bound for `sizeof` on a machine with pointers of this size. The type of a custom function has no bound.
+   */
   sizeOf(wanted: Shape, pointer: number): number {
     return this.#layout(wanted, pointer).size;
   }

@@ -22,7 +22,7 @@ class Tables {
   readonly #uses = new Map<LuaValue, number>();
   readonly #places = new Map<LuaValue, LuaCode>();
 
-  /** The one table that stands for all with the same content. */
+  /** Returns the canonical instance of all tables with the same content. */
   only(value: LuaValue): LuaValue {
     if (typeof value !== "object" || value instanceof LuaCode) return value;
     const entries = entriesOf(value).map(([key, entry]) => [key, this.only(entry)] as const);

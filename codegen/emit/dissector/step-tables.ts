@@ -101,7 +101,7 @@ export class StepTables {
     return table;
   }
 
-  /** Lengths and flags that must have their idle value if nothing has used them by now. */
+  /** The lengths and flags that must have their unused value if nothing has used them by this point. */
   #unusedTable(isDue: (field: UnusedField) => boolean): readonly LuaTable[] | undefined {
     const due = (this.#unused ?? []).filter(isDue);
     return due.length === 0

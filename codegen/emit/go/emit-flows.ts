@@ -7,8 +7,8 @@ import { GoWriter } from "./go-text.ts";
 import { goName, type PackageNames } from "./names.ts";
 
 /**
- * Emits `service.go`, in which each command, query and kind of work has the type of its answers. The program supplies
- * the transport.
+ * Emits `service.go`, in which each command, query and job type has the type of its answers. The program supplies the
+ * transport.
  */
 export function emitFlows(model: Model, names: PackageNames, packageName: string): Readonly<Record<string, string>> {
   const calls = callsOf(model);

@@ -44,7 +44,7 @@ export function appendText(step: NumberStep, text: string, type: string): string
   return `b = ${library}.AppendUint${bits}(b, ${converted(text, type, `uint${bits}`)})`;
 }
 
-/** The statement that sets a number at an offset where room was left for it. */
+/** The statement that patches a number into the bytes reserved at an offset. */
 export function setText(step: NumberStep, offset: string, text: string): string {
   const { bits, order } = step;
   if (step.longer !== undefined)
@@ -62,8 +62,8 @@ export function byteOrder(order: "big" | "little"): string {
 }
 
 /**
- * What a number on the wire counts, as an `int64`. One that is too large for a length stays too large. `isWhole` says that it is no part
- * of another expression, because gofmt puts spaces there.
+ * The size that a length field stands for, as an `int64`. A value that is too large for a length stays too large.
+ * `isWhole` means that the result is not part of another expression, which changes gofmt's spacing.
  */
 export function lengthText(text: string, type: string, scale: BoundedScale | undefined, isWhole = false): string {
   const { times = 1, more = 0, limit } = scale ?? {};

@@ -8,7 +8,7 @@ import { lengthText } from "./numbers.ts";
 import { printDecoder } from "./print-decoder.ts";
 import { receiver } from "./value-types.ts";
 
-/** Spells the terms of one function of an encoder. The variable `b` has the frame from its first byte on. */
+/** Prints the terms of one encoder function. The variable `b` has the frame from its first byte on. */
 export class TermPrinter {
   readonly names: LocalNames;
   readonly #file: CodecFile;

@@ -5,7 +5,7 @@ import { bytesText, quoted } from "./go-text.ts";
 import { std } from "./libraries.ts";
 import { customType, fieldNames, type PackageNames } from "./names.ts";
 
-/** Spells shapes, and values of them, in Go. */
+/** Maps shapes, and values of them, to Go. */
 export class GoTypes {
   readonly shapes: Shapes;
   readonly #names: PackageNames;
@@ -43,12 +43,12 @@ export class GoTypes {
     return ["bytes", "list", "map", "option", "union", "chosen"].includes(this.#inGo(shape).kind);
   }
 
-  /** Whether an option holds its value after a pointer: the value cannot be nil, or nil has a meaning for it already. */
+  /** Whether an option needs a pointer: the value itself cannot be nil, or nil already has a meaning for it. */
   needsPointer(shape: Shape): boolean {
     return !this.canBeNil(shape) || this.#inGo(shape).kind === "option";
   }
 
-  /** Different shapes can have one type in Go, which then takes the place of `any`. */
+  /** If all shapes of a field with `by` have the same Go type, that type is used instead of `any`. */
   #inGo(shape: Shape): Shape {
     const target = this.shapes.resolved(shape);
     return target.kind === "chosen" && this.text(target) !== "any" ? this.#inGo(target.among[0] as Shape) : target;
@@ -160,7 +160,7 @@ export function integerType({ bits, isSigned }: IntegerShape): string {
   return `${isSigned ? "int" : "uint"}${bits}`;
 }
 
-/** A value as what a field or method belongs to. Go follows one pointer by itself. */
+/** A value as the receiver of a field or method. Go dereferences one pointer by itself. */
 export function receiver(value: string): string {
   return value.startsWith("**") ? `(${value.slice(1)})` : value.replace(/^\*/, "");
 }

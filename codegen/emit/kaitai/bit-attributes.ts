@@ -9,8 +9,9 @@ import { countMax } from "./sizes.ts";
 import { validNumber, validPrefix } from "./valid.ts";
 
 /**
- * Values that begin within a byte, or end there. Between whole bytes Kaitai reads only integers, of any number of bits. So texts and
- * bytes become arrays of bytes, 64-bit numbers become two halves, and signed numbers become their bits.
+ * Attributes for values that start or end inside a byte. Off a byte boundary Kaitai reads only integers, of any number
+ * of bits. So texts and bytes become arrays of bytes, 64-bit numbers become two halves, and signed numbers become their
+ * unsigned bits.
  */
 export class BitAttributes {
   readonly #file: KsyFile;
@@ -20,7 +21,10 @@ export class BitAttributes {
   #isPacked = false;
   /** Which bit of a byte comes first. */
   #order: "big" | "little" = "big";
-  /** Whether a type has said that order. Without that, released readers give a number of another byte order as its bytes. */
+  /**
+   * Whether a type has set that order explicitly. Otherwise, as in released readers, a number of another byte order is
+   * returned as its bytes.
+   */
   #isOwnOrder = false;
 
   constructor(file: KsyFile) {
@@ -39,7 +43,7 @@ export class BitAttributes {
     return isFlag || this.#bitCount % 8 !== 0 || (this.#isPacked && this.canRead(value));
   }
 
-  /** Whether a value can be read there. */
+  /** Whether Kaitai can read a value at an unaligned position. */
   canRead({ step }: PlacedValue): boolean {
     return (
       isSimple(step) && (fixedBits(step) !== undefined || (step.kind === "bytes" && step.extent.kind === "prefix"))

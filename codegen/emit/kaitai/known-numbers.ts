@@ -9,7 +9,7 @@ interface Known {
   readonly step: BaseStep;
   /** Whether the attribute is a value of an enum. */
   readonly isNamed: boolean;
-  /** Each of its numbers is the `value` of a type, and has only its bits. */
+  /** Whether the number is wrapped in a type as its `value`, and is read as unsigned bits. */
   readonly isWrapped?: boolean;
 }
 
@@ -17,7 +17,10 @@ interface Known {
 export class KnownNumbers {
   readonly #outer: KnownNumbers | undefined;
   readonly #known = new Map<string, Known>();
-  /** Where the bytes begin that the type is read from; `undefined` in types that can be anywhere. */
+  /**
+   * The expression for the frame offset at which this type's bytes start; `undefined` in named types, which can be
+   * anywhere.
+   */
   readonly #start: string | undefined;
 
   private constructor(outer: KnownNumbers | undefined, start: string | undefined) {
@@ -35,11 +38,11 @@ export class KnownNumbers {
     return new KnownNumbers(undefined, undefined);
   }
 
-  /** For a type in this one. `hasSize`: its bytes are cut out of those around it, and counted from their own start. */
+  /** For a type inside this one. With `hasSize` it gets a substream, whose positions count from its own start. */
   inner(hasSize = false): KnownNumbers {
     const outer = this.#start?.replaceAll(/(?<![.\w])_(?=io|parent)/g, "_parent._");
     if (outer === undefined || !hasSize) return new KnownNumbers(this, outer);
-    // By the time that the type is read, the type around it comes after its bytes.
+    // When the inner type is read, the outer stream is already positioned after its bytes.
     return new KnownNumbers(this, `${outer} + _parent._io.pos - _io.size`);
   }
 
@@ -62,7 +65,7 @@ export class KnownNumbers {
     return numberOf(this.#find(name));
   }
 
-  /** What a length or count says. */
+  /** The expression for the size that a length or count field stands for. */
   scaled(name: string, scale: Scale): string {
     return scaledText(this.number(name), scale);
   }
@@ -127,7 +130,7 @@ function bodiesAround(field: Part, parts: readonly Part[]): readonly string[] {
   return [];
 }
 
-/** An attribute, with the way to it from the present type. */
+/** An attribute, with the path to it from the current type. */
 type Found = Known & { readonly path: string };
 
 function numberOf({ path, step, isNamed, isWrapped }: Found): string {

@@ -3,7 +3,7 @@ import type { KnownNumbers } from "./known-numbers.ts";
 import type { KsyAttribute, KsyEnum, KsyType } from "./ksy.ts";
 import { UniqueNames } from "./names.ts";
 
-/** Names the types that are made for one place. */
+/** The key and name of a type that is generated for one place. */
 export interface Owner {
   readonly key: string;
   readonly name: string;

@@ -52,8 +52,8 @@ function tagged(file: KsyFile, tags: Tags, choice: ChoiceStep, known: KnownNumbe
 }
 
 /**
- * Kaitai begins every type at a byte. So where the tag shares a byte with other fields, it is read ahead, and the type of the message
- * has them all.
+ * Kaitai starts every type at a byte boundary. So if the tag shares a byte with other fields, it is read ahead, and the
+ * message's type contains all those fields.
  */
 function sharedTag(file: KsyFile, tags: Tags, choice: ChoiceStep, { known, beforeTag }: MessagePlace): KsyType {
   const tag: Part = { name: tags.name, step: tags.step, since: 1 };
@@ -106,7 +106,7 @@ export function messageType(
 ): string | undefined {
   const { name = "", doc = "" } = sequence.type ?? {};
   if (parts.every((part) => part.step.kind === "lacking")) return undefined;
-  // Padding counts from the start of the frame, which a message inside another one does not know.
+  // Padding counts from the start of the frame, but a nested message does not know its offset.
   const place = known.position === undefined && hasPadding(sequence, file.version) ? " apart" : "";
   const owner = { key: `message ${name} ${layoutKey(sequence, file.version)}${place}`, name: `m_${snakeCase(name)}` };
   return file.type(owner.key, owner.name, () => ({

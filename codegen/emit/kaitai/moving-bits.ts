@@ -10,8 +10,9 @@ import { type PlacedValue, placed, placedPart } from "./placed-value.ts";
 import { ValueAttributes } from "./value-attributes.ts";
 
 /**
- * Values that share bytes with a struct, a list, a condition or a choice. Kaitai Struct goes on to the next byte between a number of bits
- * and a type, but not between two types. So each number has a type here, with the number as its `value`.
+ * Attributes for values that share bytes with a struct, a list, a condition or a choice. Kaitai Struct skips to the
+ * next byte between a bit field and a type, but not between two types. So each number here is wrapped in a type, as its
+ * `value`.
  */
 export class MovingBits {
   readonly #file: KsyFile;

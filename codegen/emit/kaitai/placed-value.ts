@@ -59,8 +59,9 @@ function compositeOf(step: Step, version: VersionModel): NamedType | undefined {
 }
 
 /**
- * Why readers cannot know where a value ends; `undefined` if they do. Kaitai Struct cannot go on after it, except in a scope around it.
- * `isApart`: the value is in a named type, which can be anywhere. `entered`: the types that were looked at already.
+ * Why readers cannot tell where a value ends; `undefined` if they can. Kaitai Struct cannot continue after such a
+ * value, except in an enclosing scope. With `isApart` the value is in a named type, whose offset is unknown. `entered`
+ * has the types that were already visited.
  */
 export function whyEndless(
   step: Step,

@@ -102,7 +102,7 @@ export class Sequence {
         ? withinByte
         : whyEndless(part.step, version, this.#known.position === undefined);
     this.#isClosed = why !== undefined;
-    // The type of a struct shows what is before such a value.
+    // A struct keeps its type, which parses the fields before the unreadable value.
     const isStruct = value.step.kind === "sequence" && value.presence === undefined && !isShifted;
     if (why !== undefined && !isStruct) {
       this.seq.push(rawAttribute(value, why));
@@ -146,7 +146,7 @@ export class Sequence {
     return presence.kind === "rest" ? "not _io.eof" : this.#known.condition(presence, presence, this.#file.version);
   }
 
-  /** What a reader can say about a number that the encoder writes by itself. */
+  /** Adds the validation or doc for a field that the encoder computes. */
   #withRole(attribute: KsyAttribute, { step, doc }: PlacedValue, role: Role | undefined): KsyAttribute {
     if (role?.kind === "check") {
       const note = `By the function ${role.function}, which Kaitai Struct does not have: not checked.`;
@@ -175,7 +175,7 @@ export class Sequence {
     return Number.isSafeInteger(number) ? { ...attribute, valid: number } : attribute;
   }
 
-  /** What a length counts is a type of its own: so no reader goes beyond its end. */
+  /** The fields after a length get their own type, so that no reader goes beyond that length. */
   #afterLength(name: string, scale: Scale, rest: readonly Part[]): void {
     const present = rest.filter((part) => part.step.kind !== "lacking");
     if (present.length === 0) {
@@ -232,7 +232,7 @@ export class Sequence {
 const afterPlainBytes = `From here on these are plain bytes. ${dependsOnPlainBytes}`;
 const withinByte = "They begin within a byte, where Kaitai Struct reads only numbers.";
 
-/** Parts from one whole byte to the next. */
+/** The parts between two byte boundaries. */
 interface Stretch {
   readonly parts: readonly Part[];
   /** A text or another value of whole bytes is among them, after a flag of a bit-packed version. */
@@ -267,13 +267,16 @@ function movingStretches(parts: readonly Part[], version: VersionModel): readonl
   return stretchesOf(parts, version).filter(({ isMoving }) => isMoving);
 }
 
-/** The last parts, from the whole byte on after which they end inside one. */
+/** The parts after the last byte boundary, if they end inside a byte. */
 function inLastByte(parts: readonly Part[], version: VersionModel): readonly Part[] {
   const last = stretchesOf(parts, version).at(-1);
   return last === undefined || last.end.bit === 0 ? [] : last.parts;
 }
 
-/** The fields before a trailer are cut out of the frame in whole bytes. So they take the header's fields that share their first byte. */
+/**
+ * The fields before a trailer are a substream of whole bytes. So the header fields that share their first byte move
+ * into it.
+ */
 function withSharedByteInBody(parts: readonly Part[], version: VersionModel): readonly Part[] {
   const at = parts.findIndex((part) => bodyOf(part) !== undefined);
   const [body, shared] = [parts[at], at === -1 ? [] : inLastByte(parts.slice(0, at), version)];

@@ -8,9 +8,9 @@ import { castType, validPrefix } from "./valid.ts";
 /** The greatest count that all targets support. */
 export const countMax: bigint = 2n ** 31n - 1n;
 
-/** Where bytes end that are counted. */
+/** The input for sizing bytes that have a length. */
 interface Sizing {
-  /** The name of a number right before them. */
+  /** The id of the length prefix. */
   readonly id: string;
   readonly extent: Extent;
   readonly checks: readonly Checks[];

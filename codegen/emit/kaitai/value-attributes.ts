@@ -204,7 +204,7 @@ export class ValueAttributes {
     return this.#file.attributes({ parts, known: this.#known.inner(), owner: this.#owner });
   }
 
-  /** A type that uses numbers around it belongs to its place. All others are shared. */
+  /** A type that refers to outer numbers is specific to its place. All others are shared. */
   #partName(notation: string, type: PlacedValue["type"], step: Step): Owner {
     if (type?.kind === "alias" && type.outer === undefined)
       return { key: namedKey(type), name: `a_${snakeCase(type.name)}` };
@@ -266,7 +266,7 @@ export class ValueAttributes {
   }
 }
 
-/** All bytes that are left, where no reader can know more. */
+/** An attribute with all remaining bytes, for where readers cannot parse any further. */
 export function rawAttribute({ name, doc }: PlacedValue, why: string): KsyAttribute {
   const reason = `From here on these are plain bytes. ${why}`;
   return { id: fieldId(name), doc: doc === undefined ? reason : `${doc}\n\n${reason}`, "size-eos": true };
@@ -277,7 +277,7 @@ export function trimmedNote(size: number): string {
   return `Plain bytes, because the zeros at their end are left out, which Kaitai Struct cannot add. With them there are ${size}.`;
 }
 
-/** Kaitai's name of an encoding. It cannot escape the bytes that are no UTF-8. */
+/** Kaitai's name for an encoding. Kaitai cannot escape invalid bytes, so `utf-8-escaped` becomes plain UTF-8. */
 function encodingName(encoding: string | undefined): string {
   if (encoding === undefined || encoding === escapedUtf8) return "UTF-8";
   if (encoding === "latin1") return "ISO-8859-1";

@@ -7,7 +7,7 @@ import { roleLines } from "./part-roles.ts";
 import { proseLines } from "./prose.ts";
 import { docOfType, fieldLimits, lifetimeLines, scalingLines, typeLines, withoutOptional } from "./type-facts.ts";
 
-/** What has fields. `around` has all parts that these can depend on. */
+/** A message, struct or case. `around` has all parts that its fields can depend on. */
 export interface FieldOwner extends Lifetime {
   readonly fields: readonly Part[];
   readonly around?: readonly Part[];

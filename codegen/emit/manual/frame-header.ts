@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { fieldsOf, sequencesOf } from "../../model/measure.ts";
 import type { ChoiceStep, Family, Part } from "../../model/model.ts";
 
-/** What all frames of a family have alike. */
+/** The header and trailer that all frames of a family share. */
 export interface FrameHead {
   /** The parts before the tag. */
   readonly opening: readonly Part[];
@@ -46,7 +46,7 @@ function findHead({ frame }: Family): FrameHead {
 function inAll(part: Part, messages: readonly (readonly Part[])[]): Part | undefined {
   const others = messages.map((parts) => parts.find((one) => isSame(one, part)));
   if (others.includes(undefined)) return undefined;
-  // A length that some messages do not use is always 0 in them, which says nothing about the others.
+  // A length that some messages do not use is a constant 0 in them, but that does not hold for the other messages.
   const isAlike = others.every((other) => isDeepStrictEqual(other?.role, part.role));
   return isAlike ? part : { ...part, role: { kind: "used" } };
 }

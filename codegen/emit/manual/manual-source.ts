@@ -205,7 +205,10 @@ export function messagesNamed(name: string, { model }: ManualSource): readonly F
   return byName.get(name) ?? [];
 }
 
-/** A manual asks for a message wherever it is named: a search each time would take the square of their number. */
+/**
+ * A cache, because a manual looks a message up wherever it is named, and a linear search each time would take quadratic
+ * time.
+ */
 const messagesByName = new WeakMap<Model, ReadonlyMap<string, readonly FamilyMessage[]>>();
 
 export function messageLink(family: Family, message: Described, source: ManualSource): LinkInline {

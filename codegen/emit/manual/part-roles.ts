@@ -9,7 +9,7 @@ import type { ManualSource } from "./manual-source.ts";
 import { constantText } from "./notation.ts";
 import { byteCount } from "./sizes.ts";
 
-/** What writes a part that is not a value, when a value is there, and what else its type does not say. */
+/** Describes a computed part's role, a value's presence condition, and other facts that its type does not show. */
 export function roleLines(part: Part, siblings: readonly Part[], source: ManualSource): Lines {
   const { step } = part;
   const inner = baseOf(step.kind === "optional" ? step.step : step, source.model.all);
@@ -76,7 +76,7 @@ function ownRole({ name = "", role, step: own }: Part, siblings: readonly Part[]
   }
 }
 
-/** What a later part takes from an earlier one. */
+/** Describes how a later part uses an earlier one. */
 function useLines(name: string, { name: user = "", step }: Part, { model }: ManualSource): Lines {
   const lines: Phrase[] = [];
   if (step.kind === "optional" && step.by.kind === "part" && step.by.part === name)
@@ -101,7 +101,7 @@ function extentOf(step: Step): Extent | undefined {
   return step.kind === "bytes" || step.kind === "list" || step.kind === "scope" ? step.extent : undefined;
 }
 
-/** The number on the wire, `times` over, is `more` than what it counts. */
+/** Describes a length with a scale, where `size = number * times - more`. */
 function scaledPhrase({ times, more }: Scale, counted: Phrase): Phrase {
   const difference = more === 0 ? [] : [more > 0 ? `${more} more than ` : `${-more} less than `];
   return times === 1 ? [...difference, ...counted] : [`${times} times the number is `, ...difference, ...counted];

@@ -2,7 +2,7 @@ import type { Line, Model } from "../../model/model.ts";
 import { anchorOfFamily } from "./anchors.ts";
 import { type Block, code, joined, link, type Phrase, paragraph } from "./block.ts";
 
-/** Describes how frames lie on a line, and what opens a conversation. */
+/** Describes `frame.line` and `frame.openings`. */
 export function streamBlocks({ line, openings = {} }: Model): Block[] {
   const linked = (name: string): Phrase => [link(anchorOfFamily(name), name)];
   const opened = Object.entries(openings).map(([family, names]) =>

@@ -14,7 +14,7 @@ import {
 } from "./block.ts";
 import { isEverywhere, lifetimeText, type ManualSource } from "./manual-source.ts";
 
-/** Shows what a service stores: its tables, and its kinds of timers. Other schemas get no section. */
+/** Shows what a service stores: its tables and its timer types. Other schemas get no section. */
 export function storageSections(source: ManualSource): readonly Section[] {
   const { model } = source;
   const tables = Object.entries(model.tables ?? {}).map(([name, table]) => {

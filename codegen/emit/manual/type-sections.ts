@@ -62,7 +62,7 @@ function typeSection(type: NamedType, source: ManualSource): Section {
   ]);
 }
 
-/** What a value takes from the values around it, and how many of them can be of its own type. */
+/** Describes the outer fields that a type uses, and its maximum nesting depth. */
 function placeBlocks({ name, outer = [], depth }: NamedType): Block[] {
   const fields = joined(
     outer.map((part): Phrase => [code(part.name)]),
@@ -113,7 +113,7 @@ function aliasBlocks({ unit, as, step, example }: NamedType, source: ManualSourc
   return [{ kind: "listing", items }];
 }
 
-/** What the greatest numbers announce. */
+/** Describes the markers of a number with `longer` forms. */
 function longerPhrases({ bits, longer = [] }: NumberStep): Phrase[] {
   const first = 2 ** bits - longer.length;
   return longer.map((next, index) => {

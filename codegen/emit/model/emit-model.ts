@@ -15,8 +15,8 @@ export function modelJson(model: Model): object {
 }
 
 /**
- * Bounds are always texts, and so are other integers beyond 2^53 and floats that JSON does not have. Their places say which texts
- * are numbers.
+ * Bounds are always strings, and so are other integers beyond 2^53 and floats that JSON lacks. Readers can tell from
+ * the key which strings are numbers.
  */
 function jsonValue(key: string, value: unknown): unknown {
   if (typeof value === "bigint") return key === "null" && isSafe(value) ? Number(value) : String(value);

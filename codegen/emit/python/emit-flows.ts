@@ -6,8 +6,8 @@ import { className, checksumName as functionName } from "./names.ts";
 import { docstring, PythonWriter } from "./python-text.ts";
 
 /**
- * Emits `service.py`, in which each command, query and kind of work has the types of its answers. The program supplies
- * the transport. The package does not export the module's names, so they cannot clash with those of the schema.
+ * Emits `service.py`, in which each command, query and job type has the types of its answers. The program supplies the
+ * transport. The package does not export the module's names, so they cannot clash with those of the schema.
  */
 export function emitFlows(model: Model): Readonly<Record<string, string>> {
   const calls = callsOf(model);

@@ -65,7 +65,8 @@ class MessagesFile {
     const together = circle.length === 0 ? [type] : circle;
     for (const used of together.flatMap(({ step }) => this.#typesIn(step)))
       if (!together.includes(used)) this.type(used);
-    // Classes can name what comes later, because their annotations are not evaluated. Other names for types are.
+    // Classes can refer to later names, because their annotations are not evaluated. Aliases are evaluated, so they
+    // must wait.
     for (const { name } of together) this.classes(this.#shapes.named(name));
     const waiting = new Set(together);
     const declare = (one: NamedType): void => {
@@ -115,7 +116,7 @@ class MessagesFile {
     } else if (one.kind === "alias") {
       const use = (used: string) => (this.#known.has(className(used)) ? className(used) : `"${className(used)}"`);
       const text = typeText(one.of, { ...this.#context(undefined), use });
-      // A name in quotes is no operand of `|`.
+      // A quoted name cannot be an operand of `|`.
       const type = /" \||\| "/.test(text) ? `"${text.replaceAll('"', "")}"` : text;
       this.#alias(one.name, type, [one.doc, wireLine(...wireParts(one.type.step, one.type.unit))]);
     }
@@ -183,7 +184,9 @@ export function hasDefault({ step, isOptionalLater, default: given }: Part): boo
   return step.kind === "optional" || isOptionalLater === true || given !== undefined;
 }
 
-/** The field from which on a dataclass takes only keywords, because one without a default follows one with a default. */
+/**
+ * The first keyword-only field of a dataclass. It needs one if a field without a default follows one with a default.
+ */
 export function keywordOnlyFrom(fields: readonly Part[]): Part | undefined {
   const first = fields.findIndex(hasDefault);
   return first !== -1 && fields.slice(first).some((part) => !hasDefault(part)) ? fields[first] : undefined;

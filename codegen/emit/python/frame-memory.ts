@@ -2,7 +2,7 @@ import type { Step } from "../../model/model.ts";
 import { usesFunctions } from "../../plan/uses-functions.ts";
 import type { Context } from "./codec-module.ts";
 
-/** `, memory` for a value that needs what the schema's own functions remember about the frame. */
+/** `, memory` for a value that needs the state which custom functions share within a frame. */
 export function memoryArgument(step: Step, { version }: Pick<Context, "version">): string {
   return usesFunctions(step, version) ? ", memory" : "";
 }

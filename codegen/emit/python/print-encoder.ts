@@ -150,7 +150,7 @@ class Printer {
     const { default: given = null } = part;
     const isPresent = `${local} is not None`;
     if (given === null) return isPresent;
-    // The schema can have a number that is rounded to single precision on its way.
+    // A default may be rounded to single precision, so compare with both forms.
     const defaults = new Set([true, false].map((isRounded) => file.value(given, part.step, family, isRounded)));
     const isPlain = hasPlainEquality(part, this.#context);
     const differs = (one: string) => (isPlain ? `${local} != ${one}` : `not wire.is_same(${local}, ${one})`);
@@ -223,7 +223,7 @@ class Printer {
     );
   }
 
-  /** Takes the default of a field for an absent value where the field has no place. */
+  /** Treats a field's default as absent where its `when` does not hold. */
   #dropDefault({ part, value, presence }: WriteOperationOf<"given">): void {
     if (presence === undefined || !hasConditionalDefault(part)) return;
     const hasPlace =
@@ -431,7 +431,7 @@ class Printer {
     chunks.push({ text, size: undefined });
   }
 
-  /** Prints operations among bits or in whole bytes, and returns their chunks. */
+  /** Prints operations inside or outside a bit run, and returns their chunks. */
   #printedAt(start: string, bitOrder: Context["bitOrder"], operations: readonly WriteOperation[]): Chunks {
     const [context, values] = [this.#context, this.#values];
     this.#context = { ...context, bitOrder };
@@ -453,7 +453,7 @@ class Printer {
   }
 }
 
-/** Whether `==` is enough. It takes 0.0 for -0.0, and does not take a tuple for a list. */
+/** Whether `==` is exact enough. It treats 0.0 and -0.0 as equal, and a tuple and a list as different. */
 function hasPlainEquality({ step }: Part, { file }: Context): boolean {
   let base = baseOf(step, file.model.all);
   while (base.kind === "lacking" || base.kind === "optional" || base.kind === "scope")

@@ -21,7 +21,7 @@ export interface TypeContext {
   readonly use: (name: string) => string;
   /** The same for names of other modules. */
   readonly need: (name: Imported) => string;
-  /** Other names for types are replaced by these types, as a type checker sees them. */
+  /** If set, aliases are replaced by their types, as a type checker sees them. */
   readonly withoutAliases?: boolean;
 }
 

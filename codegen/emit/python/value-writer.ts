@@ -35,8 +35,8 @@ import { bytesLiteral, type PythonWriter, quoted } from "./python-text.ts";
 import { annotation, canBeNull, hasNull } from "./value-types.ts";
 
 /**
- * Emits code that checks values and makes bytes of them. The first check of a value is that of its exact type, and only a value of
- * another type takes the slow way through `wire.py`.
+ * Emits code that checks values and converts them to bytes. The first check of a value is for its exact type, and only
+ * a value of another type takes the slow path through `wire.py`.
  */
 export class ValueWriter {
   readonly chunks: Chunks;

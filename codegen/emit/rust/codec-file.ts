@@ -15,7 +15,7 @@ import { floatText, type Lines, quoted } from "./rust-text.ts";
 import type { RustTypes } from "./rust-types.ts";
 import { Spelling, type Value } from "./spelling.ts";
 
-/** Collects the contents of `codec.rs`. A function or constant is there only if something uses it. */
+/** Collects the contents of `codec.rs`. A function or constant is emitted only if something uses it. */
 export class CodecFile {
   readonly model: Model;
   readonly decoders: DecoderPlan;
@@ -88,7 +88,7 @@ export class CodecFile {
     ]);
   }
 
-  /** The checksum of some bytes. That of the schema's own function has any type, and all others are `u64`. */
+  /** The checksum of some bytes. A custom checksum can have any type, and all built-in ones are `u64`. */
   checksum(name: string, bytes: string): string {
     const plan = planChecksum(name);
     if (plan.kind === "own") return `super::functions::${valueName(name)}(${bytes})`;

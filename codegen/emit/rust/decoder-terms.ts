@@ -11,14 +11,14 @@ import { bytesText, quoted } from "./rust-text.ts";
 import { keyOf, type RustType } from "./rust-types.ts";
 import { byteType, type Value } from "./spelling.ts";
 
-/** Spells the locals, expressions and errors of one function of a decoder. */
+/** Prints the locals, expressions and errors of one decoder function. */
 export class DecoderTerms {
   readonly scope: LocalScope = new LocalScope("data", "error", "one");
   /** The variable with the bytes that are read: the frame, or a copy of some. Values cannot borrow from a copy. */
   data = "data";
   readonly #file: CodecFile;
   readonly #family: Family | undefined;
-  /** A local has the type of what it got, which is not always the one that the plan names. */
+  /** A local has the type of its assigned value, which is not always the one that the plan names. */
   readonly #locals = new Map<number, Value>();
 
   constructor(file: CodecFile, family: string) {

@@ -41,7 +41,7 @@ class JsonPrinter {
   readonly #model: Model;
   readonly #spelling: Spelling;
   readonly #shapes: Readonly<Record<string, Extended>>;
-  /** Other names for types have no type in Rust that could know their shapes, so constants have them. */
+  /** An alias has no Rust type that could carry its shape, so a constant holds the shape. */
   readonly #constants = new Map<string, string>();
   readonly #unprinted: Lines[] = [];
   readonly #scope = new Scope("FIELDS", "CONSTANTS", "NAMES");

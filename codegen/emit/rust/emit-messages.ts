@@ -123,7 +123,7 @@ class ItemPrinter {
     return item?.declared?.doc || "See its type.";
   }
 
-  /** Nothing says which case a union would have, or what a function's value would be. */
+  /** Unions and the values of custom functions have no obvious default. */
   #hasDefault(type: RustType): boolean {
     const item = this.#types.item(type);
     if (item?.kind !== "struct")

@@ -11,7 +11,7 @@ import { bytesText, quoted } from "./rust-text.ts";
 import type { RustType } from "./rust-types.ts";
 import type { Value } from "./spelling.ts";
 
-/** Spells the terms of one function of an encoder. The variable `out` has the frame. */
+/** Prints the terms of one encoder function. The variable `out` has the frame. */
 export class EncoderTerms {
   readonly scope: LocalScope = new LocalScope("out", "error", "memory", "used");
   readonly #file: CodecFile;

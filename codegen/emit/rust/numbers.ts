@@ -34,7 +34,7 @@ export function numberBytes(spelling: Spelling, step: NumberStep | FloatStep, va
   return `&${receiver(number)}.to_${endian(order)}_bytes()`;
 }
 
-/** What a number on the wire counts. One that is too large for a length stays too large. */
+/** The size that a length field stands for. A value that is too large for a length stays too large. */
 export function lengthOf(spelling: Spelling, given: Value, { times, more }: Scale = { times: 1, more: 0 }): Value {
   const value = spelling.number(given);
   const fits = value.type.kind === "integer" && 2 ** value.type.bits * times <= 2 ** 60;

@@ -21,7 +21,7 @@ export class PendingWrites {
     return plus(["out.offset()", ...sizes.filter((size) => typeof size === "string")].join(" + "), fixed);
   }
 
-  /** Every offset names all sizes that are held back, so they must be few. */
+  /** Every offset expression includes all pending sizes, so their number is limited. */
   get isFull(): boolean {
     return this.#writes.length >= 16 || this.#writes.filter(({ size }) => typeof size === "string").length > 2;
   }

@@ -74,7 +74,7 @@ class Printer {
     return `Result<${this.#planned.returnsEnd ? `(${type}, usize)` : type}, WireError>`;
   }
 
-  /** The function of a message takes the fields of the header for its own. Other functions only look at earlier fields. */
+  /** A message's function takes ownership of the header's fields. Other functions only borrow earlier fields. */
   #isLent({ isNested, returnsEnd }: DecoderFunction, type: RustType): boolean {
     return (isNested || returnsEnd) && !this.#spelling.types.isCopy(type);
   }

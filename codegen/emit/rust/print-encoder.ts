@@ -35,9 +35,9 @@ class Printer {
   /** The variables that a later statement sets, and the offsets at which a later one writes a number. */
   readonly #changed = new Set<Term>();
   readonly #patched = new Set<Term>();
-  /** The bytes that are left for the numbers which are not written yet, by their offsets. */
+  /** The bytes reserved for numbers that are not written yet, by their offsets. */
   readonly #rooms = new Map<Term, Write>();
-  /** The offset of the next bytes, if they are such a room. */
+  /** The offset of the next bytes, if they are reserved for such a number. */
   #nextRoom: Variable | undefined;
 
   constructor(file: CodecFile) {
@@ -156,7 +156,7 @@ class Printer {
     const { text, type } = terms.opened(one.value);
     const arms = one.cases.map(({ into, body }) => {
       const { key, type: inner } = spelling.types.variantOf(into.shape)?.variant ?? { key: "", type: this.#type(into) };
-      // Each arm hides the union with its own part of it.
+      // Each arm shadows the union's variable with its own variant.
       if (inner !== undefined) terms.bind(into, { text, type: inner });
       return [
         spelling.path(type, key) + (inner === undefined ? "" : `(${receiver(text)})`),
@@ -264,7 +264,7 @@ class Printer {
     }
   }
 
-  /** Bytes of any size wait only for a length that counts them. */
+  /** Variable-size bytes stay pending only while a length that counts them is pending. */
   #hold(write: Write): Lines {
     const before = this.#pending.isFull ? this.#pending.flush() : [];
     if (this.#nextRoom !== undefined) this.#rooms.set(this.#nextRoom, write);
@@ -277,7 +277,7 @@ class Printer {
     const room = at && this.#rooms.get(at);
     if (at !== undefined) this.#rooms.delete(at);
     const isHeld = room !== undefined && this.#pending.has(room);
-    // If the number's room is written already, the printer keeps the pending bytes back, because they come after that room.
+    // If the number's reserved bytes are already written, the pending bytes come after them and can stay pending.
     const before = () => (room === undefined ? this.#pending.flush() : isHeld ? this.#pending.flushBefore(room) : []);
     if (step.kind === "float" || !isVarint(step)) {
       const number =
@@ -288,7 +288,7 @@ class Printer {
       room.bytes = bytes;
       return [];
     }
-    // A few bytes of a fixed size are written faster with their room than apart from it.
+    // A few fixed-size bytes are written faster together with the reserved bytes than separately.
     const isJoined = isHeld && this.#pending.isFixed;
     const number = step.coding === "zigzag" ? `wire::zigzag(${this.#terms.as(value, signedType)})` : this.#wide(value);
     const [name, others] =

@@ -28,9 +28,9 @@ export type RustType = { readonly alias?: string | undefined } & (
 /** A declaration of `messages.rs`. `name` is always that in Rust, and `key` that in the schema. */
 export type Item = { readonly name: string } & Readonly<
   | { kind: "struct"; declared: RecordDeclaration; members: readonly Member[] }
-  /** A family or a union. A case without fields has no type. Without `declared`, the types that an earlier field chooses from. */
+  /** A family or a union. A case without fields has no type. Without `declared`, the types of a field with `by`. */
   | { kind: "union"; declared: UnionDeclaration | undefined; members: readonly Variant[] }
-  /** An open one is a number with constants, so that no value has two forms. */
+  /** An open enum is a number with constants, so that no value has two representations. */
   | { kind: "enum"; declared: EnumDeclaration; isOpen: boolean; members: readonly Variant[] }
   /** An alias that contains itself is a struct with the one field `0`. */
   | { kind: "alias" | "newtype"; declared: AliasDeclaration; members: readonly [Member] }
@@ -215,7 +215,7 @@ export class RustTypes {
   #boxCircles(): void {
     const users = this.#users(false);
     const left = new Map(this.items.map((item) => [item.name, typesIn(item, false).filter(isItem).length]));
-    // Takes away what contains only types without circles, which leaves few items to search from.
+    // Removes the items that contain only non-recursive types, which leaves few items to search from.
     const plain = [...left].filter(([, count]) => count === 0).map(([name]) => name);
     for (const name of plain)
       for (const user of users.get(name) ?? [])

@@ -13,7 +13,10 @@ export interface Value {
   readonly type: RustType;
 }
 
-/** Spells types and values for one file. `prefix` leads to the module of the messages: `m::`, or nothing within it. */
+/**
+ * Prints types and values for one file. `prefix` is the path to the module of the messages: `m::`, or nothing within
+ * it.
+ */
 export class Spelling {
   readonly types: RustTypes;
   readonly #prefix: string;
@@ -24,7 +27,7 @@ export class Spelling {
     this.#prefix = prefix;
   }
 
-  /** The lines that import what has been spelled so far. */
+  /** The lines that import the names printed so far. */
   get imports(): Lines {
     return [...this.#imports].sort().map((path) => `use ${path};`);
   }
@@ -155,7 +158,7 @@ export class Spelling {
     return value.type.kind === "bool" ? { text: `u8::from(${value.text})`, type: byteType } : value;
   }
 
-  /** The plans assign a value to anything that can hold it, and do not say how it gets in there. */
+  /** Converts a value to a type that can hold it. The plans assign such values without an explicit conversion. */
   converted(value: Value, to: RustType): string {
     const { text, type: from } = value;
     if (keyOf(from) === keyOf(to)) return text;

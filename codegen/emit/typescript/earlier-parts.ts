@@ -9,7 +9,7 @@ import type { Context } from "./codec-file.ts";
 import { numberOfEnumName } from "./emit-enums.ts";
 import { typeText } from "./value-type.ts";
 
-/** What the code has of an earlier part that others use. */
+/** The expressions by which generated code refers to an earlier part. */
 export interface EarlierPart {
   /** The expression for its value. */
   readonly value: string;
@@ -83,7 +83,7 @@ export function decidingText({ file, version }: Context, by: Decider, earlier: E
   return { text, isFlag: base.kind === "number" && base.value === "boolean" };
 }
 
-/** The condition under which an earlier part says that a value is there. */
+/** The condition on an earlier part under which a value is present. */
 export function isMet(by: Extract<Presence, { readonly kind: "part" }>, { text, isFlag }: Deciding): string {
   const { is, ranges, isNot } = by;
   if (ranges !== undefined) return amongText(text, by, typeScriptOperators);

@@ -96,7 +96,10 @@ function partMember(
   };
 }
 
-/** What lets the client of a service meet a server with another version of the schema, or with another state of a draft. */
+/**
+ * The members that let a service's client talk to a server with another version of the schema, or with another state of
+ * a draft.
+ */
 function versionMembers({ name, typeName }: Family, model: Model): readonly CodecMember[] {
   const isCall = name === "command" || name === "query";
   if (serviceOf(model) === undefined || !(isCall || name === "work" || name === "serverRequest")) return [];

@@ -19,9 +19,9 @@ import { numberName } from "./number-functions.ts";
 import { printSourceFile } from "./source-file.ts";
 
 /**
- * Emits the text of `codec.ts` for web pages: the forms of the messages as data, which `runtime/wire/small.ts` follows. It is
- * slower than the other codec, and far less to load. It knows what the schemas of hawser's own client have, in one version:
- * `test/codegen/small-codec.test.ts` compares the two codecs.
+ * Emits the text of `codec.ts` for web pages: the layouts of the messages as data, which `runtime/wire/small.ts`
+ * interprets. It is slower than the other codec, and much smaller. It supports only the features that the schemas of
+ * hawser's own client use, in one version. `test/codegen/small-codec.test.ts` compares the two codecs.
  */
 export function emitSmallCodec(model: Model, typesFrom: string, options: GenerateOptions): string {
   const [version, ...others] = model.versions;
@@ -160,12 +160,15 @@ export function decode${typeName}(frame: Uint8Array): { readonly version: ${numb
   }
 }
 
-/** An optional field of a later version is left out. Callers of a small codec must not give one that may not be lost. */
+/**
+ * An optional field of a later version is left out. Callers of a small codec must not set such a field if its value
+ * must not be lost.
+ */
 function isPresent({ step, default: preset }: SequenceStep["parts"][number]): boolean {
   return step.kind !== "lacking" || preset !== undefined;
 }
 
-/** Throws for what a step says and the forms of `small.ts` would drop. */
+/** Throws if a step has a feature that `small.ts` would silently ignore. */
 function requireExpressible(step: Step): void {
   const { checks = [] } = step;
   const extent = "extent" in step ? step.extent : undefined;

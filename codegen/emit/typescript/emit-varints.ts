@@ -21,8 +21,8 @@ export function writeVarint(file: CodecFile, number: NumberStep, at: string, val
 }
 
 /**
- * The expression that writes a varint at `at` as the length prefix of the bytes up to `end`. They begin after its shortest form, and
- * move if it needs more room. The expression gives their new end.
+ * The expression that writes a varint at `at` as the length prefix of the bytes up to `end`. They begin after its
+ * shortest form, and move if it needs more space. The expression returns their new end.
  */
 export function setVarintLength(file: CodecFile, number: NumberStep, at: string, end: string, scale: Scale): string {
   const name = number.longer === undefined ? `wire.setLength${codingName(number)}` : longerLength(file, number);
@@ -40,7 +40,7 @@ function longerName(file: CodecFile, number: NumberStep): string {
   return file.nameFor(`U${number.bits}Or${next}`, `longer ${JSON.stringify([number.bits, orders, next])}`);
 }
 
-/** The numbers that announce others, with those others. */
+/** The markers of a number with `longer` forms, each with the form that follows it. */
 function announced(number: NumberStep): readonly { readonly first: number; readonly next: NumberStep | null }[] {
   const { longer = [], bits } = number;
   return longer.map((next, index) => ({ first: 2 ** bits - longer.length + index, next }));

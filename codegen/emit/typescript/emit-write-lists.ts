@@ -132,7 +132,7 @@ function emitMap(
       writer.writeLine(`const entryValue = value[entryKey] as ${typeText(map.item, context)};`);
       writer.writeLine("key = entryKey;");
       values.value(anonymousValue(map.key, "entryKey", `${name}Key`), "entryKey");
-      // The languages write the entries of a map in different orders, so none of several counts as the last.
+      // Languages write map entries in different orders, so in a map with several entries none is treated as the last.
       const isFollowed = followedText(values.fields, ["keyCount > 1"]);
       followedIf(values.fields, isFollowed, () =>
         values.value(anonymousValue(map.item, "entryValue", `${name}Value`), "entryValue"),

@@ -8,7 +8,7 @@ import type { ValueWriter } from "./emit-write-value.ts";
 import { setFunction, wireFunction } from "./number-functions.ts";
 import { literalText } from "./schema-literals.ts";
 
-/** Emits code that writes what is always the same. */
+/** Emits code that writes a constant. */
 export function emitConstantWrite(
   writer: CodeBlockWriter,
   { file, bitOrder }: Context,

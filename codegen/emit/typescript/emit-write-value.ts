@@ -50,7 +50,7 @@ export function earlierFields(inherited: Inherited, around: Surroundings = withO
   return { ...placeOf(inherited), sizeFields, givenFields, sizes: new Map() };
 }
 
-/** The room for a size field. */
+/** The bytes reserved for a size field. */
 export interface ReservedSize {
   /** Gives the statement that writes the number. */
   readonly set: (number: string) => string;
@@ -288,7 +288,7 @@ export class ValueWriter {
     return { base: end, delta: 0 };
   }
 
-  /** Emits the number, byte or nothing that says where written bytes end, and their constraints. */
+  /** Emits the length prefix or terminator of bytes that are already written, and the checks of their constraints. */
   #bounded(
     value: WireValue,
     extent: Extent,

@@ -24,7 +24,7 @@ export function caseName(file: CodecFile, unionName: string, { type }: MessageSt
   return file.nameFor(unionName + type.name, `case ${unionName} ${type.name}`);
 }
 
-/** The type of a struct or union, not another name for it. */
+/** The type of a struct or union, with aliases resolved. */
 export function baseTypeText(context: Context, { step }: WireValue): string {
   const name = ownerName(step, context.version);
   return name === undefined ? typeText(step, context) : context.file.type(name);

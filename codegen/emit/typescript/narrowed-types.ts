@@ -196,7 +196,7 @@ function decisionsOf(properties: readonly Part[]): ReadonlyMap<Part, readonly De
   return decisions;
 }
 
-/** A type for some values of a field that decides. Without `plain` they have no case. */
+/** A type for some values of a deciding field. Without `plain` these are the values that have no case. */
 interface DeciderValue {
   readonly plain?: Plain | undefined;
   readonly text: string;

@@ -11,7 +11,7 @@ export function numberRead(step: NumberStep, at: string, path: string): string {
   return `${wireFunction("read", step)}(bytes, ${at}${throwsOnRead(step) ? `, ${path}` : ""})`;
 }
 
-/** Size in bytes of a number that always has the same. */
+/** The size in bytes of a fixed-size number. */
 export function numberSize({ bits }: NumberStep): number {
   return bits / 8;
 }
@@ -21,7 +21,7 @@ export function setFunction({ bits, order }: NumberStep): string {
   return `wire.setU${bits}${suffixOf(bits, order)}`;
 }
 
-/** The statement that writes a number that is known to fit. With `bitOrder` it is among bits. */
+/** The statement that writes a number that is known to fit. With `bitOrder` it is inside a bit run. */
 export function setNumber(step: NumberStep, at: string, number: string, bitOrder: BitOrder | undefined): string {
   if (bitOrder === undefined) return `${setFunction(step)}(target, ${at}, ${number});`;
   return `wire.putBits(target, ${at}, ${step.bits}, ${number}, ${bitOrder === "little"});`;

@@ -10,7 +10,10 @@ import { customSizer } from "./emit-custom-codecs.ts";
 import { literalText } from "./schema-literals.ts";
 import { codecType } from "./value-type.ts";
 
-/** An upper bound for the bytes of the frame of `message` in `version`. A refused version still needs room for the header. */
+/**
+ * An upper bound for the size of the frame of `message` in `version`. An unsupported version still needs space for the
+ * header.
+ */
 export function sizeMaxText(file: CodecFile, family: Family): string {
   const { header, entries } = file.sizes;
   const versions = entries.get(family.name) ?? [];

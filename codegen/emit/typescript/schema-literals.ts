@@ -3,7 +3,10 @@ import type { Literal } from "../../plan/literals.ts";
 import type { Shapes } from "../../plan/shapes.ts";
 import type { SchemaValue } from "../../schema/document.ts";
 
-/** Spells a default or constant. `isRounded`: numbers of single precision are as a decoder gives them, not as the schema has them. */
+/**
+ * Prints a default or constant. With `isRounded`, single-precision numbers are as a decoder returns them, not as the
+ * schema has them.
+ */
 export function literalText(literal: Literal, shapes: Shapes, isRounded = true): string {
   const { shape } = literal;
   const inner = (one: Literal) => literalText(one, shapes, isRounded);

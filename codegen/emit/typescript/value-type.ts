@@ -7,13 +7,13 @@ import type { CodecFile, Context } from "./codec-file.ts";
 export interface TypeContext {
   /** Is called with every generated type that the text needs, and returns its name. */
   readonly use?: (name: string) => string;
-  /** The text is that of another name for a type which contains itself. `Record` cannot say this. */
+  /** Set for a recursive alias, which `Record` cannot express. */
   readonly isRecursive?: boolean;
   /** The type of the values of one of the schema's custom functions. */
   readonly ownType?: (name: string) => string;
 }
 
-/** Spells a shape. */
+/** Prints the TypeScript type of a shape. */
 export function shapeText(shape: Shape, context: TypeContext = {}): string {
   const { use = String, isRecursive, ownType } = context;
   const inner = (one: Shape) => shapeText(one, context);
@@ -37,7 +37,7 @@ export function shapeText(shape: Shape, context: TypeContext = {}): string {
   }
 }
 
-/** Spells a shape in the codec, which imports what the type needs. */
+/** Prints the type of a shape in the codec, and adds the imports that it needs. */
 export function codecType(shape: Shape, file: CodecFile): string {
   const ownType = (name: string) => `wire.OwnValue<typeof ${file.customFunction(name)}>`;
   return shapeText(shape, { use: (name) => file.type(name), ownType });

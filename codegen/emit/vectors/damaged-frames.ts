@@ -8,16 +8,16 @@ import { greatest, unusedTag } from "../../model/unused-tag.ts";
 import type { RefusalRule } from "./refusal-rules.ts";
 import { contentOf } from "./vector-source.ts";
 
-/** A frame with one fault, and the place of the fault. */
+/** A frame with one defect, and the place of the defect. */
 export interface DamagedFrame {
-  /** The place and the kind of fault: `.items/count-beyond`. */
+  /** The place and the kind of defect: `.items/count-beyond`. */
   readonly id: string;
   readonly rule: RefusalRule;
   readonly bytes: Uint8Array;
   readonly note: string;
 }
 
-/** Every fault that a part of a frame can have on its own. */
+/** Every defect that a part of a frame can have on its own. */
 export function damagedFrames(frame: WrittenFrame, part: WrittenPart, version: VersionModel): readonly DamagedFrame[] {
   return [...cut(frame, part), ...overwritten(frame, part, version), ...overlong(frame, part, version)];
 }
@@ -207,7 +207,7 @@ function texts(
   ].filter(({ bytes }) => bytes.length * 8 <= part.bitCount);
 }
 
-/** Bytes that are no character of an encoding, if it has such. */
+/** Bytes that are invalid in an encoding, if there are any. */
 function noCharacters(encoding: string): ReturnType<typeof texts> {
   const index = charactersOf(encoding)?.indexOf(0xfffd) ?? -1;
   if (isUtf16(encoding)) return [{ name: "encoding", bytes: [0xdc, 0xdc], note: "Half of a surrogate pair." }];
@@ -234,7 +234,7 @@ function withBytes(frame: Uint8Array, bit: number, bytes: readonly number[]): Ui
   return copy;
 }
 
-/** A copy in which the last bit of a part is another. */
+/** A copy in which the last bit of a part is flipped. */
 export function withLastBit(
   { bytes }: WrittenFrame,
   { bit, bitCount }: WrittenPart,

@@ -12,7 +12,7 @@ export function deepMessages(
   more: 0 | 1,
 ): readonly RecordVariation<"depth">[] {
   return version.types.flatMap(({ name, depth, kind }) => {
-    // A list or map has no home, because it has no fields to vary.
+    // A list or map has no home message (see `TypeHomes`), because it has no fields to vary.
     if (depth === undefined || (kind !== "alias" && !homes.isHome(message, name))) return [];
     const growth = new ExampleGrowth(version, { type: name, depth: depth + more });
     const [example] = new ExampleValues(version, growth).ofMessage(message.family, message.name);

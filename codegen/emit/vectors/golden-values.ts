@@ -25,7 +25,7 @@ export function goldenValues(source: VectorSource): ValuesHere<"golden"> {
   return (site) => values.at(site);
 }
 
-/** The numbers, names and flags at which later fields get another type, or come and go. */
+/** The numbers, names and flags at which later fields change their type or their presence. */
 export function decidingValues(source: VectorSource): ValuesHere<"golden"> {
   const values = new GoldenValues(source);
   return (site) => {

@@ -118,7 +118,7 @@ class GoldenVectors {
       const bytes = encoded(this.#source, family, candidate.value)?.bytes;
       const growthMax = candidate.id.endsWith("/longest") ? longestSampleSize : sampleSizeMax;
       if (bytes === undefined || bytes.length > frame.bytes.length + growthMax) return [];
-      // A value can mean something else beside the others: another type of a record, or no more bytes.
+      // A variation can read back differently because of the other fields, for example as another case or as absent.
       const vector = this.#vector(family, candidate, bytes);
       if (!isSound?.(vector) && !this.#isRead(family, bytes, candidate.value, !candidate.decodeOnly)) return [];
       taken.add(candidate.id);

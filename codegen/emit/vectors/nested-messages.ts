@@ -10,7 +10,7 @@ import type { RefusalRule } from "./refusal-rules.ts";
 import type { ValueSite } from "./variations.ts";
 import { contentOf, encoded, isField, type VectorMessage, type VectorSource } from "./vector-source.ts";
 
-/** Messages inside a message, each with one fault, as bytes. */
+/** Nested messages as bytes, each with one defect. */
 export class NestedMessages {
   readonly #source: VectorSource;
 
@@ -43,7 +43,7 @@ export class NestedMessages {
     return writeNested(this.#source.version, family, value, this.#source.functions);
   }
 
-  /** A message as it would be inside another one, even if it cannot. */
+  /** The bytes of a message in nested form, even if it may not be nested. */
   #asHeld(family: string, value: ValueRecord): Uint8Array | undefined {
     const frame = encoded(this.#source, family, value);
     const tag = frame?.parts.find(({ kind }) => kind === "tag");

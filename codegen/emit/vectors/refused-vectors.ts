@@ -91,7 +91,7 @@ class RefusedVectors {
     });
   }
 
-  /** Faults before the fields of a message. */
+  /** Defects before the fields of a message. */
   #headers(family: string, messages: readonly VectorMessage[]): readonly DamagedFrame[] {
     const { examples, version } = this.#source;
     const [example] = byTag(messages).flatMap(({ name }) => examples.ofMessage(family, name)[0] ?? []);

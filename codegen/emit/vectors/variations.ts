@@ -35,7 +35,7 @@ export interface ValueSite {
   readonly message: VectorMessage;
   /** The parts around the place, of which some can say its length. */
   readonly parts: readonly Part[];
-  /** What the fields around the place say. */
+  /** The values of the outer fields. */
   readonly outer: OuterValues;
 }
 

@@ -28,9 +28,9 @@ const hasOwnConditions = stepSearch((step) => {
   if (step.kind === "padding") return step.isKept === true || step.to > 1;
   if (step.kind === "bytes" && step.encoding !== undefined) return true;
   if (step.kind === "sequence") return step.parts.some(dependsOnOthers) || sharesSize(step.parts);
-  // No rule checks the example of an own function, and a field with cases has one example for all of them.
+  // No rule checks the example of a custom function, and a field with cases has one example for all of them.
   if (step.kind === "function") return true;
-  // A number can lack a case.
+  // The deciding number may have no case.
   if (step.kind === "choice" && step.by.kind === "part") return step.otherwise === undefined;
   if (step.kind === "choice") return step.size !== undefined && (refusesSizes(step.size) || canOverflow(step.size));
   if (step.kind === "scope" && canOverflow(step.extent)) return true;

@@ -62,7 +62,7 @@ export class DependentParts {
     this.dependents = parts.filter(isProperty).flatMap((part) => this.#dependent(part) ?? []);
   }
 
-  /** The numbers and texts on which other parts depend. Arbitraries should give them often. */
+  /** The numbers and texts that other parts depend on. Arbitraries should generate them often. */
   decisive(name: string | undefined): readonly Plain[] {
     return [...(this.#decisive.get(name) ?? [])];
   }
@@ -174,7 +174,7 @@ export class DependentParts {
   #isAmong({ part, path = [], decider }: Decider, { is = [], ranges = [] }: Values): string {
     const step = decider ?? (this.#parts.findLast(({ name }) => name === part) ?? this.#drawn.get(part))?.step;
     if (!this.#drawn.has(part) && !this.#parts.some(({ name }) => name === part)) {
-      // A struct that is only inlined does not know the field around it, so any case is right.
+      // A struct that is only inlined cannot see the deciding field, so any case will do.
       const flag = `$case${this.flags.size}`;
       this.flags.set(flag, "fc.boolean()");
       return `more.${flag}`;

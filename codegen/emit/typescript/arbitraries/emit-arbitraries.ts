@@ -87,7 +87,7 @@ class ArbitrariesFile {
   /** Whether the function that is being emitted uses its parameter. */
   #isVersionUsed = false;
   #levels: Levels;
-  /** The fields that have a value where the present expression stands. */
+  /** The fields that have a value at the position of the current expression. */
   #drawn: ReadonlyMap<string, DrawnField> = new Map();
 
   constructor(model: Model, options: GenerateOptions) {
@@ -191,7 +191,7 @@ class ArbitrariesFile {
     const { name, doc, outer = [] } = type;
     this.#levels = new Levels(all, name);
     this.#drawn = new Map(outer.map((part) => [part.name, { step: part.step, expression: variableOf(part.name) }]));
-    // Calls that were written when the type was the same in all versions go on giving the same values.
+    // The default keeps calls that were written before the type differed between versions generating the same values.
     const version = `version: ProtocolVersion${outer.length === 0 ? ` = ${this.#conditions.firstOf(type)}` : ""}`;
     const parameters = [
       ...(this.#conditions.differ({ kind: "named", name }) ? [version] : []),
@@ -494,8 +494,8 @@ function tagOf(choice: ChoiceStep, one: Case): OwnerTag | undefined {
 }
 
 /**
- * Stands where no level is left for a value, or the version lacks it. If an earlier field asks for it, the encoder refuses the
- * message, which is drawn again.
+ * A placeholder for a value that would be too deep, or that the version lacks. If an earlier field requires the value,
+ * the encoder refuses the message, which is drawn again.
  */
 const unwritable = "fc.constant(undefined as never)";
 

@@ -5,8 +5,8 @@ import { circleOf } from "../../../model/recursion.ts";
 import { stepsIn } from "../../../model/steps-in.ts";
 
 /**
- * Ends the arbitraries of types that contain one another. Their functions have a parameter `$levels`: how many more values with a depth
- * can be inside. Lists stay empty, fields absent and cases unused if they would need more.
+ * Limits the depth of the arbitraries of recursive types. Their functions have a parameter `$levels`: how many more
+ * values with a `depth` can be nested. Lists stay empty, fields absent and cases unused if they would need more.
  */
 export class Levels {
   readonly #all: VersionModel;
@@ -14,7 +14,7 @@ export class Levels {
   /** The fewest levels inside each type. */
   readonly #inside = new Map<string, number>();
 
-  /** For the function of a type; messages are in no circle. */
+  /** For the function of a type. Messages are never recursive. */
   constructor(all: VersionModel, type = "") {
     this.#all = all;
     this.#circle = circleOf(type, all);
@@ -29,19 +29,19 @@ export class Levels {
     return [`$levels = ${Math.max(inside, Math.min(levelsMax, ...depths))}`];
   }
 
-  /** The argument in a call of a type's function. Calls from outside of its circle use the default. */
+  /** The argument in a call of a type's function. Calls from outside its cycle use the default. */
   argument(type: string): readonly string[] {
     if (!this.#inside.has(type)) return [];
     return [typeNamed(type, this.#all).depth === undefined ? "$levels" : "$levels - 1"];
   }
 
-  /** The condition that there is room for a step; `undefined` if there always is. */
+  /** The condition that enough levels are left for a step; `undefined` if there always are. */
   condition(step: Step): string | undefined {
     const needed = this.#circle.length === 0 ? 0 : this.#needed(step);
     return needed === 0 ? undefined : `$levels >= ${needed}`;
   }
 
-  /** `expression` if there is room for a step, else `otherwise`. */
+  /** `expression` if enough levels are left for a step, else `otherwise`. */
   guarded(step: Step, expression: string, otherwise: string): string {
     const condition = this.condition(step);
     return condition === undefined ? expression : `(${condition} ? ${expression} : ${otherwise})`;
@@ -75,5 +75,5 @@ export class Levels {
   }
 }
 
-/** Values grow with the power of their levels. */
+/** Values grow exponentially with their levels. */
 const levelsMax = 3;

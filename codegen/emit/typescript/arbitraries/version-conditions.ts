@@ -46,7 +46,7 @@ export class VersionConditions {
     return parts.length === 0 ? "always" : parts.join(" && ");
   }
 
-  /** The steps that versions in use have in the place of today's, oldest first. */
+  /** The older steps that versions in use have instead of the current one, oldest first. */
   earlierSteps({ since, earlier = [] }: Part | NamedType): readonly { before: number; step: Step }[] {
     const first = this.firstOf({ since });
     return earlier.flatMap(({ before, step }) => (step !== undefined && before > first ? [{ before, step }] : []));
@@ -73,7 +73,7 @@ export class VersionConditions {
     if (step.kind === "named") {
       const around = this.#circle;
       this.#circle = circleOf(step.name, this.#model.all);
-      // Each type of a circle contains all others, so they have one answer.
+      // Each type in a cycle contains all the others, so they all have the same result.
       const types =
         this.#circle.length > 0 ? this.#circle : this.#model.all.types.filter(({ name }) => name === step.name);
       const differs = types.some((type) => this.earlierSteps(type).length > 0 || this.differ(type.step, type));

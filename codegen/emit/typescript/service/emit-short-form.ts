@@ -1,4 +1,4 @@
-/** Emits what programs use of a service in the short form: today's types, the server, the client and the hooks. */
+/** Emits the API of a short-form service: the current types, the server, the client and the hooks. */
 import type { Model, SequenceType, Table } from "../../../model/model.ts";
 import { camelCase } from "../../../model/naming.ts";
 import { answeringFamilies, type Call, type CallKind, callsOf } from "../../../model/service-model.ts";
@@ -58,9 +58,9 @@ class ShortService {
   readonly #model: Model;
   readonly #document: SchemaDocument;
   readonly #extension: string;
-  /** Without the answers that only earlier releases have given. */
+  /** The calls, without the answers that only earlier releases return. */
   readonly #calls: readonly Call[];
-  /** Those that a store can still need. */
+  /** The migrations that a store can still need. */
   readonly #migrations: readonly { name: string; table: string; since: number; isDropped?: true }[];
 
   constructor(model: Model, document: SchemaDocument, extension: string) {
@@ -298,7 +298,7 @@ class ShortService {
     const live = this.#fieldsOf(call);
     const mark = live.every(({ shape }) => shape.kind === "option") ? "?" : "";
     const args = this.#argsType(call);
-    // In quotes, so that a call `New` is no constructor.
+    // In quotes, so that a call `New` is not taken for a constructor.
     const head = opening || `${name === "New" ? '"new"' : camelCase(name)}(`;
     return [
       ...docLines(call.doc),

@@ -15,14 +15,15 @@ import type {
 /** A step with a form of its own. The others only group steps, or have no bytes. */
 export type FormedStep = Exclude<Step, { readonly kind: "sequence" | "named" | "lacking" | "held" }>;
 
-/** Names an earlier value without its name, which may change. */
+/** Refers to an earlier value without using its name, which may change. */
 export type Refer = (earlier: Pick<Decider, "part" | "path">) => string;
 
 /**
- * How the bytes of a step are read, without those of the steps in it, and without names and constraints.
+ * Describes how the bytes of a step are read, without its inner steps, names and constraints.
  *
- * Stores keep these texts and compare them with those of later releases. So the text of a construct never changes, and a new
- * construct adds to a text only where a schema uses it. For this reason no text comes from code that words things for people.
+ * Stores keep these texts and compare them with those of later releases. So the text of a construct never changes, and
+ * a new construct adds to a text only where a schema uses it. For this reason none of these texts comes from code that
+ * formats messages for people.
  */
 export function formOf(step: FormedStep, refer: Refer): string {
   switch (step.kind) {
@@ -47,7 +48,7 @@ export function formOf(step: FormedStep, refer: Refer): string {
   }
 }
 
-/** What follows the form of a value that programs do not give. */
+/** The suffix for the form of a field that the encoder computes. */
 export function roleForm(role: Role | undefined, refer: Refer): string {
   if (role === undefined) return "";
   switch (role.kind) {

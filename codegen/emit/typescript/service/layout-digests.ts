@@ -10,7 +10,7 @@ export interface LayoutDigest {
   readonly digest: number;
 }
 
-/** Later versions change none of them, so the client of an earlier release has the same digests. */
+/** Later versions change none of the digests, so the client of an earlier release has the same ones. */
 export function layoutDigests(model: Model, kind: CallKind | "serverRequest"): readonly LayoutDigest[] {
   const layoutsOf = (family: string) => frameLayoutsOf(model, [family], { hasFormerNames: true });
   const answering = kind === "serverRequest" ? [] : layoutsOf(answeringFamilies[kind]);

@@ -10,8 +10,8 @@ import { shapeText } from "../value-type.ts";
 import { replacedValues } from "./conversions.ts";
 
 /**
- * The types of a short-form service as one release has them, under today's names. The codecs have the fields of all releases, and
- * these types hide the others. With `isOnlyRows` it leaves out what no table has.
+ * The types of a short-form service as one release has them, under their current names. The codecs have the fields of
+ * all releases, and these types hide the others. With `isOnlyRows` it leaves out the types that no table uses.
  */
 export function releaseTypes(document: SchemaDocument, release: number, isOnlyRows = false): readonly string[] {
   const forms = documentIn(document, release, { keepsNames: true });
