@@ -449,6 +449,16 @@ export const rightBytes: Readonly<Record<string, RightBytes>> = {
       messages: { M: { tag: 1, fields: { x: { type: u8, when: k=1 } } } } }`,
     frames: [["02 0105 01 07", { type: "M", k: 1, j: 5, x: 7 }]],
   },
+  "the header has a case for none of the tags of a message": {
+    schema: `{ frame: { header: { t: tag<u8>, x: { type: u8, by: t, cases: { 1: u16 } }, y: { type: u8, when: t=1 }, z: { type: u8, when: t!=1 } } },
+      messages: { M: { tag: 1 }, N: { tag: [2, 6] } } }`,
+    frames: [["06 07 09", { type: "N", t: 6, x: 7, z: 9 }]],
+  },
+  "the header has a case for none of the texts of a message": {
+    schema: `{ frame: { header: { t: "tag<string[1]>", x: { type: u8, by: t, cases: { A: u16 } }, y: { type: u8, when: t=A } } },
+      messages: { M: { tag: A }, N: { tag: [B, C] } } }`,
+    frames: [["43 07", { type: "N", t: "C", x: 7 }]],
+  },
   "constants share bytes with later fields and with the tag": {
     schema: `{ frame: { header: { mark: { type: u4, value: 5 }, t: tag<u12> } },
       messages: { M: { tag: 1, fields: { spare: { type: u4, value: 0 }, n: u12 } } } }`,

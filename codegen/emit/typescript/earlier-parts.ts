@@ -97,6 +97,11 @@ function plainText(plain: Plain, isFlag: boolean): string {
   return isFlag ? String(plain !== 0) : JSON.stringify(plain);
 }
 
+/** Widens the literal type of a message's tag, because the compiler refuses to compare it with the tag of another message. */
+export function widenedTag(text: string, isNumber: boolean): string {
+  return `(${text} as ${isNumber ? "number" : "string"})`;
+}
+
 export function outerName(field: string): string {
   return `outer${pascalCase(field)}`;
 }

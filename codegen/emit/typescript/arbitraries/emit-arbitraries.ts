@@ -33,6 +33,7 @@ import { referencesWithin } from "../../../plan/references.ts";
 import { shapesOf } from "../../../plan/shapes.ts";
 import { reservedWords } from "../../../schema/rules/name-rules.ts";
 import type { GeneratedFile, GenerateOptions } from "../../generated-file.ts";
+import { widenedTag } from "../earlier-parts.ts";
 import { literalText } from "../schema-literals.ts";
 import { printSourceFile } from "../source-file.ts";
 import { shapeText } from "../value-type.ts";
@@ -253,13 +254,13 @@ class ArbitrariesFile {
     const drawn = new Map(around);
     const needed = neededByTypes(parts);
     const chains: string[] = [];
-    const draw = (name: string, step: Step, arbitrary: string) => {
+    const draw = (name: string, step: Step, arbitrary: string, expression = variableOf(name)) => {
       chains.push(`${arbitrary}.chain((${variableOf(name)}) => `);
-      drawn.set(name, { step, expression: variableOf(name) });
+      drawn.set(name, { step, expression });
     };
     this.#drawn = drawn;
     if (tag?.isProperty && (needed.has(tag.name) || referencesWithin(parts).has(tag.name)))
-      draw(tag.name, tag.step, tag.expression);
+      draw(tag.name, tag.step, tag.expression, widenedTag(variableOf(tag.name), tag.step.kind === "number"));
     // In a frame without a header, a field can have the name of the tag.
     else if (tag?.isProperty === false && !parts.some(({ name }) => name === tag.name)) drawn.set(tag.name, tag);
     for (const part of parts.filter(isProperty)) {
@@ -488,9 +489,10 @@ function tagOf(choice: ChoiceStep, one: Case): OwnerTag | undefined {
   const tag = { name: by.name, step: by.tag, isProperty: keepsTag(one) };
   if (one.isOther && by.tag.kind === "number") return { ...tag, expression: unknownNumbers(by.tag, takenTags(choice)) };
   const tags = (one.isOther ? [unlistedTag(choice) ?? ""] : one.is).map(plainText).join(", ");
-  // The compiler refuses a comparison of two different literals.
-  const only = `(${tags} as ${by.tag.kind === "number" ? "number" : "string"})`;
-  return { ...tag, expression: tag.isProperty ? `fc.constantFrom(${tags})` : only };
+  return {
+    ...tag,
+    expression: tag.isProperty ? `fc.constantFrom(${tags})` : widenedTag(tags, by.tag.kind === "number"),
+  };
 }
 
 /**
