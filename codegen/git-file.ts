@@ -18,7 +18,7 @@ export async function readGitFile(ref: string, path: string, directory: string):
     return stdout;
   } catch (error) {
     const reason = gitReason(error);
-    const hint = reason.startsWith("invalid object name") ? await wayToFetch(ref, directory) : "";
+    const hint = reason.startsWith("invalid object name") ? await fetchHint(ref, directory) : "";
     throw new GitError(`cannot read ${path} at ${ref}: ${reason}${hint}`, { cause: error });
   }
 }
@@ -42,7 +42,7 @@ function showOptions(): { encoding: "utf8"; env: NodeJS.ProcessEnv; maxBuffer: n
 }
 
 /** Explains how to fetch a missing commit. CI often clones only the newest commit of one branch. */
-async function wayToFetch(ref: string, directory: string): Promise<string> {
+async function fetchHint(ref: string, directory: string): Promise<string> {
   const asked = promisify(execFile)("git", ["-C", directory, "rev-parse", "--is-shallow-repository"]);
   const isShallow = await asked.then(
     ({ stdout }) => stdout.trim() === "true",

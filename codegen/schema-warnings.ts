@@ -9,7 +9,7 @@ import { loadSchema } from "./schema/load.ts";
  * vectors.
  */
 export function schemaWarnings(schema: Parameters<typeof exampleWarnings>[0]): readonly Diagnostic[] {
-  return [...graveLints(schema), ...systemTablesWarnings(schema), ...exampleWarnings(schema)];
+  return [...seriousLints(schema), ...systemTablesWarnings(schema), ...exampleWarnings(schema)];
 }
 
 /** D011. It is not a lint, because `hawser lint` would then fail for schemas that it used to pass. */
@@ -25,7 +25,7 @@ function systemTablesWarnings({ document, text, file }: Parameters<typeof exampl
 }
 
 /** The lints of which `check` and `generate` warn too: checksums that cover nothing, claims that can get a caller refused, and defaults that set a flag. */
-export function graveLints({ text, file }: { readonly text: string; readonly file: string }): readonly Diagnostic[] {
+export function seriousLints({ text, file }: { readonly text: string; readonly file: string }): readonly Diagnostic[] {
   // Linting loads the schema again, so skip it if none of these lints can apply.
   const isPossible = /check|caller/.test(text) || (/\bwhen\W?:/.test(text) && text.includes("default"));
   const lints = isPossible ? lintSchema(text, file).diagnostics : [];

@@ -1,12 +1,12 @@
 import type { OwnFunctions } from "../../codegen/interpret/functions.ts";
 import { wireNumber } from "../../codegen/interpret/read-frame.ts";
 import { jsonShapes } from "../../codegen/json/json-shapes.ts";
+import { loadCodec } from "../../codegen/load-codec.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import type { Family, Model } from "../../codegen/model/model.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { frameEnd } from "../../codegen/stream/frame-ends.ts";
 import { checkedBits, unlistedOf } from "../../codegen/stream/frame-marker.ts";
-import { loadCodec } from "../../codegen/trial/load-codec.ts";
 import * as wire from "../../runtime/wire/index.ts";
 import { JsonWriter } from "../../runtime/wire/json/json-writer.ts";
 import type { JsonUnionShape } from "../../runtime/wire/json/shapes.ts";

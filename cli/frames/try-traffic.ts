@@ -1,5 +1,5 @@
-import type { Difference } from "../../codegen/trial/difference.ts";
-import { tryFrame } from "../../codegen/trial/try-frame.ts";
+import type { Difference } from "../../codegen/try/difference.ts";
+import { tryFrame } from "../../codegen/try/try-frame.ts";
 import { WireError } from "../../runtime/wire/index.ts";
 import { orWireError, type Reading } from "../../runtime/wire/stream/frame-format.ts";
 import type { Place } from "../capture/findings.ts";

@@ -2,8 +2,8 @@ import { buffer } from "node:stream/consumers";
 import { textOfFile } from "../../codegen/hex/parse-hex.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { decodeText } from "../../codegen/text-file.ts";
-import type { FramesFile } from "../../codegen/trial/frames-file.ts";
-import type { Trial } from "../../codegen/trial/try-frame.ts";
+import type { FramesFile } from "../../codegen/try/frames-file.ts";
+import type { FrameResult } from "../../codegen/try/try-frame.ts";
 import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions, usageError } from "../command.ts";
 import { inputFile } from "../input-file.ts";
 import { ownFunctions } from "../schema/own-functions.ts";
@@ -101,7 +101,7 @@ async function tryFrames(
   for (const [key, where] of unknownKeys)
     output.printError(`${file}: the unknown key ${JSON.stringify(key)} has no effect (first in ${where})`);
   const { lowerSchema } = await import("../../codegen/model/lower.ts");
-  const { tryFrame } = await import("../../codegen/trial/try-frame.ts");
+  const { tryFrame } = await import("../../codegen/try/try-frame.ts");
   const model = lowerSchema(document);
   const functions = await ownFunctions(schema, model.functions);
   const trials = frames.map((frame) => tryFrame(frame, model, functions));
@@ -112,7 +112,7 @@ async function tryFrames(
 
 async function readFrames(file: string, chunks: AsyncIterable<Uint8Array>): Promise<FramesFile> {
   const text = textOf(await buffer(chunks), file);
-  const { parseFramesFile, FramesFileError } = await import("../../codegen/trial/frames-file.ts");
+  const { parseFramesFile, FramesFileError } = await import("../../codegen/try/frames-file.ts");
   try {
     return parseFramesFile(text);
   } catch (error) {
@@ -129,7 +129,7 @@ function textOf(bytes: Uint8Array, file: string): string {
   }
 }
 
-function report(trials: readonly Trial[], paint: CommandOutput["paint"]): string {
+function report(trials: readonly FrameResult[], paint: CommandOutput["paint"]): string {
   const familyWidth = trials.reduce((width, { family }) => Math.max(width, family.length), 0);
   const messageWidth = trials.reduce((width, { message = "" }) => Math.max(width, message.length), 0);
   const lines = trials.flatMap(({ frame, family, message = "", difference }) => {
@@ -146,12 +146,12 @@ function report(trials: readonly Trial[], paint: CommandOutput["paint"]): string
   return [...lines, "", ...otherNames(trials), verdict].join("\n");
 }
 
-function differenceText({ path, problem, byte }: NonNullable<Trial["difference"]>): string {
+function differenceText({ path, problem, byte }: NonNullable<FrameResult["difference"]>): string {
   return `${path} ${problem}${byte === undefined ? "" : ` (byte ${byte})`}`;
 }
 
 /** The fields whose names in the file differ from those in the schema, each once. */
-function otherNames(trials: readonly Trial[]): string[] {
+function otherNames(trials: readonly FrameResult[]): string[] {
   const names = new Set(
     trials.flatMap(({ renamed }) =>
       [...renamed].map(([path, name]) => `  ${path.replaceAll(/\[.*?\]/g, "[]")} is ${name}`),
@@ -160,6 +160,6 @@ function otherNames(trials: readonly Trial[]): string[] {
   return names.size === 0 ? [] : ["Fields with another name in the file:", ...names, ""];
 }
 
-function jsonOf({ frame, family, message, difference }: Trial): object {
+function jsonOf({ frame, family, message, difference }: FrameResult): object {
   return { name: frame.name, family, message, isFine: difference === undefined, difference };
 }

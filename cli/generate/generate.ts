@@ -108,11 +108,11 @@ export async function generateFiles(task: GenerateTask, output: CommandOutput): 
   const { emit, wireImport, importExtension, typesFrom } = task;
   const hasExamples = emit.includes("vectors") || emit.includes("manual");
   const functions = await ownFunctions(task.schema, hasExamples ? document.functions : undefined);
-  const { graveLints } = await import("../../codegen/schema-warnings.ts");
+  const { seriousLints } = await import("../../codegen/schema-warnings.ts");
   const { exampleWarnings } = await import("../../codegen/example-warnings.ts");
   const schema = { document, text: await readTextFile(task.schema), file: task.schema };
   const warnings = await orDiagnostics(schema, output, (one) => [
-    ...(task.isChecked ? [] : graveLints(schema)),
+    ...(task.isChecked ? [] : seriousLints(schema)),
     ...(emit.includes("vectors") ? exampleWarnings({ ...schema, document: one }, functions) : []),
   ]);
   if (warnings === undefined) return 1;

@@ -77,7 +77,7 @@ export async function release(task: ReleaseTask, output: CommandOutput, ask?: As
     output.print(`${schema} is unchanged since release ${number}. If a handler gives other outcomes now, use --bump.`);
     return 0;
   }
-  const { isGrave, notesText, releaseNotes } = await import("../../codegen/evolution/release-notes.ts");
+  const { isBreaking, notesText, releaseNotes } = await import("../../codegen/evolution/release-notes.ts");
   const notes = short.history === undefined ? [] : releaseNotes(short.history, document);
   const isNew = document.versions[number]?.status === "draft";
   output.print(
@@ -86,7 +86,7 @@ export async function release(task: ReleaseTask, output: CommandOutput, ask?: As
       : `Release ${number} of ${document.protocol} keeps its number, because no byte changes`,
   );
   if (notes.length > 0) output.print(notesText(notes));
-  if (notes.some(isGrave) && !task.isAccepted && !/^y(es)?$/i.test((await ask?.("Release? [y/N] "))?.trim() ?? "")) {
+  if (notes.some(isBreaking) && !task.isAccepted && !/^y(es)?$/i.test((await ask?.("Release? [y/N] "))?.trim() ?? "")) {
     output.printError(
       `Nothing is released.${ask ? "" : " If you accept the effects that are in capitals, add --yes."}`,
     );

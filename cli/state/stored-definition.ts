@@ -17,7 +17,7 @@ export async function storedDefinition(catalog: Catalog, functions: string | und
   const model = await storedModel(catalog);
   if (model.functions !== undefined && functions === undefined)
     throw new CommandError("the stored schema has custom functions: name their module with --functions FILE");
-  const { loadCodec } = await import("../../codegen/trial/load-codec.ts");
+  const { loadCodec } = await import("../../codegen/load-codec.ts");
   const own = functions === undefined ? {} : await ownFunctions(functions, `./${basename(functions)}`);
   const generated = loadCodec(model, wire, own);
   const codecs = ["row", "work", "workResult"].flatMap((family) => {

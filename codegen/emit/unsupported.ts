@@ -4,7 +4,7 @@ export class Unsupported extends Error {
 }
 
 /** The error for a default or constant whose type the schema does not fix. Only TypeScript has a form for it. */
-export function cannotSpell(language: string, value: unknown): Unsupported {
+export function cannotExpress(language: string, value: unknown): Unsupported {
   const shown = JSON.stringify(value, (_, one) => (typeof one === "bigint" ? `${one}` : one));
   return new Unsupported(
     `${language} cannot express the default or constant ${shown}, because its type depends on a custom function or on another field`,

@@ -14,7 +14,7 @@ export interface TaggedMember {
   /** Equal for members whose fields have the same bytes. */
   readonly wire: string;
   /** Whether it is the message for unlisted tags. Older programs refuse those tags as they always did. */
-  readonly isOther?: boolean;
+  readonly isUnlisted?: boolean;
 }
 
 /** A group of members with different tags: a family, an enum or a union. */
@@ -49,7 +49,7 @@ export function compareMembers<Member extends TaggedMember>(
     if (!isSameTag(same.tag, member.tag)) {
       const { label, pointer } = group.place(member.name);
       const change = `had tag ${showTag(member.tag)} and has ${showTag(same.tag)}`;
-      const hint = member.isOther
+      const hint = member.isUnlisted
         ? "write unknown: keep"
         : `write tag: ${typeof member.tag === "object" ? `[${showTag(member.tag)}]` : showTag(member.tag)}`;
       comparison.findings.report("C022", "refused", { label, pointer: `${pointer}/tag` }, change, hint);
@@ -99,7 +99,7 @@ function reportAdded(comparison: Comparison, group: TaggedGroup, member: TaggedM
     return;
   }
   const change = `(tag ${showTag(member.tag)}) is new, and peers of a frozen version do not know it`;
-  const verdict = group.keepsUnknown || member.isOther ? "warning" : "refused";
+  const verdict = group.keepsUnknown || member.isUnlisted ? "warning" : "refused";
   comparison.findings.report("C013", verdict, named, change, addedHint(comparison, place));
 }
 

@@ -45,8 +45,8 @@ export function compareSchemas(baseline: Baseline, current: SchemaState): readon
 /** Removes notes that repeat an error or warning about another version. */
 function withoutEchoes(findings: readonly Finding[]): readonly Finding[] {
   const definitionOf = ({ pointer }: Finding) => pointer.replace(/\/(tag|default|ignorable)$/, "");
-  const grave = findings.filter(({ verdict }) => verdict !== "note").map(definitionOf);
-  return findings.filter((finding) => finding.verdict !== "note" || !grave.includes(definitionOf(finding)));
+  const serious = findings.filter(({ verdict }) => verdict !== "note").map(definitionOf);
+  return findings.filter((finding) => finding.verdict !== "note" || !serious.includes(definitionOf(finding)));
 }
 
 /** Numbers of the declared versions, sorted. */

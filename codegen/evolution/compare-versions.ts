@@ -145,7 +145,7 @@ function compareFamily(comparison: Comparison, before: Family, after: Family): v
     messagesOf(family).map(({ tag, sequence }) => ({
       name: sequence.type?.name ?? "",
       tag: tag ?? [],
-      isOther: tag === null && family.frame.type === undefined,
+      isUnlisted: tag === null && family.frame.type === undefined,
       sequence: withoutFrame(sequence, from),
       wire: canonicalJson(wireOfParts(sequence.parts, from)),
     }));

@@ -3,7 +3,7 @@ import type { ChoiceStep, Family, NamedType, SequenceStep, Step, VersionModel } 
 import type { SchemaDocument, SchemaValue } from "../schema/document.ts";
 import { digestOf, type JsonValue } from "./canonical-json.ts";
 import { canonicalValue } from "./canonical-value.ts";
-import { CircleVisits } from "./circle-visits.ts";
+import { CycleVisits } from "./cycle-visits.ts";
 import { versionOf } from "./projection.ts";
 
 /**
@@ -61,11 +61,11 @@ function usedTypes(version: VersionModel): ReadonlySet<NamedType> {
 /** Returns the examples of one version. A type without an example gets one from its parts. */
 class Examples {
   readonly #version: VersionModel;
-  readonly #visits: CircleVisits;
+  readonly #visits: CycleVisits;
 
   constructor(version: VersionModel) {
     this.#version = version;
-    this.#visits = new CircleVisits(version);
+    this.#visits = new CycleVisits(version);
   }
 
   ofMessage(family: Family, message: SequenceStep): (readonly [string, JsonValue])[] {

@@ -94,7 +94,7 @@ function checkedVersion(
     problem = `${key} ${locked[key].slice(0, 15)}…, but its content gives ${digests[key].slice(0, 15)}…`;
   }
   if (corrected !== undefined) return corrected;
-  throw new LockError(`version ${number} records ${problem}: it was edited; ${wayOut(number)}`);
+  throw new LockError(`version ${number} records ${problem}: it was edited; ${recoveryHint(number)}`);
 }
 
 /** The text of the lock file. Equal locks give the same text. */
@@ -166,9 +166,9 @@ function parseShape(text: string): Lock {
     data = JSON.parse(text.replace(/^\ufeff/, ""));
   } catch (error) {
     const conflict = mergeConflictIn(text);
-    if (conflict !== undefined) throw new LockError(`line ${conflict.line} begins a merge conflict; ${wayToMerge}`);
+    if (conflict !== undefined) throw new LockError(`line ${conflict.line} begins a merge conflict; ${mergeHint}`);
     const reason = error instanceof Error ? error.message : String(error);
-    throw new LockError(`it is not valid JSON (${reason}); ${wayOut("N")}`, { cause: error });
+    throw new LockError(`it is not valid JSON (${reason}); ${recoveryHint("N")}`, { cause: error });
   }
   const format: unknown = Object(data).lock;
   if (Number.isInteger(format) && Number(format) > 2)
@@ -176,7 +176,7 @@ function parseShape(text: string): Lock {
   const [error] = shapeErrors(data);
   if (error !== undefined) {
     const place = error.instancePath === "" ? "it" : error.instancePath;
-    throw new LockError(`${place} ${error.message}; ${wayOut("N")}`);
+    throw new LockError(`${place} ${error.message}; ${recoveryHint("N")}`);
   }
   return data as Lock;
 }
@@ -190,7 +190,7 @@ function readProjection(
     return { resolved, digests: digestsOf(resolved) };
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    throw new LockError(`version ${number} is invalid (${reason}): it was edited; ${wayOut(number)}`, {
+    throw new LockError(`version ${number} is invalid (${reason}): it was edited; ${recoveryHint(number)}`, {
       cause: error,
     });
   }
@@ -200,7 +200,7 @@ function checkTakenHas(taken: Taken, number: string, { messages, types }: Versio
   const check = (groups: Taken["messages"], group: string, name: string, tag: TagProjection | undefined) => {
     const known = groups[group]?.tags[name];
     if (tag === undefined || (known !== undefined && isSameTag(known, tag))) return;
-    throw new LockError(`"taken" lacks ${group}.${name} of version ${number}: it was edited; ${wayOut(number)}`);
+    throw new LockError(`"taken" lacks ${group}.${name} of version ${number}: it was edited; ${recoveryHint(number)}`);
   };
   for (const [family, members] of Object.entries(messages)) {
     for (const [name, { tag }] of Object.entries(members)) check(taken.messages, family, name, tag);
@@ -215,9 +215,9 @@ function checkTakenHas(taken: Taken, number: string, { messages, types }: Versio
 }
 
 /** Explains how to merge two locks. Without the lock, removed names and tags could be used again. */
-const wayToMerge =
+const mergeHint =
   "take the entire lock from one side (git checkout --ours or --theirs), merge the schema, and run hawser check to see what differs";
 
-function wayOut(number: string): string {
+function recoveryHint(number: string): string {
   return `restore the file from version control, or delete it and lock every frozen version again: hawser freeze ${number}`;
 }

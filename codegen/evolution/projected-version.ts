@@ -1,7 +1,7 @@
 import { lowerVersion } from "../model/lower.ts";
 import type { VersionModel } from "../model/model.ts";
 import type { FieldDefinition, FieldDefinitions, SchemaDocument, TypeDefinition } from "../schema/document.ts";
-import { CircleVisits } from "./circle-visits.ts";
+import { CycleVisits } from "./cycle-visits.ts";
 import type {
   FieldProjection,
   LackProjection,
@@ -14,7 +14,7 @@ import type {
 export interface ProjectedVersion {
   readonly projection: VersionProjection;
   readonly version: VersionModel;
-  readonly visits: CircleVisits;
+  readonly visits: CycleVisits;
 }
 
 /** Lowers a projection. Throws if it refers to a missing type or contains an invalid one. */
@@ -36,7 +36,7 @@ export function resolveProjection(projection: VersionProjection): ProjectedVersi
     messages: mapValues(projection.messages, (family) => mapValues(family, memberDefinition)),
   };
   const lowered = lowerVersion(document, { ...version, number: 1 });
-  return { projection, version: lowered, visits: new CircleVisits(lowered) };
+  return { projection, version: lowered, visits: new CycleVisits(lowered) };
 }
 
 /** How a message, struct or case of a projection treats fields that it lacks. */

@@ -3,8 +3,8 @@ import { indexesOf, type SchemaDocument } from "../schema/document.ts";
 import { valueText } from "../schema/short/merge-types.ts";
 import { type Matched, type Member, matchMembers, outlineOf } from "../schema/short/outline.ts";
 import { listText, own } from "../schema/short/short-document.ts";
+import { shortType } from "../schema/short/translation.ts";
 import { type Use, usesIn } from "../schema/short/uses.ts";
-import { shortType } from "../schema/short/wording.ts";
 
 export interface Note {
   /** It begins with `+`, `-` or `~`. */
@@ -22,7 +22,7 @@ export function notesText(notes: readonly Note[]): string {
 }
 
 /** Whether the author must accept a note before the release. */
-export function isGrave({ effects }: Note): boolean {
+export function isBreaking({ effects }: Note): boolean {
   return effects.some((effect) => /\b(DELETED|DROPPED|FAILS?|ERASES)\b/.test(effect));
 }
 

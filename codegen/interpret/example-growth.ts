@@ -1,6 +1,6 @@
 import { typeNamed } from "../model/measure.ts";
 import type { NamedStep, NamedType, Step, VersionModel } from "../model/model.ts";
-import { circleOf, namesIn } from "../model/recursion.ts";
+import { cycleOf, namesIn } from "../model/recursion.ts";
 
 /**
  * Controls how deep the example of a recursive type nests. It nests in one place until it is deep enough, and nowhere
@@ -23,7 +23,7 @@ export class ExampleGrowth {
   /** Makes a value of a named type; `undefined` if it would be too deep. */
   within<Result>({ name }: NamedStep, make: () => Result | undefined): Result | undefined {
     const type = typeNamed(name, this.#version);
-    if (circleOf(name, this.#version).length === 0) return make();
+    if (cycleOf(name, this.#version).length === 0) return make();
     const level = this.#open.filter((one) => one === type).length + 1;
     const goal = this.#goal?.type === name ? this.#goal.depth : undefined;
     if (level > (goal ?? type.depth ?? Number.POSITIVE_INFINITY)) return undefined;
@@ -48,12 +48,12 @@ export class ExampleGrowth {
 
   /** Whether a type is mutually recursive with the type of the goal. */
   #hasGoal(name: string): boolean {
-    return circleOf(name, this.#version).some((type) => type.name === this.#goal?.type);
+    return cycleOf(name, this.#version).some((type) => type.name === this.#goal?.type);
   }
 
   #leadsBack(step: Step): boolean {
     const innermost = this.#open.at(-1);
-    const circle = innermost === undefined ? [] : circleOf(innermost.name, this.#version);
-    return circle.length > 0 && namesIn(step).some((name) => circle.some((type) => type.name === name));
+    const cycle = innermost === undefined ? [] : cycleOf(innermost.name, this.#version);
+    return cycle.length > 0 && namesIn(step).some((name) => cycle.some((type) => type.name === name));
   }
 }

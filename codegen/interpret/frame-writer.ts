@@ -1,5 +1,4 @@
 import { endOfText, unitSize } from "../model/encodings.ts";
-import { paddedMessages, shortestFormMax, unionFor } from "../model/held-padding.ts";
 import { baseOf, caseNamed, caseTagged, endsAtZero, keepsTag, keptBytes } from "../model/measure.ts";
 import type {
   BytesStep,
@@ -19,6 +18,7 @@ import type {
   Step,
   VersionModel,
 } from "../model/model.ts";
+import { paddedMessages, shortestFormMax, unionFor } from "../model/nested-padding.ts";
 import { unscaledNumber, unusedNumber } from "../model/unused-lengths.ts";
 import { bytesOf, recordOf, required } from "./expected-values.ts";
 import { bytesOfText, constantOf } from "./forms.ts";
@@ -72,7 +72,7 @@ export class FrameWriter {
   /** Bytes that are still to follow the last field of the message. */
   #ignored: Uint8Array | undefined;
   /** How many nested messages with padding have been written. */
-  #paddedHeld = 0;
+  #paddedNested = 0;
 
   constructor({ version, family, functions }: WritingContext, known: readonly Computed[]) {
     this.#version = version;
@@ -248,7 +248,7 @@ export class FrameWriter {
       return;
     }
     const number = extent.kind === "prefix" ? this.#reserve("length", extent.number) : undefined;
-    const [start, padded] = [this.#out.byte, this.#paddedHeld];
+    const [start, padded] = [this.#out.byte, this.#paddedNested];
     this.#write(step, value, sources);
     if (extent.kind === "end") this.#endBody();
     if (scope.trimmed !== undefined) {
@@ -264,9 +264,9 @@ export class FrameWriter {
     this.#terminator(extent);
   }
 
-  /** Refuses a length that encoders refuse, because it would move padding. `padded` is `#paddedHeld` before the counted bytes. */
+  /** Refuses a length that encoders refuse, because it would move padding. `padded` is `#paddedNested` before the counted bytes. */
   #unmoved(step: NumberStep, length: bigint, padded: number): bigint {
-    if (padded === this.#paddedHeld || length <= (shortestFormMax(step) ?? length)) return length;
+    if (padded === this.#paddedNested || length <= (shortestFormMax(step) ?? length)) return length;
     throw new NotEncodable(`${this.#out.id} is too long for the padding of a message in it`);
   }
 
@@ -378,7 +378,7 @@ export class FrameWriter {
       return;
     }
     const record = recordOf(value);
-    if (paddedMessages(this.#version, this.#family).some(({ name }) => name === record["type"])) this.#paddedHeld++;
+    if (paddedMessages(this.#version, this.#family).some(({ name }) => name === record["type"])) this.#paddedNested++;
     this.#out.within(`.${String(record["type"])}`, undefined, () => this.held(record));
   }
 
@@ -438,7 +438,7 @@ export class FrameWriter {
       case "length": {
         const number = numberOf(baseOf(step, this.#version));
         const later = this.#reserve("length", number);
-        const [start, padded] = [this.#out.byte, this.#paddedHeld];
+        const [start, padded] = [this.#out.byte, this.#paddedNested];
         const length = () => this.#unmoved(number, this.#scaled(this.#out.byte - start, role.scale), padded);
         atEnd.push(() => this.#setNumber(later, length()));
         break;

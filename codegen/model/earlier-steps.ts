@@ -18,8 +18,8 @@ export function withHistory<Definition extends History>(
   if (version !== 0) {
     const own = lower(formIn(definition, version));
     if (today.kind === "optional" && own.kind !== "optional")
-      return { step: heldIn(own, today.step), isOptionalLater: true };
-    return { step: heldIn(own, today) };
+      return { step: withWidthsOf(own, today.step), isOptionalLater: true };
+    return { step: withWidthsOf(own, today) };
   }
   const earlier = changesOf(definition).map((before) => {
     const form = formIn(definition, before - 1);
@@ -30,13 +30,13 @@ export function withHistory<Definition extends History>(
 }
 
 /** Sets `heldAs` on the integers of an older step that the current definition has widened. */
-function heldIn(step: Step, today: Step): Step {
+function withWidthsOf(step: Step, today: Step): Step {
   if (step.kind === "number" && today.kind === "number") {
     const { bits, isSigned } = today;
     return step.bits === bits && step.isSigned === isSigned ? step : { ...step, heldAs: { bits, isSigned } };
   }
-  if (step.kind === "list" && today.kind === "list") return { ...step, item: heldIn(step.item, today.item) };
+  if (step.kind === "list" && today.kind === "list") return { ...step, item: withWidthsOf(step.item, today.item) };
   if ((step.kind === "optional" || step.kind === "scope") && today.kind === step.kind)
-    return { ...step, step: heldIn(step.step, today.step) };
+    return { ...step, step: withWidthsOf(step.step, today.step) };
   return step;
 }

@@ -28,17 +28,17 @@ export interface FramedMessage {
 }
 
 /**
- * The tag among the parts of a message, and its allowed values. With `isOther`, all values except these are allowed.
+ * The tag among the parts of a message, and its allowed values. With `isUnlisted`, all values except these are allowed.
  */
 export interface MessageTag {
   readonly part: Part;
   readonly values: readonly Plain[];
-  readonly isOther: boolean;
+  readonly isUnlisted: boolean;
 }
 
-/** The frame of a family. With `isHeld`, the frame of a nested message, which has only a tag. */
-export function frameOf({ frame, held }: Family, isHeld = false): Frame {
-  const step = isHeld ? held : frame;
+/** The frame of a family. With `isNestedMessage`, the frame of a nested message, which has only a tag. */
+export function frameOf({ frame, held }: Family, isNestedMessage = false): Frame {
+  const step = isNestedMessage ? held : frame;
   if (step === undefined) return { header: [], choice: undefined, messages: new Map() };
   const found = frames.get(step) ?? readFrame(step);
   frames.set(step, found);
@@ -73,12 +73,12 @@ function messageTag(choice: ChoiceStep, one: Case): MessageTag {
   const { is, isOther = false } = one;
   const part: Part = {
     name: by.name ?? "tag",
-    step: isOther && by.tag.kind === "bytes" ? otherTagStep(by.tag) : by.tag,
+    step: isOther && by.tag.kind === "bytes" ? unlistedTagStep(by.tag) : by.tag,
     since: 1,
     ...(keepsTag(one) ? {} : { role: { kind: "constant", value: is[0] ?? 0 } }),
   };
   tagParts.add(part);
-  return { part, values: isOther ? takenTags(choice) : is, isOther };
+  return { part, values: isOther ? takenTags(choice) : is, isUnlisted: isOther };
 }
 
 const tagParts = new WeakSet<Part>();
@@ -89,7 +89,7 @@ export function isTag(part: Part): boolean {
 }
 
 /** The string tag of an unlisted message. It is read as Latin-1, so that any bytes round-trip. */
-export function otherTagStep(tag: BytesStep): BytesStep {
+export function unlistedTagStep(tag: BytesStep): BytesStep {
   return { ...tag, encoding: "latin1", keepsZeros: true };
 }
 

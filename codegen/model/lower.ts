@@ -127,8 +127,8 @@ class FamilyLowering {
     const head = this.#frame.heads?.[this.#name] ?? this.#frame.head;
     const frame = head === undefined ? this.#classicFrame() : this.#frameWithHeader(head);
     const typeName = `${pascalCase(this.#name)}Message`;
-    const holds = this.#messages.some(([, message]) => holdsMessages(message));
-    const held = this.#messages.filter(([, message]) => !holdsMessages(message));
+    const holds = this.#messages.some(([, message]) => containsMessages(message));
+    const held = this.#messages.filter(([, message]) => !containsMessages(message));
     return withoutUndefined<Family>({
       name: this.#name,
       typeName,
@@ -225,7 +225,7 @@ class FamilyLowering {
     const choice = this.#choice("tag", this.#frame.tag ?? "u8", messages, (message) =>
       new PartLowering(this.#context).fields(message.fields ?? {}, message.since ?? 1),
     );
-    const refusedTags = this.#messages.flatMap(([, message]) => (holdsMessages(message) ? (message.tag ?? []) : []));
+    const refusedTags = this.#messages.flatMap(([, message]) => (containsMessages(message) ? (message.tag ?? []) : []));
     return { ...choice, cases: choice.cases.map((one) => (one.isOther ? { ...one, refusedTags } : one)) };
   }
 
@@ -291,6 +291,6 @@ function typeOf(field: FieldDefinitions[string]): ReturnType<typeof parseFieldTy
 }
 
 /** Whether a message has a field with other messages of its family. */
-function holdsMessages({ fields = {} }: MessageDefinition): boolean {
+function containsMessages({ fields = {} }: MessageDefinition): boolean {
   return Object.values(fields).some((field) => /\bmessage</.test(fieldDefinition(field).type));
 }

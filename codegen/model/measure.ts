@@ -15,7 +15,7 @@ import type {
   Step,
   VersionModel,
 } from "./model.ts";
-import { circleOf } from "./recursion.ts";
+import { cycleOf } from "./recursion.ts";
 
 /** A step that is not a reference to a named type. */
 export type BaseStep = Exclude<Step, NamedStep>;
@@ -105,22 +105,22 @@ export function leastBits(step: Step, version: VersionModel): number {
   if (bits !== undefined) return bits;
   // The smallest value of a recursive type does not contain that type again, so ignore this branch.
   if (measuring.has(step)) {
-    circlesMet++;
+    cyclesMet++;
     return Number.POSITIVE_INFINITY;
   }
-  const circlesBefore = circlesMet;
+  const cyclesBefore = cyclesMet;
   measuring.add(step);
   try {
     bits = measuredLeast(step, version);
   } finally {
     measuring.delete(step);
   }
-  if (circlesMet === circlesBefore || measuring.size === 0) known.set(step, bits);
+  if (cyclesMet === cyclesBefore || measuring.size === 0) known.set(step, bits);
   return bits;
 }
 
 const measuring = new Set<Step>();
-let circlesMet = 0;
+let cyclesMet = 0;
 
 /** The fewest bits of an element of a list, or of an entry of a map. */
 export function leastEntryBits({ item, key }: ListStep, version: VersionModel): number {
@@ -254,7 +254,7 @@ export function caseTagged(choice: ChoiceStep, tag: Plain | bigint): Case | unde
     cases = new Map(choice.cases.flatMap((one) => one.is.map((is) => [String(is), one])));
     casesByTag.set(choice, cases);
   }
-  const found = cases.get(String(tag)) ?? otherCase(choice);
+  const found = cases.get(String(tag)) ?? unlistedCase(choice);
   return found?.refusedTags?.some((refused) => String(refused) === String(tag)) ? undefined : found;
 }
 
@@ -264,7 +264,7 @@ export function takenTags({ cases }: ChoiceStep): readonly Plain[] {
 }
 
 /** The message for unlisted tags (`unknown: keep`), if the family has one. */
-export function otherCase({ cases }: ChoiceStep): Case | undefined {
+export function unlistedCase({ cases }: ChoiceStep): Case | undefined {
   return cases.find(({ isOther }) => isOther);
 }
 
@@ -308,9 +308,9 @@ function keyOf(name: string, value: unknown, version: VersionModel): unknown {
   if (value.kind === "number" && "bits" in value && value.bits === 1) return { ...value, packing: version.packing };
   if (value.kind === "named" && "name" in value) {
     const type = typeNamed(String(value.name), version);
-    const circle = circleOf(type.name, version);
-    if (circle.length === 0) return { ...value, layout: layoutNumber(type, version) };
-    return { ...value, layout: numberOfKey(circleKey(circle, version)) };
+    const cycle = cycleOf(type.name, version);
+    if (cycle.length === 0) return { ...value, layout: layoutNumber(type, version) };
+    return { ...value, layout: numberOfKey(cycleKey(cycle, version)) };
   }
   return value;
 }
@@ -321,11 +321,11 @@ function layoutNumber(type: NamedType, version: VersionModel): number {
 }
 
 /** Mutually recursive types have one combined key, in which they refer to each other only by name. */
-function circleKey(circle: readonly NamedType[], version: VersionModel): string {
+function cycleKey(cycle: readonly NamedType[], version: VersionModel): string {
   const isInside = (value: { readonly kind?: unknown; readonly name?: unknown } | null) =>
-    value?.kind === "named" && circle.some(({ name }) => name === value.name);
+    value?.kind === "named" && cycle.some(({ name }) => name === value.name);
   return JSON.stringify(
-    circle.map(({ name, depth, step }) => [name, depth, step]),
+    cycle.map(({ name, depth, step }) => [name, depth, step]),
     (name, value) => (isInside(value) ? value : keyOf(name, value, version)),
   );
 }

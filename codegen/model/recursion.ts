@@ -3,34 +3,34 @@ import { stepsIn } from "./steps-in.ts";
 
 /** Whether a value of a named type can contain another value of this type. */
 export function isRecursive(name: string, version: VersionModel): boolean {
-  return circleOf(name, version).length > 0;
+  return cycleOf(name, version).length > 0;
 }
 
 /** The types that are mutually recursive with a type, including itself. Empty if the type is not recursive. */
-export function circleOf(name: string, version: VersionModel): readonly NamedType[] {
-  let circles = circlesByVersion.get(version);
-  if (circles === undefined) {
-    circles = findCircles(version);
-    circlesByVersion.set(version, circles);
+export function cycleOf(name: string, version: VersionModel): readonly NamedType[] {
+  let cycles = cyclesByVersion.get(version);
+  if (cycles === undefined) {
+    cycles = findCycles(version);
+    cyclesByVersion.set(version, cycles);
   }
-  return circles.get(name) ?? [];
+  return cycles.get(name) ?? [];
 }
 
-const circlesByVersion = new WeakMap<VersionModel, ReadonlyMap<string, readonly NamedType[]>>();
+const cyclesByVersion = new WeakMap<VersionModel, ReadonlyMap<string, readonly NamedType[]>>();
 
 /** Every cycle has a type with a `depth`, so the search starts only at those types. */
-function findCircles({ types }: VersionModel): ReadonlyMap<string, readonly NamedType[]> {
-  const circles = new Map<string, readonly NamedType[]>();
+function findCycles({ types }: VersionModel): ReadonlyMap<string, readonly NamedType[]> {
+  const cycles = new Map<string, readonly NamedType[]>();
   const limited = types.filter(({ depth }) => depth !== undefined);
-  if (limited.length === 0) return circles;
+  if (limited.length === 0) return cycles;
   const inner = new Map(types.map(({ name, step }) => [name, namesIn(step)]));
   for (const { name } of limited) {
-    if (circles.has(name)) continue;
+    if (cycles.has(name)) continue;
     const inside = reachable(name, inner);
-    const circle = types.filter((type) => inside.has(type.name) && reachable(type.name, inner).has(name));
-    for (const type of circle) circles.set(type.name, circle);
+    const cycle = types.filter((type) => inside.has(type.name) && reachable(type.name, inner).has(name));
+    for (const type of cycle) cycles.set(type.name, cycle);
   }
-  return circles;
+  return cycles;
 }
 
 /** The named types that a step refers to directly. */

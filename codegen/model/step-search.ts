@@ -1,6 +1,6 @@
 import { type BaseStep, baseOf } from "./measure.ts";
 import type { Step, VersionModel } from "./model.ts";
-import { circleOf } from "./recursion.ts";
+import { cycleOf } from "./recursion.ts";
 import { stepsIn } from "./steps-in.ts";
 
 export { stepsIn };
@@ -12,12 +12,12 @@ export function stepSearch(isWanted: (step: BaseStep) => boolean): (step: Step, 
     const base = baseOf(step, version);
     let isFound = known.get(base);
     if (isFound === undefined) {
-      const circle = step.kind === "named" ? circleOf(step.name, version) : [];
-      const names = new Set(circle.map(({ name }) => name));
+      const cycle = step.kind === "named" ? cycleOf(step.name, version) : [];
+      const names = new Set(cycle.map(({ name }) => name));
       // Each type in a cycle contains all the others, so they all have the same result.
       const hasOwn = (one: Step): boolean =>
         one.kind === "named" ? !names.has(one.name) && has(one, version) : isWanted(one) || stepsIn(one).some(hasOwn);
-      isFound = circle.length === 0 ? hasOwn(base) : circle.some((type) => hasOwn(type.step));
+      isFound = cycle.length === 0 ? hasOwn(base) : cycle.some((type) => hasOwn(type.step));
       known.set(base, isFound);
     }
     return isFound;
@@ -25,6 +25,6 @@ export function stepSearch(isWanted: (step: BaseStep) => boolean): (step: Step, 
   return has;
 }
 
-export const holdsMessages: ReturnType<typeof stepSearch> = stepSearch(({ kind }) => kind === "held");
+export const containsMessages: ReturnType<typeof stepSearch> = stepSearch(({ kind }) => kind === "held");
 
 export const hasPadding: ReturnType<typeof stepSearch> = stepSearch((step) => step.kind === "padding" && step.to > 1);

@@ -1,4 +1,4 @@
-import { numberRange, otherCase, takenTags } from "./measure.ts";
+import { numberRange, takenTags, unlistedCase } from "./measure.ts";
 import type { BytesStep, ChoiceStep, NumberStep, Plain } from "./model.ts";
 
 /** An unused tag: the one after the greatest if possible. Returns `undefined` if all tags are used. */
@@ -31,5 +31,5 @@ export function unlistedTag(choice: ChoiceStep): Plain | undefined {
 
 /** A tag that decoders refuse; `undefined` if every tag has a message. */
 export function refusedTag(choice: ChoiceStep): Plain | undefined {
-  return otherCase(choice) === undefined ? unlistedTag(choice) : undefined;
+  return unlistedCase(choice) === undefined ? unlistedTag(choice) : undefined;
 }

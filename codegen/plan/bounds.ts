@@ -1,7 +1,7 @@
 import { acceptedValues, countedBy, integerBounds } from "../model/accepted-values.ts";
 import { isUtf16 } from "../model/encodings.ts";
-import { otherTagStep } from "../model/frame.ts";
-import { baseOf, checksOf, fixedBits, leastEntryBits, otherCase, typeNamed } from "../model/measure.ts";
+import { unlistedTagStep } from "../model/frame.ts";
+import { baseOf, checksOf, fixedBits, leastEntryBits, typeNamed, unlistedCase } from "../model/measure.ts";
 import type {
   BytesStep,
   ChoiceStep,
@@ -136,14 +136,14 @@ class Costs {
     if (this.#open.has(name)) return { ...this.#box(step), bytes: unbounded, max: unbounded };
     const known = this.#known.get(name);
     if (known !== undefined) return known;
-    const isCircle = isRecursive(name, this.#version);
+    const isCycle = isRecursive(name, this.#version);
     const isOutermost = this.#open.size === 0;
-    if (isCircle) this.#open.add(name);
+    if (isCycle) this.#open.add(name);
     const own = both([this.#of(typeNamed(name, this.#version).step, new Map()), this.#box(step)]);
     this.#open.delete(name);
     // Each value of a recursive type takes at least one byte on the wire, so its fixed cost can be counted per byte.
-    const cost = isCircle ? { ...own, perByte: own.perByte + own.fixed } : own;
-    if (isOutermost || !isCircle) this.#known.set(name, cost);
+    const cost = isCycle ? { ...own, perByte: own.perByte + own.fixed } : own;
+    if (isOutermost || !isCycle) this.#known.set(name, cost);
     return cost;
   }
 
@@ -181,8 +181,8 @@ class Costs {
       size === undefined ? any.bytes : Math.min(any.bytes, this.#amount(undefined, size, earlier)) + overheadOf(size);
     if (by.kind !== "prefix") return { ...any, bytes };
     // The decoder converts an unlisted message's tag from Latin-1 to UTF-8, so that string needs space in the arena.
-    const isTagCopied = by.tag.kind === "bytes" && otherCase(choice) !== undefined;
-    return both([{ ...any, bytes }, this.#of(isTagCopied ? otherTagStep(by.tag) : by.tag, earlier)]);
+    const isTagCopied = by.tag.kind === "bytes" && unlistedCase(choice) !== undefined;
+    return both([{ ...any, bytes }, this.#of(isTagCopied ? unlistedTagStep(by.tag) : by.tag, earlier)]);
   }
 
   #bytes({ extent, encoding, form }: BytesStep, size: number): Cost {
@@ -201,9 +201,9 @@ class Costs {
     const whole = { bytes: product(count, one.bytes) + overheadOf(extent), max: product(count, one.max) + padding };
     if (extent.kind === "fixed") return { ...whole, fixed: product(count, one.fixed) + padding, perByte: one.perByte };
     // If the element type is recursive, `#named` has already counted its fixed cost per byte.
-    const isCircle = depthsIn(item, this.#version).length > 0;
-    const least = isCircle ? 1 : leastEntryBits(step, this.#version) / 8 || 1;
-    return { ...whole, fixed: padding + (isCircle ? one.fixed : 0), perByte: one.perByte + one.fixed / least };
+    const isCycle = depthsIn(item, this.#version).length > 0;
+    const least = isCycle ? 1 : leastEntryBits(step, this.#version) / 8 || 1;
+    return { ...whole, fixed: padding + (isCycle ? one.fixed : 0), perByte: one.perByte + one.fixed / least };
   }
 
   /** The maximum number of bytes or elements that an extent and the constraints of its step allow. */

@@ -68,10 +68,13 @@ export class FieldPlanner {
     const body = this.#body;
     const [local, isUsed] = [body.earlierField(name), body.watched.get(name)?.isUsed];
     const accepted = empty === undefined ? [unused] : [unused, empty];
-    const isOther = isFlag ? [flag(local, true)] : accepted.map((number) => compare(local, "!=", literal(number)));
+    const isUnexpected = isFlag ? [flag(local, true)] : accepted.map((number) => compare(local, "!=", literal(number)));
     // If no operation sets `isUsed`, the condition leaves it out, so that pruning removes its declaration.
     const isSet = flattened(body.operations).some((one) => one.op === "set" && one.into === isUsed);
-    const condition = { kind: "all", of: isUsed && isSet ? [flag(isUsed, false), ...isOther] : isOther } as const;
+    const condition = {
+      kind: "all",
+      of: isUsed && isSet ? [flag(isUsed, false), ...isUnexpected] : isUnexpected,
+    } as const;
     const expected = isFlag ? "false, because it announces nothing" : `${unused}, because it counts nothing`;
     const [path = "", at = body.at] = [this.#paths.get(name), this.starts.get(name)];
     body.fail(condition, "invalidValue", path, at, local, literal(expected));

@@ -1,6 +1,6 @@
 import { integerBounds } from "../model/accepted-values.ts";
-import { paddedMessages } from "../model/held-padding.ts";
 import type { NumberStep } from "../model/model.ts";
+import { paddedMessages } from "../model/nested-padding.ts";
 import type { EncoderCheck } from "./checks.ts";
 import type { EncoderBody } from "./encoder-body.ts";
 import type { Site, Term, Variable } from "./encoder-program.ts";

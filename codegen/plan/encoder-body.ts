@@ -14,7 +14,7 @@ export interface EncoderContext {
   readonly family: Family | undefined;
   /** These two plan other functions, and return their keys. */
   readonly typeFunction: (step: NamedStep, inherited: Inherited) => string;
-  readonly heldFunction: () => string;
+  readonly nestedFunction: () => string;
   /** Plans the fields of a struct inline, without a separate function. `given` has the outer fields. */
   readonly inline: (
     body: EncoderBody,

@@ -50,9 +50,11 @@ export type FieldOperation = OfField &
         presence: PresenceCheck | undefined;
         /**
          * Set if the field is the tag of a message with several tags. Fails if the value is not in `values`. With
-         * `isOther`, fails if it is in `values`.
+         * `isUnlisted`, fails if it is in `values`.
          */
-        tags: { readonly expected: string; readonly values: readonly Plain[]; readonly isOther: boolean } | undefined;
+        tags:
+          | { readonly expected: string; readonly values: readonly Plain[]; readonly isUnlisted: boolean }
+          | undefined;
         /**
          * Set if the value extends to the end, and the frame ends early when the earlier field `other` is absent. Fails
          * if `other` is absent and this value is not empty.

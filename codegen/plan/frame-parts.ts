@@ -24,16 +24,16 @@ export function bodyIn(version: VersionModel, { name }: Family): SequenceStep {
 const bodies = new WeakMap<SequenceStep, SequenceStep>();
 
 /**
- * Finds a message in one version; `undefined` if the version lacks it. With `isHeld`, finds its form when nested in
+ * Finds a message in one version; `undefined` if the version lacks it. With `isNestedMessage`, finds its form when nested in
  * another message.
  */
 export function findMessage(
   version: VersionModel,
   family: Family,
   name: string,
-  isHeld = false,
+  isNestedMessage = false,
 ): MessageStep | undefined {
-  return frameOf(familyIn(version, family.name), isHeld).messages.get(name)?.step;
+  return frameOf(familyIn(version, family.name), isNestedMessage).messages.get(name)?.step;
 }
 
 export function familyIn({ families, number }: VersionModel, name: string): Family {

@@ -17,19 +17,29 @@ export interface MessageWriting {
 }
 
 /**
- * Versions share a message's function, so the result depends only on the message and its header. With `isHeld` the
+ * Versions share a message's function, so the result depends only on the message and its header. With `isNestedMessage` the
  * message is nested in another one.
  */
-export function messageWriting(version: VersionModel, family: Family, name: string, isHeld = false): MessageWriting {
-  const message = framedMessage(version, family, name, isHeld);
+export function messageWriting(
+  version: VersionModel,
+  family: Family,
+  name: string,
+  isNestedMessage = false,
+): MessageWriting {
+  const message = framedMessage(version, family, name, isNestedMessage);
   const tag = tagApart(message);
   const { parts, head } = message;
   const own = tag.length === 0 ? { parts, head, tag: message.tag } : { parts: message.step.parts };
   return { tag, owner: { pathPrefix: name, functionName: "", ...own } };
 }
 
-export function framedMessage(version: VersionModel, family: Family, name: string, isHeld = false): FramedMessage {
-  const message = frameOf(familyIn(version, family.name), isHeld).messages.get(name);
+export function framedMessage(
+  version: VersionModel,
+  family: Family,
+  name: string,
+  isNestedMessage = false,
+): FramedMessage {
+  const message = frameOf(familyIn(version, family.name), isNestedMessage).messages.get(name);
   if (message === undefined) throw new Error(`version ${version.number} has no message ${name}`);
   return message;
 }

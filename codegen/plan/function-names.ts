@@ -14,35 +14,40 @@ export interface FunctionName {
 }
 
 /**
- * The function that dispatches to the messages of a family, or with `isHeld` to those that can be nested in another
+ * The function that dispatches to the messages of a family, or with `isNestedMessage` to those that can be nested in another
  * message.
  */
-export function familyFunction(model: Model, version: VersionModel, family: Family, isHeld: boolean): FunctionName {
+export function familyFunction(
+  model: Model,
+  version: VersionModel,
+  family: Family,
+  isNestedMessage: boolean,
+): FunctionName {
   const suffix = model.versions.length === 1 ? "" : `V${version.number}`;
-  const [prefix, kind] = isHeld ? ["Inner", "inner"] : ["", "family"];
+  const [prefix, kind] = isNestedMessage ? ["Inner", "inner"] : ["", "family"];
   return { name: prefix + family.typeName + suffix, key: `${kind} ${family.name} ${suffix}` };
 }
 
 /**
  * The function for a message. `version` in the result is the first version with the same layout. A nested message
- * (`isHeld`) has no trailer, so it shares the function of the top-level message only if the frame has no trailer.
+ * (`isNestedMessage`) has no trailer, so it shares the function of the top-level message only if the frame has no trailer.
  */
 export function messageFunction(
   model: Model,
   wanted: VersionModel,
   family: Family,
   name: string,
-  isHeld = false,
-): FunctionName & { readonly version: VersionModel; readonly isHeld: boolean } {
+  isNestedMessage = false,
+): FunctionName & { readonly version: VersionModel; readonly isNestedMessage: boolean } {
   const { step } = framedMessage(wanted, family, name);
-  const isOwn = isHeld && step.parts.some((part) => bodyOf(part) !== undefined);
+  const isOwn = isNestedMessage && step.parts.some((part) => bodyOf(part) !== undefined);
   const { version, suffix } = layoutIn(model, wanted, (one) => findMessage(one, family, name, isOwn));
   const base = (isOwn ? "Inner" : "") + step.type.typeName;
   return {
     name: base + suffix,
     key: `${isOwn ? "inner " : ""}message ${step.type.typeName} ${suffix}`,
     version,
-    isHeld: isOwn,
+    isNestedMessage: isOwn,
   };
 }
 

@@ -1,7 +1,7 @@
 import { canEndEarly } from "../model/early-ends.ts";
 import { baseOf, fieldsOf, typeNamed } from "../model/measure.ts";
 import type { Decider, NamedType, SequenceStep, Step, VersionModel } from "../model/model.ts";
-import { circleOf } from "../model/recursion.ts";
+import { cycleOf } from "../model/recursion.ts";
 import { stepSearch } from "../model/step-search.ts";
 import { stepsIn } from "../model/steps-in.ts";
 import { referencesOf } from "./references.ts";
@@ -56,8 +56,8 @@ export function inheritedByAll(steps: readonly Step[], version: VersionModel, gi
  */
 export function depthsIn(step: Step, version: VersionModel): readonly string[] {
   if (step.kind !== "named") return [...new Set(stepsIn(step).flatMap((inner) => depthsIn(inner, version)))];
-  const circle = circleOf(step.name, version).filter(({ depth }) => depth !== undefined);
-  return circle.map(({ name }) => name);
+  const cycle = cycleOf(step.name, version).filter(({ depth }) => depth !== undefined);
+  return cycle.map(({ name }) => name);
 }
 
 /** Whether a version has a recursive type. */
@@ -70,10 +70,10 @@ export function hasDepths({ types }: VersionModel): boolean {
  * tags.
  */
 export function usesDepths(version: VersionModel): boolean {
-  const hasCircle = stepSearch((step) =>
+  const hasCycle = stepSearch((step) =>
     version.types.some((type) => type.depth && baseOf(type.step, version) === step),
   );
-  return hasDepths(version) && version.families.some(({ frame }) => hasCircle(frame, version));
+  return hasDepths(version) && version.families.some(({ frame }) => hasCycle(frame, version));
 }
 
 /** The current nesting depth of a type: the function's `parameter`, if it has one, plus `more`. */

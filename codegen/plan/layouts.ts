@@ -1,4 +1,4 @@
-import { layoutKey, otherCase } from "../model/measure.ts";
+import { layoutKey, unlistedCase } from "../model/measure.ts";
 import type { Model, Step, VersionModel } from "../model/model.ts";
 import { stepsIn } from "../model/steps-in.ts";
 import { choiceOf } from "./frame-parts.ts";
@@ -44,22 +44,22 @@ export function typeLayoutIn(model: Model, version: VersionModel, name: string):
  */
 function keyIn(step: Step, version: VersionModel): string {
   const key = layoutKey(step, version);
-  return holdsMessages(step) || isOtherMessage(step, version) ? `${version.number} ${key}` : key;
+  return containsMessages(step) || isUnlistedMessage(step, version) ? `${version.number} ${key}` : key;
 }
 
-function isOtherMessage(step: Step, version: VersionModel): boolean {
-  let messages = otherMessages.get(version);
+function isUnlistedMessage(step: Step, version: VersionModel): boolean {
+  let messages = unlistedMessages.get(version);
   if (messages === undefined) {
     const choices = version.families.flatMap(({ frame, held }) => [choiceOf(frame) ?? [], held ?? []].flat());
-    messages = new Set(choices.flatMap((choice) => otherCase(choice)?.step ?? []));
-    otherMessages.set(version, messages);
+    messages = new Set(choices.flatMap((choice) => unlistedCase(choice)?.step ?? []));
+    unlistedMessages.set(version, messages);
   }
   return messages.has(step);
 }
 
-const otherMessages = new WeakMap<VersionModel, ReadonlySet<Step>>();
+const unlistedMessages = new WeakMap<VersionModel, ReadonlySet<Step>>();
 
 /** Whether a value of the step contains messages. Named types cannot. */
-function holdsMessages(step: Step): boolean {
-  return step.kind === "held" || stepsIn(step).some(holdsMessages);
+function containsMessages(step: Step): boolean {
+  return step.kind === "held" || stepsIn(step).some(containsMessages);
 }

@@ -19,7 +19,7 @@ export interface OpenUnion {
    */
   readonly checked: { readonly tags: readonly Plain[]; readonly decoder: string } | undefined;
   /** For each case that this version lacks, another version whose encoder writes it. */
-  readonly lenders: ReadonlyMap<string, VersionModel>;
+  readonly writerVersions: ReadonlyMap<string, VersionModel>;
 }
 
 /** The reason in the error when the decoder of `checked` refuses the bytes. */
@@ -38,14 +38,14 @@ export function openUnion(model: Model, version: VersionModel, step: Step): Open
     isUsable && sequencesOf(one).some(({ type }) => type?.since !== since || type.removed !== undefined) ? is : [],
   );
   const casesIn = (one: VersionModel) => sequencesOf(baseOf(union, one)).map(({ type }) => type?.name ?? "");
-  const lenders = (isUsable ? usable : [])
+  const writerVersions = (isUsable ? usable : [])
     .toReversed()
     .flatMap((one) => casesIn(one).map((found) => [found, one] as const));
   return {
     refused: cases.flatMap(({ is }) => is).filter((tag) => !tags.includes(tag)),
     checked:
       tags.length === 0 ? undefined : { tags, decoder: valueFunction(model, version, union, { name, key: "" }).key },
-    lenders: new Map(lenders.filter(([found]) => !casesIn(version).includes(found))),
+    writerVersions: new Map(writerVersions.filter(([found]) => !casesIn(version).includes(found))),
   };
 }
 

@@ -1,10 +1,10 @@
 import { type BitOrder, bitFormOf, hasPresenceBit, orderAt, placeAfter, wholeByte } from "../model/bit-layout.ts";
 import { canEndEarly, takesBytesIf } from "../model/early-ends.ts";
 import { bodyOf } from "../model/frame.ts";
-import { paddedMessages, unmovedLengthMax } from "../model/held-padding.ts";
 import { baseOf, checksOf, endsAtZero, fieldsOf, leastBits } from "../model/measure.ts";
 import type { BytesStep, NumberStep, Part, Scale, ScopeStep, Step, VersionModel } from "../model/model.ts";
-import { holdsMessages } from "../model/step-search.ts";
+import { paddedMessages, unmovedLengthMax } from "../model/nested-padding.ts";
+import { containsMessages } from "../model/step-search.ts";
 import { unusedNumber } from "../model/unused-lengths.ts";
 import { bitGroupAt } from "./bit-groups.ts";
 import {
@@ -292,7 +292,7 @@ class EncoderPlanner {
     const counted = this.#fields.slice(this.#fields.indexOf(part) + 1);
     const steps = counted.map((one) => one.step);
     const checks = [...lengthChecks(step, scale, steps, this.#version), ...refused];
-    const holders = counted.filter((one) => isInVersion(one) && holdsMessages(one.step, this.#version));
+    const holders = counted.filter((one) => isInVersion(one) && containsMessages(one.step, this.#version));
     this.#lengths.push({ op: "setLength", ...field, step, scale, checks, holders });
     return { op: "reserveLength", ...field, step, checks };
   }
@@ -303,8 +303,8 @@ class EncoderPlanner {
     const { role } = part;
     if (role === undefined) {
       const { tag, pathPrefix } = this.#owner;
-      const expected = tag?.isOther ? "a tag that no other message has" : `a tag of ${pathPrefix}`;
-      const tags = part === tag?.part ? { expected, values: tag.values, isOther: tag.isOther } : undefined;
+      const expected = tag?.isUnlisted ? "a tag that no other message has" : `a tag of ${pathPrefix}`;
+      const tags = part === tag?.part ? { expected, values: tag.values, isUnlisted: tag.isUnlisted } : undefined;
       const other = this.#isRest(part) ? this.#lastOfRest : undefined;
       const emptyWithout = other && { other, expected: `an empty value, because ${other.name} is absent` };
       const value = { ...field.value, step: this.#withoutEmpty(part, field.value.step) };

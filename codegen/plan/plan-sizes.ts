@@ -65,18 +65,21 @@ class SizePlanner {
     this.#shapes = shapesOf(model.all);
   }
 
-  /** Plans the function that measures a message from its tag on, or with `isHeld` a nested message. */
-  messages(isHeld: boolean): string {
+  /** Plans the function that measures a message from its tag on, or with `isNestedMessage` a nested message. */
+  messages(isNestedMessage: boolean): string {
     const [model, version, family] = [this.#model, this.#version, this.#family];
     const { held } = familyIn(version, family.name);
-    const messages = isHeld && held !== undefined ? messagesOf(held) : messagesIn(version, family);
-    const name = familyFunction(model, version, family, isHeld);
-    const head = { value: this.#variable("message", { kind: "held" }), resetsTooDeep: !isHeld && usesDepths(version) };
+    const messages = isNestedMessage && held !== undefined ? messagesOf(held) : messagesIn(version, family);
+    const name = familyFunction(model, version, family, isNestedMessage);
+    const head = {
+      value: this.#variable("message", { kind: "held" }),
+      resetsTooDeep: !isNestedMessage && usesDepths(version),
+    };
     return this.#define(name, head, nothingInherited, (place) => {
       const cases = messages.map(({ type }) => {
         const into = variable("message", "", { kind: "record", name: type.typeName });
-        const { owner, tag } = messageWriting(version, family, type.name, isHeld);
-        const inner = { ...place, name: messageFunction(model, version, family, type.name, isHeld) };
+        const { owner, tag } = messageWriting(version, family, type.name, isNestedMessage);
+        const inner = { ...place, name: messageFunction(model, version, family, type.name, isNestedMessage) };
         const size = this.#fields(owner.parts, into, inner, tag.length);
         return { name: type.name, into, size };
       });

@@ -1,9 +1,9 @@
+import { loadCodec } from "../load-codec.ts";
 import { lowerSchema } from "../model/lower.ts";
 import { planEncoderProgram } from "../plan/plan-encoder-program.ts";
 import { shapesOf } from "../plan/shapes.ts";
 import type { Diagnostic } from "../schema/diagnostics.ts";
 import type { SchemaDocument } from "../schema/document.ts";
-import { loadCodec } from "../trial/load-codec.ts";
 import { diagnosticsOf, failuresOf, type ProvenSchema } from "./failures.ts";
 import { fieldWarnings } from "./field-warnings.ts";
 import { vectorFailures } from "./vector-failures.ts";

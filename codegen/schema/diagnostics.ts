@@ -2,7 +2,7 @@ import { type EvolutionRuleId, evolutionRules } from "../evolution/evolution-rul
 import { type Paint, plain } from "../paint.ts";
 import { type LintId, lints } from "./lint/lints.ts";
 import { type RuleId, rules } from "./rules.ts";
-import { inShortWords } from "./short/wording.ts";
+import { inShortWords } from "./short/translation.ts";
 
 /** One problem of a schema, and its place. */
 export interface Diagnostic {

@@ -177,7 +177,7 @@ function hintOf(error: ErrorObject): string | undefined {
 }
 
 /** Keys of other languages, and their names in this one. */
-const habits: ReadonlyMap<string, string> = new Map(
+const otherLanguageKeys: ReadonlyMap<string, string> = new Map(
   Object.entries({
     description: 'write "doc"',
     comment: 'write "doc"',
@@ -205,9 +205,9 @@ const constantKeys: ReadonlySet<string> = new Set(["const", "constant", "equals"
 
 /** The advice for a key of another language. It must not recommend a key that is unknown in this place too. */
 function adviceFor(name: string, known: readonly string[]): string | undefined {
-  const habit = habits.get(name);
-  const key = /^write "?([a-zA-Z]+)/.exec(habit ?? "")?.[1];
-  return key === undefined || known.includes(key) ? habit : undefined;
+  const advice = otherLanguageKeys.get(name);
+  const key = /^write "?([a-zA-Z]+)/.exec(advice ?? "")?.[1];
+  return key === undefined || known.includes(key) ? advice : undefined;
 }
 
 const kinds: Readonly<Record<string, string>> = {
@@ -232,8 +232,8 @@ function show(value: unknown): string {
 }
 
 function meantKey(name: string, known: readonly string[]): string | undefined {
-  const habit = /^write "([a-z]+)"$/.exec(habits.get(name) ?? "")?.[1];
-  return habit !== undefined && known.includes(habit) ? habit : nearestName(name, known);
+  const advice = /^write "([a-z]+)"$/.exec(otherLanguageKeys.get(name) ?? "")?.[1];
+  return advice !== undefined && known.includes(advice) ? advice : nearestName(name, known);
 }
 
 /** `my_field` → `myField`, or `MyField`. */

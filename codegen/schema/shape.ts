@@ -57,10 +57,10 @@ function shortAdvice({ keyword, params, data, parentSchema }: ErrorObject): stri
     return "hawser derives that itself. Write only what the service has today";
   if (parentSchema?.["title"] === "field" && !Object.hasOwn(data as object, "type"))
     return "a record is a type of its own: declare it under types, with fields";
-  return Object.hasOwn(SHORT_HABITS, key) ? SHORT_HABITS[key] : undefined;
+  return Object.hasOwn(UNKNOWN_KEY_ADVICE, key) ? UNKNOWN_KEY_ADVICE[key] : undefined;
 }
 
-const SHORT_HABITS: Readonly<Record<string, string>> = {
+const UNKNOWN_KEY_ADVICE: Readonly<Record<string, string>> = {
   doc: "write a comment that begins with ##",
   description: "write a comment that begins with ##",
   default: "for old rows and calls write fallback. For a value that callers may leave out, add ? to the type",

@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type EncodeOptions, writeFrames } from "../../cli/frames/encode-lines.ts";
 import type { FamilyCodecs } from "../../cli/frames/family-codecs.ts";
-import { parseFramesFile } from "../../codegen/trial/frames-file.ts";
+import { parseFramesFile } from "../../codegen/try/frames-file.ts";
 import { collected, decoded, fileOf, numbersOf, piecesOf, publish } from "../support/decoded.ts";
 import { hex } from "../support/make-capture.ts";
 import { shippedCodecs } from "../support/shipped-codecs.ts";

@@ -12,7 +12,7 @@ import { writeFrame } from "../../codegen/interpret/write-frame.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { sequencesOf } from "../../codegen/model/measure.ts";
 import type { Family } from "../../codegen/model/model.ts";
-import { holdsMessages } from "../../codegen/model/step-search.ts";
+import { containsMessages } from "../../codegen/model/step-search.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { type BuiltCodec, buildCodec } from "../support/build-codec.ts";
@@ -146,7 +146,7 @@ describe.each(allSchemas)("the rulers of %s", (file) => {
   test.each(places)("$title", ({ family, message, name, version }) => {
     const ruler = messageRuler(family, name, version);
     expectSums(ruler);
-    if (withLeastValues.includes(file) && !holdsMessages(message, version)) {
+    if (withLeastValues.includes(file) && !containsMessages(message, version)) {
       const least = Object.fromEntries(leastFields(message, version));
       expect(writeFrame(version, family.name, { type: name, ...least }).bytes.length).toBe(ruler.minimumBytes);
     }

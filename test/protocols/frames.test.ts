@@ -6,8 +6,8 @@ import { readFrame } from "../../codegen/interpret/read-frame.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
-import { parseFramesFile } from "../../codegen/trial/frames-file.ts";
-import { tryFrame } from "../../codegen/trial/try-frame.ts";
+import { parseFramesFile } from "../../codegen/try/frames-file.ts";
+import { tryFrame } from "../../codegen/try/try-frame.ts";
 import { buildCodec } from "../support/build-codec.ts";
 
 /** The schemas of existing protocols, with frames that were written by hand from their specifications. */

@@ -8,7 +8,7 @@ import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { metaSchema } from "../../codegen/schema/shape.ts";
-import { longType, shortType } from "../../codegen/schema/short/wording.ts";
+import { longType, shortType } from "../../codegen/schema/short/translation.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { Project } from "./project.ts";
 import { tracker } from "./tracker.ts";

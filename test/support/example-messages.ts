@@ -87,7 +87,7 @@ class Examples {
           Object.entries(given ?? {}).map(([key, item]) => [key, this.#value(type.value, item as SchemaValue)]),
         );
       case "message": {
-        const held = Object.entries(this.#family).find(([, { fields = {} }]) => !holdsMessages(fields));
+        const held = Object.entries(this.#family).find(([, { fields = {} }]) => !containsMessages(fields));
         return held && this.ofMessage(...held)[0];
       }
       default:
@@ -110,7 +110,7 @@ class Examples {
   }
 }
 
-function holdsMessages(fields: FieldDefinitions): boolean {
+function containsMessages(fields: FieldDefinitions): boolean {
   return Object.values(fields).some((field) => fieldDefinition(field).type.includes("message<"));
 }
 

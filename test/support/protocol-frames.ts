@@ -7,8 +7,8 @@ import { jsonOfValue } from "../../codegen/interpret/value.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import type { Model } from "../../codegen/model/model.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
-import { parseFramesFile } from "../../codegen/trial/frames-file.ts";
-import { tryFrame } from "../../codegen/trial/try-frame.ts";
+import { parseFramesFile } from "../../codegen/try/frames-file.ts";
+import { tryFrame } from "../../codegen/try/try-frame.ts";
 
 /** A schema of an existing protocol, with frames from its specification. */
 export interface ProtocolFrames {

@@ -103,7 +103,7 @@ describe("the fuzzer finds", () => {
       dictionary: [Uint8Array.of(1)],
       traits: {
         ignoresTrailing: false,
-        holdsMessages: false,
+        containsMessages: false,
         hasMaps: false,
         hasFloats: false,
         omitsZeros: false,

@@ -165,7 +165,7 @@ function requireCanonical({ traits }: Target, message: unknown, encoded: Uint8Ar
   requireThat(!isShorter || mayShrink || traits.ignoresTrailing, "bytes of the frame mean nothing");
   if ((mayShrink && isShorter) || holdsNaN(message)) return;
   // Each message of a batch can be followed by ignored bytes.
-  if (traits.ignoresTrailing && traits.holdsMessages && isShorter) return;
+  if (traits.ignoresTrailing && traits.containsMessages && isShorter) return;
   // If a decoder ignores bytes after a message, it also ignores the padding bits of the last one.
   const end = encoded.length - (traits.ignoresTrailing ? 1 : 0);
   const written = encoded.subarray(0, end);

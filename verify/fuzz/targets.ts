@@ -48,7 +48,7 @@ export interface Decoded {
 interface Traits {
   readonly ignoresTrailing: boolean;
   /** Messages can contain others, which may be followed by ignored bytes. */
-  readonly holdsMessages: boolean;
+  readonly containsMessages: boolean;
   /** Entries can have another order, or be repeated. */
   readonly hasMaps: boolean;
   /** A frame can have zeros that encoders leave out. */
@@ -208,7 +208,7 @@ function traitsOf(model: Model, family: Family): Traits {
   const namesOf = (wanted: typeof fields) => new Set(wanted.map(({ name = "" }) => name));
   return {
     ignoresTrailing: all.trailing === "skip",
-    holdsMessages: kinds.some(({ kind }) => kind === "held"),
+    containsMessages: kinds.some(({ kind }) => kind === "held"),
     hasMaps: kinds.some((step) => step.kind === "list" && step.key !== undefined),
     omitsZeros: kinds.some((step) => step.kind === "scope" && step.trimmed !== undefined),
     hasFloats: kinds.some(({ kind }) => kind === "float"),

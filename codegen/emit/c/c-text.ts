@@ -33,7 +33,7 @@ export class CWriter {
   doc(...paragraphs: readonly (string | undefined)[]): void {
     const lines = paragraphs
       .flatMap((one) => (one ?? "").split("\n"))
-      .map((line) => harmless(line).trim())
+      .map((line) => commentSafe(line).trim())
       .flatMap((line) => line.match(/\S.{0,109}(?= |$)|\S+/gu) ?? []);
     if (lines.length === 1) this.line(`/** ${lines[0]} */`);
     else if (lines.length > 1) for (const line of ["/**", ...lines.map((one) => ` * ${one}`), " */"]) this.line(line);
@@ -61,7 +61,7 @@ export function wrapped(line: string): string {
 const columnsMax = 120;
 
 /** Makes a line safe inside a C comment. Compilers warn of bidirectional marks, trigraphs and nested comment starts. */
-function harmless(line: string): string {
+function commentSafe(line: string): string {
   return line.replaceAll(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, " ").replaceAll(/\*(?=\/)|\/(?=\*)|\?(?=\?)/g, "$& ");
 }
 

@@ -2,7 +2,7 @@ import { bytesOfText } from "../../interpret/forms.ts";
 import type { Values } from "../../model/conditions.ts";
 import type { Literal } from "../../plan/literals.ts";
 import type { Shape } from "../../plan/shapes.ts";
-import { cannotSpell } from "../unsupported.ts";
+import { cannotExpress } from "../unsupported.ts";
 import { address, cast, floatText, integerText, joined, member, operand, quoted, sized } from "./c-text.ts";
 import type { CTypes, Member } from "./value-types.ts";
 
@@ -46,7 +46,7 @@ export class CLiterals {
         return `{${fields.map(([field, one]) => `.${field.name} = ${slot(field, one)}`).join(", ") || "0"}}`;
       }
       case "untyped":
-        throw cannotSpell("C", literal.value);
+        throw cannotExpress("C", literal.value);
       case "plain":
         return plainText(literal.value, shape);
     }
@@ -92,7 +92,7 @@ export class CLiterals {
       case "record":
         return literal.entries.flatMap(([name, one]) => inner(value, types.field(shape, name), one));
       case "untyped":
-        throw cannotSpell("C", literal.value);
+        throw cannotExpress("C", literal.value);
       default:
         if (shape.kind === "float") return [`wire_same_float(${value}, ${this.initializer(literal)})`];
         if (literal.kind === "name" || types.isScalar(shape)) return [`${value} == ${this.initializer(literal)}`];

@@ -44,10 +44,10 @@ function familyTable({ name, frame, held }: Family, steps: StepTables): LuaTable
 function typeTable(
   { kind, name, doc, unit, as, depth, step }: NamedType,
   steps: StepTables,
-  isInCircle: boolean,
+  isInCycle: boolean,
 ): LuaTable {
   const notes = kind === "alias" ? { doc: firstSentence(doc), unit, as } : {};
-  return { kind, name, ...notes, depth, is_recursive: isInCircle || undefined, step: steps.step(step) };
+  return { kind, name, ...notes, depth, is_recursive: isInCycle || undefined, step: steps.step(step) };
 }
 
 /** The names of an enum's values or a union's cases in all versions, so that a number is named even where it is refused. */

@@ -1,6 +1,6 @@
 import type { Literal } from "../../plan/literals.ts";
 import type { IntegerShape, Shape, Shapes } from "../../plan/shapes.ts";
-import { cannotSpell } from "../unsupported.ts";
+import { cannotExpress } from "../unsupported.ts";
 import { bytesText, quoted } from "./go-text.ts";
 import { std } from "./libraries.ts";
 import { customType, fieldNames, type PackageNames } from "./names.ts";
@@ -87,7 +87,7 @@ export class GoTypes {
         return `${this.text(shape)}{${given.map(([name, one]) => `${this.field(shape, name)}: ${this.literal(one)}`).join(", ")}}`;
       }
       case "untyped":
-        throw cannotSpell("Go", literal.value);
+        throw cannotExpress("Go", literal.value);
       case "plain":
         return plainText(literal.value, shape);
     }

@@ -1,5 +1,5 @@
 import { bitAfter } from "../../model/bit-layout.ts";
-import { layoutKey, otherCase, sequencesOf } from "../../model/measure.ts";
+import { layoutKey, sequencesOf, unlistedCase } from "../../model/measure.ts";
 import type { BytesStep, ChoiceStep, NumberStep, Part, Plain, SequenceStep } from "../../model/model.ts";
 import { snakeCase } from "../../model/naming.ts";
 import { hasPadding } from "../../model/step-search.ts";
@@ -86,7 +86,7 @@ function bodiesOf(
   typeOf: (sequence: SequenceStep) => string | undefined,
 ): readonly KsyAttribute[] {
   // Without a case of its own, a message without fields would be read as that of unlisted tags.
-  const empty = () => otherCase(choice) && file.type("no fields", "no_fields", () => ({ seq: [] }));
+  const empty = () => unlistedCase(choice) && file.type("no fields", "no_fields", () => ({ seq: [] }));
   const bodies = choice.cases.flatMap(({ is, isOther, step }) => {
     const type = (step.kind === "sequence" ? typeOf(step) : undefined) ?? empty();
     const keys = isOther ? ["_"] : is.map((tag) => tags.text(tag));
@@ -130,7 +130,7 @@ class Tags {
 
   constructor(file: KsyFile, choice: ChoiceStep) {
     const { by, cases } = choice;
-    this.#isOpen = otherCase(choice) !== undefined;
+    this.#isOpen = unlistedCase(choice) !== undefined;
     if (by.kind !== "prefix") throw new Error("messages have a tag of their own");
     this.name = by.name ?? "tag";
     this.step = by.tag;

@@ -2,7 +2,7 @@ import { measureOf } from "../../interpret/number-meaning.ts";
 import { stepsWithin } from "../../model/bit-layout.ts";
 import { type BaseStep, baseOf, checksOf, fieldsOf, typeNamed } from "../../model/measure.ts";
 import type { Checks, NamedType, Part, Presence, Step, VersionModel } from "../../model/model.ts";
-import { circleOf } from "../../model/recursion.ts";
+import { cycleOf } from "../../model/recursion.ts";
 import { formulaText } from "../../model/scaling.ts";
 import { referencesWithin } from "../../plan/references.ts";
 
@@ -63,13 +63,13 @@ function compositeOf(step: Step, version: VersionModel): NamedType | undefined {
  * value, except in an enclosing scope. With `isApart` the value is in a named type, whose offset is unknown. `entered`
  * has the types that were already visited.
  */
-export function whyEndless(
+export function whyEndIsUnknown(
   step: Step,
   version: VersionModel,
   isApart = false,
   entered: Set<string> = new Set(),
 ): string | undefined {
-  const inner = (one: Step) => whyEndless(one, version, isApart, entered);
+  const inner = (one: Step) => whyEndIsUnknown(one, version, isApart, entered);
   switch (step.kind) {
     case "function":
       return `The function ${step.name} writes them, which Kaitai Struct does not have.`;
@@ -80,10 +80,10 @@ export function whyEndless(
     case "named": {
       if (entered.has(step.name)) return undefined;
       entered.add(step.name);
-      const circle = circleOf(step.name, version);
-      if (step.outer !== undefined && circle.length > 0 && circle.every(({ kind }) => kind === "alias"))
+      const cycle = cycleOf(step.name, version);
+      if (step.outer !== undefined && cycle.length > 0 && cycle.every(({ kind }) => kind === "alias"))
         return "They are lists in lists that use a field around them, which Kaitai Struct passes only to structures.";
-      return whyEndless(typeNamed(step.name, version).step, version, true, entered);
+      return whyEndIsUnknown(typeNamed(step.name, version).step, version, true, entered);
     }
     case "sequence": {
       // A length says where the parts after it end.
@@ -128,7 +128,7 @@ export function hidesUsedField(
     const part = parts.find(hasName);
     if (part === undefined) return false;
     const isLast = ({ step }: Part, index: number) =>
-      whyEndless(step, version, isInType, new Set(entered)) !== undefined ||
+      whyEndIsUnknown(step, version, isInType, new Set(entered)) !== undefined ||
       hidesUsedField(parts.slice(index), version, isInType, entered);
     if (parts.slice(0, parts.indexOf(part)).some(isLast)) return true;
     const base = baseOf(part.step, version);

@@ -9,7 +9,7 @@ import type { KsyFile, Owner } from "./ksy-file.ts";
 import { messageTypes } from "./message-types.ts";
 import { MovingBits, toWholeByte } from "./moving-bits.ts";
 import { fieldId, UniqueNames, valueId } from "./names.ts";
-import { dependsOnPlainBytes, hidesUsedField, type PlacedValue, placedPart, whyEndless } from "./placed-value.ts";
+import { dependsOnPlainBytes, hidesUsedField, type PlacedValue, placedPart, whyEndIsUnknown } from "./placed-value.ts";
 import { sizeOf } from "./sizes.ts";
 import { rawAttribute, trimmedNote, ValueAttributes } from "./value-attributes.ts";
 
@@ -100,7 +100,7 @@ export class Sequence {
     const why =
       isShifted && !this.#bits.canRead(value)
         ? withinByte
-        : whyEndless(part.step, version, this.#known.position === undefined);
+        : whyEndIsUnknown(part.step, version, this.#known.position === undefined);
     this.#isClosed = why !== undefined;
     // A struct keeps its type, which parses the fields before the unreadable value.
     const isStruct = value.step.kind === "sequence" && value.presence === undefined && !isShifted;

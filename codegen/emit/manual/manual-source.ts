@@ -13,7 +13,7 @@ import type {
   Step,
   VersionModel,
 } from "../../model/model.ts";
-import { holdsMessages } from "../../model/step-search.ts";
+import { containsMessages } from "../../model/step-search.ts";
 import { anchorOfMessage } from "./anchors.ts";
 import { type BadgeInline, badge, codeLink, type LinkInline } from "./block.ts";
 import { headerOf } from "./frame-header.ts";
@@ -29,7 +29,7 @@ export interface ManualSource {
 export interface Described extends SequenceType {
   readonly tags: readonly Plain[];
   /** It has every tag that no other message has. */
-  readonly isOther?: boolean | undefined;
+  readonly isUnlisted?: boolean | undefined;
   /** The parts with names, without those that all messages of the family have alike. */
   readonly fields: readonly Part[];
   readonly trimmed: readonly TrimmedScope[];
@@ -72,7 +72,7 @@ export function describedIn(step: Step): readonly Described[] {
   if (step.kind === "choice") {
     return step.cases.flatMap(({ is, isOther, step: one }) => {
       return one.kind === "sequence" && one.type !== undefined
-        ? [{ ...one.type, tags: is, isOther, fields: fieldsOf(one), trimmed: trimmedIn(one) }]
+        ? [{ ...one.type, tags: is, isUnlisted: isOther, fields: fieldsOf(one), trimmed: trimmedIn(one) }]
         : [];
     });
   }
@@ -135,7 +135,7 @@ function alike(
     const step = stepIn(version);
     if (step === undefined) return "";
     // The messages that a message can hold are not compared here.
-    return layoutKey(step, version) + (holdsMessages(step, version) ? ` in version ${version.number}` : "");
+    return layoutKey(step, version) + (containsMessages(step, version) ? ` in version ${version.number}` : "");
   });
   return [...groups.values()];
 }

@@ -1,6 +1,6 @@
 import { fieldsOf } from "../../model/measure.ts";
 import type { Family, Plain } from "../../model/model.ts";
-import { holdsMessages } from "../../model/step-search.ts";
+import { containsMessages } from "../../model/step-search.ts";
 import { anchorOfFamily, anchorOfFlow, anchorOfMessage } from "./anchors.ts";
 import {
   type Block,
@@ -64,7 +64,7 @@ function tagBlocks(family: Family, source: ManualSource): Block[] {
     meaning: proseLines(message.doc),
     id: undefined,
   }));
-  const other = taken[messagesOf(family).findIndex(({ isOther }) => isOther)]?.name;
+  const other = taken[messagesOf(family).findIndex(({ isUnlisted }) => isUnlisted)]?.name;
   const step = tag.kind === "number" ? tag : undefined;
   const names = step === undefined ? [] : reservedNames(reserved);
   return [
@@ -90,15 +90,15 @@ export function reservedParagraph(names: readonly string[]): Block[] {
 
 function messageSection(family: Family, message: Described, source: ManualSource, examples: WorkedExamples): Section {
   const anchor = anchorOfMessage(family.name, message.name);
-  const { fields, doc, isOther } = message;
+  const { fields, doc, isUnlisted } = message;
   const badges = [badge(`family ${family.name}`), ...tagBadges(message), ...lifetimeBadges(message, source)];
   const holds =
     "It holds messages of its family: each its tag and its fields, without magic and version. A message that holds others cannot be one of them.";
-  const isHolding = fields.some(({ step }) => holdsMessages(step, source.model.all));
+  const isHolding = fields.some(({ step }) => containsMessages(step, source.model.all));
   const owner = { ...message, around: [...headerOf(family).shared, ...fields] };
   return namedSection(anchor, message.name, badges, [
     ...proseBlocks(doc),
-    ...(isOther
+    ...(isUnlisted
       ? [
           paragraph(
             "It has every tag that no other message of its version has. The message keeps its tag, so it can be written again.",
@@ -124,8 +124,8 @@ export function trimmedBlocks({ trimmed }: Pick<Described, "trimmed">): Block[] 
   });
 }
 
-function tagBadges({ tags, isOther }: Described): ReturnType<typeof badge>[] {
-  if (isOther) return [badge("every other tag")];
+function tagBadges({ tags, isUnlisted }: Described): ReturnType<typeof badge>[] {
+  if (isUnlisted) return [badge("every other tag")];
   if (tags.length === 0) return [];
   return [
     badge(

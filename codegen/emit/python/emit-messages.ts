@@ -2,7 +2,7 @@ import { describeLifetime, describeTag, wireLine } from "../../model/documentati
 import { isTag } from "../../model/frame.ts";
 import { typeNamed } from "../../model/measure.ts";
 import type { Family, Model, NamedType, NumberStep, Part, Step } from "../../model/model.ts";
-import { circleOf } from "../../model/recursion.ts";
+import { cycleOf } from "../../model/recursion.ts";
 import { stepsIn } from "../../model/step-search.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
 import { type Declaration, type RecordDeclaration, type Shapes, shapesOf } from "../../plan/shapes.ts";
@@ -61,8 +61,8 @@ class MessagesFile {
   /** Declares a type after those that it uses. A type checker would take a later `KeyError` for that of Python. */
   type(type: NamedType): void {
     if (this.#known.has(className(type.name))) return;
-    const circle = circleOf(type.name, this.#model.all);
-    const together = circle.length === 0 ? [type] : circle;
+    const cycle = cycleOf(type.name, this.#model.all);
+    const together = cycle.length === 0 ? [type] : cycle;
     for (const used of together.flatMap(({ step }) => this.#typesIn(step)))
       if (!together.includes(used)) this.type(used);
     // Classes can refer to later names, because their annotations are not evaluated. Aliases are evaluated, so they

@@ -1,7 +1,7 @@
 import { integerBounds } from "../../model/accepted-values.ts";
-import { paddedMessages } from "../../model/held-padding.ts";
 import { baseOf } from "../../model/measure.ts";
 import type { NumberStep, Part } from "../../model/model.ts";
+import { paddedMessages } from "../../model/nested-padding.ts";
 import { type BitMember, shiftOf } from "../../plan/bit-groups.ts";
 import { constantBits } from "../../plan/constants.ts";
 import {
@@ -255,7 +255,7 @@ class Printer {
     const local = this.#localOf(part);
     const values = tags.values.map((tag) => JSON.stringify(tag)).join(", ");
     this.#writer.raiseIf(
-      `${local} ${tags.isOther ? "in" : "not in"} (${values}${tags.values.length === 1 ? "," : ""})`,
+      `${local} ${tags.isUnlisted ? "in" : "not in"} (${values}${tags.values.length === 1 ? "," : ""})`,
       `wire.invalid_value(${value.path}, ${at}, ${local}, "${tags.expected}")`,
     );
   }

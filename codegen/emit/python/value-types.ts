@@ -6,7 +6,7 @@ import { propertiesOf } from "../../plan/fields.ts";
 import { type Literal, literalOf } from "../../plan/literals.ts";
 import { nullOf, type Shape, shapesOf } from "../../plan/shapes.ts";
 import type { SchemaValue } from "../../schema/document.ts";
-import { cannotSpell } from "../unsupported.ts";
+import { cannotExpress } from "../unsupported.ts";
 import type { Imported } from "./imports.ts";
 import { customTypeName, fieldNames, memberName } from "./names.ts";
 import { bytesLiteral, quoted } from "./python-text.ts";
@@ -122,7 +122,7 @@ function literalText(literal: Literal, context: ValueContext, isRounded: boolean
       return `${context.use(name)}(${texts.join(", ")})`;
     }
     case "untyped":
-      throw cannotSpell("Python", literal.value);
+      throw cannotExpress("Python", literal.value);
     case "plain": {
       const { value } = literal;
       if (value instanceof Uint8Array) return bytesLiteral(value);

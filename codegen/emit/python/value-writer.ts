@@ -1,6 +1,5 @@
 import { integerBounds } from "../../model/accepted-values.ts";
 import { isUtf16 } from "../../model/encodings.ts";
-import { paddedMessages } from "../../model/held-padding.ts";
 import { baseOf, keptBytes } from "../../model/measure.ts";
 import type {
   BytesStep,
@@ -15,6 +14,7 @@ import type {
   Step,
   VersionModel,
 } from "../../model/model.ts";
+import { paddedMessages } from "../../model/nested-padding.ts";
 import { isCheck, type Surroundings, type ValueOperation } from "../../plan/encoder-operations.ts";
 import { scalarSize, type WireValue } from "../../plan/fields.ts";
 import { deciderName, inheritedBy } from "../../plan/inherited.ts";

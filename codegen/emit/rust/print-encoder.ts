@@ -276,26 +276,27 @@ class Printer {
   #number({ step, value, at }: StatementOf<"number">): Lines {
     const room = at && this.#rooms.get(at);
     if (at !== undefined) this.#rooms.delete(at);
-    const isHeld = room !== undefined && this.#pending.has(room);
+    const isPending = room !== undefined && this.#pending.has(room);
     // If the number's reserved bytes are already written, the pending bytes come after them and can stay pending.
-    const before = () => (room === undefined ? this.#pending.flush() : isHeld ? this.#pending.flushBefore(room) : []);
+    const before = () =>
+      room === undefined ? this.#pending.flush() : isPending ? this.#pending.flushBefore(room) : [];
     if (step.kind === "float" || !isVarint(step)) {
       const number =
         value.kind === "literal" && value.value === false ? { text: "0", type: byteType } : this.#terms.value(value);
       const bytes = numberBytes(this.#spelling, step, number);
       if (at === undefined) return this.#hold({ bytes, size: step.bits / 8 });
-      if (!isHeld) return [...before(), `out.set(${this.#terms.text(at)}, ${bytes});`];
+      if (!isPending) return [...before(), `out.set(${this.#terms.text(at)}, ${bytes});`];
       room.bytes = bytes;
       return [];
     }
     // A few fixed-size bytes are written faster together with the reserved bytes than separately.
-    const isJoined = isHeld && this.#pending.isFixed;
+    const isJoined = isPending && this.#pending.isFixed;
     const number = step.coding === "zigzag" ? `wire::zigzag(${this.#terms.as(value, signedType)})` : this.#wide(value);
     const [name, others] =
       step.longer === undefined ? ["varint", number] : ["longer", `${number}, &[${formSizes(step).join(", ")}]`];
     return [
       ...(isJoined ? this.#pending.flush() : before()),
-      at === undefined || (isHeld && !isJoined)
+      at === undefined || (isPending && !isJoined)
         ? `out.${name}(${others});`
         : `out.set_${name}(${this.#terms.text(at)}, ${others});`,
     ];

@@ -69,7 +69,7 @@ export class RustTypes {
     });
     for (const { name } of declarations) this.#scope.claim(typeName(name), `the type ${name}`);
     for (const one of declarations) this.#items.set(typeName(one.name), this.#declare(one));
-    this.#boxCircles();
+    this.#boxCycles();
     for (const { name, members } of this.items) for (const one of members) this.#members.set(`${name} ${one.key}`, one);
   }
 
@@ -212,7 +212,7 @@ export class RustTypes {
   }
 
   /** A type can contain itself only behind a pointer, so each field that leads back to its struct gets a box. */
-  #boxCircles(): void {
+  #boxCycles(): void {
     const users = this.#users(false);
     const left = new Map(this.items.map((item) => [item.name, typesIn(item, false).filter(isItem).length]));
     // Removes the items that contain only non-recursive types, which leaves few items to search from.

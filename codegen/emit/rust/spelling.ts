@@ -2,7 +2,7 @@ import { bytesOfText } from "../../interpret/forms.ts";
 import type { Values } from "../../model/conditions.ts";
 import { pascalCase } from "../../model/naming.ts";
 import type { Literal } from "../../plan/literals.ts";
-import { cannotSpell } from "../unsupported.ts";
+import { cannotExpress } from "../unsupported.ts";
 import { binary, cast, not, receiver, reference } from "./expressions.ts";
 import { bytesText, floatText, type Lines, quoted } from "./rust-text.ts";
 import { keyOf, type Member, numberType, type RustType, type RustTypes } from "./rust-types.ts";
@@ -116,7 +116,7 @@ export class Spelling {
         return this.struct(type, (field) => this.literal(given.get(field.key) as Literal, field.type));
       }
       case "untyped":
-        throw cannotSpell("Rust", literal.value);
+        throw cannotExpress("Rust", literal.value);
       case "plain":
         return item === undefined ? this.#plain(literal.value, type) : `${this.path(type)}(${literal.value})`;
     }

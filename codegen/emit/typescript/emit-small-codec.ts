@@ -26,8 +26,8 @@ import { printSourceFile } from "./source-file.ts";
 export function emitSmallCodec(model: Model, typesFrom: string, options: GenerateOptions): string {
   const [version, ...others] = model.versions;
   if (version === undefined || others.length > 0) throw new Error("a small codec has one version");
-  if (version.packing === "bit") throw cannotSay("a bit-packed version");
-  if (headerOf(model).version?.bits !== 8) throw cannotSay("a frame without a version of one byte");
+  if (version.packing === "bit") throw unsupportedFeature("a bit-packed version");
+  if (headerOf(model).version?.bits !== 8) throw unsupportedFeature("a frame without a version of one byte");
   const file = new SmallCodec(version);
   const families = version.families.map((family) => file.family(family));
   const types = version.families.map(({ typeName }) => typeName).join(", ");
@@ -63,7 +63,7 @@ class SmallCodec {
     const { name, typeName, frame, held } = family;
     const choice = choiceOf(frame);
     if (choice === undefined) throw new Error(`a small codec needs a tag before the messages of ${name}`);
-    if (bodyIn(this.#version, family).parts.length > 1) throw cannotSay("a header with fields");
+    if (bodyIn(this.#version, family).parts.length > 1) throw unsupportedFeature("a header with fields");
     const inside = this.#cases(held ?? { ...choice, cases: [] }, family);
     this.#constants.set(`${name}MessagesInside: wire.Cases`, objectText(inside));
     const others = this.#cases(choice, family).filter((one) => !inside.includes(one));
@@ -115,12 +115,12 @@ export function decode${typeName}(frame: Uint8Array): { readonly version: ${numb
         return `wire.struct(${this.#fields(step, family)})`;
       default:
     }
-    throw cannotSay(step.notation ?? step.kind);
+    throw unsupportedFeature(step.notation ?? step.kind);
   }
 
   #named(name: string): string {
     const { step, depth } = typeNamed(name, this.#version);
-    if (depth !== undefined) throw cannotSay("a type that contains itself");
+    if (depth !== undefined) throw unsupportedFeature("a type that contains itself");
     const constant = camelCase(name);
     requireExpressible(step);
     if (step.kind === "choice")
@@ -132,12 +132,12 @@ export function decode${typeName}(frame: Uint8Array): { readonly version: ${numb
 
   /** The cases of a union. */
   #cases({ by, cases, size, keepsUnknown }: ChoiceStep, family?: Family): string[] {
-    if (size !== undefined) throw cannotSay("a union with a size");
+    if (size !== undefined) throw unsupportedFeature("a union with a size");
     const hasTag = by.kind === "prefix" && by.tag.kind === "number" && by.tag.bits === 8 && keepsUnknown !== true;
     if (!hasTag || by.tag.isSigned)
       throw new Error("small codecs need a byte before each union, and refuse unknown ones");
     return cases.map(({ is, step }) => {
-      if (is.length !== 1) throw cannotSay("a message with several tags");
+      if (is.length !== 1) throw unsupportedFeature("a message with several tags");
       if (step.kind !== "sequence" || step.type === undefined)
         throw new Error("small codecs need a name for each case");
       return `${step.type.name}: [${is.join()}, ${this.#fields(step, family)}]`;
@@ -189,10 +189,10 @@ function requireExpressible(step: Step): void {
     "an enum that keeps unknown values": number?.keepsUnknown === true,
   };
   const [found] = Object.entries(constructs).find(([, isUsed]) => isUsed) ?? [];
-  if (found !== undefined) throw cannotSay(`${found}: ${step.notation ?? step.kind}`);
+  if (found !== undefined) throw unsupportedFeature(`${found}: ${step.notation ?? step.kind}`);
 }
 
-function cannotSay(what: string): Error {
+function unsupportedFeature(what: string): Error {
   return new Error(`a small codec cannot express ${what}`);
 }
 
@@ -205,7 +205,7 @@ type SizedStep = Extract<Step, { readonly extent: Extent }>;
 /** A length prefix, with the bounds of the size. */
 function sizeForm({ extent, checks }: SizedStep, bound: "length" | "count"): string {
   if (extent.kind === "fixed") return `wire.always(${extent.count})`;
-  if (extent.kind !== "prefix") throw cannotSay("a size that is neither fixed nor a prefix");
+  if (extent.kind !== "prefix") throw unsupportedFeature("a size that is neither fixed nor a prefix");
   const { number } = extent;
   const form = numberForm(number);
   return limitedForm(number.isSigned ? `wire.limited(${form}, 0)` : form, checks, bound);
@@ -223,7 +223,7 @@ function limitedForm(form: string, checks: readonly Checks[] = [], bound: "range
 /** `wire.u16` */
 function numberForm(step: NumberStep): string {
   const name = numberName(step).toLowerCase();
-  if (!smallNumbers.has(name)) throw cannotSay(step.notation ?? name);
+  if (!smallNumbers.has(name)) throw unsupportedFeature(step.notation ?? name);
   return `wire.${name}`;
 }
 

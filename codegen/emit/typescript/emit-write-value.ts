@@ -1,6 +1,5 @@
 import type CodeBlockWriter from "code-block-writer";
 import { isUtf16 } from "../../model/encodings.ts";
-import { paddedMessages } from "../../model/held-padding.ts";
 import { baseOf, keptBytes, numberRange } from "../../model/measure.ts";
 import type {
   BytesStep,
@@ -13,6 +12,7 @@ import type {
   ScopeStep,
   Step,
 } from "../../model/model.ts";
+import { paddedMessages } from "../../model/nested-padding.ts";
 import { isCheck, type Surroundings, type ValueOperation } from "../../plan/encoder-operations.ts";
 import { isNullable, isUtf8, type NullableStep, scalarSize, type WireValue } from "../../plan/fields.ts";
 import { deciderName, type Inherited, inheritedBy } from "../../plan/inherited.ts";

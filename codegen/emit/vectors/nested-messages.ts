@@ -2,7 +2,7 @@ import { BitWriter } from "../../interpret/bits.ts";
 import { isRecord, type ValueRecord, WrittenMessage } from "../../interpret/value.ts";
 import { writeNested } from "../../interpret/write-frame.ts";
 import type { BytesStep, NumberStep, Plain, VersionModel } from "../../model/model.ts";
-import { holdsMessages } from "../../model/step-search.ts";
+import { containsMessages } from "../../model/step-search.ts";
 import { refusedTag } from "../../model/unused-tag.ts";
 import { choiceOf } from "../../plan/frame-parts.ts";
 import { type BrokenValue, brokenValue } from "./broken-values.ts";
@@ -44,7 +44,7 @@ export class NestedMessages {
   }
 
   /** The bytes of a message in nested form, even if it may not be nested. */
-  #asHeld(family: string, value: ValueRecord): Uint8Array | undefined {
+  #asNested(family: string, value: ValueRecord): Uint8Array | undefined {
     const frame = encoded(this.#source, family, value);
     const tag = frame?.parts.find(({ kind }) => kind === "tag");
     return tag === undefined ? undefined : frame?.bytes.slice(tag.bit / 8);
@@ -55,9 +55,9 @@ export class NestedMessages {
     const messages = families.get(family) ?? [];
     const found = version.families.find(({ name }) => name === family);
     const by = found?.held?.by;
-    const holder = messages.find(({ parts }) => parts.some(({ step }) => holdsMessages(step, version)));
+    const holder = messages.find(({ parts }) => parts.some(({ step }) => containsMessages(step, version)));
     const example = holder && examples.ofMessage(family, holder.name)[0]?.value;
-    const nested = example && this.#asHeld(family, example);
+    const nested = example && this.#asNested(family, example);
     const choice = found && choiceOf(found.frame);
     const unused = choice && refusedTag(choice);
     const tag = by?.kind === "prefix" && unused !== undefined ? tagBytes(by.tag, unused) : undefined;

@@ -62,9 +62,9 @@ class Resolver {
     const imported = this.#files.imported(file, path);
     if (imported === undefined) return undefined;
     if (!chain.includes(imported)) return this.scopeOf(imported, chain);
-    const circle = [...chain.slice(chain.indexOf(imported)), imported].map((one) => one.file).join(" → ");
+    const cycle = [...chain.slice(chain.indexOf(imported)), imported].map((one) => one.file).join(" → ");
     const hint = "move what they share into a file of its own";
-    file.sink.report("I001", file.source.key(child("/imports", path)), `the imports form a cycle: ${circle}`, hint);
+    file.sink.report("I001", file.source.key(child("/imports", path)), `the imports form a cycle: ${cycle}`, hint);
     return undefined;
   }
 }

@@ -77,7 +77,9 @@ class BitRule {
 
   check(): void {
     for (const family of this.#version.families) {
-      for (const [name, { parts }] of [false, true].flatMap((isHeld) => [...frameOf(family, isHeld).messages])) {
+      for (const [name, { parts }] of [false, true].flatMap((isNestedMessage) => [
+        ...frameOf(family, isNestedMessage).messages,
+      ])) {
         const sequence = this.#sequence(
           (one) => one.kind === "message" && one.family === family.name && one.name === name,
         );

@@ -13,19 +13,19 @@ import { sitesOfType } from "./type-rules.ts";
  * stack. `message<L>` needs no limit, because a nested message cannot contain messages.
  */
 export function checkRecursion(context: RuleContext): void {
-  checkCircles(context);
+  checkCycles(context);
   const names = Object.keys(context.document.types);
   const limited = names.filter((name) => depthOf(context, name) !== undefined);
   if (limited.length === 0) return;
   const inner = new Map(names.map((name) => [name, sitesOfType(context, name).flatMap(({ type }) => namesIn(type))]));
   const endings = context.versions.map((version) => endingTypes(context, version));
   for (const name of limited) {
-    const circle = [...reachable(name, inner)].filter((one) => reachable(one, inner).has(name));
+    const cycle = [...reachable(name, inner)].filter((one) => reachable(one, inner).has(name));
     const since = context.typeNamed(name)?.since ?? 1;
     const problem = depthProblem(
       context,
       name,
-      circle,
+      cycle,
       endings.slice(since - 1).every((ending) => ending.has(name)),
     );
     if (problem !== undefined) context.reportKey("A003", `${child("/types", name)}/depth`, ...problem);
@@ -42,10 +42,10 @@ const openTypesMax = 300;
 function depthProblem(
   context: RuleContext,
   name: string,
-  circle: readonly string[],
+  cycle: readonly string[],
   canEnd: boolean,
 ): [message: string, hint: string] | undefined {
-  if (circle.length === 0) return [`${name} does not contain itself`, "remove depth"];
+  if (cycle.length === 0) return [`${name} does not contain itself`, "remove depth"];
   const alias = context.aliases.get(name);
   if (alias !== undefined && !/\b(list|map)\b/.test(String(context.source.dataAt(alias.site.pointer))))
     return [`${name} is only an alias`, "give depth to the struct, union, list or map that it names"];
@@ -54,11 +54,11 @@ function depthProblem(
       `every ${name} contains another one, so no value is finite`,
       "let a list be empty, a field absent, or add a case",
     ];
-  const levels = circle.reduce((sum, one) => sum + (depthOf(context, one) ?? 0), 0);
-  const most = Math.floor(openTypesMax / circle.length);
+  const levels = cycle.reduce((sum, one) => sum + (depthOf(context, one) ?? 0), 0);
+  const most = Math.floor(openTypesMax / cycle.length);
   if (levels <= most) return undefined;
   return [
-    `${circle.length} types nest ${levels} times, too deep for the stack`,
+    `${cycle.length} types nest ${levels} times, too deep for the stack`,
     `their depths together are at most ${most}`,
   ];
 }
@@ -69,7 +69,7 @@ function depthOf(context: RuleContext, name: string): number | undefined {
 }
 
 /** A002: reports the cycles in which no type has a `depth`. */
-function checkCircles(context: RuleContext): void {
+function checkCycles(context: RuleContext): void {
   const reported = new Set<string>();
   const done = new Set<string>();
   const search = (name: string, path: readonly string[]): void => {
@@ -81,12 +81,12 @@ function checkCircles(context: RuleContext): void {
           if (!done.has(part.name)) search(part.name, [...path, part.name]);
           return;
         }
-        const circle = [...path.slice(start), part.name];
-        const key = circle.toSorted().join();
+        const cycle = [...path.slice(start), part.name];
+        const key = cycle.toSorted().join();
         if (reported.has(key)) return;
         reported.add(key);
         const message =
-          circle.length === 2 ? `${part.name} contains itself` : `${part.name} contains itself: ${circle.join(" → ")}`;
+          cycle.length === 2 ? `${part.name} contains itself` : `${part.name} contains itself: ${cycle.join(" → ")}`;
         context.reportType("A002", site, part, message, `say how deep it may nest: add depth: 16 to ${part.name}`);
       });
     }

@@ -29,7 +29,7 @@ import {
   type ShortValue,
   sectionOf,
 } from "./short-document.ts";
-import { longType, shortWords } from "./wording.ts";
+import { longType, shortWords } from "./translation.ts";
 
 export interface Declared extends Renamed {
   readonly name: string;
@@ -196,7 +196,7 @@ export class Declarations {
     const { types = {}, tables = {} } = this.#file.document;
     const rows = Object.entries(tables).map(([name, { row = rowNameOf(name) }]) => row);
     const names = [...Object.keys(shortWords), ...Object.keys({ ...types, ...this.#file.imported }), ...rows];
-    return own(HABITS, word.toLowerCase()) ?? (names.includes(word) ? word : nearestName(word, names));
+    return own(FOREIGN_TYPES, word.toLowerCase()) ?? (names.includes(word) ? word : nearestName(word, names));
   }
 
   #hintFor(meant: string | undefined): string {
@@ -340,7 +340,7 @@ export function resultNameOf(call: string): string {
 }
 
 /** The types of other languages, and their names in this one. */
-const HABITS: Readonly<Record<string, string>> = {
+const FOREIGN_TYPES: Readonly<Record<string, string>> = {
   str: "string",
   text: "string",
   string: "string",

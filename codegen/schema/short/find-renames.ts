@@ -27,7 +27,7 @@ interface Group {
 }
 
 /** Owners come first, so that the members of a renamed owner are found. */
-export function withTodaysNames(history: SchemaDocument, today: Declarations, next: NextRelease): SchemaDocument {
+export function withCurrentNames(history: SchemaDocument, today: Declarations, next: NextRelease): SchemaDocument {
   return [ownerGroups, typeGroups, valueGroups, fieldGroups].reduce((document, groupsIn) => {
     const renames = new Map(groupsIn(document, today).map((group) => [group.owner, renamesIn(group, document, next)]));
     for (const [owner, names] of renames)

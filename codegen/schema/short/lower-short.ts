@@ -7,7 +7,7 @@
 import { answeringFamilies, callKinds } from "../../model/service-model.ts";
 import type { SchemaDocument, SchemaValue, ShortFormRecord, TypeDefinition, VersionDefinition } from "../document.ts";
 import { Declarations, type Declared, type Field, type ShortFile } from "./declarations.ts";
-import { withTodaysNames } from "./find-renames.ts";
+import { withCurrentNames } from "./find-renames.ts";
 import { asReleased } from "./history.ts";
 import { ServiceMerger } from "./merge-service.ts";
 import { TypeMerger } from "./merge-types.ts";
@@ -34,7 +34,7 @@ export function lowerShort(file: ShortFile, released: SchemaDocument | undefined
   if (hasFailed()) return result();
   // The names of retired members can be used again.
   const served = released ? asReleased(withoutRetired(released, oldest, file.imported)) : NO_HISTORY;
-  const history = withTodaysNames(served, today, next);
+  const history = withCurrentNames(served, today, next);
   // Stop here, or an unanswered rename would also be reported as a new field without a fallback.
   if (hasFailed()) return result();
   next.isChanged ||= needsVersion || Object.values(file.imported).some((type) => mentions(type, next.number));

@@ -21,8 +21,8 @@ import type { Declarations, DeclaredType, Field, Fields, Value } from "./declara
 import { byName, inReleasedOrder, type NextRelease } from "./next-release.ts";
 import { emptyValue, exampleValue } from "./sample-values.ts";
 import { type Form, formKeys, listOf, listText, noDoc, own, picked } from "./short-document.ts";
+import { shortType } from "./translation.ts";
 import { type Use, usesIn } from "./uses.ts";
-import { shortType } from "./wording.ts";
 
 type Writable<Value> = { -readonly [Key in keyof Value]: Value[Key] };
 

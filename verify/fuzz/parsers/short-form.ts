@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import type * as wording from "../../../codegen/schema/short/wording.ts";
+import type * as translation from "../../../codegen/schema/short/translation.ts";
 import type { Parser } from "../parser-targets.ts";
 
-const types: Parser<typeof wording> = {
+const types: Parser<typeof translation> = {
   name: "short-form.types",
-  module: "codegen/schema/short/wording.ts",
+  module: "codegen/schema/short/translation.ts",
   seeds: ["list<map<string>>?", "map<u8, string<u8>, list<time>>", "bytes[4]"],
   dictionary: ["list<", "map<", "string", "int", "v32, ", ">", "?", "constructor"],
   run({ longType, shortType }, input) {

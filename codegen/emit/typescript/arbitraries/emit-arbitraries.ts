@@ -26,7 +26,7 @@ import type {
   Step,
 } from "../../../model/model.ts";
 import { camelCase } from "../../../model/naming.ts";
-import { holdsMessages } from "../../../model/step-search.ts";
+import { containsMessages } from "../../../model/step-search.ts";
 import { unlistedTag } from "../../../model/unused-tag.ts";
 import { literalOf } from "../../../plan/literals.ts";
 import { referencesWithin } from "../../../plan/references.ts";
@@ -179,7 +179,7 @@ class ArbitrariesFile {
   #onlyWritable({ parts }: Owner, { typeName, held }: Family): string {
     const [own, { all }] = [{ kind: "sequence", parts } as const, this.#model];
     // A message can be writable alone and not inside another one, where its padding has another size.
-    const inner = held !== undefined && holdsMessages(own, all) ? [held] : [];
+    const inner = held !== undefined && containsMessages(own, all) ? [held] : [];
     if (![own, ...inner].some((step) => hasByteConditions(step, all))) return "";
     this.#functions.add(`encode${typeName}`);
     this.#sharedFunctions.add("$writable");

@@ -1,7 +1,7 @@
 import { acceptedValues } from "../../../model/accepted-values.ts";
 import { typeNamed } from "../../../model/measure.ts";
 import type { NamedType, Step, VersionModel } from "../../../model/model.ts";
-import { circleOf } from "../../../model/recursion.ts";
+import { cycleOf } from "../../../model/recursion.ts";
 import { stepsIn } from "../../../model/steps-in.ts";
 
 /**
@@ -10,22 +10,22 @@ import { stepsIn } from "../../../model/steps-in.ts";
  */
 export class Levels {
   readonly #all: VersionModel;
-  readonly #circle: readonly NamedType[];
+  readonly #cycle: readonly NamedType[];
   /** The fewest levels inside each type. */
   readonly #inside = new Map<string, number>();
 
   /** For the function of a type. Messages are never recursive. */
   constructor(all: VersionModel, type = "") {
     this.#all = all;
-    this.#circle = circleOf(type, all);
-    for (const _ of this.#circle) for (const { name, step } of this.#circle) this.#inside.set(name, this.#needed(step));
+    this.#cycle = cycleOf(type, all);
+    for (const _ of this.#cycle) for (const { name, step } of this.#cycle) this.#inside.set(name, this.#needed(step));
   }
 
   /** The parameter of a type's function, if it has one. */
   parameter(type: string): readonly string[] {
     const inside = this.#inside.get(type);
     if (inside === undefined) return [];
-    const depths = this.#circle.map(({ depth = Number.POSITIVE_INFINITY }) => depth - 1);
+    const depths = this.#cycle.map(({ depth = Number.POSITIVE_INFINITY }) => depth - 1);
     return [`$levels = ${Math.max(inside, Math.min(levelsMax, ...depths))}`];
   }
 
@@ -37,7 +37,7 @@ export class Levels {
 
   /** The condition that enough levels are left for a step; `undefined` if there always are. */
   condition(step: Step): string | undefined {
-    const needed = this.#circle.length === 0 ? 0 : this.#needed(step);
+    const needed = this.#cycle.length === 0 ? 0 : this.#needed(step);
     return needed === 0 ? undefined : `$levels >= ${needed}`;
   }
 
@@ -52,7 +52,7 @@ export class Levels {
     if ("extent" in step && step.extent.kind === "prefix" && step.extent.null !== undefined) return 0;
     switch (step.kind) {
       case "named": {
-        const type = this.#circle.find(({ name }) => name === step.name);
+        const type = this.#cycle.find(({ name }) => name === step.name);
         if (type === undefined) return 0;
         return (type.depth === undefined ? 0 : 1) + (this.#inside.get(type.name) ?? Number.POSITIVE_INFINITY);
       }

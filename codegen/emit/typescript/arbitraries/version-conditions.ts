@@ -1,6 +1,6 @@
 import { baseOf } from "../../../model/measure.ts";
 import type { Lifetime, Model, NamedType, Part, SequenceStep, Step } from "../../../model/model.ts";
-import { circleOf } from "../../../model/recursion.ts";
+import { cycleOf } from "../../../model/recursion.ts";
 
 /** Writes the versions that have something as a condition on `version`: `version >= 2 && version < 4`. */
 export class VersionConditions {
@@ -9,7 +9,7 @@ export class VersionConditions {
   readonly #isVersioned: boolean;
   readonly #differing = new Map<Step, boolean>();
   /** The types that contain one another and are being compared. */
-  #circle: readonly NamedType[] = [];
+  #cycle: readonly NamedType[] = [];
 
   constructor(model: Model) {
     const numbers = model.versions.map(({ number }) => number);
@@ -60,8 +60,8 @@ export class VersionConditions {
 
   /** Whether the values of a step differ between versions. `owner` is the type that it belongs to. */
   differ(step: Step, owner?: Lifetime): boolean {
-    if (this.#circle.length > 0 && step.kind !== "named") return this.#compare(step, owner);
-    if (step.kind === "named" && this.#circle.some(({ name }) => name === step.name)) return false;
+    if (this.#cycle.length > 0 && step.kind !== "named") return this.#compare(step, owner);
+    if (step.kind === "named" && this.#cycle.some(({ name }) => name === step.name)) return false;
     const known = this.#differing.get(step);
     if (known !== undefined) return known;
     const differs = this.#compare(step, owner);
@@ -71,13 +71,13 @@ export class VersionConditions {
 
   #compare(step: Step, owner: Lifetime | undefined): boolean {
     if (step.kind === "named") {
-      const around = this.#circle;
-      this.#circle = circleOf(step.name, this.#model.all);
+      const around = this.#cycle;
+      this.#cycle = cycleOf(step.name, this.#model.all);
       // Each type in a cycle contains all the others, so they all have the same result.
       const types =
-        this.#circle.length > 0 ? this.#circle : this.#model.all.types.filter(({ name }) => name === step.name);
+        this.#cycle.length > 0 ? this.#cycle : this.#model.all.types.filter(({ name }) => name === step.name);
       const differs = types.some((type) => this.earlierSteps(type).length > 0 || this.differ(type.step, type));
-      this.#circle = around;
+      this.#cycle = around;
       return differs;
     }
     const base = baseOf(step, this.#model.all);

@@ -1,8 +1,8 @@
 import { compileFunction } from "node:vm";
 import { transformSync } from "esbuild";
-import { emitCodec } from "../emit/typescript/emit-codec.ts";
-import type { OwnFunctions } from "../interpret/functions.ts";
-import type { Model } from "../model/model.ts";
+import { emitCodec } from "./emit/typescript/emit-codec.ts";
+import type { OwnFunctions } from "./interpret/functions.ts";
+import type { Model } from "./model/model.ts";
 
 /**
  * Generates the TypeScript codec of a schema and loads it, without files. `wire` is the module `hawser/wire`. Long

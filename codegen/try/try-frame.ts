@@ -8,7 +8,7 @@ import type { Difference } from "./difference.ts";
 import { type CapturedFrame, isObject } from "./frames-file.ts";
 
 /** The result of trying one frame. */
-export interface Trial {
+export interface FrameResult {
   readonly frame: CapturedFrame;
   /** The family as which it was read. */
   readonly family: string;
@@ -19,14 +19,14 @@ export interface Trial {
 }
 
 /** Reads a captured frame, compares its meaning, and writes it again. Without a family of its own it may belong to any. */
-export function tryFrame(frame: CapturedFrame, model: Model, functions: OwnFunctions): Trial {
+export function tryFrame(frame: CapturedFrame, model: Model, functions: OwnFunctions): FrameResult {
   const all = (model.versions[0]?.families ?? []).map(({ name }) => name);
   const named = all.filter((name) => name === frame.family);
-  const trials = (named.length > 0 ? named : all).map((family) => tryAs(frame, family, model, functions));
+  const results = (named.length > 0 ? named : all).map((family) => tryAs(frame, family, model, functions));
   // Prefer the family that decodes the frame, or else the one that gets furthest.
-  const [best] = trials.toSorted((a, b) => b.progress - a.progress);
+  const [best] = results.toSorted((a, b) => b.progress - a.progress);
   if (best === undefined) throw new Error("a schema has at least one family");
-  return best.trial;
+  return best.result;
 }
 
 function tryAs(
@@ -34,9 +34,9 @@ function tryAs(
   family: string,
   model: Model,
   functions: OwnFunctions,
-): { readonly trial: Trial; readonly progress: number } {
+): { readonly result: FrameResult; readonly progress: number } {
   const reading = readFrame(frame.bytes, model, family, functions);
-  const trial = { frame, family, message: reading.message?.name, renamed: new Map<string, string>() };
+  const result = { frame, family, message: reading.message?.name, renamed: new Map<string, string>() };
   const { problem } = reading;
   if (problem !== undefined) {
     const difference = {
@@ -44,14 +44,14 @@ function tryAs(
       problem: problem.message.slice(problem.path.length + 1),
       byte: problem.offset,
     };
-    return { trial: { ...trial, difference }, progress: problem.offset + (reading.message === undefined ? 0 : 0.5) };
+    return { result: { ...result, difference }, progress: problem.offset + (reading.message === undefined ? 0 : 0.5) };
   }
   const { difference, renamed } = isObject(frame.meaning)
     ? compareMeaning(frame.meaning, frame.bytes, reading)
-    : { difference: undefined, renamed: trial.renamed };
+    : { difference: undefined, renamed: result.renamed };
   const found = difference ?? differenceInBytes(frame.bytes, reading, functions);
   const progress = frame.bytes.length + (found === undefined ? 2 : 1);
-  return { trial: { ...trial, renamed, difference: found }, progress };
+  return { result: { ...result, renamed, difference: found }, progress };
 }
 
 /** Encodes a decoded value again, and finds the first byte that differs from the frame. */

@@ -6,7 +6,7 @@ import type { JsonValue } from "./canonical-json.ts";
  * Keeps the view of a recursive type finite. Within the outermost recursive type, each one is described once, and later
  * only referred to by number. The view therefore contains no names, and grows no faster than the schema.
  */
-export class CircleVisits {
+export class CycleVisits {
   readonly #version: VersionModel;
   readonly #numbers = new Map<string, number>();
 
@@ -20,7 +20,7 @@ export class CircleVisits {
     if (known !== undefined) return [{ again: known }];
     const number = this.#numbers.size;
     this.#numbers.set(step.name, number);
-    const view = [{ circle: number, is: describe() }];
+    const view = [{ cycle: number, is: describe() }];
     if (number === 0) this.#numbers.clear();
     return view;
   }

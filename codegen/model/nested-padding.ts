@@ -6,7 +6,7 @@
 import { frameOf } from "./frame.ts";
 import { numberRange } from "./measure.ts";
 import type { ChoiceStep, Family, NumberStep, SequenceType, Step, VersionModel } from "./model.ts";
-import { hasPadding, holdsMessages } from "./step-search.ts";
+import { containsMessages, hasPadding } from "./step-search.ts";
 
 /** The largest number that fits the shortest form of a length; `undefined` if the length has only one form. */
 export function shortestFormMax(length: NumberStep): bigint | undefined {
@@ -22,7 +22,7 @@ export function unmovedLengthMax(
   version: VersionModel,
 ): bigint | undefined {
   const max = shortestFormMax(length);
-  return max !== undefined && counted.some((step) => holdsMessages(step, version)) ? max : undefined;
+  return max !== undefined && counted.some((step) => containsMessages(step, version)) ? max : undefined;
 }
 
 /** The messages with padding that can be nested in another message of the family. */
