@@ -70,7 +70,7 @@ import type {
   WorkRequest,
 } from "./messages.ts";
 
-/** Versions of the protocol that this codec speaks. */
+/** Versions of the protocol that this codec supports. */
 export type ProtocolVersion = 1 | 2 | 3 | 4;
 
 /** A message, and the version in which it was written. */
@@ -113,7 +113,7 @@ export function serverMessageCodec(version: ProtocolVersion): {
   };
 }
 
-/** Where the list, map, struct or union ends that was read last. */
+/** The end of the list, map, struct or union that was read last. */
 let readEnd = 0;
 
 /**
@@ -843,7 +843,7 @@ function writeClientBatchV2Items(
   return offset;
 }
 
-/** Writes a message inside another one. Those that hold messages cannot be held, so that nothing nests deeper. */
+/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
 function writeInnerClientMessageV2(target: wire.Target, start: number, message: ClientMessage, path: string): number {
   try {
     if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ClientMessage");
@@ -1114,7 +1114,7 @@ function writeClientBatchV3Items(
   return offset;
 }
 
-/** Writes a message inside another one. Those that hold messages cannot be held, so that nothing nests deeper. */
+/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
 function writeInnerClientMessageV3(target: wire.Target, start: number, message: ClientMessage, path: string): number {
   try {
     if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ClientMessage");
@@ -1391,7 +1391,7 @@ function writeClientBatchV4Items(
   return offset;
 }
 
-/** Writes a message inside another one. Those that hold messages cannot be held, so that nothing nests deeper. */
+/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
 function writeInnerClientMessageV4(target: wire.Target, start: number, message: ClientMessage, path: string): number {
   try {
     if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ClientMessage");
@@ -3854,7 +3854,7 @@ function writeServerBatchV2Items(
   return offset;
 }
 
-/** Writes a message inside another one. Those that hold messages cannot be held, so that nothing nests deeper. */
+/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
 function writeInnerServerMessageV2(target: wire.Target, start: number, message: ServerMessage, path: string): number {
   try {
     if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ServerMessage");
@@ -4355,7 +4355,7 @@ function writeServerBatchV3Items(
   return offset;
 }
 
-/** Writes a message inside another one. Those that hold messages cannot be held, so that nothing nests deeper. */
+/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
 function writeInnerServerMessageV3(target: wire.Target, start: number, message: ServerMessage, path: string): number {
   try {
     if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ServerMessage");
@@ -4978,7 +4978,7 @@ function writeServerBatchV4Items(
   return offset;
 }
 
-/** Writes a message inside another one. Those that hold messages cannot be held, so that nothing nests deeper. */
+/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
 function writeInnerServerMessageV4(target: wire.Target, start: number, message: ServerMessage, path: string): number {
   try {
     if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ServerMessage");

@@ -112,7 +112,7 @@ export function emitFieldBounds({ header, model, names, types }: CodecFile): voi
         const most = Math.min(...checks.map((one) => Number(one[kind]?.max ?? sizeMax)));
         if (most >= sizeMax) continue;
         header.line("");
-        header.doc(`${record.name}.${name} has at most so many ${unit}.`);
+        header.doc(`${record.name}.${name} has at most this many ${unit}.`);
         header.line(
           `#define ${names.upper(`the greatest ${kind} of ${record.name}.${name}`, `${record.name}_${name}_${kind}_max`)} ${most}u`,
         );
@@ -161,7 +161,7 @@ export function emitBounds(file: CodecFile, family: Family): void {
     );
     // A candidate can be pending at each byte of the largest frame, plus one where the reader lost sync.
     define(
-      `With so many candidates, ${names.find} forgets no place at which a frame begins.`,
+      `With this many candidates, ${names.find} tracks every position at which a frame may begin.`,
       names.searchCandidates,
       `${frameMax + 1}u`,
     );
@@ -253,7 +253,7 @@ export function emitSizeOf(file: CodecFile, family: Family, readsFrame: boolean)
   const names = familyNames(file.types, family);
   const room = file.code("size_of_room");
   const how = readsFrame
-    ? `The schema's own functions read the frame, so it encodes into ${room} bytes of the stack, and gives NO_ROOM for a larger frame.`
+    ? `The schema's custom functions read the frame, so it encodes into ${room} bytes of the stack, and gives NO_ROOM for a larger frame.`
     : "It refuses what the encoder refuses, except by checks that need the bytes of the frame.";
   const doc = `Gives the size of the frame that ${names.encode} writes for a message. ${how}`;
   const parameters = [

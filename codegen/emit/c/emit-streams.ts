@@ -44,7 +44,7 @@ function emitReaders(file: CodecFile, family: Family, end: FrameEnd): void {
   if (end.isOpening)
     emit(
       names.open,
-      `Is like ${names.next}, but bytes that are no such opening stay in the reader.`,
+      `Like ${names.next}, but bytes that are not such an opening frame stay in the reader.`,
       line ? `wire_next_on_line(&call, ${line}, WIRE_OPENING)` : "wire_next(&call, true)",
     );
 }

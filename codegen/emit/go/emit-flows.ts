@@ -83,7 +83,9 @@ class FlowFile {
       writer.line("Frame []byte");
     });
     writer.line("");
-    writer.doc(`${client} has a method for each command and query. A refusal is an answer, and no error.`);
+    writer.doc(
+      `${client} has a method for each command and query. A refusal is returned as an answer, not as an error.`,
+    );
     writer.block(`type ${client} struct`, () => {
       writer.line(this.#isVersioned ? `send    ${send}` : `send ${send}`);
       if (this.#isVersioned) writer.line("version ProtocolVersion");
@@ -124,7 +126,7 @@ class FlowFile {
     const writer = this.#writer;
     const [worker, kinds, run] = ["ServiceWorker", "WorkKinds", "DoWork"].map((name) => this.#declare(name));
     writer.line("");
-    writer.doc(`${kinds} returns the capabilities of a worker that does every kind of work.`);
+    writer.doc(`${kinds} returns the capabilities of a worker that handles every job type.`);
     writer.block(`func ${kinds}() []string`, () => {
       writer.line(`return []string{${calls.map(([{ ask }]) => `"${ask.name}"`).join(", ")}}`);
     });
@@ -133,7 +135,7 @@ class FlowFile {
     writer.doc(`${versions} returns the versions of the schema in which such a worker reads its jobs.`);
     writer.block(`func ${versions}() []int`, () => writer.line(`return []int{${this.#versions.join(", ")}}`));
     writer.line("");
-    writer.doc(`${worker} has a method for each kind of work. An error fails the attempt.`);
+    writer.doc(`${worker} has a method for each job type. An error fails the attempt.`);
     writer.block(`type ${worker} interface`, () => {
       for (const [call, answer] of calls) {
         writer.line(`${this.#askOf(call)}(ctx context.Context, piece *${this.#askOf(call)}) (${answer}, error)`);

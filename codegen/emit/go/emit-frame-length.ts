@@ -15,7 +15,7 @@ function emitFrameLength(file: CodecFile, name: string, { name: field, offset, n
   const bounded = boundedScale(number, scale);
   file.function(name, () => ({
     doc: [
-      `${name} returns how many bytes the frame has that begins the data, which can be a piece of a stream. It returns 0 while too few bytes are there to say, and a [*WireError] if no frame can have this length, or if it does not fit an int. It checks neither constants nor a limit. For bytes from a peer, use the decoders of streams, which do.`,
+      `${name} returns the size of the frame at the start of the data, which can be a piece of a stream. It returns 0 if more bytes are needed to tell, and a [*WireError] if no frame can have this length, or if it does not fit an int. It checks neither constants nor a limit. For bytes from a peer, use the decoders of streams, which do.`,
     ],
     parameters: "data []byte",
     returns: "(int, error)",

@@ -35,7 +35,7 @@ class MessagesFile {
   versions({ versions }: Model): void {
     this.#begin("ProtocolVersion is a version of the protocol.");
     this.#writer.line("type ProtocolVersion uint32");
-    this.#begin("Versions of the protocol that this package speaks.");
+    this.#begin("Versions of the protocol that this package supports.");
     this.#constants(
       "ProtocolVersion",
       versions.map(({ number, doc }) => ({ constant: `V${number}`, number, doc })),
@@ -56,7 +56,7 @@ class MessagesFile {
     const { doc, family, variants, isOpen } = union;
     const name = this.#types.text(union);
     const types = variants.map(({ record }) => `[*${this.#types.text(record)}]`);
-    if (isOpen) types.push("[*UnknownCase] for a case that the schema does not know");
+    if (isOpen) types.push("[*UnknownCase] for a case that the schema does not list");
     if (family === undefined) this.#begin(doc, `It is one of ${types.join(", ")}.`);
     else this.#begin(`${name} is a message of the family ${family.name}: ${types.join(", ")}.`);
     this.#writer.line(`type ${name} interface{ is${name}() }`);

@@ -33,7 +33,7 @@ export function messageTypes(file: KsyFile, choice: ChoiceStep, place: MessagePl
   if (held !== undefined) {
     file.type("inner message", innerMessage, () => {
       const { seq } = tagged(file, tags, held, KnownNumbers.apart());
-      return { doc: "A message inside another one, which holds no further one.", seq: [...seq, ...surplusIn(file)] };
+      return { doc: "A nested message, which cannot contain messages itself.", seq: [...seq, ...surplusIn(file)] };
     });
   }
   return any;

@@ -75,7 +75,7 @@ export function whyEndIsUnknown(
       return `The function ${step.name} writes them, which Kaitai Struct does not have.`;
     case "padding":
       return isApart && step.to > 1
-        ? "How many of them fill a gap depends on its place in the frame, which a type does not know."
+        ? "How many of them fill a gap depends on its position in the frame, which is not available in a type."
         : undefined;
     case "named": {
       if (entered.has(step.name)) return undefined;

@@ -13,7 +13,7 @@ export function callerSections(source: ManualSource): readonly Section[] {
     ". The server takes them from the caller's token or key, so clients never send them.",
   );
   const rules = paragraph(
-    "The service has a rule for each command, query and kind of work. A call that its rule forbids is not applied. It gets the code ",
+    "The service has a rule for each command, query and job type. A call that its rule forbids is not applied. It gets the code ",
     code("ERR_FORBIDDEN"),
     ", and over HTTP the status 403.",
   );

@@ -29,7 +29,7 @@ export function compatibilitySection(source: ManualSource): Section {
   const { versions, all } = source.model;
   if (versions.length === 1) {
     const [only] = versions;
-    const text = `Version ${only?.number} is the only one that is spoken: everything is in it that is not said to be in no version.`;
+    const text = `Version ${only?.number} is the only supported version. It has everything in this manual, except what is marked as being in no version.`;
     return section("compatibility", "Compatibility", [paragraph(text)]);
   }
   const families = all.families.map((family) =>
@@ -47,14 +47,14 @@ export function compatibilitySection(source: ManualSource): Section {
 function explanation(): Block[] {
   return [
     paragraph(
-      "A field that a version lacks does not travel in it. Who reads such a frame gets what the last column says. Who writes one leaves the value out where it may be lost; else only that same value can be written, and any other is refused (",
+      "A field that a version lacks is not sent in that version. A decoder fills in the value from the last column. An encoder drops the field if it is ignorable. Otherwise it accepts only that same value, and refuses any other (",
       code("ERR_WIRE_NOT_IN_VERSION"),
       ").",
     ),
     paragraph(
       "A message, case or value that a version lacks cannot be written in it (",
       code("ERR_WIRE_NOT_IN_VERSION"),
-      "), and its tag means nothing there (",
+      "), and its tag is unknown there (",
       code("ERR_WIRE_UNKNOWN_DISCRIMINATOR"),
       ").",
     ),

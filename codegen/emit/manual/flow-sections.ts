@@ -9,7 +9,7 @@ import { proseBlocks } from "./prose.ts";
 export function flowsSection(source: ManualSource): Section {
   const flows = Object.entries(source.model.flows);
   if (flows.length === 0)
-    return section("flows", "Flows", [paragraph("The schema says of no message that it answers another.")]);
+    return section("flows", "Flows", [paragraph("The schema does not declare any message as the answer to another.")]);
   return section(
     "flows",
     "Flows",

@@ -25,7 +25,7 @@ import { streamBlocks } from "./stream-blocks.ts";
 export function frameSection(source: ManualSource): Section {
   const { families, trailing } = source.model.all;
   const after =
-    trailing === "skip" ? "a decoder ignores what is there" : "nothing: a decoder refuses a frame that goes on";
+    trailing === "skip" ? "a decoder ignores what is there" : "nothing: a decoder refuses a frame with further bytes";
   const heads = headerGroups(source);
   const blocks =
     heads.length > 0
@@ -33,7 +33,7 @@ export function frameSection(source: ManualSource): Section {
       : classicBlocks(families[0], after, source);
   const isCounted = heads.some(([family]) => family !== undefined && headerOf(family).shared.some(isLength));
   const extent = isCounted
-    ? "A message says its own length, so that the next one can follow it at once."
+    ? "A message contains its own length, so the next one can follow it directly."
     : "A message is one frame of the transport, from its first byte to its last.";
   const introduction = paragraph(`${extent} ${orderTexts[source.model.all.byteOrder]}`);
   return section("frame", "The frame", [introduction, ...blocks, ...streamBlocks(source.model)]);
@@ -118,7 +118,7 @@ function classicBlocks(family: Family | undefined, after: string, source: Manual
   const by = family === undefined ? undefined : headerOf(family).choice?.by;
   if (by?.kind === "prefix") {
     const { tag } = by;
-    const size = tag.kind === "number" ? byteCount(tag.bits / 8) : "1 byte, then as many as it says";
+    const size = tag.kind === "number" ? byteCount(tag.bits / 8) : "1 length byte, then that many bytes";
     const text = tag.kind === "number" ? "" : ", printable ASCII";
     const type = tag.kind === "number" ? numberName(tag) : "string<u8>";
     rows.push(row([["tag"]], [[size]], [[code(type), `: which message of the family it is${text}`]]));
@@ -127,7 +127,7 @@ function classicBlocks(family: Family | undefined, after: string, source: Manual
   rows.push(row([["behind"]], [[""]], [[after]]));
   const columns = ["Part", "Size", "Holds"];
   return [
-    ...(isVersioned(source) ? [] : [paragraph("The bytes do not say their version.")]),
+    ...(isVersioned(source) ? [] : [paragraph("A frame does not contain its version.")]),
     { kind: "table", caption: "Parts of a frame", columns, rows, layout: "definitions" },
   ];
 }

@@ -116,7 +116,7 @@ function decodingRows(source: ManualSource): Row[] {
     ),
     error(
       "TRUNCATED",
-      "the frame ends inside a value, or a count says more entries than the rest of it can hold",
+      "the frame ends inside a value, or a count announces more entries than fit in the rest of the frame",
       "the value that is cut off",
     ),
     error(
@@ -148,8 +148,8 @@ function invalidValues(source: ManualSource): Row | undefined {
   const hasPattern = limitedThings(source).some(({ checks }) => checks.pattern !== undefined && !checks.encodeOnly);
   const reasons = [
     ...(hasPattern ? ["a text does not match its pattern"] : []),
-    ...(roles.has("constant") ? ["a value that is always the same is another one"] : []),
-    ...(roles.has("check") ? ["a checksum does not fit its bytes"] : []),
+    ...(roles.has("constant") ? ["a constant has the wrong value"] : []),
+    ...(roles.has("check") ? ["a checksum does not match its bytes"] : []),
   ];
   if (reasons.length === 0) return undefined;
   const place = reasons.length === 1 && hasPattern ? "the text, at its length" : "the value";
@@ -172,7 +172,7 @@ function hasDepths({ model }: ManualSource): boolean {
   return model.all.types.some(({ depth }) => depth !== undefined);
 }
 
-const tooDeepText = "more values of a type are inside one another than it allows";
+const tooDeepText = "values of a type are nested deeper than the type allows";
 
 /** The steps of every field and type, and those in them. */
 function stepsIn(source: ManualSource): readonly Step[] {

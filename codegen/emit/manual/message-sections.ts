@@ -93,7 +93,7 @@ function messageSection(family: Family, message: Described, source: ManualSource
   const { fields, doc, isUnlisted } = message;
   const badges = [badge(`family ${family.name}`), ...tagBadges(message), ...lifetimeBadges(message, source)];
   const holds =
-    "It holds messages of its family: each its tag and its fields, without magic and version. A message that holds others cannot be one of them.";
+    "It contains messages of its family, each as its tag and its fields, without magic and version. A message that contains others cannot itself be nested.";
   const isHolding = fields.some(({ step }) => containsMessages(step, source.model.all));
   const owner = { ...message, around: [...headerOf(family).shared, ...fields] };
   return namedSection(anchor, message.name, badges, [

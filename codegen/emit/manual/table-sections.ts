@@ -55,7 +55,7 @@ function uniquePhrase({ unique = {}, removed }: Table, index: string, source: Ma
 
 function systemSection(since: number | undefined): readonly Section[] {
   if (since === undefined) return [];
-  const text = `From its version ${since} on, the service keeps failed timers and jobs, ordered jobs, repetitions and migrations in system tables, and obeys operators.`;
+  const text = `From its version ${since} on, the service keeps failed timers and jobs, ordered jobs, repeating timers and migrations in system tables, and accepts operator commands.`;
   return [section("system-tables", "System tables", [paragraph(text)])];
 }
 
@@ -78,4 +78,4 @@ function fieldsPhrase(names: readonly string[]): Phrase {
 
 const TABLES =
   "The service keeps its state in these tables. Each row is stored as one frame. Clients never receive rows.";
-const TIMERS = "The service sets these timers. Each key has at most one timer of each kind.";
+const TIMERS = "The service sets these timers. Each key has at most one timer of each type.";

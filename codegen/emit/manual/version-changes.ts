@@ -24,7 +24,7 @@ export function changesSection(version: VersionModel, source: ManualSource): Sec
     ...itemsOf("Deprecated", things, ({ deprecated }) => deprecated === number),
     ...itemsOf("Removed", things, ({ removed }) => removed === number),
   ];
-  const nothing = paragraph("Nothing that has a name differs.");
+  const nothing = paragraph("Nothing is added, deprecated or removed.");
   return section(anchorOfVersion(number), `What version ${number} changes`, [
     items.length === 0 ? nothing : { kind: "listing", items },
   ]);

@@ -40,7 +40,7 @@ export function emitFlows(model: Model): Readonly<Record<string, string>> {
 
 function writeTable(writer: PythonWriter, calls: readonly Call[]): void {
   writer.block("class FlowError(ValueError)", () => {
-    writer.raw(docstring("A message is no answer to its call. The peer probably has another schema."));
+    writer.raw(docstring("A message is not an answer to its call. The peer probably has another schema."));
   });
   writer.raw(["", "", "# The name of each call in the schema, and the classes of its answers."]);
   writer.line("_FLOWS: dict[type, tuple[str, tuple[type, ...]]] = {");
@@ -145,13 +145,13 @@ function writeOverloads(
 
 function writeWorker(writer: PythonWriter, model: Model, calls: readonly Call[]): void {
   const methodOf = ({ ask }: Call) => functionName(ask.name);
-  writer.raw(["", "", "# The capabilities of a worker that does every kind of work."]);
+  writer.raw(["", "", "# The capabilities of a worker that handles every job type."]);
   writer.line(`WORK: tuple[str, ...] = (${calls.map(({ ask }) => `"${ask.name}",`).join(" ")})`);
   writer.raw(["# The versions of the schema in which such a worker reads its jobs."]);
   writer.line(`WORK_VERSIONS: tuple[int, ...] = (${model.versions.map(({ number }) => `${number},`).join(" ")})`);
   writer.raw(["", ""]);
   writer.block("class Worker(Protocol)", () => {
-    writer.raw(docstring("Has a method for each kind of work. An exception fails the attempt."));
+    writer.raw(docstring("Has a method for each job type. An exception fails the attempt."));
     for (const call of calls) {
       writer.line("");
       writer.line(`def ${methodOf(call)}(self, piece: ${typeOf(call.ask)}, /) -> ${answersOf(call).join(" | ")}: ...`);

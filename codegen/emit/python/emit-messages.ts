@@ -54,7 +54,7 @@ class MessagesFile {
     this.#writer.line(
       `ProtocolVersion: ${this.#imports.use("TypeAlias")} = ${this.#imports.use("Literal")}[${numbers}]`,
     );
-    this.#docs("Versions of the protocol that this package speaks.");
+    this.#docs("Versions of the protocol that this package supports.");
     this.#known.add("ProtocolVersion");
   }
 

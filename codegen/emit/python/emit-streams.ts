@@ -49,7 +49,7 @@ def ${name}_decoder(
 ) -> StreamDecoder[${type}]:
     """A decoder that is fed the bytes of a stream. It refuses a frame above \`\`max_size\`\` before it collects it.
 
-    With \`\`on_skip(count, offset, reason)\`\` it reports bytes that are no message there, and finds the next frame.
+    With \`\`on_skip(count, offset, reason)\`\` it reports bytes that are not a message, and finds the next frame.
     """
     return StreamDecoder(
         ${table}, codec.decode_${name}, max_size, on_skip${unlisted === undefined ? "" : `, messages.${className(unlisted.typeName)}`}

@@ -83,7 +83,7 @@ function decode(file: CodecFile, family: Family, borrows: boolean): Lines {
     ...docLines([
       `Reads the message of one whole frame${hasVersion ? ", and the version in which it was written" : ""}.${borrows ? " Texts and bytes borrow from the frame where they can." : ""}`,
       "# Errors",
-      "The bytes are no message of this family.",
+      "The bytes are not a message of this family.",
     ]),
     "#[inline]",
     ...block(
@@ -162,7 +162,7 @@ function frameLength({ model, spelling }: CodecFile, family: Family): Lines {
   );
   return [
     ...docLines([
-      "Returns the size of the frame that begins some bytes of a stream, or `None` while too few are there to say. It checks neither constants nor a limit. For bytes from a peer, use the readers of streams, which do.",
+      "Returns the size of the frame at the start of some bytes of a stream, or `None` if more bytes are needed to tell. It checks neither constants nor a limit. For bytes from a peer, use the readers of streams, which do.",
       "# Errors",
       "No frame can have this length, or it does not fit a `usize`.",
     ]),

@@ -88,7 +88,10 @@ class JsonPrinter {
       ...documented("The message as one line of JSON.", "If a value has no form in JSON."),
       ...block("pub fn to_json(&self) -> Result<String>", ["json::write_message(self, None)"]),
       "",
-      ...documented("The message of a JSON text.", "If the text is no message, or if no encoder accepts the message."),
+      ...documented(
+        "The message of a JSON text.",
+        "If the text is not a message, or if no encoder accepts the message.",
+      ),
       ...block("pub fn from_json(text: impl AsRef<[u8]>) -> Result<Self>", [
         "let message: Self = json::read_message(text.as_ref(), None)?;",
         ...check,
@@ -114,7 +117,7 @@ class JsonPrinter {
       "",
       ...documented(
         "The message of a JSON text with the fields and names of one version.",
-        `If the text is no message, or if ${refusal}`,
+        `If the text is not a message, or if ${refusal}`,
       ),
       ...block("pub fn from_json_in(text: impl AsRef<[u8]>, version: m::ProtocolVersion) -> Result<Self>", [
         ...number,

@@ -158,7 +158,7 @@ class ItemPrinter {
       const record = declared?.variants[index]?.record;
       const wire = record && wireLine(...(record.tags ?? []).map(describeTag), describeLifetime(record.lifetime));
       const other = declared
-        ? "A case that the schema does not know."
+        ? "A case that the schema does not list."
         : `A \`${spelling.type(one.type ?? type, "'_")}\`.`;
       return [
         ...docLines([record?.doc ?? other, inCode(wire)]),

@@ -59,7 +59,7 @@ function emitFrameLength(file: CodecFile, name: string, { name: field, offset, n
   file.function(name, () => ({
     isExported: true,
     doc: [
-      "How many bytes the frame has that begins `bytes`, which can be a piece of a stream. `undefined` while too few bytes are there to say.",
+      "The size of the frame at the start of `bytes`, which can be a piece of a stream. `undefined` if more bytes are needed to tell.",
       "Throws WireError if no frame can have this length.",
       "It checks neither constants nor `maxSize`. For bytes from a peer, use the readers in `stream.ts`, which do.",
     ],

@@ -49,7 +49,7 @@ function announced(number: NumberStep): readonly { readonly first: number; reado
 function longerReader(file: CodecFile, number: NumberStep): string {
   const size = numberSize(number);
   return file.function(`read${longerName(file, number)}`, () => ({
-    doc: ["Reads a number. The greatest ones do not mean themselves, but say how long the number after them is."],
+    doc: ["Reads a number. The greatest values are markers that give the size of the number after them."],
     parameters: ["bytes: Uint8Array", "start: number", "end: number", "path: string"],
     returns: "number",
     body: (writer) => {

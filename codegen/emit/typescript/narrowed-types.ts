@@ -63,7 +63,7 @@ export class NarrowedTypes {
   get statements(): readonly string[] {
     if (this.#exactNames.size === 0) return [];
     const helper = `
-${commentText("The type of a field in one case, or all that the field can have if the case says nothing about it.")}
+${commentText("The type of a field in one case, or all that the field can have if the case does not constrain it.")}
 type ${this.#helper}<Fields, Name extends string, All> = Fields extends Record<Name, infer Type> ? Type : All;`;
     const types = [...this.#declarations].flatMap(([name, declaration]) => {
       if (!this.#exactNames.has(name)) return [];
