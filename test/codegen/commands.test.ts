@@ -60,7 +60,7 @@ describe("hawser lint", () => {
     write("improvable.yaml", improvable);
     const { status, stdout, stderr } = await hawser("lint", "improvable.yaml", "bad.yaml");
     expect({ status, stdout }).toEqual({ status: 1, stdout: "" });
-    expect(stderr).toContain("improvable.yaml:13:38 warning L010 doc: a doc begins like a sentence");
+    expect(stderr).toContain("improvable.yaml:13:38 warning L010 doc: a doc should start with a capital letter");
     expect(stderr).toContain("improvable.yaml has 1 warning\n");
     expect(stderr).toContain('S011 key: unknown key "zebra"');
     expect(stderr).toContain("bad.yaml has 1 error\n");

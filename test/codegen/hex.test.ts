@@ -96,7 +96,7 @@ test.each([
   [`0000   ${first}\n0020   ${second}`, "line 2 of the dump has the offset 0020, but its earlier lines end at 0010"],
   [`0000   ${first}\n0000   ${second}`, "line 2 of the dump has the offset 0000"],
   [`0000   ${first}\n0010   06 4`, 'line 2 of the dump has "4" in place of bytes'],
-  [`00000000  ${first}\n00000010  ${first}\n    00000020  ${second}`, "line 3 of the dump has another indent"],
+  [`00000000  ${first}\n00000010  ${first}\n    00000020  ${second}`, "line 3 of the dump is indented differently"],
   [`00000000  ${first}\n*`, "the dump ends with *"],
   [`00000000  ${first}\n*\nfffffff0`, "the dump has more than"],
   ["0000000 726f 7264 0101\n0000006", "use hexdump -C or od -tx1"],
@@ -113,7 +113,7 @@ test.each([
   ["{ 010, 1 }", '"010" in the list is not a byte'],
   ["b'6f72'", "can mean its characters or the bytes that they spell"],
   [String.raw`"\u00ff\x01"`, "does not stand for one byte"],
-  [String.raw`'ÿ\x01'`, "does not say which bytes it means"],
+  [String.raw`'ÿ\x01'`, "is ambiguous, because its bytes depend on the encoding"],
   [String.raw`b'\x01`, "the string has no closing quote"],
 ])("%j is refused", (text, reason) => {
   expect(() => parseHex(text)).toThrow(HexError);

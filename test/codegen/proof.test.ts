@@ -113,7 +113,7 @@ test.each<[string, RegExp]>([
     fields("s: S", "types: { S: { union: u4, cases: { A: { tag: 1 } } } }"),
     /^error P009 .* \| write two fields: kind: u4, and one with by: kind/,
   ],
-  [fields('n: u4, all: "list<n, u3>"'), /^error K020 at all: M ends at a bit that differs .* \| .* fill: align<1>$/],
+  [fields('n: u4, all: "list<n, u3>"'), /^error K020 at all: M ends at a bit offset that differs .* \| .* fill: align<1>$/],
   [fields("n: u4, length: length<u10>, m: u2"), /^error K020 at length: "length" counts bytes, but ends inside one/],
   [
     fields('all: "list[2, S]"', "frame: { tag: u8, byteOrder: little }, types: { S: { struct: { a: u4, b: u16 } } }"),
@@ -125,11 +125,11 @@ test.each<[string, RegExp]>([
   ],
   [
     fields('l: "list<u8, S>"', "types: { S: { struct: { a: u8, b: { type: u8, when: rest } } } }"),
-    /^warning T005 at l: "l" holds a field with when: rest, which takes the bytes of the next element/,
+    /^warning T005 at l: "l" holds a field with when: rest, which would read the bytes of the next element/,
   ],
   [
     fields("s: S, t: u8", "types: { S: { struct: { a: u8, b: { type: u8, when: rest } } } }"),
-    /^warning T005 at s: .* takes the bytes of "t"/,
+    /^warning T005 at s: .* would read the bytes of "t"/,
   ],
   [
     fields("kind: u8, x: { type: u8, by: kind, cases: { 2: bool }, since: 2, default: 1 }", versions),
@@ -137,7 +137,7 @@ test.each<[string, RegExp]>([
   ],
   [holding("m: message<v32>"), /^warning P002 at m: .* encoders refuse a length above 127/],
   [holding("size: length<v32>, m: message<u16>"), /^warning P002 at size: .* encoders refuse a length above 127/],
-  [fields("a: u4, b: u16le, c: u4"), /^warning K021 at b: "b" begins inside a byte, .* not that of u16le/],
+  [fields("a: u4, b: u16le, c: u4"), /^warning K021 at b: "b" begins inside a byte, .* not the order of u16le/],
   [
     fields('k: { type: "string[4]", fill: 32 }, x: { type: u8, by: k, cases: { "fmt ": bool, data: bool } }'),
     /^warning P002 at x: the text that decides "x" is never "fmt "/,

@@ -339,7 +339,7 @@ describe("a lock that is not as it was written", () => {
     [
       "has a merge conflict",
       (text) => text.replace('  "versions"', '<<<<<<< HEAD\n  "versions"').replace("\n}", "\n=======\n}\n>>>>>>> b"),
-      "line 4 begins a merge conflict; keep the lock of one side whole (git checkout --ours or --theirs)",
+      "line 4 begins a merge conflict; take the entire lock from one side (git checkout --ours or --theirs)",
     ],
     [
       "has a new format",
@@ -347,13 +347,13 @@ describe("a lock that is not as it was written", () => {
       "it has format 3, which a later hawser wrote",
     ],
     ["lacks a part", (text) => text.replace('"packing": "byte",', ""), "must have required property 'packing'"],
-    ["says another type", (text) => text.replace('"type":"u32"', '"type":"u64"'), "version 1 says wire sha256:"],
-    ["says another range", (text) => text.replace("1..100", "1..50"), "version 1 says accept sha256:"],
-    ["says another name", (text) => text.replace('"name":"id"', '"name":"no"'), "version 1 says source sha256:"],
+    ["says another type", (text) => text.replace('"type":"u32"', '"type":"u64"'), "version 1 records wire sha256:"],
+    ["says another range", (text) => text.replace("1..100", "1..50"), "version 1 records accept sha256:"],
+    ["says another name", (text) => text.replace('"name":"id"', '"name":"no"'), "version 1 records source sha256:"],
     ["names no type", (text) => text.replace('"type":"Id"', '"type":"It"'), "version 1 is invalid ("],
     ["holds no type", (text) => text.replace('"type":"Id"', '"type":"<"'), "version 1 is invalid ("],
     ["forgets a tag", (text) => text.replace(',"Cancel":2', ""), '"taken" lacks client.Cancel of version 1'],
-    ["is that of another protocol", (text) => text.replace('"shop"', '"ship"'), "it is that of the protocol ship"],
+    ["is that of another protocol", (text) => text.replace('"shop"', '"ship"'), "it belongs to the protocol ship"],
   ];
 
   test.each(edits)("%s: it is refused by check and freeze", async (_what, edit, message) => {
@@ -394,7 +394,7 @@ From \`old.yaml\` to \`shop.yaml\`.
 
 ### Warnings
 
-- **C003** wider, line 8: version 1: Id took 1..100 and takes 1..200. Older programs refuse more, also in stored rows; keep the old form with before: { 2: { range: 1..100 } }.
+- **C003** wider, line 8: version 1: Id took 1..100 and takes 1..200. Older programs refuse the new values, also in stored rows; keep the old form with before: { 2: { range: 1..100 } }.
 
 ### Release notes
 

@@ -39,7 +39,7 @@ test.each([
   [/\baccount\b/g, "owner", 'JSON callers lose the field "account"'],
   [/Small/g, "Basic", 'JSON callers lose the value "Small"'],
   [/credit/g, "funds", "keep credit, or allow it with --allow-source and release a new major version"],
-  [/payer/g, "debtor", "timers that are set stay"],
+  [/payer/g, "debtor", "pending timers are kept"],
 ])("the rename of %s says what breaks, and needs one flag", async (name, other, harm) => {
   const renamed = billingSchema.replace(name, other);
   const refused = await check(renamed);
@@ -117,7 +117,7 @@ flows: { buy: { ask: Buy, answer: [Bought] } }
   writeFileSync(file, schema(", removed: 2", ", shop: { type: Id, since: 2, default: 1 }"));
   const { stdout } = await runHawser(["diff", before, file]);
   expect(stdout).toContain("row.RowOfOldDrafts is no longer in this version.");
-  expect(stdout).toContain("command.Buy.shop is new, and 1 in older versions; TypeScript programs must give it");
+  expect(stdout).toContain("command.Buy.shop is new, and 1 in older versions; TypeScript programs must set it");
 });
 
 test("a retired version can be frozen again, with what was deleted from it, and only as it was", async () => {

@@ -91,7 +91,7 @@ test("a mistake in it is reported once, where it is written", async () => {
 test("a tag that the other family uses is refused, with one that is free in both", async () => {
   const { stderr } = await run(once.replace("Seen: { tag: 1", "Seen: { tag: 3"), "check");
   expect(stderr).toMatch(
-    /:14:23 U001 .* that of Seen \(line 18\).*share Forbidden with family queryResult: 4 is free/s,
+    /:14:23 U001 .* already used by Seen \(line 18\).*share Forbidden with family queryResult: 4 is free/s,
   );
 });
 

@@ -24,7 +24,7 @@ describe("a problem points at the short file, in its words", () => {
       withField("list<Isue>"),
       "3:21 H001 there is no type Isue | write string, int, number, boolean, time, id, bytes, or a name from types",
     ],
-    [withField('"int[]"'), '3:21 H001 "int[]" is no type | did you mean list<int>?'],
+    [withField('"int[]"'), '3:21 H001 "int[]" is not a type | did you mean list<int>?'],
     [withField("int[]"), "3:21 S001 YAML has no place for [] inside braces | write list<int>"],
     [withField("[int]"), '3:21 S010 "a" must be a text or a mapping, not a list | write list<int>'],
     [
