@@ -69,6 +69,7 @@ export class DependentParts {
 
   /** Sets the text in a struct that a later field's `by` needs, because random texts never have a case. */
   withDecisiveTexts(name: string | undefined, arbitrary: string): string {
+    if (!this.#decisive.has(name)) return arbitrary;
     return this.#parts.reduce((inner, { step }) => {
       const choice = withoutOptional(step);
       if (choice.kind !== "choice" || choice.by.kind !== "part" || choice.otherwise !== undefined) return inner;

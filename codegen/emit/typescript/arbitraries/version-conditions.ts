@@ -1,4 +1,4 @@
-import { baseOf } from "../../../model/measure.ts";
+import { baseOf, typeNamed } from "../../../model/measure.ts";
 import type { Lifetime, Model, NamedType, Part, SequenceStep, Step } from "../../../model/model.ts";
 import { cycleOf } from "../../../model/recursion.ts";
 
@@ -74,8 +74,7 @@ export class VersionConditions {
       const around = this.#cycle;
       this.#cycle = cycleOf(step.name, this.#model.all);
       // Each type in a cycle contains all the others, so they all have the same result.
-      const types =
-        this.#cycle.length > 0 ? this.#cycle : this.#model.all.types.filter(({ name }) => name === step.name);
+      const types = this.#cycle.length > 0 ? this.#cycle : [typeNamed(step.name, this.#model.all)];
       const differs = types.some((type) => this.earlierSteps(type).length > 0 || this.differ(type.step, type));
       this.#cycle = around;
       return differs;
