@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { allCommands } from "../../cli/all-commands.ts";
+import { sourceFlags } from "../support/node-flags.ts";
 import { type Outcome, root, runProgram } from "../support/run-program.ts";
 import { minimalSchema } from "./minimal-schema.ts";
 
@@ -41,7 +42,7 @@ describe("hawser", () => {
   });
 
   test("ends in silence when nobody reads what it says", async () => {
-    const program = `exec ${process.execPath} --import tsx ${join(root, "cli/main.ts")} --help`;
+    const program = `exec ${process.execPath} ${sourceFlags.join(" ")} ${join(root, "cli/main.ts")} --help`;
     const child = spawn("sh", ["-c", program], { cwd: root, stdio: ["ignore", "pipe", "pipe"] });
     child.stdout.destroy();
     const [stderr, [status]] = await Promise.all([text(child.stderr), once(child, "exit")]);

@@ -34,7 +34,10 @@ test("types that use another type twice, level upon level, are each looked at on
   expect(files.map(({ name }) => name)).toEqual(["messages.ts", "codec.ts", "json.ts", "stream.ts"]);
 });
 
-test.each(outputNames)(
+// The output react needs a schema in the short form.
+const outputs = outputNames.filter((name) => name !== "react");
+
+test.each(outputs)(
   "the output %s of three times as many messages and types takes about three times the work",
   async (name) => {
     const [some, more] = [await workFor(name, 50), await workFor(name, 150)];
@@ -44,7 +47,7 @@ test.each(outputNames)(
 );
 
 // Vectors are left out, because each field has vectors of its own, and each of them has all fields.
-describe.each(outputNames.filter((name) => name !== "vectors"))("the output %s", (name) => {
+describe.each(outputs.filter((name) => name !== "vectors"))("the output %s", (name) => {
   test.each(["type: u8, example: 1", "type: string<u8>, example: a"])(
     "of a message with three times as many fields (%s) takes about three times the work",
     async (field) => {
