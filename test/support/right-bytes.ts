@@ -459,6 +459,10 @@ export const rightBytes: Readonly<Record<string, RightBytes>> = {
       messages: { M: { tag: A }, N: { tag: [B, C] } } }`,
     frames: [["43 07", { type: "N", t: "C", x: 7 }]],
   },
+  "a text field has the name of the frame's version": {
+    schema: `{ frame: { version: u8, tag: u8 }, messages: { M: { tag: 1, fields: { version: string<u8> } } } }`,
+    frames: [["01 01 02 6162", { type: "M", version: "ab" }]],
+  },
   "constants share bytes with later fields and with the tag": {
     schema: `{ frame: { header: { mark: { type: u4, value: 5 }, t: tag<u12> } },
       messages: { M: { tag: 1, fields: { spare: { type: u4, value: 0 }, n: u12 } } } }`,

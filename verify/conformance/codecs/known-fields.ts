@@ -10,7 +10,9 @@ export function knownFields(
   outer: ReadonlyMap<string, Known>,
   all: VersionModel,
 ): ReadonlyMap<string, Known> {
-  const own = fieldsOf(step).flatMap(({ name = "", role, step: type }) => {
+  // A field hides a part of the header that has the same name, such as `version`.
+  const visible = new Map(fieldsOf(step).map((part) => [part.name, part]));
+  const own = [...visible.values()].flatMap(({ name = "", role, step: type }) => {
     const given = role?.kind === "constant" ? (role.value as Value) : value[name];
     return given === undefined ? [] : [[name, knownAs(given, type, all)] as const];
   });
