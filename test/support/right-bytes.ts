@@ -459,6 +459,17 @@ export const rightBytes: Readonly<Record<string, RightBytes>> = {
       messages: { M: { tag: A }, N: { tag: [B, C] } } }`,
     frames: [["43 07", { type: "N", t: "C", x: 7 }]],
   },
+  "a later field depends on a value for which an earlier one has no case": {
+    schema: `{ types: { E: { enum: u8, values: { A: { tag: 1 }, B: { tag: 2 } } } }, messages: {
+      M: { tag: 1, fields: { k: E, x: { by: k, cases: { A: u8 }, example: 1 }, y: { type: u8, when: k=B } } },
+      N: { tag: 2, fields: { k: u8, x: { by: k, cases: { 1: u8 }, example: 1 }, y: { type: u8, by: k, cases: { 2: u16 } } } },
+      O: { tag: 3, fields: { k: { type: "string[1]", example: a }, x: { by: k, cases: { a: u8 }, example: 1 }, y: { type: u8, when: k=b } } } } }`,
+    frames: [
+      ["01 01 07", { type: "M", k: "A", x: 7, y: undefined }],
+      ["02 01 07 09", { type: "N", k: 1, x: 7, y: 9 }],
+      ["03 61 07", { type: "O", k: "a", x: 7, y: undefined }],
+    ],
+  },
   "a text field has the name of the frame's version": {
     schema: `{ frame: { version: u8, tag: u8 }, messages: { M: { tag: 1, fields: { version: string<u8> } } } }`,
     frames: [["01 01 02 6162", { type: "M", version: "ab" }]],

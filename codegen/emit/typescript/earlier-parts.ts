@@ -1,3 +1,4 @@
+import type { Values } from "../../model/conditions.ts";
 import { baseOf } from "../../model/measure.ts";
 import type { Decider, Plain, Presence, Step } from "../../model/model.ts";
 import { pascalCase } from "../../model/naming.ts";
@@ -100,6 +101,15 @@ function plainText(plain: Plain, isFlag: boolean): string {
 /** Widens the literal type of a message's tag, because the compiler refuses to compare it with the tag of another message. */
 export function widenedTag(text: string, isNumber: boolean): string {
   return `(${text} as ${isNumber ? "number" : "string"})`;
+}
+
+/**
+ * The subject of a `switch` whose default throws. Without the cast the compiler would narrow it to the listed cases, and
+ * refuse a later comparison with another value.
+ */
+export function unnarrowed(text: string, cases: readonly Values[], kind?: "boolean" | "bigint"): string {
+  const isText = cases.some(({ is }) => typeof is?.[0] === "string");
+  return `(${text} as ${kind ?? (isText ? "string" : "number")})`;
 }
 
 export function outerName(field: string): string {

@@ -30,6 +30,7 @@ import {
   inheritedArguments,
   type Place,
   placeOf,
+  unnarrowed,
 } from "./earlier-parts.ts";
 import { type CheckedValue, emitChecks, unscaledText } from "./emit-checks.ts";
 import { customWriter } from "./emit-custom-codecs.ts";
@@ -357,7 +358,8 @@ export class ValueWriter {
   /** A value whose type an earlier part decides. */
   #chosen(value: WireValue, choice: ChoiceStep, by: Decider, local: string): void {
     const writer = this.#writer;
-    const [part, { text }, isRanged] = [deciderName(by), this.deciding(by), hasRanges(choice.cases)];
+    const [part, deciding, isRanged] = [deciderName(by), this.deciding(by), hasRanges(choice.cases)];
+    const text = choice.otherwise === undefined ? unnarrowed(deciding.text, choice.cases) : deciding.text;
     const end = this.#scope.declare(`${value.name}End`);
     writer.writeLine(`let ${end}: number;`);
     const branch = (step: Step) => {
