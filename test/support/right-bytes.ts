@@ -470,6 +470,10 @@ export const rightBytes: Readonly<Record<string, RightBytes>> = {
       ["03 61 07", { type: "O", k: "a", x: 7, y: undefined }],
     ],
   },
+  "the only field of a struct is called unknown": {
+    schema: `{ types: { S: { struct: { unknown: u16 } } }, messages: { M: { tag: 1, fields: { s: S } } } }`,
+    frames: [["01 0007", { type: "M", s: { unknown: 7 } }]],
+  },
   "a text field has the name of the frame's version": {
     schema: `{ frame: { version: u8, tag: u8 }, messages: { M: { tag: 1, fields: { version: string<u8> } } } }`,
     frames: [["01 01 02 6162", { type: "M", version: "ab" }]],

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { fieldsOf } from "../../../codegen/model/measure.ts";
 import type { Family } from "../../../codegen/model/model.ts";
 import { isVersioned, messagesIn } from "../../../codegen/plan/frame-parts.ts";
 import { WireError } from "../../../runtime/wire/index.ts";
@@ -166,8 +167,8 @@ async function checkWith(
     const { frame, refusal, decodeOnly, isRounded } = one;
     const hex = frame === undefined ? undefined : Buffer.from(frame).toString("hex");
     // A number without a name is an object in TypeScript alone, whose encoder names its property.
-    const path =
-      frame === undefined && hasUnnamedNumber(one.message) ? refusal?.path.replace(/\.unknown$/, "") : refusal?.path;
+    const isUnnamed = frame === undefined && hasUnnamedNumber(one.message) && !hasLookalikeStruct(schema);
+    const path = isUnnamed ? refusal?.path.replace(/\.unknown$/, "") : refusal?.path;
     lines.push(
       JSON.stringify({ hex, decodeOnly, isRounded, code: refusal?.code, path, offset: refusal?.offset, ...message }),
     );
@@ -238,6 +239,13 @@ function problemOf({ model }: CheckedSchema, codec: BuiltCodec, one: Case): stri
 /** The reason often follows a long message. */
 function shortened(problem: string): string {
   return problem.length <= 1_000 ? problem : `${problem.slice(0, 500)} … ${problem.slice(-500)}`;
+}
+
+/** Whether a struct has `unknown` as its only field, so that its values look like an enum without a name. */
+function hasLookalikeStruct({ model }: CheckedSchema): boolean {
+  return model.all.types.some(
+    ({ step }) => step.kind === "sequence" && `${fieldsOf(step).map(({ name }) => name)}` === "unknown",
+  );
 }
 
 /** Whether a value has an enum or union without a name, and not only a field that is called `unknown`. */
