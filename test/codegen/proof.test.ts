@@ -113,7 +113,10 @@ test.each<[string, RegExp]>([
     fields("s: S", "types: { S: { union: u4, cases: { A: { tag: 1 } } } }"),
     /^error P009 .* \| write two fields: kind: u4, and one with by: kind/,
   ],
-  [fields('n: u4, all: "list<n, u3>"'), /^error K020 at all: M ends at a bit offset that differs .* \| .* fill: align<1>$/],
+  [
+    fields('n: u4, all: "list<n, u3>"'),
+    /^error K020 at all: M ends at a bit offset that differs .* \| .* fill: align<1>$/,
+  ],
   [fields("n: u4, length: length<u10>, m: u2"), /^error K020 at length: "length" counts bytes, but ends inside one/],
   [
     fields('all: "list[2, S]"', "frame: { tag: u8, byteOrder: little }, types: { S: { struct: { a: u4, b: u16 } } }"),
