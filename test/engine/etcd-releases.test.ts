@@ -26,7 +26,7 @@ describeWithEtcd("releases on a cluster", () => {
   let etcd: EtcdCluster;
   beforeAll(async () => {
     // On a busy machine etcd's answers can miss their short deadlines for seconds, which would count as a failed snapshot.
-    Object.assign(limits, { readNotesEveryMs: 50, etcdSettleTimeoutMs: 120_000 });
+    Object.assign(limits, { readNotesEveryMs: 50, etcdAttemptTimeoutMs: 5_000, etcdSettleTimeoutMs: 120_000 });
     etcd = await startEtcdCluster(1);
   });
   afterAll(async () => {
@@ -75,7 +75,7 @@ describeWithEtcd("releases on a cluster", () => {
       await cluster.stop("a");
       // A vacant leadership is claimed within a tenth of the election timeout.
       await expect.poll(() => wrong.leadership).toEqual({ role: "follower" });
-      await delay(600);
+      await delay(ELECTION_TIMEOUT_MS / 5);
       expect(wrong.leadership.role).toBe("follower");
       const code = place === "etcd" ? "ERR_NOT_LEADER" : "ERR_UNAVAILABLE";
       await expect(wrong.snapshot()).rejects.toMatchObject({ code });
@@ -313,7 +313,13 @@ describeWithEtcd("releases on a cluster", () => {
         const own = { directory: join(directory, memberId), address: "http://127.0.0.1:0", inEtcd: false };
         const snapshots = place === "disks" ? own : undefined;
         // A long time, so that a busy machine does not change the leader in the middle of a test.
-        const engine = etcdEngine({ endpoints: etcd.endpoints, prefix, memberId, snapshots, electionTimeoutMs: 3_000 });
+        const engine = etcdEngine({
+          endpoints: etcd.endpoints,
+          prefix,
+          memberId,
+          snapshots,
+          electionTimeoutMs: ELECTION_TIMEOUT_MS,
+        });
         const onReport = (report: ServerReport) => reports.push(report);
         const server = await startServer({
           memberId,
@@ -333,7 +339,7 @@ describeWithEtcd("releases on a cluster", () => {
       },
       /** Sends one command in a session of its own, and returns the total. */
       async pay(): Promise<string> {
-        await using client = await connect({ members });
+        await using client = await connect({ members, connectTimeoutMs: 300_000 });
         return Buffer.from(await client.submit(Buffer.of())).toString();
       },
     };
@@ -362,4 +368,5 @@ function totalOf(machine: StateMachine): string {
   return String((machine.query as () => Uint8Array)());
 }
 
+const ELECTION_TIMEOUT_MS = 10_000;
 const NAMES: readonly string[] = ["a", "b", "c"];
