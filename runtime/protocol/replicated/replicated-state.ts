@@ -104,8 +104,7 @@ export class ReplicatedState {
     const session = this.#sessions.get(sessionId);
     if (session === undefined) return false;
     this.#beforeChange(session);
-    if (!this.#calls.hasRoom(session)) return false;
-    session.enqueue(payload, this.#entry.atUnixMs);
+    if (!this.#calls.hasRoom(session) || !session.enqueue(payload, this.#entry.atUnixMs)) return false;
     this.#dispatched.add(sessionId);
     this.#digest.sent(sessionId, payload);
     return true;

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { limits } from "../../../runtime/limits.ts";
 import { ChangeCollector } from "../../../runtime/protocol/replicated/entry-changes.ts";
+import { Session } from "../../../runtime/protocol/replicated/session.ts";
 import { refusal } from "../../../runtime/protocol/server/admission.ts";
 import { isDismissed } from "../../../runtime/protocol/server/jobs/job-delivery.ts";
 import { JobTranscoder } from "../../../runtime/protocol/server/jobs/job-transcoding.ts";
@@ -88,4 +89,11 @@ test("the leader stores the versions of a gateway's polls only for job types of 
     return transcoder.knownVersions({ sessionId: "s1", isGateway: true } as never, { workId: 1, capability });
   });
   expect(known).toEqual([[2], undefined]);
+});
+
+test("a session's full outbox takes no further server request, and uses up no id", () => {
+  const session = new Session({ capabilities: {} } as never, { ...limits, serverRequestsPendingMax: 1 });
+  expect([1, 2].map((byte) => session.enqueue(Uint8Array.of(byte), 0))).toEqual([true, false]);
+  expect(session.outbox).toEqual([{ requestId: 1, payload: Uint8Array.of(1), createdAt: 0 }]);
+  expect(session.lastServerRequestId).toBe(1);
 });
