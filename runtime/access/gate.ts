@@ -63,7 +63,7 @@ export type Ending =
 
 /**
  * The access check for every transport: decides who a client is, whether it is admitted, and whether it may stay
- * connected. It has no clock and no I/O: transports find the token or key, and `Stays` repeats the check. Whether a
+ * connected. It has no clock and no I/O: transports find the token or key, and `AccessReviews` repeats the check. Whether a
  * single call is allowed is the state machine's decision, from the caller context that is built here.
  */
 export class Gate {

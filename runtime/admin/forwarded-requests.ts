@@ -33,7 +33,7 @@ export class ForwardedRequests {
   }
 }
 
-/** The rule of the HTTP API, for the headers of proxies alone. nginx adds none by default, but it speaks HTTP/1.0. */
+/** Whether a request has a proxy's headers, by the HTTP API's check. nginx adds none by default, so its HTTP/1.0 counts too. */
 function isForwarded({ headers, httpVersion }: IncomingMessage): boolean {
   const unprotected = { user: undefined, proxies: 0, insecure: false };
   const problem = exposureProblem({ ...headers, host: "localhost" }, { address: "127.0.0.1" }, unprotected);

@@ -168,7 +168,7 @@ export class ValueWriter {
     this.#moveTo(name);
   }
 
-  /** The value of the earlier field that decides. */
+  /** The value of the earlier field that selects the case or condition of this one. */
   deciding(by: Decider): Deciding {
     const earlier = earlierIn(this.fields, by.part);
     return decidingText(this.#context, by, earlier, this.fields.givenFields.get(by.part) as Step);

@@ -215,7 +215,7 @@ export class NumberedRequests {
   }
 }
 
-/** A service with system tables reports every error of `done`, also one that is thrown on purpose or at a limit. */
+/** Whether `done` failed because of a bug. A service with system tables also reports deliberate errors and limits, which are not bugs. */
 function isBugInDone(effect: StateEffect): boolean {
   return effect.type === "stateMachineError" && effect.event === "workDone" && isBug(effect.error);
 }

@@ -220,10 +220,7 @@ export class FrameReader {
     return bodyAt <= end ? bodyAt : undefined;
   }
 
-  /**
-   * Number of bytes to keep of the body that the complete header at `start` announces: all of them, unless it is too
-   * long.
-   */
+  /** How many bytes of a body to keep: all, unless the body is too long. Its complete header is at `start`. */
   #keptBytes(bytes: Buffer, start: number): number {
     const length = bodyLength(bytes, start);
     const isCommand = ((bytes[start] ?? 0) & flag.command) !== 0;

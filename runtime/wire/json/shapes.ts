@@ -73,7 +73,7 @@ export interface JsonFieldVersions extends JsonVersions {
   readonly isIgnorable?: boolean;
   /** The field is optional from this version on, so its `default` applies only to the JSON of an older one. */
   readonly defaultBefore?: number;
-  /** The field got its `default` only when it was removed, so JSON of a version that has the field must contain it. */
+  /** Whether the `default` was added only when the field was removed. The JSON of earlier versions must then include the field. */
   readonly isRequired?: boolean;
   /**
    * The field's names in older versions, oldest first. Each name applies from the `before` of the previous entry on.

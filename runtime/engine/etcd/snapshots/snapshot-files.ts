@@ -28,7 +28,7 @@ export interface OpenSnapshot {
   close(): Promise<void>;
 }
 
-/** Called after each part with the number of bytes that are done. A check ends with the error that it throws. */
+/** Called after each part with the number of bytes that are done. If this callback throws, the check stops with that error. */
 export type Progressed = (doneBytes: number) => void;
 
 /**

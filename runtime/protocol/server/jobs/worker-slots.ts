@@ -62,7 +62,7 @@ export class WorkerSlots implements SlotGroup {
     return this.#reading.readsNew(this, capability);
   }
 
-  /** Keeps jobs apart that may have crashed a worker, by the rules of `Line`. A gateway has many workers. */
+  /** A job that may have crashed a worker runs apart from others (`IsolationLevel`). A gateway is exempt, because it has many workers. */
   #mayShare(job: Job, chosen: readonly Job[]): boolean {
     if (this.way === "pulled") return true;
     let suspect = chosen.find(({ lost }) => lost > 0);

@@ -1,7 +1,7 @@
 import { type Allowance, TokenBucket } from "../token-bucket.ts";
 
 /**
- * A token bucket that accounts share by the rule of `Shares`. An account is charged with the tokens that it has taken,
+ * A token bucket that accounts share by the rule of `Quotas`. An account is charged with the tokens that it has taken,
  * and the refill credits them back, to each account in proportion. So a lone account gets the whole rate and half of
  * the burst, and an account that asks for less than the others is never refused.
  *
