@@ -6,7 +6,7 @@
 /** The records of the log and of snapshots, which `SessionTable` applies and restores. */
 export type * as Log from "../../generated/log/messages.ts";
 export type { EndReason, LogRecord, SnapshotRecord } from "../../generated/log/messages.ts";
-/** The first bytes of a frame that is too long, which say whose request or answer it is. */
+/** The first bytes of a frame that is too long, which identify the request or answer in it. */
 export type * as Head from "../../generated/message-head/messages.ts";
 export {
   byteLengthOfClientMessage,

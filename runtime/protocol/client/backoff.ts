@@ -32,7 +32,7 @@ export class Backoff {
     return this.jittered(backoffMs(doublings, minMs, maxMs));
   }
 
-  /** The shortest delay, in whole milliseconds. It does not count as an attempt. */
+  /** Returns the shortest delay, in whole milliseconds. The call does not count as an attempt. */
   shortest(): number {
     return this.jittered(this.#options.minMs);
   }
@@ -42,7 +42,7 @@ export class Backoff {
     this.#attempts = 0;
   }
 
-  /** Any delay with jitter, in whole milliseconds. */
+  /** Returns the given delay with jitter applied, in whole milliseconds. */
   jittered(delayMs: number): number {
     return Math.round(delayMs * (1 + JITTER * (2 * this.#options.random() - 1)));
   }

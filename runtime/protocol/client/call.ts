@@ -5,7 +5,7 @@ import type { TraceContext } from "../shared/trace-context.ts";
 /** Identifies one submit or query of a client. Each call has a higher id than the call before it. */
 export type CallId = number;
 
-/** The id of the calls that the session makes itself. It settles them without an effect. */
+/** The id of the calls that the session makes itself. The session settles these calls without an effect. */
 export const ownCallId: CallId = 0;
 
 /** The parts of a call that need version 3 of the protocol. */
@@ -20,7 +20,7 @@ export interface CallExtras {
     | undefined;
   /** @internal The trace of the request that a gateway passes on. */
   readonly trace?: TraceContext | undefined;
-  /** Tells the caller that the result is the stored one of its idempotency key. Only the shell uses this. */
+  /** Tells the caller that the result is the one stored for the call's idempotency key. Only the shell uses this. */
   readonly repeated?: (() => void) | undefined;
 }
 

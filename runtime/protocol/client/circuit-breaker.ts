@@ -7,10 +7,10 @@ import type { ClientSessionLimits } from "./limits.ts";
 export type CircuitState = "closed" | "half-open" | "open";
 
 /**
- * Decides from a client's past attempts whether to try one member again. After `limits.circuitFailuresMax` failures in
- * a row the client skips the member for twice as long as the last attempt took. So a dead member costs little time, and
- * a member that refuses connections at once is tried again sooner than one that never answers. After the pause a single
- * attempt decides.
+ * Decides from a client's past attempts whether to try one member again. After `limits.circuitFailuresMax` failures in a row
+ * the client skips the member for twice as long as the last attempt took. So a dead member costs little time, and a member
+ * that refuses connections at once is tried again sooner than one that never answers. After the pause a single attempt
+ * decides whether the member is used again.
  *
  * Units: instants are monotonic milliseconds.
  *

@@ -91,8 +91,8 @@ export class ClientCalls {
   }
 
   /**
-   * Number of further calls that fit, even if their payloads have the greatest length. `calls` and `payloadBytes`
-   * describe calls that will be added first.
+   * Returns how many more calls fit, even if their payloads have the greatest length. `calls` and `payloadBytes` describe
+   * calls that will be added first.
    */
   roomBeside(calls: number, payloadBytes: number): number {
     return this.#pending.room(sharedLimits.payloadBytesMax, calls, payloadBytes);
@@ -245,7 +245,9 @@ export class ClientCalls {
     else held.add({ call, result, ...(firstIndex && { firstIndex }) });
   }
 
-  /** Fails a call whose result is too long to receive. Sending the call again would bring the same result. */
+  /**
+   * Fails a call whose result is too long to receive. The call is not sent again, because that would bring the same result.
+   */
   tooLong(answer: AnswerHead, { byteLength, byteLengthMax }: FrameLengths): void {
     const call = this.#callOf(answer);
     if (call === undefined) return;
@@ -329,14 +331,14 @@ export class ClientCalls {
   }
 
   /**
-   * Prepares for a new session. It would not recognise a command that the old one has applied, so every command in doubt
-   * fails, unless it has an idempotency key. The other calls keep their ids, because a session may begin with any id. A
-   * query gets only one new session, because in version 1 a refused query ends each session that it is sent in.
+   * Prepares for a new session. The new session would not recognise a command that the old one has applied, so every command
+   * in doubt fails, unless it has an idempotency key. The other calls keep their ids, because a session may begin with any
+   * id. A query gets only one new session, because in version 1 a refused query ends each session that it is sent in.
    */
   renew(error: SessionError): void {
     for (const call of this.#pending.all()) {
       const isUnsafe = call.type === "submit" ? call.extras?.idempotencyKey === undefined : call.isCarriedOver;
-      // A worker's report is about a job of the old session.
+      // The session's own calls fail too, because a worker's report is about a job of the old session.
       if ((call.inDoubt > 0 && isUnsafe) || call.callId === ownCallId) this.#endWithSession(call, error);
       call.isCarriedOver = true;
     }

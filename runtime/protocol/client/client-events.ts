@@ -189,7 +189,7 @@ export type ClientEffect =
   /** Close the second connection, and report nothing more of it. */
   | { readonly type: "stopAsking" }
   /**
-   * Resolve a call with its result. `firstIndex`: the result is the stored one of the call's idempotency key, first
+   * Resolve a call with its result. `firstIndex`: the result is the one stored for the call's idempotency key, and was first
    * produced at this entry.
    */
   | {
@@ -213,7 +213,10 @@ export type ClientEffect =
   | { readonly type: "deliver"; readonly request: ServerRequest; readonly attempt: number }
   /** Give the application the answer that it has asked for by `nextAnswer`. */
   | { readonly type: "answerWatch"; readonly watchId: WatchId; readonly result: Uint8Array }
-  /** Tell the application, which waits for an answer of a watch, that the last one may be out of date. It goes on waiting. */
+  /**
+   * Tell the application that the last answer of a watch may be out of date. The application keeps waiting for the next
+   * answer.
+   */
   | { readonly type: "staleWatch"; readonly watchId: WatchId; readonly staleness: Staleness }
   /** End a watch. There is no error if the application has closed the client. */
   | {

@@ -15,7 +15,7 @@ interface Job {
   endsAt: number;
   /**
    * Unanswered timeout extensions that were requested in time. The handler is not stopped while one is pending, because
-   * after an outage the cluster still grants it, and counts its time from then. Each gives up after
+   * after an outage the cluster still grants the extension, and counts the time from then. Each request gives up after
    * `limits.workReportTimeoutMs`.
    */
   awaited?: Set<Call>;
@@ -87,7 +87,7 @@ export class ClientJobs {
     }
   }
 
-  /** Notes the entry of an answer that is about to be handled. */
+  /** Records the log index of an answer that is about to be handled. */
   answering(commitIndex: number): void {
     this.#answerIndex = commitIndex;
   }
@@ -100,7 +100,7 @@ export class ClientJobs {
     this.#unreported.set(job, error === undefined ? outcome : failure(error));
   }
 
-  /** The calls that a handler's request for more time needs: one, or none if its attempt is over. */
+  /** Returns the calls to make when a handler asks for more time: one, or none if the attempt is over. */
   extension({ request, extension, settle }: ClientEvent & { type: "extendWork" }, now: number): readonly Call[] {
     const job = this.#jobs.get(request.workId);
     if (job?.request !== request || !this.#running.has(job)) {

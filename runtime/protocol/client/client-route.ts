@@ -101,9 +101,8 @@ export class ClientRoute {
   }
 
   /**
-   * Resets the delays, because the connection has delivered more than the answer to its handshake. An earlier reset
-   * would let the client try a member every `limits.backoffMinMs` if that member accepts sessions and drops them at
-   * once.
+   * Resets the delays, because the connection has delivered more than the answer to its handshake. With an earlier reset, a
+   * member that accepts sessions and drops them at once would be retried every `limits.backoffMinMs`.
    */
   served(): void {
     this.#elections.reset();
@@ -145,7 +144,7 @@ export class ClientRoute {
     this.#members.advance();
   }
 
-  /** Directs the next attempt to the leader. Returns the problem if the client should not try the leader now. */
+  /** Directs the next attempt to the leader. If the client should not try the leader now, returns the reason. */
   redirect(leaderId: MemberId | undefined, now: number): string | undefined {
     this.#output.report({ type: "leaderChanged", leader: leaderId });
     this.#output.tally.redirects += 1;

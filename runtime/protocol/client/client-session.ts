@@ -289,8 +289,8 @@ export class ClientSession {
   }
 
   /**
-   * Reserves more request ids if necessary, once the session is granted. Until then another client may have it, whose
-   * newer token must not be replaced.
+   * Reserves more request ids if necessary, once the session is granted. Until then another client may hold the session, and
+   * that client's newer token must not be replaced.
    */
   #save(): void {
     const sessionId = this.#sessionId;
@@ -486,8 +486,8 @@ export class ClientSession {
   }
 
   /**
-   * Repeats the handshake over the same connection, naming the entry that the server lacks. The server may just be a
-   * former leader that does not know it yet; it can find that out, and the client cannot.
+   * Repeats the handshake over the same connection, naming the entry that the server lacks. The server may just be a former
+   * leader that does not know yet that it was replaced. The server can find that out, but the client cannot.
    */
   #showSeen(state: Connecting, version: ProtocolVersion): void {
     const handshake = this.#handshakes.next(this.#sessionId, true);
@@ -674,8 +674,8 @@ export class ClientSession {
     // After a lost connection the client tries the same member first, because it is usually back at once.
     if (this.#state.name === "connecting" && !isLeader) this.#route.advance();
     const calledMs = this.#calls.size > 0 ? this.#now - this.#calledAt : Number.POSITIVE_INFINITY;
-    // A worker retries quickly, because after an outage the cluster waits only briefly for it, and assigns it new jobs
-    // meanwhile.
+    // A worker retries quickly, because after an outage the cluster waits only briefly for the worker, and assigns new jobs
+    // to it meanwhile.
     const waitedMs = this.#work === undefined ? calledMs : 0;
     const { delayMs, shortenedMs } = this.#route.delays(retryAfterMs, signOfLifeMs(this.#sessionTimeoutMs), waitedMs);
     this.#state = { name: "waiting", at: this.#now + delayMs, soonestAt: this.#now + shortenedMs };

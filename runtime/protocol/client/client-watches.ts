@@ -304,7 +304,7 @@ export class ClientWatches {
     if (this.#postponed.delete(watch) && this.#postponed.size === 0) this.#output.report({ type: "watchesResumed" });
   }
 
-  /** Ends a loop with an error. A subscription shows the error, and is sent again over the next connection. */
+  /** Ends a watch with an error. A subscription instead shows the error, and is sent again over the next connection. */
   #refuse(watch: OpenWatch, error: RequestError): void {
     if (!watch.isSubscription) {
       this.#fail(watch, error);

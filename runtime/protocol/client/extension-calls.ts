@@ -13,11 +13,14 @@ export interface Extension {
     WorkRequest,
     "workId" | "attempt"
   >;
-  /** Reads the report's result or error; `undefined` if the attempt was over before. Returns milliseconds, or the worker's error. */
+  /**
+   * Reads the report's result or error; `undefined` if the attempt was over before. Returns the milliseconds left, or the
+   * worker's error.
+   */
   timeLeftIn(answer: Uint8Array | Error | undefined): number | Error;
 }
 
-/** A symbol, so that a handler may come from another copy of hawser. */
+/** The key is a global symbol, so that it also works for a handler from another copy of hawser. */
 export const EXTEND: unique symbol = Symbol.for("hawser.extend");
 
 /** The hidden method of an attempt that `extendAttempt` calls. */
@@ -25,7 +28,7 @@ export interface Extensible {
   readonly [EXTEND]: (extension: Extension) => Promise<number | Error>;
 }
 
-/** Checks the time that a worker asks for. It is rounded up, because it is often computed. */
+/** Checks the time that a worker asks for. Returns the time rounded up, because workers often compute the value. */
 export function checkedExtensionMs(timeoutMs: unknown): number {
   const { workExtensionMaxMs } = limits;
   if (typeof timeoutMs === "number" && timeoutMs >= 1 && timeoutMs <= workExtensionMaxMs) return Math.ceil(timeoutMs);

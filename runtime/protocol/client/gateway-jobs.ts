@@ -100,7 +100,7 @@ export class GatewayJobs {
     this.#repeated.clear();
   }
 
-  /** Forgets all attempts, because a new session is not sent them again. */
+  /** Forgets all attempts, because the leader does not resend them to a new session. */
   renewed(): void {
     for (const workId of this.#taken.keys()) this.#forget(workId);
   }
@@ -114,8 +114,8 @@ export class GatewayJobs {
   }
 
   /**
-   * Handles a job that the leader withdraws. The notice lacks the job type, by which the gateway counts the jobs that
-   * it has asked for, so a waiting job is passed on instead.
+   * Handles a job that the leader withdraws. If the job is still waiting, it is passed on instead of the notice, because the
+   * notice lacks the job type. The gateway needs the type to count the jobs that it has asked for.
    */
   #withdrawn(notice: WorkRequest): void {
     const waiting = this.#unconfirmed.get(notice.workId)?.request;

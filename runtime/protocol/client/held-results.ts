@@ -7,7 +7,10 @@ interface Held {
   readonly firstIndex?: number;
 }
 
-/** The results of commands that wait until the client's watches show them. The commands are applied, so none of them can fail. */
+/**
+ * Holds back command results until the client's watches reflect the commands. The commands are applied, so none of them can
+ * fail.
+ */
 export class HeldResults {
   /** The first timeout of a call, in monotonic milliseconds. */
   nextDeadline: number | undefined;

@@ -47,7 +47,7 @@ export class KeepAlives {
     return this.#answeredCount;
   }
 
-  /** Whether the server has sent nothing in time. */
+  /** Whether the server has missed its deadline to send something. */
   isSilent(now: number): boolean {
     return this.#answerDueAt !== undefined && this.#answerDueAt <= now;
   }
@@ -62,7 +62,7 @@ export class KeepAlives {
     this.#nextAt = Math.min(this.#nextAt, at);
   }
 
-  /** Takes the timestamp of the keep-alive to send now; `undefined` if none is due. */
+  /** Takes and returns the timestamp of the keep-alive to send now; `undefined` if none is due. */
   take(now: number): Timestamp | undefined {
     if (this.#nextAt > now) return undefined;
     this.#nextAt = now + this.#options.intervalMs;
@@ -70,7 +70,7 @@ export class KeepAlives {
     return this.probe(now);
   }
 
-  /** Takes the timestamp of an extra keep-alive. Its answer has no time limit, because the server may be slow. */
+  /** Returns the timestamp for an extra keep-alive. The answer has no time limit, because the server may be slow. */
   probe(now: number): Timestamp {
     const timestamp = Math.round(now + this.#options.epochOffsetMs);
     this.#unanswered = { timestamp, sentAt: now };

@@ -5,7 +5,7 @@ import type { ClientRoute } from "./client-route.ts";
 import type { ClientSessionLimits } from "./limits.ts";
 
 /**
- * Finds out whether a member that is silent while a call waits is slow or gone.
+ * When a member stays silent while a call waits, finds out whether the member is slow or gone.
  *
  * The client first probes the member with a keep-alive. If the silence lasts, it keeps its connection and asks one
  * other member after the other, each over a connection of its own. It moves only to a member that proves that it leads,
@@ -71,7 +71,7 @@ export class LeaderSearch {
     this.#probePause = 1;
   }
 
-  /** Takes the next step if it is due, and returns true if that is the probe. `waitingBytes`: the calls' payloads. */
+  /** Takes the next step if it is due, and returns true if that step is the probe. `waitingBytes`: the calls' payloads. */
   deadline(now: number, waitingBytes: number): boolean {
     if (this.#at === undefined || this.#at > now) return false;
     const { probeAfterMs, slowLinkBytesPerSecond } = this.#limits;
@@ -123,5 +123,5 @@ export class LeaderSearch {
 }
 
 const PROBE_PAUSE_MAX = 3;
-/** Servers make random UUIDs, which are never the nil UUID. */
+/** No session has this id, because servers generate random UUIDs, which are never the nil UUID. */
 const NO_SESSION = "00000000-0000-0000-0000-000000000000";

@@ -54,9 +54,9 @@ export class PendingCalls {
   }
 
   /**
-   * Number of further calls with payloads of this length that fit. Ids must stay within a window above the oldest
+   * Returns how many more calls fit if each has a payload of this length. Ids must stay within a window above the oldest
    * unanswered command, because the cluster ends sessions that go beyond it. `otherCalls` and `otherBytes`: the number of
-   * calls that come before them, and the total length of their payloads.
+   * calls that will be added first, and the total length of their payloads.
    */
   room(payloadBytes: number, otherCalls = 0, otherBytes = 0): number {
     const { requestsInFlightMax, requestBytesInFlightMax } = this.#limits;
@@ -68,7 +68,7 @@ export class PendingCalls {
     return Math.max(0, Math.min(calls, ids, payloads));
   }
 
-  /** When the next scan is due; `undefined` if no call waits. It may be earlier than the first call is due. */
+  /** When the next scan is due; `undefined` if no call waits. The scan may be due before any call is. */
   get nextDeadline(): number | undefined {
     return this.size === 0 ? undefined : Math.max(this.#dueFrom, this.#nextScanAt);
   }
@@ -194,8 +194,8 @@ export class PendingCalls {
 
   /**
    * Finds an id for a query. Commands stay within a window above the oldest waiting one, which limits the size of their
-   * ring. Queries may run further ahead. Once their ring has the same greatest size, ids whose place is taken by an
-   * older query are skipped.
+   * ring. Queries may run further ahead. Once the query ring has reached the same maximum size, an id is skipped if an older
+   * query occupies its place.
    */
   #newQueryId(): RequestId {
     while (this.#queries.span >= sharedLimits.requestWindow && this.#queries.isTaken(this.#nextQueryId))

@@ -42,7 +42,7 @@ export class SchemaFit {
     return (this.server && this.#upTo(this.server.newest, kind, payload)) ?? payload;
   }
 
-  /** Says why a message must not be exchanged with a server in development; `undefined` if it may. */
+  /** Returns why a message must not be exchanged with a server in development, or `undefined` if the exchange is allowed. */
   mismatch(part: keyof VersionedParts, name: string | undefined): string | undefined {
     const { server } = this;
     if (server?.layouts === undefined || name === undefined) return undefined;

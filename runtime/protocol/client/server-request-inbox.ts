@@ -121,9 +121,9 @@ export class ServerRequestInbox {
   }
 
   /**
-   * Handles a repetition of the oldest unacknowledged request. The cluster repeats it on every new connection, and
-   * whenever nothing was acknowledged for a while. If the application has already taken it and later ones too, this
-   * request holds up the later ones, which is reported.
+   * Handles a repetition of the oldest unacknowledged request. The cluster repeats it on every new connection, and whenever
+   * nothing was acknowledged for a while. If the application has already taken this request and later ones, the client
+   * reports that this request holds up the later ones.
    */
   #repeated(requestId: RequestId): void {
     if (requestId !== this.#acknowledgedId + 1) return;

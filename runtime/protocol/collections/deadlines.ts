@@ -27,7 +27,7 @@ export class Deadlines<Key> {
 
   /** When to check next; `undefined` if no key has a deadline. */
   get next(): number | undefined {
-    // A server reads this on nine instances after each step, and most are empty.
+    // Fast path, because a server reads this on nine instances after each step, and most of them are empty.
     if (this.#size === 0) return undefined;
     this.#dropStale();
     return this.#heap[0]?.at;

@@ -49,5 +49,5 @@ export class Fifo<Item> {
   }
 }
 
-/** Number of free places that a queue keeps for later items. This is 8 KiB for a queue that is busy at times. */
+/** Number of free places that a queue keeps for later items. They cost 8 KiB in a queue that is busy at times. */
 const keptPlacesMax = 1_024;

@@ -1,4 +1,4 @@
-/** Remembers the values of the keys that were used last. Their sizes add up to at most `sizeMax`. */
+/** Remembers the values of the most recently used keys. The sizes of the entries add up to at most `sizeMax`. */
 export class RecentMap<Key, Value> {
   readonly #sizeMax: number;
   readonly #sizeOf: (key: Key) => number;

@@ -95,7 +95,7 @@ export class RequestIdSet {
   }
 
   #remove(range: number): void {
-    // `splice` makes an array, and most sessions have one range.
+    // Avoid `splice` in the usual case of a single range, because it allocates an array.
     if (range === this.#starts.length - 1) {
       this.#starts.pop();
       this.#ends.pop();

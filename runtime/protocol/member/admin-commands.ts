@@ -35,7 +35,8 @@ export class AdminCommands {
   }
 
   /**
-   * Runs an admin command. It gets an entry of its own with no other in flight, so the last outcome is this command's.
+   * Runs an admin command. The command gets its own entry, with no other entry in flight, so the last outcome is this
+   * command's.
    */
   *give(order: AdminCommand, operator: string): Procedure<AdminCommandDone> {
     const lastId = order.type === "ChangeRows" ? yield* this.#idsToSkip(order) : undefined;
@@ -77,8 +78,8 @@ export class AdminCommands {
   }
 
   /**
-   * The id that `context.id` must be moved above for these rows, if any. Clients' commands continue while the members
-   * are asked.
+   * Returns the id that `context.id` must skip past because of these rows, if any. Clients' commands continue while the
+   * members are asked.
    */
   *#idsToSkip(order: RowsCommand): Procedure<number | undefined> {
     const member = this.#member;

@@ -65,8 +65,8 @@ function* isLastMember({ member, notes: board }: StoppingParts): Procedure<boole
 }
 
 /**
- * Hands the leadership over, and returns the new leader's name. Without clients nobody needs the name, so it does not
- * wait.
+ * Hands the leadership over, and returns the new leader's name. Without clients nobody needs the name, so the function does
+ * not wait for it.
  */
 function* handOver({ member, endpoint }: StoppingParts): Procedure<MemberId | undefined> {
   const { engine, limits } = member.options;

@@ -15,7 +15,7 @@ export function* adoptCopy(parts: CopyParts): Procedure {
   const { replicated } = member;
   // Another member may have done this already.
   if (!(yield* member.ask({ type: "isCopy" }))) return;
-  // A store without entries has issued no ids, and a restored one is about to skip them.
+  // No skip is needed if the store has no entries (it has issued no ids) or was restored (it is about to skip ids anyway).
   if (replicated.appliedIndex > 0 && replicated.service.owedGap === undefined) {
     const idGap = idGapSince(replicated.newestUnixMs, time.read());
     const problem = replicated.service.format === 1 ? "its log is in format 1" : yield* format3Problem(parts);

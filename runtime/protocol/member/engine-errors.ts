@@ -17,7 +17,10 @@ export class NotLeaderError extends Error {
 export class UnavailableError extends Error {
   override readonly name = "UnavailableError";
   readonly code = "ERR_UNAVAILABLE";
-  /** Whether the store lacks space. Clients and probes are then told so. By default a cause `ENOSPC` or `EDQUOT` decides. */
+  /**
+   * Whether the store lacks space. Clients and probes are then told so. By default it is true if the cause is `ENOSPC` or
+   * `EDQUOT`.
+   */
   readonly isStorageFull: boolean;
 
   constructor(message?: string, options?: ErrorOptions & { readonly isStorageFull?: boolean | undefined }) {

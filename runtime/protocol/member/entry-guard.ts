@@ -11,16 +11,16 @@ import { outcomeOf, type Pending, type Procedure } from "./procedures.ts";
 import { divergence, incompatibilityOf } from "./release-rules.ts";
 
 /**
- * Keeps a member from applying an entry that its code cannot run or read, that belongs to another service, or whose
- * check shows that the member has diverged. A state machine without a declared version continues after a divergence,
- * but in a cluster its member then stops leading and storing snapshots.
+ * Keeps a member from applying an entry in three cases: the member's code cannot run or read the entry, the entry belongs to
+ * another service, or the entry's check shows that the member has diverged. A state machine without a declared version
+ * continues after a divergence, but in a cluster its member then stops leading and storing snapshots.
  */
 export class EntryGuard {
   /**
    * Whether the operator has accepted a divergence that was found at this start, and the sessions have not ended yet.
    */
   hasAccepted = false;
-  /** The first entry whose outcome differs here from that of the leader who answered it. */
+  /** The first entry whose outcome differs here from the outcome on the leader that answered the entry. */
   divergedIndex: number | undefined;
   /** Why this member must not lead or store a snapshot: it has diverged, and other members have the right state. */
   quarantineError: EngineError | undefined;
@@ -123,7 +123,8 @@ export class EntryGuard {
     }
     const own = oldestVersion === version ? `version ${version}` : `the versions ${oldestVersion} to ${version}`;
     const keep = `keep the former behaviour and set oldestVersion: ${objection.version}`;
-    // A hawser that has only format 1 stores no snapshot at a stop, and its programs may have a `version` of their own.
+    // A release of hawser that has only format 1 stores no snapshot at a stop, and its programs may have a `version` of
+    // their own.
     const remedy =
       entry.format === 1
         ? `rename the property version if it is your own data, or ${keep}, or start the former code once with this hawser and stop it cleanly`

@@ -54,8 +54,8 @@ export class EntryMaker {
   }
 
   /**
-   * The format in which a new log starts. Members of a new cluster may still run an older release of hawser, so it
-   * starts in format 1 until they have been asked, unless the program needs format 2.
+   * The format in which a new log starts. Members of a new cluster may still run an older release of hawser, so the log uses
+   * format 1 until the members have been asked, unless the program needs format 2.
    */
   get firstFormat(): LogFormat {
     const { engine, stateMachine, versions, logFormatMax } = this.#member.options;
@@ -102,7 +102,10 @@ export class EntryMaker {
     return { type: "append", entry, format };
   }
 
-  /** Like `LeaderLimits.next`. Most entries have only commands, and nothing has changed that the rules read. */
+  /**
+   * Like `LeaderLimits.next`. It has a fast path for most entries, which have only commands and leave the inputs of the
+   * rules unchanged.
+   */
   #nextLimits(
     records: readonly LogRecord[],
     service: readonly ServiceRecord[] | undefined,

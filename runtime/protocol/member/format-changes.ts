@@ -79,8 +79,8 @@ function lacksFormat3({ replicated: { jobPort, service, appliedIndex } }: Member
 }
 
 /**
- * Whether the store was just restored. Then it may change format by itself: an old backup must start with the current
- * code, and the backup remains for a rollback.
+ * Whether the store was just restored. Such a store may change format without an operator: an old backup must start with the
+ * current code, and the backup remains for a rollback.
  */
 function mayChangeAtStart({ replicated: { service, appliedIndex } }: MemberContext): boolean {
   return service.owedGap !== undefined || service.restoreIndex === appliedIndex;

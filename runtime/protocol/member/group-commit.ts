@@ -18,8 +18,8 @@ import { ProposalQueue } from "./proposal-queue.ts";
  * previous one. Otherwise a record waits for the end of the present turn of the event loop, and at most for
  * `limits.batchWaitMaxMs`. It does not wait while a single session sends one command after the other.
  *
- * No client waits for the acknowledgement of a server request, and an entry of its own would delay the command that
- * often follows. So it waits for the next entry, and at most for `limits.acknowledgementWaitMaxMs`.
+ * No client waits for the acknowledgement of a server request, and an entry of its own would delay the command that often
+ * follows. So an acknowledgement waits for the next entry, and at most for `limits.acknowledgementWaitMaxMs`.
  *
  * The commands of a session are committed in order: if one fails, the later ones fail too.
  *
@@ -68,7 +68,7 @@ export class GroupCommit {
     return this.#dueSince === undefined ? this.#acknowledgementsDueAt : NEVER;
   }
 
-  /** Adds a record to the next batch. It fails in this step if the queue is over `limits.proposalQueueBytesMax`. */
+  /** Adds a record to the next batch. The record fails in this step if the queue is over `limits.proposalQueueBytesMax`. */
   add(record: LogRecord): void {
     const { now, options } = this.#member;
     this.#queuedVersion = Math.max(this.#queuedVersion, options.replicated.service.version);
@@ -104,7 +104,8 @@ export class GroupCommit {
   }
 
   /**
-   * Ensures that another entry follows in which due deadlines fire. It is an entry of its own only if no record waits.
+   * Ensures that another entry follows in which due deadlines fire. An extra entry is written for this only if no record
+   * waits.
    */
   wake(): void {
     this.#wantsWake = true;
@@ -128,8 +129,8 @@ export class GroupCommit {
   }
 
   /**
-   * Fails the records that did not fit into the queue, and begins a batch that has waited too long. When thousands of
-   * clients connect at once, one turn of the event loop can take more than a second.
+   * Fails the records that did not fit into the queue, and begins a batch that has waited too long. A batch cannot always
+   * wait for the end of the event loop's turn, which can take more than a second when thousands of clients connect at once.
    */
   stepEnded(): void {
     if (this.#refused.length > 0) {
@@ -168,7 +169,9 @@ export class GroupCommit {
     yield* until(() => this.#queue.isEmpty && !this.#inFlight);
   }
 
-  /** Runs a procedure when no batch is in flight, and begins none until it has ended. Records wait meanwhile. */
+  /**
+   * Runs a procedure when no batch is in flight, and begins no batch until the procedure has ended. Records wait meanwhile.
+   */
   *alone<Result>(procedure: Procedure<Result>): Procedure<Result> {
     this.#holds += 1;
     yield* until(() => !this.#inFlight && !this.#isAlone);
@@ -182,7 +185,10 @@ export class GroupCommit {
     }
   }
 
-  /** Adds an entry without records of sessions, without waiting for batches. Returns its index when it is applied. */
+  /**
+   * Adds an entry without records of sessions, without waiting for batches. Returns the entry's index once the entry is
+   * applied.
+   */
   commit(...service: readonly ServiceRecord[]): Procedure<number> {
     return this.#commit([], service.length === 0 ? undefined : service);
   }
@@ -272,8 +278,8 @@ export class GroupCommit {
   }
 
   /**
-   * Transcodes commands to the active version. A client may be ahead of it, before an upgrade or after a rollback, and
-   * its commands would then be refused when they are applied.
+   * Transcodes commands to the active version. A client may be ahead of that version, before an upgrade or after a rollback,
+   * and its commands would then be refused when they are applied.
    */
   #inActiveVersion(record: LogRecord): LogRecord {
     if (record.type !== "Commands") return record;

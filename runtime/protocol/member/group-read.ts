@@ -2,9 +2,9 @@ import type { PendingReads } from "../server/pending-reads.ts";
 import type { MemberContext } from "./member-context.ts";
 
 /**
- * Lets the reads of one turn of the event loop share a barrier, as group commit lets commands share a flush. Each
- * barrier queries the disk or etcd, and covers only the reads that came before its beginning. So while several sessions
- * read, a barrier begins at the end of the turn. The reads of a single session arrive together, and do not wait.
+ * Lets the reads of one turn of the event loop share a barrier, as group commit lets commands share a flush. Each barrier
+ * queries the disk or etcd, and covers only the reads that came before the barrier began. So while several sessions read, a
+ * barrier begins at the end of the turn. The reads of a single session arrive together, and do not wait.
  */
 export class GroupRead {
   readonly #member: MemberContext;

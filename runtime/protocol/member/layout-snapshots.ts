@@ -22,7 +22,7 @@ export class LayoutSnapshots {
   }
 
   /**
-   * Stores a snapshot before a leader with changed command layouts serves. Otherwise its own code would be refused
+   * Stores a snapshot before a leader with changed command layouts serves. Otherwise the leader's own code would be refused
    * after a crash.
    */
   *prepare(): Procedure {

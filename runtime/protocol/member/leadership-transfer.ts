@@ -11,11 +11,11 @@ import { askForNotes, READ_EVERY_MS, READS_PER_CALL } from "./roll-call.ts";
 type Move = MemberCall & { readonly type: "moveLeadership" };
 
 /**
- * Transfers the leadership to another member, and returns its name.
+ * Transfers the leadership to another member, and returns that member's name.
  *
- * A roll call shows which members run and have not diverged. The leader then invites one of them after the other. It
- * never resigns, so it still leads if no member accepts. Commands wait during an invitation, because only a member that
- * has applied the whole log can lead. Their clients send them to the successor, as after any change of leaders.
+ * A roll call shows which members run and have not diverged. The leader then invites one of them after the other. The leader
+ * never resigns, so it still leads if no member accepts. Commands wait during an invitation, because only a member that has
+ * applied the whole log can lead. Their clients send them to the successor, as after any change of leaders.
  */
 export function* moveLeadership(parts: StoppingParts, move: Move): Procedure<MemberId> {
   const { member, leadership } = parts;
@@ -61,7 +61,7 @@ export function* moveLeadership(parts: StoppingParts, move: Move): Procedure<Mem
 }
 
 function* candidatesOf({ member, notes }: StoppingParts, { from, to }: Move): Procedure<readonly MemberId[]> {
-  // Without the option `members`, only their notes show the members.
+  // Without the option `members`, the members are known only from their notes.
   const memberIds = member.memberIds.length > 0 ? member.memberIds : [...(yield* notes.read()).keys()];
   const others = memberIds.filter((memberId) => memberId !== from);
   if (others.length === 0) throw new InvalidArgumentError(`${from} is the only member, so no other one can lead`);

@@ -170,7 +170,7 @@ export class Leadership {
       const isOwed = service.owedGap !== undefined || guard.hasAccepted || this.#wasCopy;
       if (changes.lacksVersion || isOwed || beginsFormat3(member) || this.#exceedsFormat) yield* this.#changeLog(term);
       else if (service.format === 1 && member.options.logFormatMax > 1 && !this.#isNewStore) this.#leaveFormat1();
-      // A failure is reported, and the next snapshot has the layouts.
+      // A failure can be ignored here, because it is reported and the next snapshot will have the layouts.
       yield* outcomeOf(this.#parts.layouts.prepare());
     }
     // Without a snapshot the refused commands would be applied at a start without the option. A failure is reported.
@@ -278,8 +278,8 @@ export class Leadership {
   }
 
   /**
-   * Stores a snapshot for a diverged member. Its next start loads the snapshot, and so gets the state from which
-   * clients were answered.
+   * Stores a snapshot for a diverged member. That member loads the snapshot at its next start, and so gets the state from
+   * which clients were answered.
    */
   *#repair(memberId: MemberId, { divergedIndex: index, index: appliedIndex }: MemberNote): Procedure {
     if (index === undefined || this.#diverged.get(memberId) === index) return;

@@ -102,7 +102,8 @@ export class MemberCore {
   get lacksState(): boolean {
     const { phase } = this.#member;
     const { leadership, snapshots } = this.#parts;
-    // A leader may take handshakes before its engine's start has returned.
+    // A leader can have a usable state while starting, because it may take handshakes before its engine's start has
+    // returned.
     return snapshots.isRestoring || phase === "stopped" || (phase === "starting" && !leadership.isReady);
   }
 

@@ -24,7 +24,7 @@ export interface MemberState {
 
 /** Options of `MemberCore`. Those without a comment are options of a server. */
 export interface MemberOptions extends MemberState {
-  /** The options for serving clients. Without it, records come by the event `records`. */
+  /** The options for serving clients. Without these options, records arrive through the event `records`. */
   readonly endpoint?: Omit<ServerEndpointOptions, "table" | "entryUnixMs" | "expectsFormat2" | "logsTenants">;
   /** Reads the names of all members of the cluster; empty if they are unknown. */
   readonly memberIds: () => readonly MemberId[];
@@ -45,7 +45,7 @@ export interface MemberOptions extends MemberState {
   readonly newEpoch: () => number;
   /** Lowers the limits to the size of the heap. `changed` is called after each change of the state. */
   readonly heap?: { readonly budget: HeapBudget; changed(): void };
-  /** Without it, the member knows no time zone. */
+  /** The time zone database. Without it, the member knows no time zone. */
   readonly zones?: ZoneData;
   readonly limits: MemberLimits;
   readonly logFormatMax: LogFormat;
@@ -73,10 +73,12 @@ export interface ZoneData {
 /** `draining`: the member accepts no new commands, and answers the proposed ones before it stops. */
 export type Phase = "starting" | "serving" | "draining" | "stopped";
 
-/** An event that `MemberCore.step` handles. Those of connections, and `deadline`, are events of `ServerEndpoint`. */
+/** An event that `MemberCore.step` handles. The connection events and `deadline` are events of `ServerEndpoint`. */
 export type MemberEvent =
   | Exclude<ServerEvent, { readonly type: OwnEvent["type"] }>
-  /** The engine delivers an entry of this length. A member that does not apply it ends with the effect `refuse`. */
+  /**
+   * The engine delivers an entry of this length. If the member does not apply the entry, it ends with the effect `refuse`.
+   */
   | { readonly type: "entry"; readonly entry: AppliedEntry; readonly byteLength: number }
   /** The engine has a new role. */
   | { readonly type: "role"; readonly role: Role }
@@ -108,7 +110,7 @@ export type OwnEvent = ServerEvent & {
   readonly type: "applied" | "proposalFailed" | "wakeFailed" | "leadership" | "leaving" | "shutdown";
 };
 
-/** A call to a member. The methods of `Server` explain those of operators. */
+/** A call to a member. The methods of `Server` explain the calls that operators make. */
 export type MemberCall =
   /** The engine has loaded its store. The answer comes when the member serves. */
   | { readonly type: "start" }
@@ -188,7 +190,7 @@ export type MemberEffect =
   | { readonly type: "stopped" }
   /** For observers: the endpoint has got this event. */
   | { readonly type: "told"; readonly event: OwnEvent }
-  /** For observers: a batch is committed, whose oldest record has waited this long. */
+  /** For observers: a batch is committed, and its oldest record waited this long. */
   | { readonly type: "committed"; readonly waitedMs: number };
 
 /** Something that takes time. `ConsensusEngine` and `Migrator` explain most of these. Indexes are the engine's. */

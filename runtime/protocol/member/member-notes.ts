@@ -11,8 +11,8 @@ export type SupportedVersions = Pick<MemberNote, "formatMax" | "oldestVersion" |
 export type Notes = ReadonlyMap<MemberId, MemberNote>;
 
 /**
- * Posts this member's note and reads the others'. A note is a short status record outside the log. An engine may have
- * none.
+ * Posts this member's note and reads the others'. A note is a short status record outside the log. Not every engine has
+ * notes.
  */
 export class MemberNotes {
   readonly abilities: SupportedVersions;
@@ -77,7 +77,7 @@ export function readNotes(stored: ReadonlyMap<MemberId, Uint8Array>): Notes {
   return notes;
 }
 
-/** The entry, as the engine counts, that the snapshot from which a member starts should contain. */
+/** Returns the engine index of the entry that a member's starting snapshot should contain. */
 export function wantedIndex(ownNote: MemberNote | undefined): number {
   // A new member prefers any snapshot to the first entry, which in a restored store only stands for a snapshot.
   return ownNote === undefined ? 1 : (ownNote.refusedIndex ?? 0);

@@ -2,8 +2,8 @@ import type { StoreIdentity } from "../replicated/store-identity.ts";
 import { EngineError } from "./engine-errors.ts";
 
 /**
- * Throws if a store belongs to another service, whose rows this code might read as its own. `names`: the name of this
- * code's schema, then its other names; empty if it has no schema. A store or a state machine without a name passes.
+ * Throws if a store belongs to another service, whose rows this code might read as its own. `names`: the name of this code's
+ * schema, then its other names; empty if it has no schema. The check passes if the store or the state machine has no name.
  */
 export function assertOwnService(identity: StoreIdentity | undefined, names: readonly string[]): void {
   const [own] = names;

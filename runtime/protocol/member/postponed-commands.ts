@@ -13,9 +13,9 @@ import type { MemberContext } from "./member-context.ts";
  * later commands are postponed too: those in the same entry by the replicated state, and the others by `GroupCommit`,
  * which proposes an entry only after it has seen the outcome of the one before.
  *
- * A gateway's commands are refused instead, because all its callers would wait behind one. So are those of a client
- * that has waited for `limits.migrationWaitMaxMs`, or a stalled migration would keep it from the unlocked tables for
- * good.
+ * A gateway's commands are refused instead, because all its callers would wait behind one. The commands of a client that has
+ * waited for `limits.migrationWaitMaxMs` are refused too. Otherwise a stalled migration would keep that client from the
+ * unlocked tables for good.
  */
 export class PostponedCommands {
   readonly #member: MemberContext;

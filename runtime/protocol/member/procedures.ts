@@ -58,7 +58,10 @@ export class Procedures {
     return first;
   }
 
-  /** Runs a procedure up to its first wait. It must handle its own errors, because any other ends the step. */
+  /**
+   * Runs a procedure up to its first wait. The procedure must handle its own errors, because an unhandled error ends the
+   * step.
+   */
   run(procedure: Procedure): void {
     const next = procedure.next();
     if (next.done !== true) this.#waiting.push({ procedure, wait: next.value });

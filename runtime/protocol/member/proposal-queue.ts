@@ -64,7 +64,7 @@ export class ProposalQueue {
     return { records: this.#takeArrived(), since: this.#arrivedAt };
   }
 
-  /** The sessions that have such a record waiting. */
+  /** Returns the sessions that have a waiting record for which `isWanted` is true. */
   sessionsWith(isWanted: (record: LogRecord) => boolean): ReadonlySet<SessionId> {
     const sessionIds = new Set(this.#arrived.filter(isWanted).map(({ sessionId }) => sessionId));
     for (const [sessionId, line] of this.#sessionQueues) {
@@ -76,7 +76,9 @@ export class ProposalQueue {
     return sessionIds;
   }
 
-  /** Removes and returns the commands of some sessions, or the records that `isWanted` names, in order for each session. */
+  /**
+   * Removes and returns the commands of some sessions, or the records that `isWanted` selects, in order for each session.
+   */
   takeCommandsOf(
     sessionIds: ReadonlySet<SessionId>,
     isWanted: (record: LogRecord) => boolean = holdsCommands,

@@ -41,7 +41,7 @@ function headWithoutLimits(
   return { format: firstFormat, service: [...first, ...(service ?? [])] };
 }
 
-/** Says why a member with these versions cannot run an entry, whatever the entry's check says. */
+/** Returns why a member with these versions cannot run an entry, regardless of the entry's outcome check. */
 export function incompatibilityOf(
   replicated: ReplicatedState,
   entry: AppliedEntry,
@@ -65,7 +65,7 @@ export function incompatibilityOf(
   return canRun ? undefined : { type: "version", version: activeVersion };
 }
 
-/** Says at which earlier entry this member has diverged from the leader, by the check of `entry`. */
+/** Returns the earlier entry at which this member diverged from the leader, according to the check in `entry`. */
 export function divergence(replicated: ReplicatedState, { check }: AppliedEntry): number | undefined {
   return check && replicated.service.checks.firstDifference(check);
 }

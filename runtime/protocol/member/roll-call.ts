@@ -78,8 +78,8 @@ export function askForNotes({
 }
 
 /**
- * What the notes say to the roll call of entry `index`. Only notes about entries from that one on count, because a member may
- * have got older code since it wrote an earlier one.
+ * Returns the members' answers to the roll call of entry `index`. Only notes about that entry or a later one count, because
+ * a member may have been given older code since it wrote an earlier note.
  */
 function rollOf(notes: Notes, memberIds: readonly MemberId[], version: number, index: number): Roll {
   const answers = [...notes].filter(([, note]) => note.index >= index && !note.isStopped);
@@ -98,8 +98,8 @@ export function refuseUnless({ unable, silent }: Roll, change: string): void {
 }
 
 /**
- * Throws if a member has a newer version than the leader. An operator who names no version means the newest one, which
- * a leader with old code cannot activate.
+ * Throws if a member has a newer version than the leader. An operator who names no version means the newest one, and a
+ * leader with old code cannot activate that version.
  */
 export function refuseNewer(notes: Notes, memberIds: readonly MemberId[], version: number): void {
   const newer = memberIds.find((memberId) => (notes.get(memberId)?.version ?? 0) > version);

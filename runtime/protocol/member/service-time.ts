@@ -28,8 +28,8 @@ export class ServiceTime {
   readonly read = (): number => this.clock.read(...this.#member.options.clocks());
 
   /**
-   * Checks the clocks, so that an idle member also reports a jump and logs it for the next start. After a failure the
-   * next check tries again.
+   * Checks the clocks, so that an idle member also reports a jump and records the jump in the log for the next start. After
+   * a failure the next check tries again.
    */
   check(commits: GroupCommit): void {
     const { replicated, isLeader, phase, procedures } = this.#member;
@@ -39,7 +39,10 @@ export class ServiceTime {
     if (isLeader && phase === "serving") this.#noting = procedures.start(commits.commit());
   }
 
-  /** Sets the time to the wall clock. An entry tells the other members and the next start. */
+  /**
+   * Sets the time to the wall clock. The change is written in a log entry, so that the other members and the next start see
+   * it.
+   */
   *set(force: boolean, commits: GroupCommit): Procedure<Answers["setTime"]> {
     const member = this.#member;
     member.assertLeader();

@@ -109,7 +109,8 @@ export class Snapshots {
   }
 
   /**
-   * Like `save`, but after `timeoutMs` abandons this snapshot and any other in progress. Returns whether it is stored.
+   * Like `save`, but after `timeoutMs` abandons this snapshot and any other in progress. Returns whether the snapshot was
+   * stored.
    */
   *saveWithin(timeoutMs: number): Procedure<boolean> {
     const member = this.#member;
@@ -122,7 +123,7 @@ export class Snapshots {
     return this.#contains(index);
   }
 
-  /** Passes the state to the caller of a backup. Returns the last entry that it contains. */
+  /** Passes the state to the caller of a backup. Returns the index of the last entry that the copy contains. */
   *copy(copyId: number): Procedure<number> {
     yield* until(this.#isIdle);
     if (!this.#maySave) throw new UnavailableError("this member cannot copy its state now");
@@ -165,8 +166,8 @@ export class Snapshots {
     const began = member.now;
     this.#entries = 0;
     this.#bytes = 0;
-    // A snapshot in format 1 does not hold the time of its last entry. One more entry does, so the next leader's time cannot
-    // begin earlier.
+    // A snapshot in format 1 does not hold the time of its last entry. One more entry is written to record the time, so the
+    // next leader's time cannot begin earlier.
     this.#needsEntry = service.format === 1;
     const request = { type: "saveSnapshot", index: index - member.indexBase, isLast: this.#isLeaving } as const;
     const outcome = yield* outcomeOf(this.#read(request));

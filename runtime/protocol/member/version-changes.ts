@@ -114,7 +114,7 @@ export class VersionChanges {
     throw errorOf({ text, cause: thrown?.error });
   }
 
-  /** Throws the `EngineError` that `upgrade` would throw after its dry run. */
+  /** Does a dry run only, and throws the `EngineError` that `upgrade` would throw after its dry run. */
   *try(call: MemberCall & { readonly type: "tryVersion" }): Procedure<Answers["tryVersion"]> {
     const to = this.#runnable(call.version);
     if (this.#migrator === undefined) throw new InvalidArgumentError("only a service supports a dry run");
@@ -176,7 +176,7 @@ export class VersionChanges {
     }
   }
 
-  /** The version for an operator's call. Throws unless this member leads and can run it. */
+  /** Returns the version for an operator's call. Throws unless this member leads and can run that version. */
   #runnable(wanted: number | undefined): number {
     const { abilities } = this.#parts.notes;
     const { oldestVersion, version: newest, formatMax } = abilities;

@@ -27,8 +27,8 @@ export function dryRunContext({ replicated, limits }: DryRunParts, version: numb
 }
 
 /**
- * Finishes the dry run of a version on the current replicated state. Once the record `Version` is in the log, the
- * former code can no longer start, so a leader proposes it only after this, and proposes nothing in between.
+ * Finishes the dry run of a version on the current replicated state. Once the record `Version` is in the log, the former
+ * code can no longer start. So a leader proposes the record only after this dry run, and proposes nothing in between.
  */
 export function refusalOfVersion(
   dryRun: VersionDryRun,
@@ -85,8 +85,8 @@ export function limitsForMigration(replicated: ReplicatedState, migrator: Migrat
 }
 
 /**
- * Announces a dry run. Its handler may block the leader's heartbeats, and a member that took over would fail in the
- * same way. Members of earlier releases treat the two records as an ordinary roll call.
+ * Announces a dry run. The dry run's handler may block the leader's heartbeats, and a member that took over would fail in
+ * the same way. Members of earlier releases treat the two records as an ordinary roll call.
  */
 export const DRY_RUN_STARTS: readonly ServiceRecord[] = [{ type: "RollCall" }, { type: "RollCall" }];
 

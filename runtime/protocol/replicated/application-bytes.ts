@@ -3,8 +3,8 @@ import { limits as sharedLimits } from "../shared/limits.ts";
 import { ownError } from "../shared/own-errors.ts";
 
 /**
- * Checks the answer of a state machine to a command or query, and returns it if it can be sent. Throws the problem
- * otherwise.
+ * Returns a state machine's answer to a command or query if the answer can be sent. Otherwise throws an error that names the
+ * problem.
  */
 export function checkedResult(result: unknown): Uint8Array {
   if (!isBytes(result)) {
@@ -15,10 +15,7 @@ export function checkedResult(result: unknown): Uint8Array {
   throw ownError(new RangeError(`the result is ${result.length} bytes, the limit is ${sharedLimits.payloadBytesMax}`));
 }
 
-/**
- * Copies a payload of the state machine, which may reuse its buffer afterwards. Throws the problem if the payload
- * cannot be sent.
- */
+/** Copies a payload of the state machine, which may reuse its buffer afterwards. Throws if the payload cannot be sent. */
 export function copyOfPayload(payload: unknown, what: string): Uint8Array {
   if (!isBytes(payload)) {
     refusePromise(payload, "the function that creates a payload");

@@ -16,10 +16,11 @@ export interface EndedSession {
 /**
  * The callers of sessions that the cluster has ended recently.
  *
- * A client that learns that its session has expired may begin a new one, and send the calls that still wait. Before
- * version 4 of the protocol it cannot tell that it has become another user meanwhile, so the leader must refuse it.
+ * A client that learns that its session has expired may begin a new one, and send the calls that still wait. Before version
+ * 4 of the protocol the client cannot tell that it has become another user meanwhile, so the leader must refuse such a
+ * client.
  *
- * Each member collects them from the entries that it applies. No outcome depends on them, and no snapshot has them.
+ * Each member collects these callers from the entries that it applies. No outcome depends on them, and no snapshot has them.
  */
 export class EndedSessions {
   readonly #sessions = new RecentMap<SessionId, EndedSession>(REMEMBERED_MAX);

@@ -1,4 +1,4 @@
-/** What one log entry has changed in the application's state. Watches need it, and nothing of it is stored. */
+/** What one log entry has changed in the application's state. This data exists for watches, and is never stored. */
 export interface EntryChanges {
   /** Whether the entry has called the state machine, which may then have changed anything. */
   readonly hasCalls: boolean;

@@ -13,7 +13,7 @@ export function encodeEntry(entry: LogEntry, format: LogFormat): Uint8Array {
   return encodeLogMessage(entry, needsFormat3 ? 3 : format);
 }
 
-/** Encodes a chunk of a snapshot. Like an entry, it has format 3 only if it needs that. */
+/** Encodes a chunk of a snapshot. Like an entry, a chunk is written in format 3 only if its content needs that format. */
 export function encodeChunk(records: readonly SnapshotRecord[], format: LogFormat): Uint8Array {
   const needsFormat3 = format === 3 || records.some(isSnapshotRecordOfFormat3);
   return encodeSnapshotMessage({ type: "SnapshotChunk", records }, needsFormat3 ? 3 : format);

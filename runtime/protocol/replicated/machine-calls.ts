@@ -71,7 +71,7 @@ export class MachineCalls {
   beginCommand(session: SessionInfo, requestId: RequestId): CommandContext & WithLimits & WithSystemCalls {
     const id = this.#begin(session.sessionId);
     const { index, atUnixMs } = this.#parts.entry;
-    // Written out, because spreading the context of an event would take longer than a short command.
+    // The fields are written out, because spreading the context of an event would take longer than a short command.
     return {
       id,
       index,

@@ -11,9 +11,9 @@ import { isProgrammingError } from "./state-machine-report.ts";
 import type { ErrorPlace } from "./system-calls.ts";
 
 /**
- * Calls the state machine's event hooks, which is everything except commands. An error that it throws is reported and
- * does not stop the log. Only a worker's result can be refused; in other events, what the state machine has sent before
- * the error still takes effect.
+ * Calls the state machine's event hooks, which is everything except commands. An error that a hook throws is reported and
+ * does not stop the log. Only a worker's result can be refused; in other events, what the state machine has sent before the
+ * error still takes effect.
  */
 export class MachineEvents {
   readonly #machine: StateMachine;
@@ -60,7 +60,8 @@ export class MachineEvents {
       const error = readableError(thrown);
       if (!isProgrammingError(error)) return refusalOf(error);
       this.#report({ event: "workDone", workId: job.workId, capability: job.capability }, session.sessionId, error);
-      // `workFailed` may store the reason, and the texts of such errors differ between versions of Node.
+      // Leave out the error's text, because `workFailed` may store the reason, and such texts differ between versions of
+      // Node.
       return `workDone has failed with a ${(error as Error).constructor.name}, which the server has reported`;
     }
     this.#calls.commit();

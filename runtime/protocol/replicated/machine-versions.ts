@@ -9,8 +9,8 @@ export interface MachineVersions {
 }
 
 /**
- * Reads a state machine's versions. One written before hawser had versions may use `version` for its own data, so an
- * invalid value counts as no version.
+ * Reads a state machine's versions. A state machine written before hawser had versions may use `version` for its own data,
+ * so an invalid value counts as no version.
  */
 export function versionsOf({
   version,
@@ -25,9 +25,9 @@ export function isVersion(value: unknown): value is number {
 }
 
 /**
- * Whether a state machine has something that needs format 2 of the log, so that it cannot be running on a hawser that
- * lacks format 2. `versions` are those of its start, because its own property `version` may be a counter that commands
- * raise.
+ * Whether a state machine has something that needs format 2 of the log, so that it cannot be running on a hawser that lacks
+ * format 2. `versions` are the versions read at its start, because the state machine's own property `version` may be a
+ * counter that commands raise.
  */
 export function needsFormat2(machine: StateMachine, versions: MachineVersions = versionsOf(machine)): boolean {
   return versions.isDeclared || [machine.timerFired, machine.workDone, machine.workFailed].some(isHook);
@@ -41,7 +41,7 @@ export function isHook<Hook>(member: Hook | undefined): member is Hook {
   return typeof member === "function";
 }
 
-/** The active version. An empty store gets the code's newest with its first entry. */
+/** The active version. An empty store gets the code's newest version with its first entry. */
 export function activeVersionOf(
   { appliedIndex, service }: { readonly appliedIndex: number; readonly service: { readonly version: number } },
   versions: MachineVersions,

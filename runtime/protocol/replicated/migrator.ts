@@ -17,9 +17,9 @@ export interface Migrator {
   readonly guard?: Guard | undefined;
   readonly callVersions: CallVersions;
   inspect(scheduled: ScheduledState): Inspection;
-  /** Tells the watcher of each later command and query, and returns the flows of the schema. */
+  /** Makes the service report each later command and query to the watcher. Returns the flows of the schema. */
   watchCalls(watcher: CallWatcher): readonly { readonly kind: "command" | "query" | "work"; readonly ask: string }[];
-  /** Says what this code would lose, because it cannot read it. */
+  /** Lists the data that this code cannot read and would therefore lose. */
   unreadable(kept: StoredMessages): readonly string[];
   /** Says which rows are not in this version, although no rewriting is in progress. */
   remainingProblems(version: number): Promise<readonly string[]>;
@@ -30,13 +30,13 @@ export interface Migrator {
    */
   transcoding(from: number, to: number): Transcoding | undefined;
   /**
-   * The answer for a command whose idempotency key was first used with other bytes, if these were the same command in
-   * another version of the schema.
+   * Returns the answer for a command whose idempotency key was first used with other bytes, provided that those bytes encode
+   * the same command in another version of the schema.
    */
   repetition(command: Uint8Array, first: FirstCommand): { readonly bytes: Uint8Array | undefined } | undefined;
   /** Frees all rows, because a snapshot is about to replace them and the heap may not hold both. */
   forgetRows(): void;
-  /** The state machine's snapshot for rows of a version, by the names of their tables. */
+  /** Returns the state machine's snapshot of the given rows, which belong to `version` and are keyed by table name. */
   snapshotOf(rows: Readonly<Record<string, readonly object[]>>, version: number): Iterable<Uint8Array>;
 }
 
@@ -73,7 +73,7 @@ export interface VersionChange {
 
 export interface DryRunInput extends VersionChange {
   readonly from: number;
-  /** For the functions of `migrations`. Its sends, jobs and timers are dropped. */
+  /** The context for the functions of `migrations`. Its sends, jobs and timers are dropped. */
   readonly context: ApplyContext;
 }
 
@@ -88,7 +88,7 @@ export interface DryRunStage {
   readonly from: number;
   /** Whether the previous version change is still rewriting rows. */
   readonly isRewriting: boolean;
-  /** Its sends, jobs and timers are dropped. */
+  /** The context for the dry run. Its sends, jobs and timers are dropped. */
   readonly context: ApplyContext;
   readonly kept: StoredMessages;
   /** The limit on the size of the tables once the change is complete. */
@@ -126,7 +126,8 @@ export interface FirstCommand {
 }
 
 /**
- * The timer that a service keeps set while it rewrites its rows. The names of the schema's timers begin with a bracket.
+ * The timer that a service keeps set while it rewrites its rows. Its name cannot collide with the schema's timers, whose
+ * names begin with a bracket.
  */
 export const REWRITE_TIMER = "rewrite rows";
 

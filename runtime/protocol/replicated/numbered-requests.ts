@@ -147,9 +147,9 @@ export class NumberedRequests {
   }
 
   /**
-   * Answers a command whose key was first used with other bytes. They may be the same command in another version of the
-   * schema. Earlier releases refuse that too, and neither way changes anything, so both cases add the same digest as
-   * those releases do.
+   * Answers a command whose key was first used with other bytes. Those bytes may be the same command in another version of
+   * the schema. Earlier releases refuse the command even then. Neither answer changes the state, so both cases add the same
+   * digest as those releases do.
    */
   #otherBytes(requestId: RequestId, payload: Uint8Array, first: KeyRecord, answers: RunAnswers): void {
     const { machine, keys, service } = this.#parts;
@@ -183,7 +183,10 @@ export class NumberedRequests {
     else if (this.#parts.service.format < 3) work.routes.demand(session, record.capability, record.count);
   }
 
-  /** Tells the gateway of a bug in the handler of the result. The digest does not have this answer, as in earlier releases. */
+  /**
+   * Tells the gateway of a bug in the handler of the result. This answer is left out of the digest, as it is in earlier
+   * releases.
+   */
   #reportOfGateway(session: SessionInfo, report: LogRecord & { type: "FinishWork" }, answers: RunAnswers): void {
     const { attempts, entry } = this.#parts;
     const countBefore = entry.effects.length;
@@ -201,7 +204,7 @@ export class NumberedRequests {
   #extension(report: LogRecord & { type: "FinishWork" }, answers: RunAnswers): boolean {
     const { machine, service, attempts } = this.#parts;
     const extension = extensionIn(report);
-    // Without system tables there may be members that know no extensions.
+    // Without system tables there may be members that do not support extensions.
     if (extension === undefined || !hasSystemTables(machine, service.version)) return false;
     const answer = encodeExtensionMessage(attempts.extend(report, extension), 1);
     this.#digest.result(answer);

@@ -3,10 +3,10 @@ import type { EntryOutcome, OutcomeCheck } from "../../../generated/log/messages
 /**
  * The outcomes of this member that it has not compared with the leader's yet.
  *
- * Theory of operation. The leader answers clients when it applies an entry, so it can write the entry's digest only into
- * a later one. Every member keeps its own digests until that check arrives. They are part of snapshots, so a member cannot
- * hide a difference by a snapshot and a restart. A check may repeat outcomes, because the leader can propose several entries
- * before it has applied the first of them.
+ * Theory of operation. The leader answers clients when it applies an entry, so it can write that entry's digest only into a
+ * later entry. Every member keeps its own digests until that check arrives. The digests are part of snapshots, so a member
+ * cannot hide a difference by a snapshot and a restart. A check may repeat outcomes, because the leader can propose several
+ * entries before it has applied the first of them.
  */
 export class OutcomeChecks {
   #checkedIndex = 0;

@@ -5,7 +5,7 @@ import type { JobPlan } from "./jobs/job.ts";
 import type { AttemptEnded } from "./state-effect.ts";
 import type { WorkId } from "./state-machine.ts";
 
-/** Continues a CRC-32 with more bytes. It is never called with none. */
+/** Continues a CRC-32 with more bytes. It is never called with an empty array. */
 export type Crc32 = (bytes: Uint8Array, soFar: number) => number;
 
 /**
@@ -155,7 +155,7 @@ const [TIMER_SET, TIMER_CANCELLED, TIMER_FIRED, PLAN, ATTEMPT_ENDED, KEY, FAILUR
 ] as const;
 const FAILURE_TAGS: Readonly<Record<Failure, number>> = { KeyReused: 1, KeysFull: 2, AttemptOver: 3 };
 const BUFFER_BYTES = 16 * 1024;
-/** From this length on a copy costs more than a call. */
+/** From this length on a copy costs more than a call of the CRC function. */
 const UNCOPIED_BYTES = 4 * 1024;
 const encoder = new TextEncoder();
 /** A buffer for a session's id, which has at most 255 bytes, and for other short texts. */

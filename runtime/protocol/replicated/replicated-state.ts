@@ -67,7 +67,8 @@ export type { StateEffect };
  * Bytes from the state machine are copied at once, because it may reuse its buffers.
  *
  * From the first entry in format 2 on, the replicated state also keeps a digest of each entry's outcomes, until a later
- * entry brings the leader's. Callers compare them by `service.checks.firstDifference` before they apply that entry.
+ * entry brings the leader's digest. Callers compare the two by `service.checks.firstDifference` before they apply that
+ * entry.
  */
 export class ReplicatedState {
   /** The replicated state that belongs to no session. */
@@ -168,7 +169,10 @@ export class ReplicatedState {
     return this.#changes.collected;
   }
 
-  /** The earliest time of a timer, of the delay of a job, or before format 3 of a time limit. It may have passed if many were due at once. */
+  /**
+   * The earliest time of a timer, of the delay of a job, or before format 3 of a time limit. The time may be in the past if
+   * many deadlines were due at once.
+   */
   get nextDeadlineUnixMs(): number | undefined {
     if (this.service.isRetired) return undefined;
     const timer = this.#timers.nextUnixMs;
@@ -242,8 +246,8 @@ export class ReplicatedState {
   }
 
   /**
-   * @internal For a dry run: the context that `versionChanged` would get in the next entry. Nothing that it is asked to
-   * do takes effect.
+   * @internal For a dry run: the context that `versionChanged` would get in the next entry. Calls on this context have no
+   * effect.
    */
   dryRunContext(version: number, limits: LoggedValues, atUnixMs: number): ApplyContext {
     return new MachineCalls({
@@ -311,7 +315,7 @@ export class ReplicatedState {
     return guardOf(this.#stateMachine);
   }
 
-  /** `undefined` unless `service()` has made the state machine, and it has the version that is active. */
+  /** `undefined` unless `service()` has made the state machine, and the state machine has the active version. */
   get callVersions(): CallVersions | undefined {
     const machine = this.#stateMachine;
     const { version } = this.service;

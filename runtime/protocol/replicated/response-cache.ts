@@ -11,7 +11,7 @@ export interface CachedResponse {
   readonly result: Uint8Array | undefined;
   /** The reason for the refusal; `undefined` if the command was applied. */
   readonly refusal: string | undefined;
-  /** Set if the replicated state has refused the request, and not the state machine. `refusal` is empty then. */
+  /** Set if the replicated state refused the request itself, rather than the state machine. `refusal` is empty then. */
   readonly failure?: Failure | undefined;
   /** Set if the result was stored under an idempotency key: the entry that applied the key's first command. */
   readonly firstIndex?: number | undefined;

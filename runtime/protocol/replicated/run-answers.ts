@@ -22,7 +22,7 @@ export class RunAnswers {
   readonly #memory = new ResultMemory();
   /** Results of consecutive commands, which clients receive together. */
   #together: Uint8Array[] = [];
-  /** The request id and the log entry that the next command must have for its result to join them. */
+  /** The request id and the log entry that the next command must have for its result to join `#together`. */
   #joins: RequestId = 0;
   #joinsIndex = 0;
   /** Number of effects when the last result joined. Any other effect in between ends the group. */
@@ -65,7 +65,8 @@ export class RunAnswers {
   }
 
   /**
-   * Notes that a command waits for a migration. No answer is stored, so it is applied when its client sends it again.
+   * Notes that a command waits for a migration. No answer is stored, so the command is applied when its client sends it
+   * again.
    */
   postponed(requestId: RequestId): void {
     const { sessionId } = this.#session;
@@ -73,7 +74,7 @@ export class RunAnswers {
     this.#effects.push({ type: "refused", sessionId, requestId, detail: "", isPostponed: true });
   }
 
-  /** Notes that the replicated state has refused a request without the state machine. */
+  /** Notes that the replicated state has refused a request without calling the state machine. */
   failed(requestId: RequestId, failure: Failure): void {
     this.kept.push({ requestId, index: this.#index, result: undefined, refusal: "", failure });
     this.repeated(requestId, { state: "refused", detail: "", failure });

@@ -53,7 +53,7 @@ export class Schedule<Name extends string | number, Item extends Scheduled<Name>
     }
   }
 
-  /** Adds an item. Returns the item with the same name that it has replaced. */
+  /** Adds an item. If it replaces an item with the same name, returns the old item. */
   set(item: Item): Item | undefined {
     const replaced = this.#byName.get(item.name);
     this.#byName.set(item.name, item);

@@ -7,8 +7,8 @@ import { identityIn, identityValues, type StoreIdentity } from "./store-identity
 export type LogFormat = 1 | 2 | 3;
 
 /**
- * After a rollback: the first and last entry with an idempotency key whose command only a rolled-back version can
- * encode, and the newest such version of the schema.
+ * After a rollback: marks the idempotency keys whose commands only a rolled-back version can encode. It holds the first and
+ * the last entry with such a key, and the newest such version of the schema.
  */
 export type KeyMarks = readonly [from: number, to: number, version: number];
 
@@ -51,7 +51,10 @@ export class ServiceState {
     return this.#identity;
   }
 
-  /** @internal Applies a record `Limits`. The identity stays if a leader of an earlier release writes one without it. */
+  /**
+   * @internal Applies a record `Limits`. The identity stays if a leader of an earlier release writes the record without an
+   * identity.
+   */
   activateLimits(values: Readonly<Record<string, number>>): void {
     const named = identityIn(values);
     this.limits = named === undefined && this.#identity ? { ...values, ...identityValues(this.#identity) } : values;
@@ -59,8 +62,8 @@ export class ServiceState {
   }
 
   /**
-   * @internal The schema version that is needed to encode the command of an idempotency key that entry `index` applied;
-   * 0 for any.
+   * @internal Returns the schema version needed to encode the command of a key that entry `index` applied, or 0 if any
+   * version will do.
    */
   versionForKey(index: number): number {
     const [from, to, version] = this.keyMarks ?? [0, 0, 0];
@@ -155,8 +158,8 @@ export class ServiceState {
 }
 
 /**
- * The greatest id of a call in the entries up to `index` of a log in format 1. Its snapshots have no counter, so each
- * entry gets a range of ids that is wider than the number of commands that fit into it.
+ * The greatest id of a call in the entries up to `index` of a log in format 1. Snapshots in that format have no counter, so
+ * each entry gets a range with more ids than an entry can hold commands.
  */
 export function lastIdOfFormat1(index: number): number {
   return index * 2 ** 19;

@@ -38,8 +38,8 @@ type Change =
   | { readonly type: "cancelTimer"; readonly name: string };
 
 /**
- * Buffers the sends, job changes and timer changes of one call of the state machine. Each returns its result at once,
- * but takes effect, in order, only when the call has returned. So a refused command leaves nothing behind.
+ * Buffers the sends, job changes and timer changes of one call of the state machine. Each operation returns its result at
+ * once, but takes effect, in order, only when the call has returned. So a refused command leaves nothing behind.
  */
 export class StagedChanges {
   readonly #parts: ChangedParts;

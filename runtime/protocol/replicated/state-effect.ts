@@ -23,7 +23,7 @@ export type StateEffect =
       readonly sessionId: SessionId;
       readonly requestId: RequestId;
       readonly detail: string;
-      /** Set if the replicated state has refused the request, and not the state machine. `detail` is empty then. */
+      /** Set if the replicated state refused the request itself, rather than the state machine. `detail` is empty then. */
       readonly failure?: Failure | undefined;
       /** @internal Set if the refusal is not stored, because the command only waits for a migration and may come again. */
       readonly isPostponed?: true;

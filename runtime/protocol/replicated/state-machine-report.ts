@@ -67,22 +67,24 @@ export function reportOfThrown(
   const named = request === undefined ? {} : { request };
   if (limit !== undefined) return { type: "requestRefused", call, sessionId, limit, ...named, error };
   if (isProgrammingError(error)) return { type: "stateMachineError", call, index, sessionId, ...named, error };
-  // A row or a job that does not fit the schema may have a caller's value, or show a bug of the handler.
+  // A row or a job that does not fit the schema may be caused by a caller's value or by a bug in the handler.
   const isUnfit = error instanceof Error && error.name === "WireError";
   return { type: "requestRefused", call, sessionId, ...(isUnfit && named), error };
 }
 
 /**
  * What a client learns of an error that `apply` or `query` threw. The message of a bug could reveal the program and its
- * data, so a service with access rules hides it. The clients of other programs get it, because these may refuse by a
- * `RangeError` on purpose.
+ * data, so a service with access rules hides it. Other programs pass the message on to their clients, because such a program
+ * may throw a `RangeError` on purpose to refuse a request.
  */
 export function detailOfThrown(error: unknown, hasRules: boolean): string {
   if (!isBug(error)) return refusalOf(error);
   return hasRules ? bugDetail : refusalOf(`${bugDetail}: ${refusalOf(error)}`);
 }
 
-/** Like `isProgrammingError`, but false for a limit that is reached, whose error has one of the same classes. */
+/**
+ * Like `isProgrammingError`, but returns false when a limit was reached, although that error has one of the same classes.
+ */
 export function isBug(error: unknown): boolean {
   return isProgrammingError(error) && limitReachedBy(error) === undefined;
 }

@@ -20,7 +20,7 @@ export function identityValues({ storeId, service }: StoreIdentity): LimitValues
   return { [STORE + storeId]: 0, ...(service !== undefined && { [SERVICE + service]: 0 }) };
 }
 
-/** The identity in the values of a record `Limits` or `Service`. Those of earlier releases have none. */
+/** The identity in the values of a record `Limits` or `Service`. Records written by earlier releases have no identity. */
 export function identityIn(values: LimitValues | undefined): StoreIdentity | undefined {
   const names = Object.keys(values ?? {});
   const after = (prefix: string) => names.find((name) => name.startsWith(prefix))?.slice(prefix.length);
@@ -29,8 +29,9 @@ export function identityIn(values: LimitValues | undefined): StoreIdentity | und
 }
 
 /**
- * The id for a store that has none, from the oldest epoch that it remembers, which is a random number of 48 bits. A leader of an
- * earlier release drops the identity when it writes `Limits`, but keeps the epochs, so the next leader finds the same id again.
+ * Derives the id for a store that has none from the store's oldest remembered epoch. An epoch is a random number of 48 bits.
+ * A leader of an earlier release drops the identity when it writes `Limits`, but keeps the epochs, so the next leader finds
+ * the same id again.
  */
 export function storeIdOf(epoch: number): string {
   const digits = epoch.toString(16).padStart(14, "0");
@@ -38,7 +39,7 @@ export function storeIdOf(epoch: number): string {
 }
 
 /**
- * Encodes the id as a `Route` record that no job uses. Earlier releases copy it from snapshot to snapshot, so the id
+ * Encodes the id as a `Route` record that no job uses. Earlier releases copy the record from snapshot to snapshot, so the id
  * survives after the store has forgotten its first epoch.
  */
 export function identityRoute({ storeId }: StoreIdentity): SnapshotRecord {

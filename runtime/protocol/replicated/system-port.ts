@@ -14,7 +14,10 @@ export interface SystemPort {
   /** The mode that a change of version should have if all members accept format 3; `undefined` if it needs none. */
   modeOf(from: number, to: number): MigrationMode | undefined;
   readonly commandLayouts: CommandLayouts;
-  /** Says why this code misreads a command that other code has written after the loaded snapshot; `undefined` if it does not. */
+  /**
+   * Returns why this code would misread a command that other code wrote after the loaded snapshot, or `undefined` if it
+   * reads the command correctly.
+   */
   misreading(command: Uint8Array, version: number): string | undefined;
   /** A time zone whose rules the leader is to write into the log. */
   readonly wantedZone: string | undefined;
@@ -57,7 +60,7 @@ export interface RowsCommand {
   readonly table: string;
   readonly changes: readonly RowOrder[];
   readonly onlyNew: boolean;
-  /** Later calls get a `context.id` above this one. By default the keys of the rows decide. */
+  /** Later calls get a `context.id` above this one. By default it is derived from the keys of the rows. */
   readonly lastId?: number | undefined;
 }
 
@@ -77,7 +80,7 @@ export const VERSION_PROPERTY = "$version";
 export const MIXED_VERSION = "mixed";
 
 export interface EncodedAdminCommand {
-  /** For the log. */
+  /** The encoded command, for the log. */
   readonly payload: Uint8Array;
   /** The number of deletes that were added before the command's own changes, to free unique values for them. */
   readonly addedCount: number;
@@ -87,7 +90,7 @@ export interface EncodedAdminCommand {
 
 export interface CheckedRows {
   readonly rows: readonly RowFacts[];
-  /** The migration steps that have converted rows of the table, so that older rows would be wrong in it. */
+  /** The migration steps that have converted rows of the table. Rows from before these steps would be wrong in the table. */
   readonly earlierSteps: readonly string[];
 }
 
@@ -172,9 +175,9 @@ export interface Inspection {
   rows(table: string, selection?: RowSelection): Iterable<Readonly<Record<string, unknown>>>;
   /** Passes the tables to `run` as a query sees them, except that no migration locks them. */
   read<Value>(run: (tables: object) => Value): Value;
-  /** Failed jobs come first. */
+  /** Lists the jobs, failed ones first. */
   jobs(selection?: { readonly onlyFailed?: boolean }): Iterable<JobSummary>;
-  /** Failed timers come first. */
+  /** Lists the timers, failed ones first. */
   timers(selection?: { readonly onlyFailed?: boolean }): Iterable<TimerSummary>;
   /** Throws `InvalidArgumentError` if the generated code has no catalog. */
   json(): StateJson;
@@ -198,9 +201,9 @@ export interface StateJson {
 export interface TableSummary {
   readonly name: string;
   readonly rows: number;
-  /** As `limits.tablesBytesMax` counts them. */
+  /** The size of the rows, as `limits.tablesBytesMax` counts it. */
   readonly bytes: number;
-  /** The names of the fields. */
+  /** The names of the key's fields. */
   readonly key: readonly string[];
   /** The fields of each index: its own, then the rest of the table's key. */
   readonly indexes: Readonly<Record<string, readonly string[]>>;

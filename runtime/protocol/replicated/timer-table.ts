@@ -104,8 +104,8 @@ function* recordsOf(timers: readonly Scheduled<string>[]): Generator<SnapshotRec
 }
 
 /**
- * The fixed size that each timer counts for, besides its name. Members must agree on when the limit is reached, so it
- * never changes.
+ * The fixed size that each timer counts for, besides its name. Members must agree on when the limit is reached, so this
+ * value must never change.
  */
 const TIMER_BYTES = 128;
 /** The heap for a timer's object, its slots in the schedule just after the map has doubled, and its slot in a view. */

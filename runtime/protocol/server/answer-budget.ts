@@ -4,9 +4,10 @@ import type { PendingRead } from "./pending-reads.ts";
 type Query = PendingRead & { readonly type: "query" };
 
 /**
- * Limits the results that one read barrier produces. All of them are in memory before a transport sees the first, so thousands of
- * queries with long results would take gigabytes. Beyond the limit, a caller that has had a long result waits for the next
- * barrier. By then its connection has taken the results or was closed, and other callers have not waited for it.
+ * Limits the results that one read barrier produces. All of them are in memory before a transport sees the first, so
+ * thousands of queries with long results would take gigabytes. Beyond the limit, a caller that has had a long result waits
+ * for the next barrier. By then that caller's connection has taken the results or was closed, and other callers have not
+ * been held up.
  */
 export class AnswerBudget {
   readonly #limits: ServerEndpointLimits;

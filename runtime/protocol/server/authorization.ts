@@ -9,8 +9,8 @@ export interface AuthorizationRequest extends ClientIdentity {
   /** Whether the client wants a new session, or wants to continue a session that it created before. */
   readonly action: "create" | "continue";
   /**
-   * The capabilities that the client states. To continue a session, those that the client stated when it created the
-   * session.
+   * The capabilities that the client states. When the client continues a session, these are the capabilities that it stated
+   * at the session's creation.
    */
   readonly capabilities: Capabilities;
   /** The session that the client wants to continue; `undefined` for a new session. */

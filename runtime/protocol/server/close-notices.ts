@@ -7,10 +7,10 @@ import type { ServerOutput } from "./server-output.ts";
 /**
  * Pending close notices: connections whose clients have not been told yet that this member no longer leads.
  *
- * The message should name the new leader. zio-raft's TypeScript client changes its address only at this message:
- * without a name it goes to the first member of its list, never leaves that member, and gives up after 5 s of silence.
- * If it hears nothing, it waits for as long as it takes. So the message waits for the name, and a server that stops
- * without one closes connections of version 1 without a message.
+ * The message should name the new leader. zio-raft's TypeScript client changes its address only at this message: without a
+ * name it goes to the first member of its list, never leaves that member, and gives up after 5 s of silence. If that client
+ * gets no message, it waits for as long as it takes. So the message waits for the name, and a server that stops without
+ * knowing the name closes connections of version 1 without a message.
  */
 export class CloseNotices {
   readonly #output: ServerOutput;
@@ -28,7 +28,7 @@ export class CloseNotices {
     return this.#dueAt;
   }
 
-  /** `nonce`: that of the handshake, if the client still waits for its session. */
+  /** `nonce`: the nonce of the handshake, if the client still waits for its session. */
   add(recipient: Recipient, nonce: Nonce | undefined): void {
     this.#waiting.set(recipient.connectionId, { recipient, nonce });
   }

@@ -71,7 +71,8 @@ export class DeadlineAlarm {
       if (nextDeadlineUnixMs !== this.#dueUnixMs || this.#isWaiting) this.#check(now);
       return;
     }
-    // An entry from before the request is not the answer to it. If the time was set back, no entry is.
+    // An entry from before the request does not answer the request. If the time was set back, no entry would count as the
+    // answer.
     if (newestUnixMs >= asked || this.#entryUnixMs() < asked) this.#check(now);
   }
 

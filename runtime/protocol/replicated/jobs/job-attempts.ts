@@ -30,14 +30,14 @@ export class JobAttempts {
     this.#parts = parts;
   }
 
-  /** Whether a report is about the running attempt, and comes from a session that may end it. */
+  /** Whether a report is about the running attempt, and comes from a session that may end the attempt. */
   counts({ sessionId, workId, attempt, isGateway }: Report): boolean {
     const job = this.#parts.work.get(workId);
     if (job?.policy === undefined || job.begun !== attempt) return false;
     return job.stage === "Taken" ? isGateway : job.stage === "Held" && job.holder === sessionId;
   }
 
-  /** Applies a report that counts. */
+  /** Applies a report that `counts` has accepted. */
   finish({ workId, outcome }: Report, worker: SessionInfo): void {
     const { work, events } = this.#parts;
     const job = work.get(workId) as Job;
@@ -58,7 +58,7 @@ export class JobAttempts {
     work.cancel(workId);
   }
 
-  /** Gives an attempt more time if the sender of `report` may end it. Returns the answer. */
+  /** Gives an attempt more time if the sender of `report` may end the attempt. Returns the answer. */
   extend(report: Report, { workId, attempt, timeout }: Extend): ExtensionMessage {
     if (!this.counts({ ...report, workId, attempt })) return { type: "Over" };
     const { work, entry } = this.#parts;
@@ -68,7 +68,10 @@ export class JobAttempts {
     return { type: "Extended", timeout: Math.min(extended.endsAtUnixMs - entry.atUnixMs, 2 ** 32 - 1) };
   }
 
-  /** Notes a report that came too late. It decides nothing, but it shows that the job has not crashed its worker. */
+  /**
+   * Notes a report that came too late. The report does not affect the job's outcome, but it shows that the job has not
+   * crashed its worker.
+   */
   lateReport({ workId, attempt }: Report): void {
     const { work } = this.#parts;
     const job = work.get(workId);

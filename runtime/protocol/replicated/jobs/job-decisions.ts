@@ -22,9 +22,9 @@ interface Opening {
 }
 
 /**
- * Begins the attempts that the leader has decided on. The leader may have had an outdated view, for example after a
- * commit whose outcome it did not learn. So the limits of workers and of job types are checked here once more, so they
- * hold whichever member decided.
+ * Begins the attempts that the leader has decided on. The leader may have had an outdated view, for example after a commit
+ * whose outcome it did not learn. So the limits of workers and of job types are checked here again, which makes them hold
+ * whichever member decided.
  */
 export function beginAttempts(parts: DecisionParts, { begins, limits }: JobDecisions): void {
   const { work, entry } = parts;

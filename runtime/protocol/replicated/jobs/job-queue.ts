@@ -165,7 +165,7 @@ export class JobQueue {
     this.#released = [];
   }
 
-  /** Notes that workers may have begun any of the present jobs, in a history that this log lacks. */
+  /** Notes that workers may have begun any of the present jobs, in attempts that this log does not record. */
   markMayHaveRun(): void {
     if (this.#parts.service.format > 2) this.#uncertainUpTo = this.#lastWorkId;
   }

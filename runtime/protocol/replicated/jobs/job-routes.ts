@@ -21,7 +21,7 @@ export interface RouteParts {
   readonly limits: ReplicatedLimits;
 }
 
-/** A job that has left its queue or its holder. */
+/** A job that was taken out of its queue, or away from its holder. */
 export interface Withdrawal {
   readonly workId: WorkId;
   /** The number of its newest attempt. */
@@ -47,7 +47,7 @@ export class JobRoutes {
   readonly #parts: RouteParts;
   readonly #give: (job: Job, worker: Worker) => boolean;
   readonly #routes = new Map<string, Route>();
-  /** The sessions with each capability, oldest first. So a new route does not scan every session. */
+  /** The sessions with each capability, oldest first. With this index, a new route need not scan every session. */
   readonly #capable = new Map<string, Set<SessionId>>();
   readonly #loads = new Map<SessionId, Workload>();
   /**

@@ -13,7 +13,7 @@ export interface Job {
   /** The job's retry policy; `undefined` for a job whose attempts are not counted. */
   readonly policy: WorkPolicy | undefined;
   stage: WorkStage;
-  /** The session that has the job. A job that a gateway has taken may outlive it. */
+  /** The session that has the job. A job that a gateway has taken may outlive that session. */
   holder: SessionId | undefined;
   /** Number of attempts that have begun. */
   begun: number;
@@ -79,7 +79,7 @@ export function checkStorableCapability(capability: unknown): void {
   checkCapability(capability);
 }
 
-/** Reads and checks a numeric option. A time is rounded up, because it is often computed. */
+/** Reads and checks a numeric option. A time is rounded up, because callers often compute the value. */
 function numberOf(options: WorkOptions, name: keyof WorkOptions): number | undefined {
   const given: unknown = options[name];
   if (given === undefined) return undefined;

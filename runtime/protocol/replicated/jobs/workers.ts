@@ -72,7 +72,7 @@ export class GatewayWorker extends Turn {
   /** How many more jobs the gateway wants. */
   wanted = 0;
 
-  /** Only a timeout could get a job back from a gateway, so it takes no job without one. */
+  /** Only a timeout could get a job back from a gateway, so a gateway takes only jobs that have a timeout. */
   accepts(line: IsolationLevel): boolean {
     return line !== "uncounted";
   }

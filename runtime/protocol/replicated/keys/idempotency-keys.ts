@@ -20,10 +20,10 @@ export interface KeyGroup {
  * The idempotency keys of all owners, each with the result of its first command. A key is never dropped before it
  * expires, because its command could then be applied twice. At the limit, new keys are refused instead.
  *
- * An owner's quota is a multiple of the free capacity, so no owner can exhaust it for the others, however many there
- * are. A user's keys may take as much as is still free, which is at most half of the limit. Other owners may take 15
- * times what is free, because a service without users often has only one. The keys of a tenant count only for the
- * tenant, which has the quota of one user. Otherwise a user could use up in one tenant what it needs in another.
+ * An owner's quota is a multiple of the free capacity, so no owner can exhaust it for the others, however many there are. A
+ * user's keys may take as much as is still free, which is at most half of the limit. Other owners may take 15 times what is
+ * free, because a service without users often has only one. The keys of a tenant count only for the tenant, which has the
+ * quota of one user. Otherwise a user could use up in one tenant the quota that the user needs in another tenant.
  *
  * Source: Choudhury and Hahne 1998, dynamic queue length thresholds.
  */
@@ -39,7 +39,9 @@ export class IdempotencyKeys {
   #bytes = 0;
   readonly #bytesByOwner = new Map<string, number>();
   #tenants = new KeyTenants();
-  /** The key that was looked up last. A command looks for its key and then adds it, and converts it only once. */
+  /**
+   * The key that was looked up last. A command looks up its key and then adds it, so this cache saves a second conversion.
+   */
   readonly #sought = {
     owner: "",
     name: undefined as string | undefined,
@@ -108,7 +110,10 @@ export class IdempotencyKeys {
     return isKept ? this.#records.read(address) : undefined;
   }
 
-  /** Whether an owner may add a key. Its result is not known yet, so the last key can exceed the limit by that much. */
+  /**
+   * Whether an owner may add a key. The command's result is not known yet, so the last key can exceed the limit by the size
+   * of its result.
+   */
   freeCapacity(owner: string, nowUnixMs: number, tenant?: string): boolean {
     // Each new key removes two old ones, so that expired keys do not pile up however large the entries are.
     this.expire(nowUnixMs, 2);
@@ -135,8 +140,8 @@ export class IdempotencyKeys {
   }
 
   /**
-   * When enough keys will have expired for a group to add another, unless others use the capacity first. If more than
-   * `countMax` keys must expire, it is the expiry of the last of those.
+   * Returns when enough keys will have expired for a group to add another, unless others use the capacity first. If more
+   * than `countMax` keys must expire, returns the expiry of the last of the first `countMax`.
    */
   capacityAt({ bytes, factor, has }: KeyGroup, countMax: number): number {
     let excess = bytes - this.#freeBytes() * factor;
@@ -248,7 +253,7 @@ function weight({ owner, name, tenant = "", result }: KeyRecord): number {
 
 /**
  * The fixed size that each key counts for, besides its owner, name and result. Members must agree on when the limit is
- * reached, so it never changes.
+ * reached, so this value must never change.
  */
 const KEY_BYTES = 192;
 const FNV_START = 0x811c9dc5;

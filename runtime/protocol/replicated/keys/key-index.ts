@@ -15,7 +15,7 @@ export class KeyIndex {
   #mask = SLOTS_MIN - 1;
   #size = 0;
 
-  /** Clients choose the names, and could make them collide if they knew `seed`. */
+  /** `seed` must be secret, because clients choose the names and could otherwise make them collide. */
   constructor(records: KeyRecords, seed: number) {
     this.#records = records;
     this.#seed = seed;

@@ -61,7 +61,7 @@ export class ScopedName {
  * memory is never written again, so a copy of the list of blocks is a snapshot of all records.
  */
 export class KeyRecords {
-  /** By their numbers, from 1. */
+  /** The blocks, indexed by their numbers, which start at 1. */
   #blocks: (Block | undefined)[] = [undefined];
   readonly #freeNumbers: number[] = [];
   /** The block that takes new records, for each class of lifetimes. */

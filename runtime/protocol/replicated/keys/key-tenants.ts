@@ -11,7 +11,7 @@ export class KeyTenants {
     return this.#bytesByTenant.get(tenant) ?? 0;
   }
 
-  /** In an order that can differ between members. */
+  /** Returns the tenants in which an owner has keys. The order can differ between members. */
   tenantsOf(owner: string): Iterable<string> {
     return this.#bytesByOwner.get(owner)?.keys() ?? [];
   }

@@ -16,5 +16,8 @@ export function askedSecondsOf(name: string): number | undefined {
 
 const PREFIX = "hawser-ttl-";
 const ASKS = /^hawser-ttl-[1-9]\d{0,8}s:/;
-/** Every server grants this much, because the clients of `hawser init` rely on it without knowing the server's settings. */
+/**
+ * Every server grants this much retention time, because the clients of `hawser init` rely on it without knowing the server's
+ * settings.
+ */
 const GRANTED_MS = 120_000;
