@@ -33,10 +33,10 @@ interface Use {
 /**
  * Tracks what `versionChanged` does in a dry run, to find the rows of a removed table that it has not carried over.
  *
- * The handler is opaque, so this class counts instead: each row that it does not delete must be read, and there must be
- * as many writes as such rows. A write that replaces an earlier one without reading it does not count, because then two
- * rows have the same new key. A table of which the handler reads nothing is simply removed, unless the version also
- * adds one.
+ * The handler is opaque, so this class counts instead: each row that the handler does not delete must be read, and there
+ * must be as many writes as such rows. A write that replaces an earlier one without reading it does not count, because then
+ * two rows have the same new key. If the handler reads nothing of a table, the table is simply removed, unless the version
+ * also adds a table.
  */
 export class CarriedRows {
   /** The tables for the handler. */
@@ -95,7 +95,7 @@ export class CarriedRows {
     const unread = [...tree.keys()].filter((key) => !read.has(key));
     for (const key of unread) lost(key, "has not read it");
     if (unread.length > 0 || this.#writes >= tree.size) return;
-    // The lost row is probably one after whose read nothing was written.
+    // The lost row is probably one that the handler read without writing anything afterwards.
     const marks = [...read.values(), this.#writes];
     const skipped = [...read.keys()].find((key, at) => marks[at] === marks[at + 1] && tree.has(key));
     lost(skipped ?? (tree.minKey() as TreeKey), `writes only ${this.#writes} rows for the ${tree.size} of this table`);

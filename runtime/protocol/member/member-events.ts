@@ -114,7 +114,7 @@ export type OwnEvent = ServerEvent & {
 export type MemberCall =
   /** The engine has loaded its store. The answer comes when the member serves. */
   | { readonly type: "start" }
-  /** A query of this member's gateway, which has this session. It never fails. */
+  /** A query from this member's gateway, with the gateway's session. The call never fails. */
   | { readonly type: "query"; readonly payload: Uint8Array; readonly sessionId: SessionId; readonly caller: string }
   | { readonly type: "snapshot" }
   | {

@@ -13,8 +13,8 @@ export interface StoreIdentity {
 type LimitValues = Readonly<Record<string, number>>;
 
 /**
- * Encodes the identity as names in the values of a record `Limits`. Format 2 of the log has no field for it, and
- * members that do not know these names store them and give them no meaning.
+ * Encodes the identity as names in the values of a record `Limits`. Format 2 of the log has no field for it, and members
+ * that do not know these names store them without interpreting them.
  */
 export function identityValues({ storeId, service }: StoreIdentity): LimitValues {
   return { [STORE + storeId]: 0, ...(service !== undefined && { [SERVICE + service]: 0 }) };

@@ -72,7 +72,7 @@ export class DeadlineAlarm {
       return;
     }
     // An entry from before the request does not answer the request. If the time was set back, no entry would count as the
-    // answer.
+    // answer, so check again in that case too.
     if (newestUnixMs >= asked || this.#entryUnixMs() < asked) this.#check(now);
   }
 

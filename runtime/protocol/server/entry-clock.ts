@@ -5,8 +5,8 @@ import type { ServerEndpointLimits } from "./limits.ts";
 /** What a member reports about its wall clock and the service's time. */
 export type ClockReport =
   /**
-   * The service's time does not follow this member's wall clock. `aheadMs`: by how much it is ahead of that clock;
-   * negative if it is behind. `cause`: the clock has jumped; it did not fit the log at the start; or it does not fit
+   * The service's time does not follow this member's wall clock. `aheadMs`: how far the service's time is ahead of that
+   * clock; negative if it is behind. `cause`: the wall clock has jumped, did not fit the log at the start, or does not fit
    * the entries of another leader.
    */
   | { readonly type: "clockDiffers"; readonly cause: ClockCause; readonly aheadMs: number }
@@ -29,10 +29,10 @@ export interface EntryClockOptions {
 /**
  * The service's time, which a leader gives to its entries, and which timers, job attempts and idempotency keys use.
  *
- * Theory of operation. What a forward jump of the clock has fired or expired cannot be undone, whereas a late timer can
- * still fire. So the wall clock is trusted only while it stays within `clockStepMaxMs` of what the monotonic clock
- * expects. Otherwise the time advances by the monotonic clock, until the wall clock is back or an operator calls `set`.
- * A difference of up to `clockCatchUpMaxMs` closes by itself, because the time runs a tenth faster or slower.
+ * Theory of operation. A timer that fires or a key that expires because the clock jumped forward cannot be brought back,
+ * whereas a late timer can still fire. So the wall clock is trusted only while it stays within `clockStepMaxMs` of what the
+ * monotonic clock expects. Otherwise the time advances by the monotonic clock, until the wall clock is back or an operator
+ * calls `set`. A difference of up to `clockCatchUpMaxMs` closes by itself, because the time runs a tenth faster or slower.
  *
  * Followers keep the time too, so that they know it when they lead. A starting member has only the log to compare with:
  * it trusts a clock that is not before the newest entry, and at most `clockStopMaxMs` after it. But a leader notes in
@@ -71,7 +71,7 @@ export class EntryClock {
     return this.#isLarge(this.#aheadMs) ? Math.round(this.#aheadMs) : undefined;
   }
 
-  /** What a leader adds to the values of a record `Limits`. Earlier releases store the name and give it no meaning. */
+  /** What a leader adds to the values of a record `Limits`. Earlier releases store the name and do not interpret it. */
   get note(): Readonly<Record<string, number>> {
     return this.#leadMs() === 0 ? {} : { [CLOCK_AHEAD]: this.#leadMs() };
   }
@@ -81,7 +81,7 @@ export class EntryClock {
     return this.#isLarge(this.#leadMs() - this.#notedLeadMs());
   }
 
-  /** By how much the wall clock is ahead of the time. A clock that is behind cannot harm a start. */
+  /** By how much the wall clock is ahead of the time. A clock that is behind is ignored, because it cannot harm a start. */
   #leadMs(): number {
     return Math.max(0, -(this.aheadMs ?? 0));
   }
@@ -107,7 +107,7 @@ export class EntryClock {
   }
 
   /**
-   * Notes that the replicated state has applied an entry. A follower adopts the entry's time if its own is certainly
+   * Notes that the replicated state has applied an entry. A follower adopts the entry's time if its own time is certainly
    * wrong or in doubt. The entry may have been delayed, but it was written after this member opened its store.
    */
   applied(wallUnixMs: number, now: number): void {

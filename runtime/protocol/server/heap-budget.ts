@@ -53,8 +53,8 @@ export class HeapBudget {
   #parts: readonly Part[] = [];
   #stateBytes = 0;
   /**
-   * The heap outside the state after each of the last two collections. Two are kept, because one may include an entry's
-   * garbage.
+   * The heap outside the state after each of the last two collections. Two are kept, because a single measurement may
+   * include an entry's garbage.
    */
   #otherBytes: readonly number[] = [];
   /** The sizes of the last update that counted, if the heap was at most half full then. */
@@ -63,15 +63,15 @@ export class HeapBudget {
 
   /**
    * `heapBytes`: the greatest size of V8's old generation. `promotedBytes`: what one collection can add to it. V8 needs new
-   * pages for that while the rows that a command has replaced still occupy theirs. The free fifth of a small heap is too
-   * little for this, so only a part of such a heap counts.
+   * pages for those bytes while the rows that a command has replaced still occupy their old pages. The free fifth of a small
+   * heap is too little for this, so only a part of such a heap counts.
    */
   constructor(heapBytes: number, promotedBytes = 0) {
     const safeBytes = (heapBytes - PAGES_PER_PROMOTED * promotedBytes) / ENTRY_FRACTION;
     this.#heapBytes = Math.floor(Math.min(heapBytes, Math.max(safeBytes, COUNTED_FRACTION_MIN * heapBytes)));
   }
 
-  /** While this number stays the same, so do `load` and the limits that the rules give an entry of commands. */
+  /** A number that stays the same as long as `load` and the rules' limits for an entry of commands stay the same. */
   get revision(): number {
     return this.#revision;
   }
@@ -103,12 +103,12 @@ export class HeapBudget {
     };
   }
 
-  /** The memory limit for watches. They are not part of the state, and end with the process. */
+  /** The memory limit for watches. Watches are not part of the state, and end with the process. */
   get watchBytesMax(): number {
     return Math.max(this.#heapBytes / 16, this.#sharedCapacity());
   }
 
-  /** The limit on the number of sessions. They are stored, so a start needs heap for them too. */
+  /** The limit on the number of sessions. Sessions are stored, so a starting member needs heap for them too. */
   get sessionsMax(): number {
     const free = this.#heapBytes * ENTRY_FRACTION - PROCESS_BYTES - this.#stateBytes;
     return Math.floor(Math.max(this.#heapBytes / 16, free) / SESSION_BYTES);
@@ -219,7 +219,10 @@ function partsOf(sizes: StateSizes): readonly Part[] {
   return [...parts, { limit: "tablesBytesMax", size, heapBytes, firstRatio: 1, worstRatio, usualRatio }];
 }
 
-/** By how much heap the parts of the state differ. It is infinite if the state machine has got or lost its tables. */
+/**
+ * Returns the difference in heap use between two sizes of the state. It is infinite if the state machine has gained or lost
+ * its tables.
+ */
 function changedBytes(one: StateSizes, other: StateSizes): number {
   if (one.tables?.worstRatio !== other.tables?.worstRatio) return Number.POSITIVE_INFINITY;
   return (
@@ -232,8 +235,8 @@ function changedBytes(one: StateSizes, other: StateSizes): number {
 }
 
 /**
- * The heap to reserve for failures. All timers may fail at once, and each then needs a row that cannot be refused. A
- * job that fails frees more than its row takes.
+ * The heap to reserve for failures. All timers may fail at once, and each then needs a row that cannot be refused. Jobs need
+ * no reserve, because a job that fails frees more than its row takes.
  */
 function failureReserve({ tables, timerBytes }: StateSizes): number {
   return tables?.failureHeapBytes === undefined ? 0 : timerBytes * FAILED_TIMER_RATIO;
@@ -273,7 +276,7 @@ const STATE_FRACTION = 0.7;
 const ENTRY_FRACTION = 0.8;
 /** A store of an earlier release may exceed both fractions above, and must still be able to shrink. */
 const DRAIN_FRACTION = 0.85;
-/** Pages are not full, and have headers. */
+/** Above 1, because pages are not full and have headers. */
 const PAGES_PER_PROMOTED = 1.25;
 /** The young generation of newer versions of Node can be as large as a small heap, which must still hold a state. */
 const COUNTED_FRACTION_MIN = 0.85;
@@ -288,7 +291,7 @@ const PART_FACTOR = 31;
 const PROCESS_BYTES = 16 * 2 ** 20;
 /** A job with a payload of up to 64 bytes, and its record during a snapshot. V8 keeps longer payloads outside the heap. */
 const JOB_BYTES = 850;
-/** The row of a failed timer has its name twice. */
+/** The factor is 2 because the row of a failed timer contains the timer's name twice. */
 const FAILED_TIMER_RATIO = 2;
 /** A session with its lease and a few answers, without its connection. */
 const SESSION_BYTES = 2 * 1024;

@@ -9,7 +9,7 @@ type Received = ServerEvent & { readonly type: "received" };
  * when a client asks too often. If such a client is refused, it asks again at once, forever, or gives up. If it hears
  * nothing for a moment, it waits.
  *
- * Each connection's newest message is kept here. Older ones are dropped, and their client sends them again.
+ * Each connection's newest message is kept here. Older messages are dropped, and the client sends them again.
  */
 export class HeldMessages {
   readonly #messages = new Map<ConnectionId, Received>();

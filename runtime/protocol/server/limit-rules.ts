@@ -17,7 +17,10 @@ export interface Naming {
   epoch(): number;
 }
 
-/** Returns the limits for the next entry: those that it is given, or a changed copy. It is also called for entries that are never proposed. */
+/**
+ * Returns the limits for the next entry: the given limits, or a changed copy. A rule is also called for entries that are
+ * never proposed.
+ */
 export type LimitRule = (limits: LoggedValues, entry: NextEntry) => LoggedValues;
 
 /** What the record `Limits` says about the leader's wall clock. */
@@ -25,7 +28,7 @@ export type ClockNote = Pick<EntryClock, "note" | "isNoteDue">;
 
 /**
  * Chooses the limits under which the next entry is applied. They are the leader's own, unless a rule changes them. Every
- * member obeys the record `Limits`, also one of an earlier release, so a rule needs no new format of the log.
+ * member, even one of an earlier release, obeys the record `Limits`, so a rule needs no new format of the log.
  */
 export class LeaderLimits {
   readonly #replicated: ReplicatedState;

@@ -47,7 +47,7 @@ export class LiveSessions {
   /** Sessions whose lease has ended and whose end is on its way into the log. */
   readonly #expiring = new Set<SessionId>();
   readonly #quotas: Quotas;
-  /** The accounts of the sessions that have one, also of those that are being created. */
+  /** The accounts of the sessions that have an account, including sessions that are being created. */
   readonly #accountBySession = new Map<SessionId, string>();
 
   readonly #limits: ServerEndpointLimits;
@@ -78,9 +78,9 @@ export class LiveSessions {
   }
 
   /**
-   * Checks for a stall before leases can expire. After a time in which clients could not be heard, and while it lasts,
-   * every session gets a full lease, as from a new leader. Its client may have to connect first, together with
-   * thousands of others. `isBehind`: see `StallDetector`.
+   * Checks for a stall before leases can expire. During and after a period in which clients could not be heard, every
+   * session gets a full lease, as from a new leader, because its client may first have to reconnect together with thousands
+   * of others. `isBehind`: see `StallDetector`.
    */
   checkStall(isBehind: boolean, now: number): void {
     const unheardMs = this.#stalls.checkStall(isBehind, now);
@@ -159,7 +159,10 @@ export class LiveSessions {
     return this.connections.get(connectionId)?.session;
   }
 
-  /** Attaches a session to a connection. Each of them then has no other partner. */
+  /**
+   * Attaches a session to a connection. Afterwards the session has no other connection, and the connection has no other
+   * session.
+   */
   attach(session: LiveSession, recipient: Recipient, nonce: Nonce, now: number): void {
     const { connectionId } = recipient;
     const former = session.connection?.connectionId;

@@ -1,7 +1,7 @@
 /**
- * Decides whether a snapshot is too large for the heap, before V8 aborts the process. A nearly full heap alone is no
- * reason to refuse it, because the snapshot may be nearly loaded, and an earlier release may have served it like that.
- * So the remaining chunks then wait outside the heap and are counted. They are expected to take as much heap for each
+ * Decides whether a snapshot is too large for the heap, before V8 aborts the process. A nearly full heap alone is no reason
+ * to refuse the snapshot, because loading may be almost done, and an earlier release may have served with an equally full
+ * heap. So the remaining chunks then wait outside the heap and are counted. They are expected to take as much heap for each
  * byte as the loaded ones have.
  */
 export class LoadGuard {

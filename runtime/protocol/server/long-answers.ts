@@ -21,7 +21,7 @@ export class LongAnswers {
   sent(session: LiveSession, request: Request, byteLength: number): void {
     if (byteLength < this.#limits.longAnswerBytesMin) return;
     session.longAnswers ??= new Set();
-    // The oldest answers have arrived long ago, and each costs one repetition at worst.
+    // Forgetting the oldest answers is safe: they arrived long ago, and each costs one repetition at worst.
     if (session.longAnswers.size >= this.#limits.longAnswersMax) {
       session.longAnswers = new Set([...session.longAnswers].slice(this.#limits.longAnswersMax / 2));
     }

@@ -10,7 +10,7 @@ export class RuleReads<Subject> {
   readonly #dependencies = new Dependencies<Subject>();
   readonly #known = new Map<Subject, readonly Dependency[]>();
 
-  /** Runs rules. What they read replaces what they have read for this subject before. */
+  /** Runs rules, and records the rows that they read in place of their earlier reads for this subject. */
   note<Verdict>(subject: Subject, run: (reader: RuleReader) => Verdict): Verdict {
     const read: Dependency[] = [];
     let count = 0;

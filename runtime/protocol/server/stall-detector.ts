@@ -29,9 +29,9 @@ export class StallDetector {
   }
 
   /**
-   * Checks for a stall at a deadline. `isBehind`: clients' messages wait to be read, and some have waited at every
-   * moment since the last deadline. Returns for how long, at least, there was no moment without waiting messages.
-   * Returns 0 if that is too short to harm a lease, or if it was already reported a moment ago.
+   * Checks for a stall at a deadline. `isBehind`: clients' messages wait to be read, and some have waited at every moment
+   * since the last deadline. Returns a lower bound for how long messages have been waiting without a break. Returns 0 if
+   * that time is too short to harm a lease, or if the stall was already reported a moment ago.
    */
   checkStall(isBehind: boolean, now: number): number {
     const intervalMs = this.#leaseMs * PART_BETWEEN_CHECKS;

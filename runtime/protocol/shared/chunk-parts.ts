@@ -3,8 +3,8 @@ import { WireError } from "../../wire/index.ts";
 import { limits } from "./limits.ts";
 
 /**
- * Splits a chunk of table data that is too long for a snapshot. A single failed job may have both a payload and a
- * result of the greatest size.
+ * Splits a chunk of table data that is too long for a snapshot. That can happen because a single failed job may have both a
+ * payload and a result of the greatest size.
  */
 export function* partsOf(chunk: Uint8Array): Generator<Uint8Array> {
   if (chunk.length <= limits.payloadBytesMax) {

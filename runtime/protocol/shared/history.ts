@@ -11,7 +11,7 @@ import type { History, Position } from "../../../generated/protocol/messages.ts"
 export function hasReached({ index, epochs, restoreIndex }: History, seen: Position): boolean {
   if (seen.index > index || seen.index < restoreIndex) return false;
   const then = epochs.findLast((epoch) => epoch.index <= seen.index);
-  // A full list may have dropped the client's epoch, so it passes. A copy that old would rarely have the client's
+  // A full list may have dropped the client's epoch, so the check passes. A copy that old would rarely have the client's
   // session.
   return then === undefined ? seen.epoch === 0 || epochs.length >= EPOCHS_MAX : then.epoch === seen.epoch;
 }

@@ -6,7 +6,7 @@
  * dense run of keys is followed past that limit, because stopping within the run would cause a collision at once.
  */
 export function lastIdAbove(lastId: number, ids: readonly number[]): number {
-  // A service whose ids have outgrown a type has no field of that type for them.
+  // If a service's ids have outgrown an integer type, the service stores them in no field of that type.
   const limit = lastId < 2 ** 31 ? 2 ** 30 : lastId < 2 ** 32 ? 3 * 2 ** 30 : IMPORTED_ID_MAX;
   let last = lastId;
   for (const id of Float64Array.from(ids).sort()) if (id > last && (id <= limit || id - last <= RUN_GAP_MAX)) last = id;

@@ -8,9 +8,9 @@ import { reservedPrefix, versionsIn } from "./negotiation.ts";
  */
 
 /**
- * Asks a worker to return an attempt, unless it has started it. A worker that knows the attempt drops the notice as a
- * duplicate. One that does not know the notice fails for lack of a handler, and the leader reads that report as
- * `Returned`.
+ * Asks a worker to return an attempt, unless the worker has started the attempt. A worker that knows the attempt drops the
+ * notice as a duplicate. A worker that does not know the notice fails for lack of a handler, and the leader reads that
+ * report as `Returned`.
  */
 export const recallNotice: string = `${reservedPrefix}recall`;
 
@@ -46,8 +46,8 @@ export function keysOf(
 }
 
 /**
- * No job has this id. A report on it is a request to extend a timeout. A member that does not know extensions refuses
- * it.
+ * No job has this id. A report on it is a request to extend a timeout. A member that does not know extensions refuses such a
+ * report.
  */
 export const extensionWorkId = 0;
 

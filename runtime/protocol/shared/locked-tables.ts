@@ -7,8 +7,8 @@ export function lockedTableError(table: string): Error {
 }
 
 /**
- * Also true for an error that a handler has wrapped. It checks a mark and not the message, because a message may end in
- * text from a caller.
+ * Whether the error is about a locked table, even if a handler has wrapped it. The function checks a mark and not the
+ * message, because a message may end in text from a caller.
  */
 export function isLockedTable(error: unknown): boolean {
   try {
@@ -16,7 +16,7 @@ export function isLockedTable(error: unknown): boolean {
       if (MARK in cause) return true;
     }
   } catch {
-    // A handler may throw anything, also an object whose properties throw.
+    // A handler may throw anything, even an object whose properties throw.
   }
   return false;
 }

@@ -113,15 +113,15 @@ export function answerVersion(
 }
 
 /**
- * Marks a nonce to show that its client speaks version 3. A server that no longer has the session cannot look up its
- * capabilities, and without the mark could refuse it only in the version of the handshake. Half of the nonce stays
- * random.
+ * Marks a nonce to show that its client speaks version 3. A server that no longer has the session cannot look up the
+ * session's capabilities. Without the mark it could refuse the session only in the version of the handshake. Half of the
+ * nonce stays random.
  */
 export function offeringVersion3(nonce: bigint): bigint {
   return (VERSION_3_MARK << 32n) | (nonce & 0xffff_ffffn);
 }
 
-/** The version in which a session that the server does not have is refused. */
+/** Returns the version in which the server refuses a session that it does not have. */
 export function refusalVersion(version: ProtocolVersion, nonce: bigint, versionMax: ProtocolVersion): ProtocolVersion {
   return nonce >> 32n === VERSION_3_MARK && versionMax >= 3 ? 3 : version;
 }

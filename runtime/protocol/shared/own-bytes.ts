@@ -6,7 +6,8 @@ import { reserve } from "../../wire/index.ts";
  * application receives copies too.
  */
 
-// `instanceof Uint8Array` is false for the arrays of another realm, which tests under jsdom or Jest have.
+// `isBytes` is needed because `instanceof Uint8Array` is false for the arrays of another realm, which tests under jsdom or
+// Jest have.
 export { isBytes } from "../../wire/index.ts";
 
 /**

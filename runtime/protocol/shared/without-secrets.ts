@@ -11,13 +11,13 @@ export function withoutSecrets(message: string): string {
     .replaceAll(longHexadecimal, hidden);
 }
 
-/** Two independent tests, because each alone misses too many keys. */
+/** Whether a text looks random. Two independent tests are used, because each alone misses too many keys. */
 function looksRandom(text: string): boolean {
   if (keyFileName.test(text)) return false;
   return hasRandomCase(text, 1 / 2) || (signsWithin.test(text) && !urlScheme.test(text));
 }
 
-/** Whether a text has letters of both cases, and more than this fraction of them is not part of a word. */
+/** Whether a text has letters of both cases, and more than this fraction of the letters is not part of a word. */
 function hasRandomCase(text: string, share: number): boolean {
   const letters = (part: string) => part.replace(/[^a-z]/gi, "").length;
   return /[a-z]/.test(text) && threeCapitals.test(text) && letters(text.replace(words, "")) > share * letters(text);
@@ -39,7 +39,7 @@ const signsWithin = /[a-z0-9].*[+=^!*?&<>()[\]{}%$#].*[a-z0-9]|=$/i;
 /** Matches the beginning of a URL, in which an IPv6 address has brackets. */
 const urlScheme = /\b[a-z][a-z\d]+:\/\//;
 const keyFileName = /\.(?:key|pub)$/;
-/** A path such as /Users/Bob with a UUID behind it has fewer capitals. */
+/** Matches three capitals. A path such as /Users/Bob followed by a UUID has fewer, and so does not match. */
 const threeCapitals = /(?:[A-Z][^A-Z]*){3}/;
 const words = /[A-Z]?[a-z]{3,}|[A-Z]{5,}/g;
 /** Matches tokens as `openssl rand -hex 16` writes them, and longer ones. */

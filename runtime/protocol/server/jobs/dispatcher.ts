@@ -19,17 +19,17 @@ import { WorkerPool } from "./worker-pool.ts";
 import type { WorkerSlots } from "./worker-slots.ts";
 
 /**
- * The leader's job dispatcher for format 3 of the log. It decides when attempts begin, and when those without a report
+ * The leader's job dispatcher for format 3 of the log. It decides when attempts begin, and when attempts without a report
  * end.
  *
- * Theory of operation. `decide` makes the decisions at the moment at which an entry is written, so none waits in a
- * queue. `Scheduler` chooses among the workers of `WorkerPool`, and `JobReaders` knows what they read. When the entry
- * is applied, the leader updates its view of every job that changed stage, whatever the cause. It sends each new
- * attempt, and keeps a timer for it in `Leases`. It decides nothing more before that, so it need not track decisions in
+ * Theory of operation. `decide` makes the decisions at the moment at which an entry is written, so none waits in a queue.
+ * `Scheduler` chooses among the workers of `WorkerPool`, and `JobReaders` knows what they read. When the entry is applied,
+ * the leader updates its view of every job that changed stage, whatever the cause. It sends each new attempt, and keeps a
+ * timer for it in `Leases`. It makes no further decisions until the entry is applied, so it need not track decisions in
  * flight.
  *
- * An attempt counts once its job was sent to a worker. A new leader cannot know that of the attempts that it finds. It
- * asks each worker that reconnects to return those that it does not have.
+ * An attempt counts once its job was sent to a worker. A new leader cannot know whether the attempts that it finds were
+ * sent. So it asks each reconnecting worker to return the attempts that the worker does not have.
  *
  * Invariants: (1) a job is sent only after its attempt is in the log; (2) every running attempt has a lease; (3) every
  * waiting job is in the scheduler, or in the choice that is in flight; (4) no timer or delay waits for any of this.
@@ -452,7 +452,7 @@ export class Dispatcher implements JobLeader {
     return keys === undefined ? content : { ...content, ...keys };
   }
 
-  /** Builds a recall notice. A worker that has the attempt ignores it, and any other worker returns the attempt. */
+  /** Builds a recall notice. A worker that has the attempt ignores the notice, and any other worker returns the attempt. */
   #recall(lease: Lease, now: number): JobContent {
     if (!lease.isRecalled) this.#leases.holdAfter(lease, 0, now);
     lease.isRecalled = true;

@@ -114,14 +114,17 @@ export class JobDelivery {
   }
 }
 
-/** Tells a gateway that an attempt is over. It counts the jobs that it has asked for, and would wait for this one for ever. */
+/**
+ * Tells a gateway that an attempt is over. The gateway counts the jobs that it has asked for, and would otherwise wait for
+ * this one for ever.
+ */
 export function overNotice({ workId, attempt, capability }: Omit<JobContent, "payload">): JobContent {
   return { workId, attempt, capability, payload: STORE_NOTICE.payload, timeout: 0 };
 }
 
 /**
- * Whether a changed row has just revoked the worker's access to this job type. The server ends its session after the
- * current entry.
+ * Whether a changed row has just revoked the worker's access to this job type. The server ends the worker's session after
+ * the current entry.
  */
 export function isDismissed(replicated: ReplicatedState, { caller }: LiveSession, capability: string): boolean {
   try {

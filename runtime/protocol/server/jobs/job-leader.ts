@@ -26,7 +26,10 @@ export interface JobLeader {
   stepEnded(now: number): void;
   /** Notes an entry, after the endpoint has acted on its effects. */
   applied(effects: readonly StateEffect[], now: number): void;
-  /** Notes that a record may not have reached the log; without a record, an entry that the leader has asked for. */
+  /**
+   * Notes that a record may not have reached the log. Without a record, the failure concerns an entry that the leader has
+   * asked for.
+   */
   commitFailed(record: LogRecord | undefined, now: number): void;
   connected(session: LiveSession, now: number): void;
   disconnected(sessionId: SessionId): void;

@@ -34,7 +34,10 @@ export class JobLeaders {
     this.present.start(now);
   }
 
-  /** Call this before the effects of an entry. A new store gets its format after its leader has started. */
+  /**
+   * Call this before the effects of an entry. It is needed because a new store gets its format only after its leader has
+   * started.
+   */
   applying(effects: readonly StateEffect[], now: number): void {
     if (this.#hasFormat3() !== (this.dispatcher !== undefined)) this.start(now);
     this.old?.applying(effects, now);

@@ -16,9 +16,9 @@ import type { Reading, WorkerSlots } from "./worker-slots.ts";
  * Knows which worker can read which job, and in which version. A job that no worker can read is not started, so it
  * costs nothing.
  *
- * Most workers name their versions. About the others the leader learns from their failures: a worker of protocol 4
- * gives the cause, and only for older ones, and for polls without `Work-Versions`, the text is searched. Polls have no
- * identity, so a job that a poll has refused is retried with backoff. None of this is replicated.
+ * Most workers name their versions. The leader learns about the others from their failures. A worker of protocol 4 states
+ * the cause. The leader searches the failure text only for older workers and for polls without `Work-Versions`. Polls have
+ * no identity, so a job that a poll has refused is retried with backoff. None of this is replicated.
  */
 export class JobReaders implements Reading {
   readonly transcoded: JobTranscoder;
@@ -55,15 +55,16 @@ export class JobReaders implements Reading {
   }
 
   /**
-   * Whether a worker is too old for a job with a custom key. It would pass the default key to other services, while a
-   * newer worker would pass the custom one.
+   * Whether a worker is too old for a job with a custom key. Such a worker would pass the default key to other services,
+   * while a newer worker would pass the custom one.
    */
   lacksKeys(worker: WorkerSlots, job: Job): boolean {
     return !getsKeys(worker) && this.#hasOwnKeys(job);
   }
 
   /**
-   * The job as a session gets it; `undefined` if it reads no version that can represent the job, or cannot answer it.
+   * Returns the job transcoded for a session; `undefined` if the session reads no version that can represent the job, or
+   * cannot answer the job.
    */
   transcodeFor(session: LiveSession, job: Job): TranscodedJob | undefined {
     const problems = this.#problems.get(job.workId);
@@ -105,8 +106,8 @@ export class JobReaders implements Reading {
   }
 
   /**
-   * The outcome to write to the log. An attempt does not count if the worker could not read the job, or the service its
-   * result.
+   * The outcome to write to the log. An attempt does not count if the worker could not read the job, or if the service could
+   * not read the result.
    */
   outcomeOf(session: LiveSession, lease: Lease, outcome: WorkOutcome, now: number): LoggedOutcome {
     if (outcome.type === "Returned") return lease.isRepeated ? UNCOUNTED : outcome;
@@ -115,7 +116,7 @@ export class JobReaders implements Reading {
     const result = this.transcoded.result(outcome.result);
     if (result !== undefined) return result === outcome.result ? outcome : { type: "Done", result };
     const problems = this.#problemsOf(lease.job);
-    // A worker that names its versions answers in that of its job, and may have got the job before a rollback.
+    // A worker that names its versions answers in the version of its job, and may have got the job before a rollback.
     if (problems.isAskedAgain || !this.transcoded.hasNamed(session, lease.job.capability)) {
       const { service, sessions } = this.#parts.replicated;
       const others = this.#unansweredBy(problems).filter((sessionId) => sessions.has(sessionId));
@@ -151,7 +152,7 @@ export class JobReaders implements Reading {
     // A worker of 0.1.0 does not know the notice, and fails for lack of a handler.
     if (isRecalled && !isGateway && cause === undefined && problem.endsWith(recallNotice)) return true;
     const { transcoded } = this;
-    // An earlier leader has probably sent what this one would.
+    // An earlier leader has probably sent the job in the form that this leader would send.
     const isInherited =
       lease.workerEndsAt === Number.NEGATIVE_INFINITY && !transcoded.hasNamed(session, job.capability);
     const guess = isInherited ? this.transcodeFor(session, job) : lease.guess;
@@ -168,8 +169,9 @@ export class JobReaders implements Reading {
   }
 
   /**
-   * Returns false if polls keep refusing this job while they complete others of its version. An old worker beside a new
-   * one explains that for a while. In the end the job itself is the cause, and its attempts must count.
+   * Returns false if polls keep refusing this job while they complete others of its version. For a while, an old worker
+   * running beside a new one can explain the refusals. If they go on, the job itself is the cause, and its attempts must
+   * count.
    */
   #pollRefused(job: Job, { version }: TranscodedJob, read: readonly number[], now: number): boolean {
     const [problems, polls] = [this.#problemsOf(job), this.#pollsOf(job)];
@@ -263,11 +265,11 @@ interface JobProblems {
 /** What the leader has learned, for one job type, about the polls that name no versions. */
 interface UnnamedPolls {
   read: readonly number[];
-  /** The unfinished jobs whose frames they have refused. */
+  /** The unfinished jobs whose frames these polls have refused. */
   readonly refused: Set<WorkId>;
-  /** Whether one of them has done a job in a version that `read` lacks. */
+  /** Whether one of these polls has done a job in a version that `read` lacks. */
   isMixed: boolean;
-  /** How many jobs they have done in each version. */
+  /** How many jobs these polls have done in each version. */
   readonly doneCounts: Map<number | undefined, number>;
 }
 

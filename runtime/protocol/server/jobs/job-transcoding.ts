@@ -32,12 +32,12 @@ interface Schema {
 }
 
 /**
- * Transcodes jobs and results: chooses the version of the schema in which a worker gets a job, and converts its result
- * to a version no newer than the active one.
+ * Transcodes jobs and results: chooses the version of the schema in which a worker gets a job, and converts the worker's
+ * result to a version no newer than the active one.
  *
- * A worker that names its versions gets the newest of them that represents the job without loss. One that names none
- * gets the oldest, and the leader learns from its report if it could not decode that. The text of a report may also
- * come from a caller or another service, so it counts for its own job only, until several jobs have failed in the same
+ * A worker that names its versions gets the newest of them that represents the job without loss. A worker that names none
+ * gets the oldest such version, and its report tells the leader if it could not decode the job. The text of a report may
+ * also come from a caller or another service, so it counts for its own job only, until several jobs have failed in the same
  * way.
  */
 export class JobTranscoder {
@@ -46,8 +46,8 @@ export class JobTranscoder {
   /** The service, if it has a choice of versions. */
   readonly #schema: Schema | undefined;
   /**
-   * What reports have shown about each version, for workers that name no versions: that they read it, or which jobs
-   * they refused.
+   * What reports have shown about each version, for workers that name no versions: either that the worker reads the version,
+   * or which jobs it refused.
    */
   readonly #learned = new Map<SessionId, Map<number, "reads" | Set<WorkId>>>();
   /**
@@ -66,8 +66,9 @@ export class JobTranscoder {
   }
 
   /**
-   * The job for this session; `undefined` if it reads no version that can represent the job. `unnamedRead`: the
-   * versions that are known to be read by the workers that got this job from a gateway and named no versions.
+   * Returns the job transcoded for this session; `undefined` if the session reads no version that can represent the job.
+   * Workers may have got this job from a gateway without naming versions; `unnamedRead` lists the versions that they are
+   * known to read.
    */
   for(
     session: LiveSession,
@@ -86,7 +87,8 @@ export class JobTranscoder {
     if (this.#polls.get(session.sessionId)?.get(attempt.capability)?.hasUnnamed === false) {
       return this.#first(attempt, named);
     }
-    // Workers over HTTP answer in the version of their job. A new one must not get a version that lacks a part of its answer.
+    // Workers over HTTP answer in the version of their job. A newer worker must not get a version that lacks a part of its
+    // answer.
     const flow = this.#schema.definition.flows.find(({ ask }) => ask === attempt.capability);
     const since = Math.min(flow?.answersSince ?? Number.POSITIVE_INFINITY, active.at(-1) ?? 1);
     const read = active.filter((version) => unnamedRead?.includes(version) ?? true);
@@ -120,8 +122,9 @@ export class JobTranscoder {
   }
 
   /**
-   * If a failure means that the worker could not decode its job, the versions that it may still read; `undefined` for
-   * other failures. Workers of earlier releases can say so only through the error texts of their generated decoders.
+   * If a failure means that the worker could not decode its job, returns the versions that the worker may still read.
+   * Returns `undefined` for other failures. Workers of earlier releases can say so only through the error texts of their
+   * generated decoders.
    */
   readAfter(
     problem: string,
@@ -138,12 +141,12 @@ export class JobTranscoder {
         ? problem.includes("ERR_WIRE_UNSUPPORTED_VERSION")
         : expected !== undefined || payload.subarray(0, FRAME_HEAD_BYTES).includes(Number(found) % 256);
     const read = (before ?? versions).filter((other) => other !== version && (expected?.includes(other) ?? true));
-    // A worker reads some version. If it has refused all of this schema, it must have named another.
+    // Every worker reads some version. If it has refused all versions of this schema, it must have named another version.
     const isPossible = read.length > 0 || expected?.every((other) => !versions.includes(other)) === true;
     return isAboutJob && isPossible ? read : undefined;
   }
 
-  /** Whether a worker over HTTP has refused a field of this job's JSON that its release may lack. */
+  /** Whether a worker over HTTP has refused a field of this job's JSON that the worker's release may lack. */
   refusesJson(problem: string, capability: string): boolean {
     const [, type, field = ""] = UNKNOWN_FIELD.exec(problem) ?? [];
     return type === capability && this.#schema?.isVersionedField(capability, field) === true;
@@ -175,7 +178,10 @@ export class JobTranscoder {
     return this.result(outcome.result) === undefined;
   }
 
-  /** The versions that are left for a worker which has said that it lacks this one; `undefined` if there is no choice. */
+  /**
+   * Returns the versions that a worker may still read after saying that it lacks this one; `undefined` if there is no
+   * choice.
+   */
   readWithout({ version }: TranscodedJob, before: readonly number[] | undefined): readonly number[] | undefined {
     if (this.#schema === undefined || version === undefined) return undefined;
     return (before ?? this.#schema.definition.versions).filter((other) => other !== version);
@@ -257,7 +263,7 @@ export class JobTranscoder {
  */
 export const refusedJobsMin = 3;
 
-/** `frame.version is 2, expected 1`, also as Python's `repr` shows it. */
+/** Matches `frame.version is 2, expected 1`, including the form in which Python's `repr` shows it. */
 const WRONG_VERSION = /frame\.version(?: |', \d+, ')is (\d+), expected (\d+(?:, \d+)*)/;
 /** What the generated readers of JSON say about a field of a later version. The path begins with the message's name. */
 const UNKNOWN_FIELD =

@@ -21,7 +21,10 @@ export class Lease {
   state: "unsent" | "unconfirmed" | "sent" | "returning" | "cancelled" = "unsent";
   /** When the leader ends the attempt. */
   endsAt: number = Number.NEGATIVE_INFINITY;
-  /** When the worker stops its handler and forgets the job. It is long past if an earlier leader has begun the attempt. */
+  /**
+   * When the worker stops its handler and forgets the job. This instant is long past if an earlier leader has begun the
+   * attempt.
+   */
   workerEndsAt: number = Number.NEGATIVE_INFINITY;
   /** The longest outage that has postponed `endsAt`. */
   graceMs = 0;
@@ -58,9 +61,9 @@ export class Lease {
 /**
  * A timer for each running attempt. An outage postpones these timers, and no others.
  *
- * A worker with exponential backoff reconnects at most one outage's length after the outage ends. So an attempt waits
- * for 1.5 times the outage, up to `limits.workGraceMaxMs`. Only a longer outage postpones it again, or a leader that is
- * always late would never end it.
+ * A worker with exponential backoff reconnects at most one outage's length after the outage ends. So an attempt waits for
+ * 1.5 times the outage, up to `limits.workGraceMaxMs`. Only a longer outage postpones the attempt's end again. Otherwise a
+ * leader that is always late would never end the attempt.
  */
 export class Leases {
   readonly #all = new Map<WorkId, Lease>();
@@ -94,7 +97,7 @@ export class Leases {
 
   /**
    * Extends a lease for a worker that an outage has cut off. A new leader uses the attempt's age as the length of the
-   * outage. That is unreliable after a jump of the clock, so the attempt also gets its full timeout again.
+   * outage. The age is unreliable after a jump of the clock, so the attempt also gets its full timeout again.
    */
   holdAfter(lease: Lease, outageMs: number, now: number): void {
     const waitMs = Math.max(RETURN_FACTOR * outageMs, lease.timeoutMs);
@@ -126,7 +129,7 @@ export class Leases {
     this.#checkAt = next === undefined ? undefined : Math.max(now, Math.min(next, regularAt));
   }
 
-  /** Takes a lease that has expired and has no grace period from an outage. It has no timer until the next `hold`. */
+  /** Takes a lease that has expired and has no grace period from an outage. The lease has no timer until the next `hold`. */
   takeDue(now: number): Lease | undefined {
     const { at, lengthMs, waitsUntil } = this.#outage;
     for (let workId = this.#ends.takeDue(now); workId !== undefined; workId = this.#ends.takeDue(now)) {

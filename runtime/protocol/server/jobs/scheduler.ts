@@ -16,9 +16,9 @@ export interface SlotGroup {
    * this may have grown.
    */
   readonly room: number;
-  /** `chosen`: the other jobs that it gets in the same entry. */
+  /** Whether the group accepts the job. `chosen`: the other jobs that the group gets in the same entry. */
   accepts(job: Job, chosen: readonly Job[]): boolean;
-  /** Whether it would accept any job of a type that a handler adds next. */
+  /** Whether the group would accept any job of a type that a handler adds next. */
   acceptsNew(capability: string): boolean;
 }
 
@@ -131,7 +131,7 @@ export class Scheduler {
   }
 
   /**
-   * Lets the next jobs of a type begin in the entry that adds them. `slotGroup` has just got one, and moves to the end of
+   * Lets the next jobs of a type begin in the entry that adds them. `slotGroup` has just got a job, and moves to the end of
    * the round-robin queue.
    */
   expectJobs(capability: string, now: number, slotGroup?: SlotGroup): void {
@@ -170,7 +170,10 @@ export class Scheduler {
     this.wake(slots.slotGroup);
   }
 
-  /** Chooses for the next entry. When that is applied or has failed, `follow` each chosen job and `wake` each taker. */
+  /**
+   * Chooses the jobs that start in the next entry. When that entry is applied or has failed, call `follow` for each chosen
+   * job and `wake` for each taker.
+   */
   choose(now: number): Choice {
     if (this.#ready.size + this.#offeredUntil.size + this.#touched.size === 0) return NO_CHOICE;
     const records = new Map<Slots, BeginAttempts & { readonly offers: string[] }>();
@@ -271,7 +274,7 @@ export class Scheduler {
     return false;
   }
 
-  /** For each type that is in use and has no waiting job, the next seat with a free slot. */
+  /** For each type that is in use and has no waiting job, returns the next seat with a free slot. */
   #offers(now: number): readonly TypeSlots[] {
     const typeSlots: TypeSlots[] = [];
     for (const [type, until] of this.#offeredUntil) {
@@ -347,13 +350,13 @@ class JobType {
   /** A sequence number that shows when this type last got a slot. */
   lastTurn = 0;
   /**
-   * The choices that former workers made since their last one that ignored priorities. New workers continue the count,
-   * or short-lived workers would never make such a choice.
+   * How many choices former workers made after their last choice that ignored priorities. New workers continue the count,
+   * because otherwise short-lived workers would never make such a choice.
    */
   leftChoices = 0;
   /** The worker that got the last offer of this type. It loses its turn if a job begins by that offer. */
   offered: SlotGroup | undefined;
-  /** The attempts that the present choice begins, and the number of those that its entry ends. */
+  /** The attempts that the present choice begins, and the number of attempts that its entry ends. */
   chosen: Job[] = [];
   freed = 0;
 

@@ -7,7 +7,7 @@ import type { Scheduler } from "./scheduler.ts";
 import { type Reading, WorkerSlots } from "./worker-slots.ts";
 
 /**
- * The slots of all sessions that take jobs. Every client has capabilities, and most are not workers. So one that has
+ * The slots of all sessions that take jobs. Every client has capabilities, and most are not workers. So a client that has
  * not said how many jobs it takes gets slots only for the job types that exist.
  */
 export class WorkerPool {

@@ -19,7 +19,7 @@ export class WorkerSlots implements SlotGroup {
   readonly way: Worker["way"];
   /** How many jobs the worker takes at once, or how many more the gateway wants. */
   limit: number;
-  /** The jobs that it has, also cancelled ones whose handlers may still run. */
+  /** The jobs that the worker has, including cancelled ones whose handlers may still run. */
   readonly jobs: Set<Job> = new Set();
   /** A worker that has let an attempt time out, or has returned a job, gets no jobs until it is heard from again. */
   isSilent = false;

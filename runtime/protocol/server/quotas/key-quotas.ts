@@ -13,9 +13,9 @@ import { Quotas } from "./quotas.ts";
  * group of owners is the leader's decision. No key stores its group, so a leader counts an owner's keys for the group
  * from the owner's first request on.
  *
- * Until then the keys may belong to any group. So a group may add a key only if it would be within its quota with all
- * of them, or if it has added little under this leader. That small allowance is necessary, because a greedy group with
- * new owners cannot be told from a modest one.
+ * Until then the keys may belong to any group. So a group may add a key only if it would be within its quota even if all
+ * those keys were its own, or if it has added little under this leader. That small allowance is necessary, because a greedy
+ * group with new owners cannot be told from a modest one.
  */
 export class KeyQuotas {
   readonly #replicated: ReplicatedState;
@@ -83,7 +83,7 @@ export class KeyQuotas {
     return this.#keys.bytes - this.#knownBytes;
   }
 
-  /** Counts the keys of an owner for a group. An owner without a group is its own. */
+  /** Counts the keys of an owner for a group. An owner without a group forms its own group. */
   #join(owner: string, group: string): void {
     const former = this.#groupByOwner.get(owner);
     const bytes = group === former ? 0 : this.#keys.bytesOf(owner);

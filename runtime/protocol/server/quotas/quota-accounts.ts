@@ -7,9 +7,9 @@ import type { QuotaSwitch } from "./quotas.ts";
 /**
  * Decides whose quota a caller uses.
  *
- * If the schema declares `caller`, every caller has a quota: that of the group which `shareOf` names, or else its own.
- * In other services only users have quotas, and only after this member has seen two different users. So a program with
- * one user, with keys or without authentication can use the whole of each limit.
+ * If the schema declares `caller`, every caller has a quota: the quota of the group that `shareOf` names, or else a quota of
+ * its own. In other services only users have quotas, and only after this member has seen two different users. So a program
+ * with one user, with keys or without authentication can use the whole of each limit.
  */
 export class QuotaAccounts implements QuotaSwitch {
   readonly #guard: Guard | undefined;
@@ -28,7 +28,7 @@ export class QuotaAccounts implements QuotaSwitch {
     return this.#isShared;
   }
 
-  /** `caller`: an owner, or the field `caller`. Returns `undefined` if the caller has no quota. */
+  /** Returns the caller's account, or `undefined` if the caller has no quota. `caller`: an owner, or the field `caller`. */
   accountOf(caller: string = ""): string | undefined {
     if (this.#guard !== undefined) return this.#accounts.get(caller) ?? this.#ask(this.#guard, caller);
     if (userOf(caller) === undefined) return undefined;
@@ -37,7 +37,9 @@ export class QuotaAccounts implements QuotaSwitch {
     return caller;
   }
 
-  /** `undefined` if the service has no tenants. Throws what its `tenantOf` throws. */
+  /**
+   * Returns the caller's tenant, or `undefined` if the service has no tenants. Throws what the service's `tenantOf` throws.
+   */
   tenantOf(caller: string = ""): string | undefined {
     if (this.#guard?.tenantOf === undefined) return undefined;
     const tenant = this.#tenants.get(caller) ?? this.#guard.tenantOf(parseCallerContext(caller));
@@ -51,13 +53,13 @@ export class QuotaAccounts implements QuotaSwitch {
     try {
       account = guard.shareOf({ owner, user: userOf(owner), claims }) ?? account;
     } catch {
-      // The access check hits the same error, and refuses the caller with its text.
+      // The access check hits the same error, and refuses the caller with the error's text.
     }
     this.#accounts.set(caller, account);
     return account;
   }
 }
 
-/** No key is this short, and the names of users and groups have a prefix. */
+/** This name cannot collide with another account: no key is this short, and the names of users and groups have a prefix. */
 const ANONYMOUS = "anonymous";
 const REMEMBERED_MAX = 16_384;

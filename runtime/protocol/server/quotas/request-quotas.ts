@@ -25,8 +25,8 @@ export interface RequestQuotaParts {
 }
 
 /**
- * Admission control: decides whether a new command, query or watch is within the limits and quotas, and reports it if
- * not. The decisions are the leader's own, and a refused request never reaches the log. Job reports are always
+ * Admission control: decides whether a new command, query or watch is within the limits and quotas, and reports a request
+ * that is not. The decisions are the leader's own, and a refused request never reaches the log. Job reports are always
  * admitted, because they free capacity.
  */
 export class RequestQuotas {
@@ -64,7 +64,9 @@ export class RequestQuotas {
     return tenant === undefined || options.logsTenants?.() === false ? undefined : tenant;
   }
 
-  /** Why a new command cannot be proposed. Otherwise the command counts for its account until `settled`. */
+  /**
+   * Returns the reason if a new command cannot be proposed. Otherwise the command counts for its account until `settled`.
+   */
   admitCommand(
     session: LiveSession,
     command: ClientRequest,

@@ -20,8 +20,8 @@ export class SharedBucket extends TokenBucket {
   }
 
   /**
-   * Time until the account has taken fewer tokens than are free, in whole milliseconds; 0 if that is already so, or if
-   * it has taken less than one.
+   * Time until the account has taken fewer tokens than are free, in whole milliseconds; 0 if that is already so, or if the
+   * account has taken less than one token.
    */
   quotaWaitMs(account: string, now: number): number {
     this.#giveBack(now);
