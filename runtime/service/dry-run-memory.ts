@@ -12,7 +12,7 @@ export class DryRunMemory {
   #replacedBytes = 0;
   #error: Error | undefined;
 
-  /** `sums`: those of the copy. */
+  /** `sums`: the sums of the copied tables. */
   constructor(sums: RowSums) {
     this.#sums = sums;
   }
@@ -39,8 +39,7 @@ export class DryRunMemory {
   }
 
   /**
-   * Throws the error again, because a dry run in which the handler caught it does not show how the handler would really
-   * run.
+   * Throws the error again if the handler caught it, because such a dry run does not show how the handler would really run.
    */
   rethrow(): void {
     if (this.#error !== undefined) throw this.#error;

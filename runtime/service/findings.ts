@@ -4,7 +4,7 @@ import type { ServiceDefinition, TableDefinition } from "./definition.ts";
 
 /**
  * The problems that block a version change or a start. Each kind is listed once, with its first case and the number of
- * the others.
+ * further cases.
  */
 export class Findings {
   readonly #kinds = new Map<string, { readonly text: string; others: number }>();

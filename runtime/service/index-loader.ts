@@ -42,7 +42,7 @@ export class IndexLoader {
       if (!isAscending(keys, positions)) {
         const texts = typeof keys[0] === "number" ? (keys as number[]).map(keyText) : (keys as string[]);
         for (const count of sortByText(positions, texts)) if (this.#isTurnOver(count)) await nextTurn();
-        // The key of an index ends with that of the table, so it cannot repeat if that one does not.
+        // An index key ends with the table's key, so it cannot repeat unless the table's key repeats.
         if (order === own && !isAscending(keys, positions)) return false;
       }
       for (let start = 0; start < positions.length; start += ROWS_PER_TURN) {

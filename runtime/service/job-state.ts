@@ -12,13 +12,13 @@ export interface JobState {
   readonly attempts: number;
   /** False only if no worker can have started the job, so that it has had no side effects. */
   readonly mayHaveRun: boolean;
-  /** The id of the combined job of which it is a part. `state` and `attempts` are then those of that job. */
+  /** The id of the combined job that this job is a part of. `state` and `attempts` then describe the combined job. */
   readonly partOf?: WorkId | undefined;
 }
 
 /**
- * The state of a job; `undefined` if it has ended or never existed. It needs format 3 of the log. This is a function
- * and not a method, so that contexts that tests build by hand need not implement it.
+ * The state of a job; `undefined` if it has ended or never existed. The function needs format 3 of the log. This is a
+ * function and not a method, so that contexts that tests build by hand need not implement it.
  *
  * @example
  * ```ts

@@ -52,8 +52,8 @@ export class KeyForm {
   }
 
   /**
-   * A lower bound for all keys that begin with these parts, or the key itself if the parts are complete. There is at
-   * least one part.
+   * A lower bound for all keys that begin with these parts, or the key itself if the parts are complete. Pass at least one
+   * part.
    */
   ofFirstParts(parts: readonly unknown[]): TreeKey {
     let key = "";
@@ -68,8 +68,8 @@ export class KeyForm {
   }
 
   /**
-   * An exclusive upper bound for all keys that begin with a result of `ofFirstParts`. It is at most the first later
-   * key.
+   * An exclusive upper bound for all keys that begin with a result of `ofFirstParts`. The bound is no greater than the first
+   * key after them.
    */
   above(key: TreeKey): TreeKey {
     if (typeof key === "number") return key + 1;

@@ -10,7 +10,7 @@ export function versionsFrom({ versions }: ServiceDefinition, first: number, las
   return first < last ? between : between.reverse();
 }
 
-/** The fields of a row that hold something in one of the `others` that `version` cannot represent. */
+/** Returns the fields of a row that, in one of the versions `others`, hold something that `version` cannot represent. */
 export function fieldsLost(
   { catalog }: ServiceDefinition,
   table: TableDefinition,

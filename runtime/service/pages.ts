@@ -21,15 +21,16 @@ export class Pager {
   readonly #tag: number;
   #digest: number | undefined;
 
-  /** `tag` is that of the table, so that cursors outlive a rename. */
+  /** `tag` is the table's tag, so that cursors outlive a rename. */
   constructor(order: RowOrder, tag: number) {
     this.#order = order;
     this.#tag = tag;
   }
 
   /**
-   * A page is full when it reaches its limit of rows, of scanned rows or of bytes. One with `until` should be split at
-   * twice as much. It can grow to four times the scan or the bytes, so that its client still shows every row meanwhile.
+   * A page is full when it reaches its limit of rows, of scanned rows or of bytes. A page with `until` should be split at
+   * twice these limits. It can grow to four times the scan limit or the byte limit, so that its client still shows every row
+   * meanwhile.
    */
   page(
     { cursor, until, limit = ROWS }: PageRequest,
@@ -38,7 +39,7 @@ export class Pager {
     reader: PageReader,
   ): Page<unknown> {
     const { filter, map, scanMax, range } = checked(given);
-    // These come from the caller, so they are refusals and not bugs.
+    // These arguments come from the caller, so wrong values are refusals and not bugs.
     if (!Number.isSafeInteger(limit) || limit < 1) throw new Error("the limit of a page must be a whole number from 1");
     const [first, last] = [cursor, until === "end" ? undefined : until].map((one) => this.#keyAt(one));
     const rows: unknown[] = [];

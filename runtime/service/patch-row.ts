@@ -2,7 +2,10 @@ import type { JsonRecordShape, JsonShape, JsonShapes } from "../wire/json/shapes
 import type { ServiceDefinition, TableDefinition } from "./definition.ts";
 import type { Row } from "./stored-table.ts";
 
-/** A row with some fields changed. `undefined` keeps a field, and `null` clears it unless `null` is one of its values. */
+/**
+ * Returns a row with some fields changed. `undefined` keeps a field, and `null` clears it unless `null` is one of its
+ * values.
+ */
 export function patched(row: Row, changes: Row, hasNull: (field: string) => boolean): Row {
   const changed: Record<string, unknown> = { ...row };
   for (const [field, value] of Object.entries(changes))

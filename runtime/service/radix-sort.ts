@@ -2,8 +2,8 @@
  * Sorts positions by the texts at them, as `<` compares texts. The generator pauses after each part of the work, and yields
  * how many texts it has read since.
  *
- * A sort by comparisons reads each of a million texts twenty times, from all over the memory. This one reads it once for each
- * character that tells it from the others.
+ * A sort by comparisons reads each of a million texts twenty times, from all over the memory. This sort reads a text once
+ * for each character that is needed to tell the text from the others.
  *
  * Source: McIlroy, Bostic and McIlroy 1993, radix sort from the most significant digit.
  */
@@ -29,11 +29,12 @@ export function* sortByText(positions: Uint32Array, texts: readonly string[]): G
   }
 }
 
-/** The number of characters with which all texts begin, if it is known to be at least `known`. */
+/** Returns the length of the common prefix of all texts, given that it is at least `known`. */
 function sharedLength(group: Uint32Array, texts: readonly string[], known: number): number {
   const first = texts[group[0] as number] as string;
   let length = first.length;
-  // The last text differs most from the first if they are nearly in order, which ends the search early.
+  // Start at the end: if the texts are nearly in order, the last one differs most from the first, which ends the search
+  // early.
   for (let at = group.length - 1; at > 0 && length > known; at--) {
     const text = texts[group[at] as number] as string;
     let same = known;

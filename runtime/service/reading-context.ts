@@ -11,9 +11,9 @@ export interface Reading {
 }
 
 /**
- * What the handler of a query gets. Watchers share an answer only if it has read neither `caller` nor `session`, so both are
- * getters. They are the object's own, so that a spread copies them. All contexts share the two functions, because V8 makes a slow
- * dictionary of a literal with getters.
+ * Creates the context for a query's handler. Watchers share an answer only if the handler has read neither `caller` nor
+ * `session`, so both are getters. They are own properties of the object, so that a spread copies them. All contexts share
+ * the two functions, because V8 makes a slow dictionary of a literal with getters.
  */
 export function readingContext(tables: Context["tables"], callVersion: number, reading: Reading): ReadingContext {
   const own = { tables, callVersion, [READING]: reading };
@@ -30,7 +30,7 @@ export interface ReadingContext {
 
 type Own = ReadingContext & { readonly [READING]: Reading };
 
-/** Not a private field, which a proxy of the context would lack. */
+/** A symbol instead of a private field, because a proxy of the context would lack a private field. */
 const READING = Symbol("reading");
 
 const CALLER: PropertyDescriptor = {

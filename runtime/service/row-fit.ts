@@ -20,7 +20,7 @@ export interface RowTarget {
   readonly acceptsLoss: boolean;
 }
 
-/** By how many bytes a row grows in the target's version, or why that version cannot hold it. */
+/** Returns by how many bytes a row grows in the target's version, or why that version cannot hold the row. */
 export function fitOf(table: StoredTable, text: RowText, { codec, version, acceptsLoss }: RowTarget): number | string {
   const stored = codec.decode(bytesOf(text));
   if (stored.version === version) return 0;
@@ -52,8 +52,8 @@ export function misfitOf(
 }
 
 /**
- * The field that a put during a rollback has lost: a version that the rollback passes would have stored it, but the
- * stored `text` lacks it.
+ * Returns the field that a put lost during a rollback. A version that the rollback passes would have stored the field, but
+ * the stored `text` lacks it.
  */
 export function lostInPut(
   definition: ServiceDefinition,

@@ -28,7 +28,7 @@ export function leftBytes(key: TreeKey, old: RowText | undefined): number {
 }
 
 /**
- * The most heap that a new row takes for each byte that it counts against `limits.tablesBytesMax`, with what its entry
+ * The most heap that a new row takes for each byte that it counts against `limits.tablesBytesMax`, including what its entry
  * keeps for undoing and for watches. `orders`: the fields of the table's key, and of the key of each index. `texts`: usual
  * texts have no zeros, and only characters of Latin-1.
  */

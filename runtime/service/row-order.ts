@@ -46,7 +46,7 @@ export class RowOrder {
     this.#lastText = text;
   }
 
-  /** Takes the rows of another order, in constant time. Later changes of either do not reach the other. */
+  /** Takes the rows of another order, in constant time. Later changes to either order do not affect the other. */
   copyFrom(other: RowOrder): void {
     this.tree = other.tree.clone();
     this.#lastKey = undefined;
@@ -116,7 +116,10 @@ export class RowOrder {
       : rowsWhile(tree.entries(low), (key) => high === undefined || key < high);
   }
 
-  /** Visits the keys at which an earlier copy has other rows. The time grows with their number, not with that of all rows. */
+  /**
+   * Visits the keys at which an earlier copy has different rows. The time grows with the number of differences, not with the
+   * number of rows.
+   */
   differences(earlier: RowOrder, visit: (key: TreeKey) => unknown): void {
     const each = (key: TreeKey) => void visit(key);
     diffAgainst(earlier.tree, this.tree, each, each, each);

@@ -15,7 +15,8 @@ interface Place {
  * Visits up to `countMax` rows after `database.rewrittenUpTo`, and advances that cursor. It rewrites each row in the
  * active version, so that a later release can retire the old one, and deletes the rows of removed tables.
  *
- * A row that this version cannot hold stays as it is, and can still be read. The result is the error for such rows.
+ * A row that this version cannot hold stays as it is, and can still be read. If there are such rows, the function returns an
+ * error for them.
  */
 export function rewriteRows(
   database: Database,
@@ -41,7 +42,9 @@ export function rewriteRows(
   return problem;
 }
 
-/** Writes a row in a version, or deletes it with its table. The result is the error if the row must stay as it is. */
+/**
+ * Writes a row in a version, or deletes the row if its table is removed. Returns the error if the row must stay as it is.
+ */
 export function rewriteRow(
   database: Database,
   { table, key, text }: Place,

@@ -14,7 +14,7 @@ export class RowSums {
   readonly #digest = new Uint8Array(8);
   readonly #view = new DataView(this.#digest.buffer);
 
-  /** The bytes are valid until the next call. */
+  /** Returns the digest. Its bytes are valid until the next call. */
   digest(): Uint8Array {
     this.#view.setInt32(0, this.#high);
     this.#view.setInt32(4, this.#low);
@@ -46,8 +46,8 @@ export class RowSums {
 }
 
 /**
- * The size that a row counts for against `limits.tablesBytesMax`. Members must agree on when tables are full, so it
- * never changes.
+ * The size that a row counts for against `limits.tablesBytesMax`. Members must agree on when tables are full, so this
+ * formula must never change.
  */
 export function weightOf(row: RowText | undefined): number {
   return row === undefined ? 0 : row.length + 64;

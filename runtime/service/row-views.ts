@@ -41,7 +41,7 @@ class RowView implements IterableIterator<Uint8Array> {
 
 /** The views that share rows with a database. */
 export class RowViews {
-  /** Weak, because a reader may drop a view without closing it. */
+  /** The references are weak, because a reader may drop a view without closing it. */
   readonly #views = new Set<WeakRef<RowView>>();
 
   open(chunks: IterableIterator<Uint8Array>): Iterable<Uint8Array> {

@@ -167,8 +167,8 @@ export class ServiceInspection implements Inspection {
 }
 
 /**
- * Whether a failure is only an event that waits for a migration. The rules of 0.2.0 store an event that hits a locked
- * table like a failure, and only its error text tells them apart.
+ * Whether a failure is only an event that waits for a migration. The rules of 0.2.0 store an event that hits a locked table
+ * like a failure, and only its error text tells it from a real failure.
  */
 function isRetriedForMigration(tables: SystemTables | undefined, name: string): boolean {
   const migration = tables?.migration.first();

@@ -40,8 +40,8 @@ export class ServiceMessages {
   }
 
   /**
-   * An answer that does not fit the schema is a bug of its handler, unless it is only the caller's version that cannot
-   * represent it.
+   * An answer that does not fit the schema is a bug of its handler, unless only the caller's version cannot represent the
+   * answer.
    */
   encodeAnswer(family: ServiceFamily, answer: Message, version: number): Uint8Array {
     try {
@@ -76,7 +76,7 @@ export class ServiceMessages {
     return this.codec(family).encode(shown, version);
   }
 
-  /** `undefined` if the frame cannot be read. */
+  /** Decodes a frame. Returns `undefined` if the frame cannot be read. */
   tryDecode(family: ServiceFamily, frame: Uint8Array): ReturnType<FamilyCodec["decode"]> | undefined {
     return attempt(() => this.codec(family).decode(frame));
   }
@@ -112,8 +112,8 @@ export class ServiceMessages {
   }
 
   /**
-   * The frames that mean the same in other versions. After a rollback the code lacks the newer versions, but a message
-   * that they did not change differs only in its version number.
+   * The frames that mean the same in other versions. After a rollback the code lacks the newer versions, but a message that
+   * those versions did not change differs only in its version number.
    */
   otherFrames(family: ServiceFamily, frame: Uint8Array): readonly Uint8Array[] {
     const { versions } = this.#definition;
@@ -131,8 +131,8 @@ export class ServiceMessages {
   }
 
   /**
-   * The frame with the version of `other`, if it then means the same. A message can end before a new field with
-   * `when: rest`, whereas a transcoded one has the default there.
+   * Returns the frame with the version number of `other`, if its meaning stays the same. A message can end before a new
+   * field with `when: rest`, whereas a transcoded one has the default there.
    */
   #renumbered(family: ServiceFamily, frame: Uint8Array, other: Uint8Array): Uint8Array | undefined {
     if (other.length <= frame.length) return undefined;
@@ -200,8 +200,9 @@ export function versionInRefusal(text: string): number | undefined {
 }
 
 /**
- * Whether a frame of another version has all of a message. The two may read differently without a loss: a version without a
- * field gives its default even where its `when` does not hold, and the message's own version drops that default again.
+ * Whether a frame of another version holds all of a message. The two frames may read differently without a loss: a version
+ * without a field gives its default even where its `when` does not hold, and the message's own version drops that default
+ * again.
  */
 export function isLossless(
   codec: FamilyCodec,

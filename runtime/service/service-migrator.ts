@@ -153,7 +153,7 @@ export class ServiceMigrator implements Migrator {
     const answer = result && messages.tryDecode("result", result)?.message;
     const isComparable = neededVersion <= (this.#code.definition.versions.at(-1) ?? 1);
     const couldBeSame = !isComparable && (answer === undefined || messages.belongsTo(asked.message, answer.type));
-    // The HTTP API has sorted the maps of the first command, if that came over HTTP.
+    // The HTTP API has sorted the maps of the first command, if that command came over HTTP.
     const frames = new Set([command, withSortedMaps(messages.codec("command"), command)]);
     const isSame = () => [...frames].some((frame) => messages.otherFrames("command", frame).some(hadBytes));
     if (!couldBeSame && !isSame()) return undefined;

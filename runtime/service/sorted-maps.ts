@@ -2,9 +2,9 @@ import { isDeepStrictEqual } from "node:util";
 import type { FamilyCodec, Message } from "./definition.ts";
 
 /**
- * The same frame with the entries of each map in one order, so that equal messages have equal bytes. Idempotency keys
- * store fingerprints of such bytes, so this order never changes. Returns `frame` itself if it has that order, or if the
- * codec cannot write its message again without a loss.
+ * The same frame with the entries of each map in one order, so that equal messages have equal bytes. Idempotency keys store
+ * fingerprints of such bytes, so this order never changes. Returns `frame` itself if the frame already has that order, or if
+ * the codec cannot write its message again without a loss.
  */
 export function withSortedMaps(codec: FamilyCodec, frame: Uint8Array): Uint8Array {
   try {

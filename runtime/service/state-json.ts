@@ -158,7 +158,10 @@ function partOf(field: KeyField, json: unknown, owner: string): unknown {
   return part;
 }
 
-/** For values that have only the types of keys. `toJSON` of a Buffer runs before the replacer, so it reads the holder. */
+/**
+ * Returns the JSON of a value that has only the types of keys. `toJSON` of a Buffer runs before the replacer, so the
+ * replacer reads the original value from the holder object.
+ */
 function plainJson(value: unknown): string {
   return JSON.stringify(value, function (this: Readonly<Record<string, unknown>>, name, item: unknown) {
     const own = this[name];

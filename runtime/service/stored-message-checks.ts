@@ -35,7 +35,7 @@ export interface StoredMessagesDryRun {
 }
 
 /**
- * Says which stored jobs, timers and idempotency keys would be lost, because the code that runs next cannot read them.
+ * Lists the stored jobs, timers and idempotency keys that would be lost because the code that runs next cannot read them.
  */
 export function storedMessageProblems(
   { definition, messages, handlers }: ServiceCode,
@@ -86,7 +86,7 @@ function* concat<First, Second>(first: Iterable<First>, second: Iterable<Second>
   yield* second;
 }
 
-/** `capability`: the name under which the replicated state has the job, if it has it. */
+/** `capability`: the name under which the replicated state stores the job, if the job is stored there. */
 function jobProblem(
   messages: ServiceMessages,
   catalog: StoredCatalog | undefined,

@@ -2,9 +2,9 @@ import type { WorkId } from "../protocol/replicated/state-machine.ts";
 import type { ServiceTypes } from "./definition.ts";
 
 /**
- * Adds `Extra` only if the service's schema has `systemTables`. Other services may build contexts of their own, which
- * lack it. The condition selects a key, because in a function that is generic in `Types` the compiler allows no
- * assignment to a conditional type.
+ * Adds `Extra` only if the service's schema has `systemTables`. Other services may build contexts of their own, which lack
+ * `Extra`. The condition selects a key, because in a function that is generic in `Types` the compiler allows no assignment
+ * to a conditional type.
  */
 export type WithSystemTables<Types extends ServiceTypes, Extra, Otherwise = unknown> = {
   readonly with: Extra;
@@ -19,7 +19,8 @@ export type SystemTablesOf<Types extends ServiceTypes> = Types extends { readonl
 /** The schedule of a repeating timer. If several times were missed, as during downtime, the timer fires only once. */
 export type Repetition =
   /**
-   * `firstAtUnixMs`: by default `everyMs` from now. Later times are counted from it, so a late firing causes no drift.
+   * `firstAtUnixMs`: by default `everyMs` from now. Later times are counted from the first one, so a late firing causes no
+   * drift.
    */
   | { readonly everyMs: number; readonly firstAtUnixMs?: number | undefined }
   /** `cron`: five fields, six with seconds, or seven with seconds and years. `zone`: such as `Europe/Berlin`; by default UTC. */
@@ -50,9 +51,8 @@ export interface WithDueTime {
 
 export interface JobKeyOption {
   /**
-   * The job's idempotency key, which workers get as `workKey`: up to 255 printable ASCII characters. Derive it from
-   * your own data, so that it stays the same if a timer adds the job again after a restore. It needs format 3 of the
-   * log.
+   * The job's idempotency key, which workers get as `workKey`: up to 255 printable ASCII characters. Derive it from your own
+   * data, so that it stays the same if a timer adds the job again after a restore. This option needs format 3 of the log.
    */
   readonly key?: string | undefined;
 }

@@ -36,7 +36,7 @@ export interface ActiveVersion {
   readonly schema: number;
 }
 
-/** Reads the chunks of a view. Rows keep their bytes, so the digest does not depend on when a member has restarted. */
+/** Reads the chunks of a view. Rows keep their bytes, so the digest does not depend on when a member restarted. */
 export async function restored(
   definition: ServiceDefinition,
   chunks: AsyncIterable<Uint8Array>,
@@ -46,7 +46,7 @@ export async function restored(
   const reader = new ChunkReader(database, version);
   const load = (chunk: Uint8Array) => reader.read(chunk, (table, row, text) => table.load(row, text));
   const limitBytes = heapLimitBytes();
-  // V8 may abort the process long before the heap is full. So the last chunks wait outside it until all rows are
+  // V8 may abort the process long before the heap is full. So the last chunks wait outside the heap until all rows are
   // counted.
   const waiting: Uint8Array[] = [];
   let waitingBytes = 0;
@@ -79,7 +79,7 @@ export async function restored(
   return database;
 }
 
-/** Refuses code that has rules which the active version did not have when its rows were written. */
+/** Refuses code with rules that the active version did not have when the rows were written. */
 async function checkOtherCode(database: Database, version: ActiveVersion, hasCatalog: boolean): Promise<void> {
   const { systemTablesSince: since = Number.POSITIVE_INFINITY } = database.definition;
   const isMigrating = database.system?.migration.first() !== undefined;
@@ -254,7 +254,7 @@ const CHUNK_BYTES = 64 * 1024;
 /** The greatest size of a row's length prefix in a full chunk. */
 const LENGTH_BYTES = 3;
 
-/** The code tells a server that the snapshot is intact, and that this program does not fit it. */
+/** This error's code tells a server that the snapshot is intact, and that this program does not fit it. */
 export class UnreadableTablesError extends Error {
   readonly code = "ERR_STATE_MACHINE_VERSION";
 }

@@ -78,7 +78,7 @@ export type Bound<Key extends readonly unknown[]> =
   | (Key extends readonly [...infer First, unknown] ? Bound<First> : never);
 
 export interface Counter<Key extends readonly unknown[]> {
-  /** The number of rows that `range` would return. It decodes none. */
+  /** The number of rows that `range` would return. No row is decoded. */
   count(range?: Range<Key>): number;
 }
 
@@ -110,17 +110,20 @@ export type PagedTables<Types extends ServiceTypes> = {
 };
 
 export interface Pages<Row, Key extends readonly unknown[]> {
-  /** One page of a range. Pass the query's arguments as `request`: they choose a part of the range, and can never leave it. */
+  /**
+   * One page of a range. Pass the query's arguments as `request`: they select a part of the range, and can never reach
+   * outside it.
+   */
   page<Item = Row>(request: PageRequest, range?: PageRange<Row, Key, Item>): Page<NoInfer<Item>>;
 }
 
 /** The arguments that `pages` gives a query. */
 export interface PageRequest {
-  /** The `next` of the previous page. A cursor is a place between two rows, so it stays valid when they change. */
+  /** The `next` of the previous page. A cursor is a place between two rows, so it stays valid when the rows change. */
   readonly cursor?: string | undefined;
   /** The greatest number of rows. Default: 20. */
   readonly limit?: number | undefined;
-  /** For live lists: a cursor or `"end"`, up to which the page goes. It may then exceed its limit. */
+  /** For live lists: a cursor or `"end"`, up to which the page goes. The page may then exceed its limit. */
   readonly until?: string | undefined;
 }
 
@@ -176,8 +179,9 @@ export type OnlyFieldsOf<Row, Given> = {
 } & ("type" extends keyof Row ? WholeRow : unknown);
 
 /**
- * Marks the arguments of a command with optional fields. They are `undefined` when the caller leaves them out, so spreading them
- * over a row would erase its values. The mark survives the spread, and `put` refuses it. It exists only in types.
+ * Marks the arguments of a command with optional fields. They are `undefined` when the caller leaves them out, so spreading
+ * them over a row would erase the row's values. The mark survives the spread, and `put` refuses a marked row. The mark
+ * exists only in types.
  */
 export interface PartialRow {
   readonly [spreadErasesFields]?: "use patch or insert";

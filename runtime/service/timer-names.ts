@@ -2,8 +2,8 @@ import type { KeyField, KeyType, TimerDefinition } from "./definition.ts";
 import { checkPart, type KeyForm } from "./keys.ts";
 
 /**
- * The name of a timer in the core: its kind and the parts of its key, as a JSON array. It has no version, so a later
- * release finds the same timer, and it has the tags of enums, so their values may be renamed.
+ * The name of a timer in the core: its kind and the parts of its key, as a JSON array. The name has no version, so a later
+ * release finds the same timer. It holds enums by their tags, so enum values may be renamed.
  */
 export function timerName({ name, key: type, storedAs = name }: TimerDefinition, key: unknown): string {
   const part = (partType: KeyType, value: unknown, what: string) => {

@@ -11,7 +11,7 @@ import { SystemRules } from "./system/system-rules.ts";
 import type { Transactor } from "./transactor.ts";
 
 /**
- * Runs handlers on one database. The rows, timers, jobs and server requests of each take effect together, or not at
+ * Runs handlers on one database. The rows, timers, jobs and server requests of each handler take effect together, or not at
  * all.
  */
 export class Transactions implements Transactor {
@@ -85,8 +85,8 @@ export class Transactions implements Transactor {
   }
 
   /**
-   * Commits or rolls back. A rollback drops everything that the state machine's call has staged, even before this
-   * transaction began.
+   * Commits or rolls back. A rollback drops everything that the state machine's call has staged, including what was staged
+   * before this transaction began.
    */
   end(isKept: boolean): void {
     const { context } = this;
@@ -100,11 +100,14 @@ export class Transactions implements Transactor {
   }
 }
 
-/** Most changes show in a number or a text, which is found ten times as fast as by the full comparison. */
+/**
+ * Whether two rows are equal. Most changes show in a number or a text, and checking those first is ten times as fast as the
+ * full comparison.
+ */
 function areEqual(one: Row, other: Row): boolean {
   for (const name in one) if (typeof one[name] !== "object" && !Object.is(one[name], other[name])) return false;
   return isDeepStrictEqual(one, other);
 }
 
-/** A tree whose rows each sum up their children needs one round for each level. */
+/** The limit allows for a tree in which each row sums up its children, which needs one round for each level. */
 const ROUNDS_MAX = 100;

@@ -31,7 +31,7 @@ export class UndoList {
     return this.#newest.pop();
   }
 
-  /** Oldest first. */
+  /** Yields all changes, oldest first. */
   *all(): Generator<Change> {
     for (const page of this.#pages) yield* deserialize(page) as Change[];
     yield* this.#newest;

@@ -7,7 +7,7 @@ import type { RowOrder } from "./row-order.ts";
 export class DuplicateError extends Error {
   override readonly name = "DuplicateError";
   readonly table: string;
-  /** Empty if the key exists. */
+  /** The name of the unique index. Empty if the duplicate is the table's key. */
   readonly index: string;
 
   constructor(table: string, index: string, fields: readonly string[]) {
@@ -20,7 +20,10 @@ export class DuplicateError extends Error {
 
 type Row = Readonly<Record<string, unknown>>;
 
-/** An index in which no two rows have the same fields, in some versions of the schema. A row that lacks one is not in it. */
+/**
+ * An index in which no two rows have the same fields, in some versions of the schema. A row that lacks one of the fields is
+ * not in the index.
+ */
 export class UniqueIndex {
   readonly name: string;
   readonly fields: readonly string[];

@@ -14,7 +14,10 @@ interface Steps {
   down: Record<string, Step> | undefined;
 }
 
-/** The `migrations` of an ordinary service, by release: the author's own steps in their order, then those that need no code. */
+/**
+ * The `migrations` of an ordinary service, by release: the author's own steps in their order, then the steps that need no
+ * code.
+ */
 export function migrationsOf(
   definition: ServiceDefinition,
   shortForm: ShortForm,

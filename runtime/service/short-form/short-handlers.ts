@@ -37,7 +37,10 @@ export interface ShortFlowTypes extends FlowTypes {
 }
 
 export interface MigrationTypes {
-  /** A row in the release before the migration, and in its own. It is `never` if that release lacks the table. */
+  /**
+   * A row in the release before the migration, and in the migration's own release. The type is `never` if that release lacks
+   * the table.
+   */
   readonly before: object;
   readonly after: object;
   /** The tables that the migration has, and the current handlers lack. */

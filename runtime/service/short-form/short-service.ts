@@ -59,8 +59,8 @@ function oldestVersionOf(
 }
 
 /**
- * Wraps the codecs, so that handlers neither supply nor see removed fields, and see no replaced values. A row of an
- * older release keeps both until it is converted, because a migration may read them.
+ * Wraps the codecs, so that handlers neither supply nor see removed fields, and see no replaced values. A row of an older
+ * release keeps its removed fields and replaced values until it is converted, because a migration may read them.
  */
 function codecsOf({ codecs, versions }: ServiceDefinition, { removals }: ShortForm): ServiceDefinition["codecs"] {
   const all = Object.entries(codecs).map(([family, codec]): [string, FamilyCodec] => {
@@ -79,7 +79,10 @@ function codecsOf({ codecs, versions }: ServiceDefinition, { removals }: ShortFo
   return Object.fromEntries(all);
 }
 
-/** Adds a handler for each removed call and timer that has none. A release that this code can still run needs its real ones. */
+/**
+ * Adds a handler for each removed call and timer that has none. A release that this code can still run needs its real
+ * handlers.
+ */
 function withRemoved(given: Sections, definition: ServiceDefinition, shortForm: ShortForm, oldest: number): Sections {
   const sections = { ...given };
   const add = (section: string, name: string, handler: unknown) => {

@@ -144,8 +144,8 @@ function encodeLossless(
 }
 
 /**
- * The schema version for an operator's rows: the nearest one that has the table. A migration may have stalled at a row
- * of a removed table, which must then be fixed.
+ * The schema version for an operator's rows: the nearest one that has the table. This matters when a migration has stalled
+ * at a row of a removed table, because the operator must then fix that row.
  */
 function versionOfRows({ code, system }: Transactions, { definition }: StoredTable, version: number): number {
   const own = code.schemaVersionOf(version);

@@ -8,8 +8,8 @@ import { shown } from "../findings.ts";
  * The first time after `afterUnixMs` at which an expression fires, in a zone with these periods or in UTC; `undefined`
  * if there is none. Throws `TypeError` for an invalid expression.
  *
- * Daylight saving changes are handled as in Vixie cron: an expression with fixed hours and minutes fires at the end of
- * a skipped hour, and only in the first of two repeated ones. Any other follows the clock as it is.
+ * Daylight saving changes are handled as in Vixie cron: an expression with fixed hours and minutes fires at the end of a
+ * skipped hour, and only in the first of two repeated ones. Any other expression follows the clock as it is.
  */
 export function nextOfCron(
   expression: string,

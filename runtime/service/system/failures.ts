@@ -30,8 +30,8 @@ export class Failures {
   }
 
   /**
-   * Runs `handle`. If that throws, its changes are undone, `keep` runs in a transaction of its own, and the error is
-   * reported. If it has only hit a locked table, the event that `toWait` returns waits for the migration instead.
+   * Runs `handle`. If `handle` throws, its changes are undone, `keep` runs in a transaction of its own, and the error is
+   * reported. If `handle` has only hit a locked table, the event that `toWait` returns waits for the migration instead.
    */
   attempt(
     context: ApplyContext,
@@ -53,9 +53,9 @@ export class Failures {
   }
 
   /**
-   * Stores an error, and sets the timer with this name for the next try. `failedCount`: how many of its kind have
-   * failed. The more have failed, the longer the pauses, or their retries would take all of the server's time and keep
-   * healthy timers waiting.
+   * Stores an error, and sets the timer with this name for the next try. `failedCount`: how many of its kind have failed.
+   * The pauses grow with that count, because otherwise the retries would take all of the server's time and keep healthy
+   * timers waiting.
    */
   tryLater(name: string, throws: number, failedCount: number, error: unknown): void {
     const { context } = this.#calls;

@@ -12,7 +12,7 @@ export interface StepPosition {
   readonly migrationStep: StepDefinition;
   /** The last key that this step has processed. */
   readonly after: TreeKey | undefined;
-  /** Whether the step itself writes, and not `versionChanged`, `changed` or an operator. */
+  /** Whether the writer is the step itself, rather than `versionChanged`, `changed` or an operator. */
   readonly isWriter: boolean;
 }
 
@@ -37,8 +37,8 @@ export function losesFields(definition: ServiceDefinition, table: TableDefinitio
 }
 
 /**
- * The active version may lack a field or a table that a migration step has yet to convert. So until the steps have
- * finished, a row is stored in the nearest version that holds what they need. All rows are rewritten afterwards.
+ * The active version may lack a field or a table that a migration step has yet to convert. So until the steps have finished,
+ * a row is stored in the nearest version that holds what the steps need. All rows are rewritten afterwards.
  */
 export function rowVersionsAt(definition: ServiceDefinition, place: StepPosition): RowVersions {
   const { migrationStep, isWriter } = place;
@@ -109,7 +109,7 @@ function storedVersion(
   // Steps also read rows other than the one that they are called with.
   const version = (isWriter ? undefined : holding(back(migrationStep.from))) ?? holding(needed);
   if (version !== undefined) return version;
-  // An invalid value also keeps a version from holding the row, and the encoder names it.
+  // An invalid value also keeps a version from holding the row, and the encoder's error names that value.
   const refusing = needed.find((one) => existsIn(one, table.definition) && isInvalidIn(table, given, one));
   if (refusing !== undefined) return refusing;
   const before = ahead ? ` before ${ahead.name} gets it` : "";

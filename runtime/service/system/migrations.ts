@@ -39,9 +39,9 @@ interface TableStep {
  * steps, and then all rows and stored jobs are rewritten. Each batch is one transaction, so a batch that throws is
  * stored like a failed timer, and retried.
  *
- * If all members support it, the leader makes a migration with steps an ordered one. Events that need a locked table
- * then wait and run after the steps, and an undo log lets an operator cancel the steps. Otherwise the rules of 0.2.0
- * apply, whose logs must give the same digests.
+ * If all members support it, the leader makes a migration with steps an ordered one. Events that need a locked table then
+ * wait and run after the steps, and an undo log lets an operator cancel the steps. Otherwise the rules of 0.2.0 apply,
+ * because logs of that release must still give the same digests.
  */
 export class Migrations {
   readonly undoLog: UndoLog;
@@ -280,7 +280,7 @@ export class Migrations {
     }
     context.timers.cancel(REWRITE_TIMER);
     if (context.version >= (code.definition.systemTablesSince ?? 0)) return;
-    // Code without system tables must find none of their rows.
+    // Code without system tables must find no system rows.
     this.#jobs.forgetHandled();
     for (const table of [tables.zones, tables.wantedZones]) for (const { zone } of table.all()) table.delete(zone);
   }

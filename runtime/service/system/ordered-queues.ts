@@ -50,7 +50,10 @@ export class OrderedQueues {
     return job !== undefined && this.#tables.queued.delete(job.line, workId);
   }
 
-  /** The parts of a combined job, in order. Other jobs have none, and neither have those that format 2 of the log has combined. */
+  /**
+   * The parts of a combined job, in order. Other jobs have none, and neither do jobs that were combined in format 2 of the
+   * log.
+   */
   partsOf(workId: WorkId): readonly SystemRow<"JobPart">[] {
     const { heads, jobParts } = this.#tables;
     const line = jobParts.size === 0 ? undefined : heads.firstInIndex(workId)?.line;
@@ -58,8 +61,8 @@ export class OrderedQueues {
   }
 
   /**
-   * Puts the parts of a combined job back at the front of their queue, where each runs alone. Returns false if it has
-   * none.
+   * Puts the parts of a combined job back at the front of their queue, where each runs alone. Returns false if the job has
+   * no parts.
    */
   split(workId: WorkId, freesRoom: boolean): boolean {
     const { queued, jobParts, jobDetails } = this.#tables;

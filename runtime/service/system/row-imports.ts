@@ -12,8 +12,8 @@ import { migrationStepsOf } from "./migration-steps.ts";
 import type { SystemRules } from "./system-rules.ts";
 
 /**
- * The leader's checks of rows for one table, before they get into the log. None of this may move to where admin
- * commands are applied, because a command must have the same outcome in every release.
+ * The leader's checks of rows for one table, before the rows get into the log. None of this may move to where admin commands
+ * are applied, because a command must have the same outcome in every release.
  */
 export class RowImport {
   readonly #calls: Transactions;
@@ -65,8 +65,9 @@ export class RowImport {
   }
 
   /**
-   * The stored rows that must be deleted before these rows are put in their order, because an earlier row takes a
-   * unique value which they give up. Each of them is among these rows, so handlers see only one change for it.
+   * Returns the stored rows that must be deleted before `rows` are put in order. Such a stored row gives up a unique value
+   * that an earlier one of `rows` takes. Each deleted row is put again as one of `rows`, so handlers see only one change for
+   * it.
    */
   conflictingRows(rows: readonly Row[]): readonly Row[] {
     if (this.#uniques.length === 0) return [];
@@ -120,7 +121,7 @@ export class RowImport {
   }
 }
 
-/** Another stored row that has the values of this one in a unique index. */
+/** Returns another stored row that has the same values as this row in a unique index. */
 export function holderOf(table: StoredTable, unique: UniqueIndex, row: Row): Row | undefined {
   const prefix = valuesIn(unique, row);
   const texts = prefix && table.indexes.get(unique.name)?.scan({ prefix, limit: 2 }, undefined);

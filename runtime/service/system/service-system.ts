@@ -15,7 +15,7 @@ import { applyAdminCommand, checkRows, encodeAdminCommand } from "./admin-comman
 import { migrationStepsOf } from "./migration-steps.ts";
 import type { SystemRules } from "./system-rules.ts";
 
-/** Gives a member access to a service's system tables, also after a snapshot has replaced the database. */
+/** Gives a member access to a service's system tables, even after a snapshot has replaced the database. */
 export class ServiceSystem implements SystemPort {
   readonly since: number;
   readonly #calls: () => Transactions;

@@ -50,7 +50,10 @@ export class StoredCatalog {
     return own.length === 0 || isDeepStrictEqual(own, stored) ? "stored" : "missing";
   }
 
-  /** Says which stored command up to a version of the schema this code cannot read as it was written; `undefined` if there is none. */
+  /**
+   * Checks the stored commands up to a schema version, and describes one that this code would misread; `undefined` if there
+   * is none.
+   */
   anyCommandProblem(versionMax: number): string | undefined {
     const own = this.#own.filter(isCommand);
     for (const { id, name, version } of own.length === 0 ? [] : this.#stored.filter(isCommand)) {
@@ -63,8 +66,8 @@ export class StoredCatalog {
   }
 
   /**
-   * Says why this code misreads what it regards as the table, message or timer with this name; `undefined` if it does
-   * not.
+   * Returns why this code would misread what it regards as the table, message or timer with this name; `undefined` if it
+   * reads the data correctly.
    */
   problemOf(kind: AnyLayout["kind"], name: string, version: number): string | undefined {
     const key = `${kind} ${version} ${name}`;

@@ -93,7 +93,7 @@ export class SystemJobs {
     return { ...job, mayHaveRun, ...(partOf && { partOf }) };
   }
 
-  /** Forgets the parts of combined jobs, and that jobs were such parts. No job has a custom key by now. */
+  /** Forgets the parts of combined jobs, and which jobs were such parts. No job has a custom key by now. */
   leaveFormat3(): void {
     const { jobParts, jobDetails } = this.#tables;
     for (const { line, workId } of jobParts.all()) jobParts.delete(line, workId);

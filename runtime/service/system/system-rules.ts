@@ -11,10 +11,10 @@ import { type Waiting, WaitingEvents } from "./waiting-events.ts";
 /**
  * The rules that a service follows from `systemTables.since` on.
  *
- * Theory of operation. The replicated state forgets a timer when it fires, and a job when its last attempt ends. So
- * these rules catch what the handler throws, undo its transaction, and store the event in a second one, with a timer
- * for the retry. Ordered queues, timer schedules and migrations are rows as well, and only their next step is a job or
- * a timer of the replicated state.
+ * Theory of operation. The replicated state forgets a timer when it fires, and a job when its last attempt ends. So these
+ * rules catch what the handler throws, undo its transaction, and store the event in a second transaction, with a timer for
+ * the retry. Ordered queues, timer schedules and migrations are rows as well, and only their next step is a job or a timer
+ * of the replicated state.
  *
  * Invariants: (1) before `since` no system row is written and no digest changes, unless a rollback has left rows; (2)
  * recording a failure hits no limit, and no digest has the text of an error; (3) a timer ends only by a handler that

@@ -38,7 +38,7 @@ export class SystemTables {
   readonly jobParts: SystemTable<"JobPart">;
   readonly stored: StoredTable[] = [];
   /**
-   * These sums cover the rows to which no limit applies. If such rows counted, failures at full tables would keep the
+   * These sums cover the rows to which no limit applies. If such rows counted, failures caused by full tables would keep the
    * tables full.
    */
   readonly unlimitedSums: RowSums = new RowSums();

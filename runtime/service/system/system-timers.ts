@@ -113,8 +113,8 @@ export class SystemTimers {
   }
 
   /**
-   * Handles the start of a session, or with `endReason` its end. The end waits behind a start that has failed or is
-   * still waiting.
+   * Handles the start of a session, or with `endReason` its end. If the start has failed or is still waiting, the end waits
+   * behind it.
    */
   sessionChanged(info: SessionInfo, endReason: SessionEndReason | undefined, context: ApplyContext): void {
     const name = `session ${info.sessionId}`;
@@ -186,7 +186,7 @@ export class SystemTimers {
     return next;
   }
 
-  /** The rules of a schedule's time zone. It asks the leader for new ones if they are missing, or will run out. */
+  /** The rules of a schedule's time zone. Asks the leader for new rules if they are missing or will run out. */
   #rulesOf({ rule }: Schedule): ZoneRules | undefined {
     const zone = zoneOf(rule);
     if (zone === undefined) return undefined;

@@ -12,12 +12,12 @@ import { type SystemRow, type SystemTables, systemCodec } from "./system-tables.
 import type { WaitingEvents } from "./waiting-events.ts";
 
 /**
- * The rows and timers that a migration has replaced, so that it can be cancelled. Its `down` could not do that: it
- * expects fully converted tables, and may lose values. Everything in this log is locked, so no command has built on
- * what is restored.
+ * The rows and timers that a migration has replaced, so that the migration can be cancelled. The migration's `down` could
+ * not do that, because `down` expects fully converted tables, and may lose values. Everything in this log is locked, so no
+ * command has built on what is restored.
  *
- * The log lacks what the `changed` handlers have written. They are called for each restored row, as for any change, so
- * they reverse their sums themselves, and continue with their counters and jobs.
+ * The log lacks what the `changed` handlers have written. Those handlers are called for each restored row, as for any
+ * change, so they reverse their sums themselves, and continue with their counters and jobs.
  */
 export class UndoLog {
   /** Whether a migration step or `versionChanged` is running, in a migration that can be cancelled. */
@@ -71,7 +71,7 @@ export class UndoLog {
     undoTimers.put({ name, at, rows });
   }
 
-  /** Undoes the newest batch of rows, or after the last one some timers. Returns whether anything is left. */
+  /** Undoes the newest batch of rows, or some timers once no batch is left. Returns whether anything is left. */
   undoBatch(): boolean {
     const { undoLog, undoTimers } = this.#tables;
     const prefix = [this.newestBatch];

@@ -5,8 +5,8 @@ import type { SystemRow, SystemTables } from "./system-tables.ts";
 export type Waiting = SystemRow<"Waiting">;
 
 /**
- * The timers, job completions and session events whose handlers have hit a table that a migration has locked. They have
- * not failed. They run in order before the tables are unlocked, so no later command overtakes them there.
+ * The timers, job completions and session events whose handlers have hit a table that a migration has locked. They have not
+ * failed. They run in order before the tables are unlocked, so no later command overtakes them on those tables.
  *
  * A waiting event has no timer in the replicated state. Until it has run, its timer or job is locked like a table.
  */

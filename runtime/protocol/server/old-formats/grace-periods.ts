@@ -51,7 +51,7 @@ export class GracePeriods {
     const { workGraceMinMs, workGraceMaxMs } = this.#limits;
     const beganUnixMs = endsAtUnixMs - (this.#replicated.work.get(workId)?.policy?.timeoutMs ?? 0);
     if (now < this.#stalled.now + this.#stallGraceMs && (isAffected || beganUnixMs < this.#stalled.unixMs)) return true;
-    // A new leader does not know how long there was none, but the worker's outage is no older than its attempt.
+    // A new leader does not know how long the cluster had no leader, but the worker's outage is no older than its attempt.
     const ageMs = this.#began.unixMs - beganUnixMs;
     const graceMs = Math.min(Math.max(RETURN_FACTOR * ageMs, workGraceMinMs), workGraceMaxMs);
     return now < this.#began.now + graceMs && (isAffected || ageMs > 0);

@@ -9,7 +9,7 @@ import type { ServerOutput } from "../server-output.ts";
  * A session in which the leader itself acts as a gateway. The log has no record by which a leader hands a job back,
  * but any gateway may. The request ids of another session belong to its client, so the leader needs a session of its own.
  *
- * It begins with its first request. One that a leader leaves behind expires like any other.
+ * The session begins with its first request. A session that a leader leaves behind expires like any other.
  */
 export class LeaderSession {
   readonly #replicated: ReplicatedState;

@@ -16,15 +16,15 @@ import { LeaderSession } from "./leader-session.ts";
 import { type ParkedGroup, ParkedJobs, type Unanswered } from "./parked-jobs.ts";
 
 /**
- * The leader's job dispatcher for formats 1 and 2 of the log. It delivers attempts to their workers, and ensures that
- * an attempt counts only if a worker could run it. This folder gets no new features: `Dispatcher` has them.
+ * The leader's job dispatcher for formats 1 and 2 of the log. It delivers attempts to their workers, and ensures that an
+ * attempt counts only if a worker could run it. This folder gets no new features: they go into `Dispatcher`.
  *
  * Theory of operation. The replicated state assigns jobs without knowing connections, outages or versions of the
  * schema, and counts every attempt that is not returned. The leader knows these things, and acts with the records that
  * any member applies:
  *
- * - A worker is asked to return an attempt that it cannot read, that has lost much of its time on the way, or whose
- *   slot the handler of a cancelled job still occupies (`recallNotice`).
+ * - A worker is asked to return an attempt if it cannot read the job, if the attempt has lost much of its time on the way,
+ *   or if the handler of a cancelled job still occupies the slot (`recallNotice`).
  * - The leader itself returns the attempts that a gateway was assigned but never received (`LeaderSession`).
  * - A job that came back unread is taken out of the queue until a worker can read it (`ParkedJobs`). So is one whose
  *   result has a version that the service cannot read. The jobs behind it are taken in growing numbers (`Backlog`),
@@ -355,8 +355,8 @@ export class OldDispatcher implements JobLeader {
       this.#couldNotAnswer(session, followed);
     }
     if (outcome.type === "Failed") {
-      // An earlier leader may have sent the notice. Without one, or from a worker that knows it, the text may come from
-      // a caller.
+      // An earlier leader may have sent the notice. If no notice was sent, or the worker knows the notice, the failure text
+      // may come from a caller.
       const mayBeRecalled = followed.isRecalled === true || followed.state === "inherited";
       const knowsNotice = session.isGateway || this.#transcoder.hasNamed(session, attempt.capability);
       const isRecall = mayBeRecalled && !knowsNotice && outcome.problem.endsWith(recallNotice);
@@ -392,7 +392,7 @@ export class OldDispatcher implements JobLeader {
     const { sessions, service } = this.#parts.replicated;
     const problems = this.#problemsOf(followed.attempt.workId);
     followed.isRecalled = true;
-    // Such a worker answers in the version of its job, and may have got it before a rollback.
+    // Such a worker answers in the version of its job, and may have got the job before a rollback.
     const mayAdapt = askedWorkVersions(sessions.get(sessionId)?.capabilities ?? {}) !== undefined;
     if (mayAdapt && problems.isAskedAgain !== true) {
       problems.isAskedAgain = true;
@@ -408,7 +408,7 @@ export class OldDispatcher implements JobLeader {
     return unanswered?.version === this.#parts.replicated.service.version && unanswered.by.includes(sessionId);
   }
 
-  /** Learns from a failure what its worker reads. Returns false if the worker has decoded the job. */
+  /** Learns from a failure which versions the worker reads. Returns false if the worker has decoded the job. */
   #couldNotDecode(session: LiveSession, followed: TrackedAttempt, problem: string): boolean {
     const { attempt } = followed;
     const transcoded = followed.transcoded ?? this.#transcodeFor(session, attempt);
@@ -440,9 +440,9 @@ export class OldDispatcher implements JobLeader {
   }
 
   /**
-   * Whether polls that name no versions keep refusing a job while they complete others of its type and version. An old
-   * worker beside a new one explains that for a while. In the end the job itself is the cause, and its attempts must
-   * count.
+   * Whether polls that name no versions keep refusing a job while they complete others of its type and version. For a while,
+   * an old worker running beside a new one can explain the refusals. If they go on, the job itself is the cause, and its
+   * attempts must count.
    */
   #isOftenOvertaken(problems: JobProblems, capability: string, { version }: TranscodedJob): boolean {
     const doneCount = this.#doneByUnnamed.get(`${version} ${capability}`) ?? 0;
@@ -493,7 +493,7 @@ export class OldDispatcher implements JobLeader {
     if (isTaken && !hasNotices) return { ...attempt, payload: transcoded?.payload ?? attempt.payload, timeout };
     followed.isRecalled = true;
     followed.graceUntil = now + limits.workGraceMinMs;
-    // A worker that does not know the notice lets it wait for a slot, and returns it at its time limit.
+    // A worker that does not know the notice lets the attempt wait for a slot, and returns the attempt at its time limit.
     return {
       workId,
       attempt: attempt.attempt,
@@ -574,7 +574,7 @@ export class OldDispatcher implements JobLeader {
     else this.#transcoder.did(sessionId, transcoded.version);
   }
 
-  /** Whether a job that the leader has taken has come back unread, or would. */
+  /** Whether a job that the leader has taken has come back unread, or would come back unread. */
   #isUnread(attempt: RunningAttempt): boolean {
     if (this.#problems.get(attempt.workId)?.isUnread === true) return true;
     const backlog = this.#backlogs.get(attempt.capability);
@@ -584,7 +584,7 @@ export class OldDispatcher implements JobLeader {
     return true;
   }
 
-  /** Whether the worker that was the last to return a job of this type unread would return this one. */
+  /** Whether this job would be returned by the worker that last returned a job of this type unread. */
   #wouldComeBack(attempt: RunningAttempt, unnamedRead: readonly number[] | undefined): boolean {
     const backlog = this.#backlogs.get(attempt.capability);
     const session = backlog && this.#parts.sessionOf(backlog.sessionId);
@@ -745,7 +745,7 @@ interface TrackedAttempt {
    * from since. `returning`: the leader has proposed to hand it back.
    */
   state: "unsent" | "inherited" | "unconfirmed" | "sent" | "parked" | "returning";
-  /** Until then a record that ends or extends the attempt may be on its way, in monotonic milliseconds. */
+  /** Until this instant, in monotonic milliseconds, a record that ends or extends the attempt may be on its way. */
   graceUntil: number | undefined;
   /** The job as it was sent. */
   transcoded: TranscodedJob | undefined;
@@ -758,7 +758,7 @@ interface TrackedAttempt {
 
 /** What the leader remembers about a job that has come back without an attempt. */
 interface JobProblems {
-  /** Whether its last worker can read no version that can represent it. */
+  /** Whether the job's last worker reads none of the versions that can represent the job. */
   isUnread: boolean;
   parkings: number;
   /** To how many more polls it was offered since it was last parked. */
@@ -781,7 +781,7 @@ interface JobProblems {
 
 /** What the leader expects of the queue of a job type, after a job has come back unread. */
 interface Backlog {
-  /** The worker or gateway that has returned it. */
+  /** The worker or gateway that has returned that job. */
   readonly sessionId: SessionId;
   unnamedRead: readonly number[] | undefined;
   /** The last few jobs whose frames were refused by polls that name no versions. */
@@ -792,7 +792,7 @@ interface Backlog {
   parkedCount: number;
 }
 
-/** The jobs whose attempts an entry has begun, or has ended otherwise than by a cancel. */
+/** The jobs whose attempts an entry has begun, or has ended in any way but a cancel. */
 function mentionedIn(effects: readonly StateEffect[]): ReadonlySet<WorkId> {
   const workIds = new Set<WorkId>();
   for (const effect of effects) {
@@ -818,16 +818,21 @@ const LATE_TRIES_MAX = 3;
  */
 const PARKED_PART = 0.9;
 /**
- * How soon, and to how many polls at a time, a job is offered again that a worker that names no versions could not
- * decode.
+ * When a worker that names no versions cannot decode a job: how soon the job is offered again, and to how many polls at a
+ * time.
  */
 const FIRST_RETRY_MS = 1_000;
 const RETRY_MAX_MS = 300_000;
 const OTHER_POLLS_MAX = 8;
 /** If half of the workers are old, one job in 65,000 meets one of them this often in a row. */
 const OVERTAKEN_MAX = 16;
-/** The leader takes this many jobs from the queue for each that it has just parked, and returns those that can be read. */
+/**
+ * The leader takes this many jobs from the queue for each job that it has just parked, and returns those that can be read.
+ */
 const SWEEP_GROWTH = 4;
 const SWEEP_MAX = 4_096;
-/** The leader's session outlasts its last request by this time, in which a job that it has asked for passes the idle workers. */
+/**
+ * The leader's session outlasts its last request by this time, so that a job that it has asked for can pass the idle
+ * workers.
+ */
 const OWN_IDLE_MS = 1_000;
