@@ -39,7 +39,8 @@ export class DryRunMemory {
   }
 
   /**
-   * Throws the error again if the handler caught it, because such a dry run does not show how the handler would really run.
+   * Throws the error again, because a dry run in which the handler caught the error does not show the handler's real
+   * behaviour.
    */
   rethrow(): void {
     if (this.#error !== undefined) throw this.#error;

@@ -66,8 +66,8 @@ export class RowImport {
 
   /**
    * Returns the stored rows that must be deleted before `rows` are put in order. Such a stored row gives up a unique value
-   * that an earlier one of `rows` takes. Each deleted row is put again as one of `rows`, so handlers see only one change for
-   * it.
+   * that an earlier one of `rows` takes. Each deleted row is put again as one of `rows`, so handlers see a single change per
+   * row.
    */
   conflictingRows(rows: readonly Row[]): readonly Row[] {
     if (this.#uniques.length === 0) return [];

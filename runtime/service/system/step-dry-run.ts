@@ -153,7 +153,7 @@ export class StepDryRun {
    * versions.
    */
   #checkOrder(migrationStep: StepDefinition, name: string): void {
-    // A new store has only the rows of `versionChanged`.
+    // A new store has only the rows that `versionChanged` has written.
     if (migrationStep.active === this.#change.to || !this.#usedByHandler.has(name) || this.#seen.sums.bytes === 0)
       return;
     const advice = `go to version ${migrationStep.active} first, with oldestVersion and hawser upgrade --to ${migrationStep.active}`;
