@@ -9,7 +9,7 @@ import type { FindUser } from "./visitor.ts";
 /** Something that stays open after its access check: a connection, a watch over HTTP, or a poll. */
 export interface Reviewable {
   readonly identified: IdentifiedClient;
-  /** `undefined` for a client with a key, whose connection its transport closes if necessary. */
+  /** `undefined` for a client that has a key. The transport closes such a client's connection if necessary. */
   readonly proof: Proof | undefined;
   /** The job types that it runs; `undefined` until a connection has had a handshake. */
   work: readonly string[] | undefined;
@@ -25,7 +25,7 @@ export interface ReviewLimits {
 /** The time of a server, or of the simulator, in monotonic milliseconds. */
 export interface ReviewClock {
   now(): number;
-  /** Returns a function that stops the wait. */
+  /** The server's limits on stays, which are the open connections, watches and polls (see `Reviewable`). */
   after(delayMs: number, run: () => void): () => void;
 }
 
@@ -65,14 +65,14 @@ export class AccessReviews {
     this.#limits = limits;
   }
 
-  /** Grows with each `review`, so that a request can tell whether its check came before one. */
+  /** Grows with each `review`, so that a request can tell whether its check ran before the latest review. */
   get reviewCount(): number {
     return this.#reviewCount;
   }
 
   /**
-   * Notes a function that serves the HTTP API. It gets the same token again and again there, so its tokens cannot be
-   * single-use.
+   * Registers a function that finds the users of the HTTP API. HTTP callers send the same token with every request, so this
+   * function's tokens cannot be single-use.
    */
   addRepeatable(user: FindUser | undefined): void {
     this.#repeatable.add(user);
@@ -137,7 +137,10 @@ export class AccessReviews {
     for (const stay of this.#all) this.leave(stay);
   }
 
-  /** Earlier releases checked the token of a connection once, so programs without rules may have single-use tokens. */
+  /**
+   * Whether the token is checked again. Earlier releases checked a connection's token only once, so programs without rules
+   * may have single-use tokens.
+   */
   #rechecks(proof: Proof | undefined): proof is Proof {
     if (proof === undefined) return false;
     return proof.recheck ?? (this.#gate.hasRules || this.#repeatable.has(proof.source));

@@ -31,8 +31,8 @@ export function checkAdmissionRules(
 }
 
 /**
- * Checks the option `workers`. Throws `InvalidArgumentError`, also if the service has rules: nothing would enforce the
- * list then.
+ * Checks the option `workers`. Throws `InvalidArgumentError` if the list is invalid, or if the service has rules, because
+ * nothing would enforce the list then.
  */
 export function checkWorkers(workers: readonly string[], hasRules: boolean): readonly string[] {
   if (!Array.isArray(workers) || !workers.every((name) => typeof name === "string")) {
@@ -93,8 +93,8 @@ export interface Proof extends Pick<WebSocketUser, "claims" | "recheck"> {
 }
 
 /**
- * The proof behind each identity that a transport reports. Through this map it reaches the gate even if a program wraps
- * the transport.
+ * The proof behind each identity that a transport reports. Through this map the proof reaches the gate even if a program
+ * wraps the transport.
  */
 export const proofs: WeakMap<ClientIdentity, Proof> = new WeakMap();
 

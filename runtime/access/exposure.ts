@@ -54,7 +54,7 @@ export function assertProtected(reach: Reach, given: Protection): void {
 
 /**
  * Whether other machines can reach a listener without authentication. `address`: where the server actually listens.
- * Throws `InvalidArgumentError` if this is the case and not wanted.
+ * Throws `InvalidArgumentError` if they can and the options do not allow that.
  */
 export function checkExposure(
   transport: { readonly authenticatesClients: boolean },
@@ -97,8 +97,8 @@ export function exposureProblem(
 }
 
 /**
- * Why a server that calls itself local may not serve a socket with this address of its own; `undefined` if it may. Frameworks
- * listen at all addresses by default, which must not open a server to everybody without its knowledge.
+ * Why a server that is declared local may not serve a socket with this local address; `undefined` if it may. Frameworks
+ * listen at all addresses by default, and that default must not expose the server to everybody unnoticed.
  */
 export function strayProblem(socketAddress: string | undefined, serverAddress: string): string | undefined {
   if (socketAddress === undefined || isLoopback(socketAddress) || !isOnLoopback(serverAddress)) return undefined;

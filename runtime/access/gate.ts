@@ -37,7 +37,7 @@ export interface IdentifiedClient extends DerivedIdentity {
 
 /**
  * Why a client is not admitted. `undecided`: a later attempt may pass, and only the operator sees `error`. `isOfRule`:
- * the service has thrown it, and not a source of claims. `lacksState`: no rule was asked, and nothing has failed.
+ * the error came from the service, not from a source of claims. `lacksState`: no rule was asked, and nothing has failed.
  */
 export type Denial =
   | { readonly type: "forbidden"; readonly reason: string }
@@ -204,7 +204,7 @@ export class Gate {
     try {
       text = callerText(owner, guard.encode(claims, version));
     } catch (error) {
-      // The caller knows its claims, but not the message that carries them.
+      // The caller knows its claims but not the message that carries them, so the error text leaves that message out.
       return unfit(`do not fit the schema: ${textOfThrown(error).replace("WireError: ClaimsOfCaller.claims.", "")}`);
     }
     const length = Buffer.byteLength(text);

@@ -67,9 +67,9 @@ export function parseForwardedAddress(entry: string): string | undefined {
 }
 
 /**
- * Whether a peer's page may connect. Programs send no origin, and may. Without named origins, a page of this machine
- * may connect to this machine. A comparison of the origin with the header `Host` would not be enough: anybody can make
- * a name resolve to 127.0.0.1, and controls both. Behind a proxy, `Host` is often set by the proxy, and an origin
+ * Whether a peer's page may connect. Programs send no origin, and are admitted. Without named origins, a page of this
+ * machine may connect to this machine. A comparison of the origin with the header `Host` would not be enough: anybody can
+ * make a name resolve to 127.0.0.1, and controls both. Behind a proxy, `Host` is often set by the proxy, and an origin
  * `localhost` means the peer's own machine.
  */
 export function isOriginAdmitted({ origin, headers }: Visitor, origins: readonly string[], proxies: number): boolean {

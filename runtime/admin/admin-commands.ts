@@ -71,7 +71,7 @@ export function rowsToPut(body: string, parameters: URLSearchParams, json: State
  */
 export function operatorOf(parameters: URLSearchParams): string {
   const name = parameters.get("operator") ?? "operator";
-  // The log has 255 bytes for it, and a character takes up to four.
+  // The log has 255 bytes for the name, and a character takes up to four.
   if (/^\P{C}{1,60}$/u.test(name)) return name;
   throw new InvalidArgumentError("the operator's name must have 1 to 60 printable characters");
 }

@@ -144,7 +144,7 @@ export interface Readiness {
   readonly problem?: string;
 }
 
-/** The answer of `/healthz`. It contains no names either. */
+/** The answer of `/healthz`. Like that of `/readyz`, it contains no names. */
 export interface Health {
   readonly phase: MemberStatus["phase"];
   /** How far the member has come, while it loads its state. */
@@ -229,11 +229,14 @@ export type SortKey =
   | "owner"
   | "address";
 
-/** The answer of `/api/leader`. Commands of later releases read it, so its fields stay. */
+/** The answer of `/api/leader`. The commands of later releases read this answer, so its fields must not change. */
 export interface LeaderAnswer extends Pick<MemberStatus, "memberId" | "phase" | "leader"> {
   readonly isLeader: boolean;
   readonly isRetired: boolean;
-  /** The name of the service's schema, and the id of its data, which a restored copy shares; `null` if the log has none. */
+  /**
+   * The name of the service's schema, and the id of the service's data (a restored copy has the same id); `null` if the log
+   * has none.
+   */
   readonly service?: string | null;
   readonly storeId?: string | null;
   /** Equal on the members that share a log at present, and different on all others; `null` if it is not known. */

@@ -32,7 +32,7 @@ export interface AdminOptions {
    * the request, and warns once.
    */
   readonly localOnly?: boolean | undefined;
-  /** Receives the warning that `localOnly` describes. Default: none, and it is emitted as a process warning. */
+  /** Receives the warning that `localOnly` describes. Default: none, and the warning is emitted as a process warning. */
   readonly logger?: Logger | undefined;
   /**
    * The token that allows taking backups, which hold all data, and upgrading or retiring the service. It has the same

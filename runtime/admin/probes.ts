@@ -19,8 +19,8 @@ export class Probes {
   }
 
   /**
-   * A start that hangs is unhealthy, because a restart may help. A member that has started is not: without a snapshot from
-   * the others it could not start again.
+   * A start that hangs is unhealthy, because a restart may help. A member that has started stays healthy, because it could
+   * not start again without a snapshot from the others.
    */
   healthz(): Answer {
     const { phase, loading, appliedIndex } = this.#server.status();

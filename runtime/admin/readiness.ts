@@ -63,7 +63,7 @@ function loadProblem({ loading, lacksSnapshot = false, appliedIndex }: ServerSta
   return parts.join(", ");
 }
 
-/** A member that leads although it has diverged is the only one, so no other could serve better. */
+/** A diverged member that leads stays ready, because it is the only member, so no other could serve better. */
 function divergenceProblem({ divergedIndex, leadership }: ServerStatus): string | undefined {
   if (divergedIndex === undefined || leadership.role === "leader") return undefined;
   return `the member has diverged at entry ${divergedIndex}, so it does not lead. Start it again while another one leads, or with the code that answered; as the last resort with acceptDivergence: ${divergedIndex}`;

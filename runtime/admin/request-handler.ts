@@ -106,7 +106,8 @@ export class RequestHandler {
       return { ...refusal(400, "a request must not have a body"), headers: { Connection: "close" } };
     }
     if ((headersDistinct["host"]?.length ?? 0) > 1) return refusal(400, "the request has more than one header Host");
-    // HAProxy's checks have no `Host`. The rule is against foreign pages, and every browser sends it.
+    // HAProxy's checks have no `Host`, and are let through: the rule guards against foreign pages, and browsers always send
+    // `Host`.
     if (this.#isLocal && host !== undefined && !namesThisMachine(host)) {
       return refusal(421, "the header Host, or the URL, does not name this machine: ask localhost or 127.0.0.1");
     }

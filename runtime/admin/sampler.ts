@@ -84,7 +84,7 @@ class Moment {
     return sums;
   }
 
-  /** Metrics of the process have no attribute `member`. Other members may run in the same process. */
+  /** Metrics of the process have no attribute `member`. Those of other members in the same process are left out. */
   #isWanted({ member = this.#memberId, ...own }: Attributes, values: readonly string[] | undefined): boolean {
     return (
       member === this.#memberId && (values === undefined || Object.values(own).some((own) => values.includes(own)))

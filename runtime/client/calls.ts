@@ -152,7 +152,7 @@ function extrasOf(type: Call["type"], options: SubmitOptions, ofGateway?: CallEx
   return Object.assign({}, ofGateway, { idempotencyKey, caller });
 }
 
-/** What few calls have: a signal of their caller, and a measurement. */
+/** The parts that only a few calls have: the caller's abort signal, and a measurement. */
 class Attachment {
   /** Stops listening to the signal. */
   readonly release: (() => void) | undefined;

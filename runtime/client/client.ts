@@ -254,8 +254,8 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
 
   /**
    * Calls `listener` with the state of a query at each change, until you call `stop` or close the client. Unlike a loop
-   * over `watch` it continues after an error: the query runs again when something changes that the query or its access
-   * rule has read.
+   * over `watch` it continues after an error: the query runs again after a change to any data that it or its access rule has
+   * read.
    *
    * Throws `InvalidArgumentError` for a wrong query, and without the option `consistentWatches`.
    *

@@ -26,7 +26,7 @@ export interface ClientCodec {
   readonly queryResult?: PayloadDecoder<unknown> | undefined;
   /** Decodes the payloads of `serverRequests`. */
   readonly serverRequest?: PayloadDecoder<unknown> | undefined;
-  /** Decodes the jobs that the handlers of the option `work` take. `versions`: those of the schema that it reads. */
+  /** Decodes the jobs that the handlers of the option `work` take. `versions`: the schema versions that the decoder reads. */
   readonly work?:
     | (PayloadDecoder<unknown> & {
         readonly versions?: readonly number[] | undefined;

@@ -275,7 +275,10 @@ function members(value: ConnectOptions["members"], transport: Transport): readon
   return memberList(value, transport.checkAddress);
 }
 
-/** A page asks for a longer session, because browsers freeze hidden ones. Version 1 of the protocol cannot ask. */
+/**
+ * The default session timeout of a page. A page asks for a longer session, because browsers freeze hidden pages. Version 1
+ * of the protocol cannot ask.
+ */
 function pageTimeoutMs(protocolVersionMax: ProtocolVersion): number | undefined {
   return "document" in globalThis && protocolVersionMax > 1 ? limits.pageSessionTimeoutMs : undefined;
 }

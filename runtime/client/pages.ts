@@ -83,7 +83,7 @@ type Open = (bounds: Bounds, changed: () => void) => Page["watch"];
 
 /**
  * Each page is a watch between two fixed cursors, and begins where the one before it ends. All watches show one moment,
- * so each row is in exactly one page. A new page has no end at first, and gets the one that its answer names.
+ * so each row is in exactly one page. A new page has no end at first, and then gets the end cursor from its answer.
  *
  * Pages that have grown are split, and pages that have shrunk are joined. The old ones stay until their successors have
  * loaded, so the list is current meanwhile. The number of pages has a limit, which only `more` raises. Beyond it the
@@ -95,7 +95,10 @@ class PageChain implements LiveList<PageAnswer> {
   readonly #listener: (state: PagesState<PageAnswer>) => void;
   /** All of these have loaded. */
   #pages: Page[] = [];
-  /** The pages that will replace `count` pages from the position `at` on. Those had `rows` rows when these were opened. */
+  /**
+   * The pages that will replace `count` pages from the position `at` on. The old pages had `rows` rows when the new ones
+   * were opened.
+   */
   #change: { readonly at: number; readonly count: number; readonly rows: number; readonly pages: Page[] } | undefined;
   #rowsWanted: number;
   #pagesMax = SPARE_PAGES;

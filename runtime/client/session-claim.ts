@@ -55,8 +55,8 @@ export class SessionClaim {
 /** The newest claim of each session, in the order of their last saves. */
 const claims = new Map<SessionId, SessionClaim>();
 /**
- * An upper bound for the reserved ids of all sessions that were dropped from `claims`. Ids may be skipped, so it is
- * safe for each.
+ * An upper bound for the reserved ids of all sessions that were dropped from `claims`. Ids may be skipped, so one bound is
+ * safe for all of them.
  */
 let forgottenBefore: RequestId = 1;
 /** Bounds the memory of a process that keeps creating sessions: a claim takes about 300 bytes. */

@@ -52,9 +52,9 @@ const tabs = new Map<string, Promise<Tab>>();
 /**
  * The session of this page under one name.
  *
- * Browsers copy the `sessionStorage` of a tab, and restore old states of it. So it holds only an id. The token is in a
- * database that all tabs share, so that it is always the newest one. A lock that ends with the page tells whether another
- * tab has the session.
+ * Browsers copy the `sessionStorage` of a tab, and restore old states of it. So `sessionStorage` holds only an id. The token
+ * is in a database that all tabs share, so that it is always the newest one. A lock that ends with the page tells whether
+ * another tab has the session.
  */
 class Tab {
   readonly #name: string;
@@ -172,7 +172,10 @@ function hold(lock: string): Promise<boolean> {
   });
 }
 
-/** Resolves when the data would survive a crash of the browser. An old token would lead to results of earlier commands. */
+/**
+ * Resolves when the data would survive a crash of the browser. With an old token, new commands would get the results of
+ * earlier ones.
+ */
 function inDatabase<Result>(
   mode: "readonly" | "readwrite",
   use: (sessions: Store) => Request<Result>,

@@ -79,7 +79,10 @@ export class Watches {
     return subscriber;
   }
 
-  /** Calls a listener after the present step, because it may call the client. An error of one does not stop the others. */
+  /**
+   * Calls a listener after the present step, because the listener may call the client. If it throws, the other listeners
+   * still run.
+   */
   later(tell: () => void): void {
     if (this.#untold.has(tell)) return;
     this.#untold.add(tell);
@@ -112,9 +115,7 @@ export class Watches {
     return this.#lastWatchId;
   }
 
-  /**
-   * Ends a loop, which throws `error` if there is one. A subscription shows the error, and continues if it `isKept`.
-   */
+  /** Ends a loop, which throws `error` if there is one. A subscription shows the error, and continues if `isKept` is true. */
   end(watchId: WatchId, error?: Error, isKept = false): void {
     const state = this.#subscribers.get(watchId)?.[0].state;
     // A watch that exceeds a quota is retried, and its last answer is better than none meanwhile.

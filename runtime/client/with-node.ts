@@ -26,7 +26,7 @@ export function transportOf({
   transport,
   curve,
 }: Pick<ConnectOptions, "transport" | "curve" | "protocolVersionMax">): Transport {
-  // Without the servers' key the client might be talking to an impostor.
+  // `serverKey` is required, because without it the client might be talking to an impostor.
   if (curve === undefined || checkCurveOptions(curve).serverKey !== undefined)
     return resolveTransport(transport, curve);
   throw new InvalidArgumentError(

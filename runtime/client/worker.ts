@@ -58,7 +58,7 @@ export type BytesResult<Bytes> = Bytes | void | KeptLiterals;
 
 /**
  * No value has this type. TypeScript checks a handler without parameters before it knows the codec, as if its result were
- * bytes. This type makes it keep the literals of `{ type: "Charged" }` then, which it would widen to `string`.
+ * bytes. This type stops TypeScript from widening the literals of `{ type: "Charged" }` to `string` in that case.
  */
 export type KeptLiterals = { readonly [field: string]: Literal } & { readonly impossible: never };
 
@@ -161,7 +161,8 @@ export class Worker {
   readonly #running = new Map<WorkRequest, AbortController>();
   readonly #workMax: number;
   /**
-   * The newest results by job, oldest first. The leader sends a job again if it cannot read the version of its result.
+   * The newest results by job, oldest first. They are kept because the leader sends a job again if it cannot read the
+   * version of the result.
    */
   readonly #results = new Map<number, { readonly attempt: number; readonly result: Uint8Array }>();
   /** Lets handlers run. They wait until `connect` has resolved, because they may use its result. */

@@ -96,8 +96,8 @@ export interface ConsensusEngine {
    */
   expectPause?(forMs: number): void;
   /**
-   * @internal A text that is equal for the members that share a log at present, and differs for all others, also for a
-   * restored copy. `undefined` until it is known.
+   * @internal A text that is equal for the members that share a log at present, and differs for all others, including those
+   * of a restored copy. `undefined` until it is known.
    */
   readonly logId?: string | undefined;
   /** @internal Distinguishes a copy of the store from the original. */
@@ -144,13 +144,14 @@ export interface Application {
    */
   onFatal(error: Error): void;
   /**
-   * An entry that an earlier process of this member could not apply, or 0. An engine that can choose among snapshots asks
-   * once at its start, when `notes` can be read, and then begins with a snapshot that contains the entry if there is one.
+   * Returns the index of an entry that an earlier process of this member could not apply, or 0. An engine that can choose
+   * among snapshots asks once at its start, when `notes` can be read, and then begins with a snapshot that contains the
+   * entry if there is one.
    */
   refusedIndex?(): Promise<number>;
   /**
-   * Whether a snapshot of the present state may be loaded only if an entry follows it, because it lacks the time of its last
-   * entry. An engine asks at the beginning of `saveSnapshot`. Default: `true`.
+   * Whether a snapshot of the present state lacks the time of its last entry, and so may be loaded only if an entry follows.
+   * An engine asks at the beginning of `saveSnapshot`. Default: `true`.
    */
   snapshotNeedsEntry?(): boolean;
   /**

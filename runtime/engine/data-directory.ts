@@ -45,8 +45,8 @@ export function freeBytesOf(stats: Pick<StatsFs, "type" | "bavail" | "bsize"> & 
 }
 
 /**
- * Whether an error is a lack of descriptors, space, memory or permission. It says nothing about the data, and may be
- * temporary.
+ * Whether an error is a lack of descriptors, space, memory or permission. Such an error says nothing about the data, and may
+ * be temporary.
  */
 export function isShortage(error: unknown): boolean {
   return shortages.has(errorCodeOf(error));

@@ -74,8 +74,8 @@ async function lockByFlags(directory: string): Promise<DirectoryLock> {
       if (flag === undefined) continue;
       const holder = await findRival(address, flag.name);
       if (holder !== undefined) throw inUse(directory, holder);
-      // Another starting process may have found this flag after its file was created but before it listened. It
-      // would then have taken the flag for dead and removed it.
+      // Another starting process may have found this flag after its file was created but before the socket listened. That
+      // process would then have taken the flag for dead and removed it.
       const path = join(directory, flag.name);
       const raised = statSync(path, { throwIfNoEntry: false });
       if (raised !== undefined) {
@@ -131,7 +131,8 @@ async function raiseFlag(address: SocketAddress): Promise<Flag | undefined> {
     throw unusable(address.directory, problem, error);
   }
   const path = join(address.directory, name);
-  // Every user who can reach the directory may ask, because otherwise a dead flag of root would block its owner.
+  // Every user who can reach the directory may connect. Otherwise a dead flag left by root would block the directory's
+  // owner.
   await chmod(path, 0o666).catch(ignore);
   // Closing the server removes the socket's file only by the path at which it began to listen, which may be gone.
   return { name, state, lower: () => close(server).then(() => rm(path, { force: true }).catch(ignore)) };

@@ -34,7 +34,7 @@ export class EntryDelivery {
   }
 
   /**
-   * Index of the last entry that the application received. The application may still be handling it, or storing a
+   * Index of the last entry that the application received. The application may still be handling that entry, or storing a
    * snapshot after it.
    */
   get deliveredIndex(): number {

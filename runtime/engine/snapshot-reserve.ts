@@ -14,7 +14,7 @@ export class SnapshotReserve {
     return this.#kept?.freed;
   }
 
-  /** Reserves the space until `free`. If no snapshot is being saved, it waits only briefly for one. */
+  /** Reserves the space until `free`. If no snapshot is being saved, the reservation waits only briefly for one to begin. */
   keep(isSaving: () => boolean): void {
     if (this.#kept !== undefined || performance.now() < this.#ignoredUntil) return;
     let free = () => {};

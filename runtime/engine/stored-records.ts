@@ -161,7 +161,7 @@ export function decodeIdentity(bytes: Uint8Array): string {
   return storeId;
 }
 
-/** The same index always gives the same bytes, because appends compare them. */
+/** The same index always gives the same bytes, because appends compare these bytes. */
 export function encodeHead(index: number): Uint8Array {
   return encodeStoreMessage({ type: "StoredHead", index, checksum: checksumOf([index]) }, formatVersion);
 }

@@ -94,7 +94,7 @@ export class ActiveVersion {
   }
 }
 
-/** Whether the cluster has refused a request, whose caller would then not retry it. */
+/** Whether the cluster has refused a request. The caller would not retry after such an error. */
 function isRefusal(error: unknown): boolean {
   if (!isRequestError(error) || error.outcome !== "not-applied" || error.cause === "Migrating") return false;
   return error.code === "ERR_INVALID_REQUEST" || error.code === "ERR_FORBIDDEN";

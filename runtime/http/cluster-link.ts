@@ -120,7 +120,7 @@ export class ClusterLink {
 
 /**
  * The session of a member that has died must end soon, because it may still be given jobs. An attempt to connect is
- * short, so that the pauses between its rounds stay short while the cluster starts.
+ * short, so that the pauses between rounds of attempts stay short while the cluster starts.
  */
 const SESSION = {
   capabilities: { client: gatewayClient },

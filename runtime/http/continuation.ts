@@ -5,7 +5,7 @@ export function awaitsContinue(response: ServerResponse): void {
   waiting.add(response);
 }
 
-/** Asks the caller for the body, if it waits for that. */
+/** Sends `100 Continue` if the caller is waiting for it before it sends the body. */
 export function askForBody(response: ServerResponse): void {
   if (waiting.delete(response)) response.writeContinue();
 }

@@ -101,7 +101,7 @@ function streamOf(
     sending.end();
     controller.close();
   };
-  // A closure would keep `first` for as long as the stream lasts.
+  // `bind` is used because a closure would keep `first` for as long as the stream lasts.
   return new ReadableStream({ start: begin.bind(undefined, first), pull, cancel }, { highWaterMark: 0 });
 }
 

@@ -50,8 +50,8 @@ export class HttpApi implements AsyncDisposable {
     exchangeByFetch(request, peer, (incoming) => this.#responder.answer(incoming));
 
   /**
-   * Answers a request of Node's server, and never rejects. It is a middleware of Express too: if there is `next`, it
-   * gets the requests for other paths. No earlier middleware may read the body.
+   * Answers a request of Node's server, and never rejects. It is a middleware of Express too: if `next` is given, requests
+   * for other paths are passed to `next`. No earlier middleware may read the body.
    */
   readonly handle = async (request: IncomingMessage, response: ServerResponse, next?: () => unknown): Promise<void> => {
     if (next !== undefined && !this.#responder.routes.owns(request.url ?? "")) await next();
@@ -63,7 +63,8 @@ export class HttpApi implements AsyncDisposable {
 
   /**
    * Starts an HTTP server for the API. Resolves with the address, which has the actual port. Rejects with
-   * `ListenError`, or with `InvalidArgumentError`, also if other machines could call without users or without TLS.
+   * `ListenError`, or with `InvalidArgumentError` if an option is wrong or other machines could call without users or
+   * without TLS.
    */
   async listen(options: ListenOptions): Promise<string> {
     checkKeys(options, ["address", "tls"], "the options of listen");

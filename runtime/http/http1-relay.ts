@@ -5,8 +5,7 @@ import type { TLSSocket } from "node:tls";
 import { headersOf } from "./node-exchange.ts";
 
 /**
- * Relays an HTTP/2 request as HTTP/1.1, over an in-memory connection whose other end `serve` gets, and passes the
- * answer back.
+ * Relays an HTTP/2 request as HTTP/1.1, and passes the answer back. `serve` gets the other end of the in-memory connection.
  *
  * Programs are promised a real `IncomingMessage` and `ServerResponse`. Those of Node's compatibility API only look
  * alike: Express replaces their prototypes and then crashes the process, `Host` is missing, and a header such as

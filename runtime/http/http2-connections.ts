@@ -85,7 +85,8 @@ export class Http2Connections {
 
   #admit(stream: ServerHttp2Stream): void {
     const connection = stream.session && this.#connections.get(stream.session);
-    // A connection holds no more streams than are free, and always one, so a few connections cannot shut the others out.
+    // A connection may hold only as many streams as are still free, but always at least one. So a few connections cannot
+    // shut the others out.
     if (connection === undefined || connection.streamCount >= Math.max(1, limits.httpStreamsMax - this.#streamCount)) {
       stream.close(constants.NGHTTP2_REFUSED_STREAM);
       return;

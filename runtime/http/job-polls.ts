@@ -133,7 +133,8 @@ export class JobPolls {
       void this.handBack([job]);
       return;
     }
-    // A leader of an earlier release would send the job straight back. Meanwhile it sends those behind it.
+    // A leader of an earlier release would send the job straight back, so it is held here while the leader sends the jobs
+    // behind it.
     this.#kept.add(job);
     setTimeout(
       () => this.#kept.delete(job) && this.handBack([job]),
@@ -180,7 +181,10 @@ export class JobPolls {
     await this.#tell(gateway);
   }
 
-  /** A poll that has named its versions comes first, because another may be unable to decode the job. */
+  /**
+   * Gives the job to a poll, and returns whether one took it. A poll that has named its versions comes first, because other
+   * polls may be unable to decode the job.
+   */
   #give(job: TakenJob): boolean {
     let frames: Map<string, Uint8Array | undefined> | undefined;
     for (const poll of this.#named) {
@@ -236,7 +240,7 @@ export class JobPolls {
     return readsNotice(this.#capability, { named, hasUnnamed: this.#named.size < this.#polls.size });
   }
 
-  /** Whether the leader does not know that a poll reads what this one reads. */
+  /** Whether this poll reads versions that the leader has not been told about. */
   #isNews({ versions }: Poll): boolean {
     const known = this.#declared === undefined ? undefined : readsIn(this.#declared);
     if (known === undefined) return true;
@@ -291,10 +295,7 @@ export class JobPolls {
 const WITHDRAW_AFTER_MS = 1_000;
 /** How long a job that no poll reads stays here, if the leader cannot hold it back. */
 const UNREAD_KEPT_MS = 1_000;
-/**
- * How long a job waits here for the next poll of a worker. Jobs with less time left than the second constant do not
- * wait.
- */
+/** How long a job waits here for the next poll of a worker. Jobs with less time left than the next constant do not wait. */
 const SPARE_KEPT_MS = 50;
 const SPARE_TIMEOUT_MIN_MS = 1_000;
 /** A job that waits follows the cluster's answer within this time. */

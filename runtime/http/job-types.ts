@@ -26,7 +26,7 @@ export class JobTypes {
     if (kind !== named) throw new Problem(403, "ERR_FORBIDDEN", `job ${workId} is not of the type ${named}`);
   }
 
-  /** This member may lag behind the one that handed out the job. */
+  /** Asks the leader for the job's type, because this member may lag behind the one that handed out the job. */
   async #kindAtLeader(workId: number): Promise<string | undefined> {
     await this.#catchUp.hasAdvanced();
     return this.#route.kindOf(workId);

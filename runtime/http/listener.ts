@@ -90,7 +90,7 @@ export class HttpListener {
     return this.#http instanceof TlsServer;
   }
 
-  /** `check` may throw to prevent it. Rejects with `ListenError`. */
+  /** Starts listening. `check` may throw to prevent that. Rejects with `ListenError`. */
   async listen(check: (reach: Reach) => void): Promise<void> {
     const place = await resolveHttpAddress(this.#place).catch((error: unknown) => {
       throw listenError(this.#address, error);

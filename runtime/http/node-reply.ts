@@ -118,7 +118,7 @@ class NodeOutlet implements Outlet {
 }
 
 /**
- * Kept for each HTTP/2 session. Its streams share the connection, so one may wait a long time while the caller reads
- * the others.
+ * Stored per HTTP/2 session, because its streams share the connection, so one stream may wait a long time while the caller
+ * reads the others.
  */
 const longAnswerMovedAt = new WeakMap<object, number>();

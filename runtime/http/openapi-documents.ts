@@ -1,6 +1,9 @@
 import type { CheckedHttpApiOptions } from "./options.ts";
 
-/** The OpenAPI documents that an API serves. The generated ones do not know where they are served, and whether callers need tokens. */
+/**
+ * The OpenAPI documents that an API serves. They add what the generator cannot know: where the API is served, and whether
+ * callers need tokens.
+ */
 export class OpenApiDocuments {
   readonly #options: CheckedHttpApiOptions;
   readonly #made = new Map<number | undefined, Uint8Array>();

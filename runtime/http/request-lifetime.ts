@@ -1,11 +1,11 @@
 import type { Problem } from "./problem.ts";
 
-/** A promise if the member must catch up before it knows the reason. It never rejects. */
+/** The reason for a refusal, or a promise of it if the member must catch up first. The promise never rejects. */
 type Refusal = Problem | Promise<Problem>;
 
 /**
- * The lifetime of a watch or a poll. An `AbortController` would make a signal, an event, and an error with a stack,
- * which cost more than the rest of a poll.
+ * The lifetime of a watch or a poll. It is not an `AbortController`, because that would create a signal, an event, and an
+ * error with a stack, which cost more than the rest of a poll.
  */
 export class RequestLifetime {
   #listeners: (() => void)[] | undefined = [];

@@ -43,7 +43,7 @@ export class Routes {
         if (flow.kind !== kind) continue;
         for (const name of namesOf(flow)) this.#fixed.set(`/${folder}/${name}`, { type, flow });
       }
-      // The name of a message begins with a capital, so it never takes this path.
+      // The name of a message begins with a capital, so no message's route collides with this path.
       if (flow.kind === "command" && hasBatches) this.#fixed.set("/commands/batch", { type: "batch" });
       if (flow.kind === "work")
         for (const type of BATCH_VERBS) this.#fixed.set(`/work/${flow.ask}/${type}`, { type, flow });
@@ -123,7 +123,10 @@ export class Routes {
 /** The beginning of a target that is a whole URL, with its host. */
 export const wholeUrl: RegExp = /^https?:\/\/([^/?]*)/i;
 
-/** The version in `/commands/v2/Put` and in `/openapi.v2.json`. Names of messages begin with a capital, so none looks like it. */
+/**
+ * The version in `/commands/v2/Put` and in `/openapi.v2.json`. Names of messages begin with a capital, so none looks like a
+ * version.
+ */
 const VERSION =
   /(?<=^\/(?:commands|queries|watch|work))\/v([1-9]\d{0,9})(?=\/)|(?<=^\/openapi)\.v([1-9]\d{0,9})(?=\.json$)/;
 

@@ -7,8 +7,8 @@ import type { Quota } from "./quotas.ts";
 import type { Attempt, Route } from "./routes.ts";
 
 /**
- * Keeps attempts alive whose workers must report again, because the rules that admit a worker read a table that a
- * migration has locked. This member requests the extension in its own name, because it cannot authorize the worker.
+ * Keeps attempts alive while their workers wait to report again. That happens when a migration has locked a table that the
+ * rules need to admit a worker. This member requests the extension in its own name, because it cannot authorize the worker.
  */
 export class WaitingReports {
   readonly #route: GatewayRoute;
@@ -61,7 +61,7 @@ export class WaitingReports {
   }
 }
 
-/** These callers share one account for their bodies, because the rules that would name their own cannot run. */
+/** These callers share one account for their bodies, because the rules that would name each caller's account cannot run. */
 const ACCOUNT = "waiting reports";
 /** Longer than the pause of a worker whose backoff has doubled a few times. */
 const EXTENSION_MS = 30_000;

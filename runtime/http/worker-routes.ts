@@ -58,7 +58,10 @@ export class WorkerRoutes {
   readonly #parts: WorkerRouteParts;
   readonly #queues = new Map<string, JobTypeQueue>();
   readonly #transcode: Transcode;
-  /** The attempts that went to workers which have named their versions, and so can read them. The leader knows only that some polls have. */
+  /**
+   * The attempts that went to workers which have named their versions, and so can read them. The leader knows only that some
+   * polls have named versions.
+   */
   readonly #named = new RecentMap<number, number>(limits.httpBegunJobsMax);
   /** The names of this API's reservations begin with this text, and no others do. */
   readonly #prefix = `${randomUUID()}.`;
@@ -97,7 +100,7 @@ export class WorkerRoutes {
     });
   }
 
-  /** Each job that is asked for counts as a request that waits, and so does each that is reserved. */
+  /** Each requested job counts as one waiting request, and so does each reserved job. */
   async reserve(kind: string, polling: Polling, lifetime: RequestLifetime): Promise<Reply> {
     const { account } = polling.caller;
     const { allowances } = this.#parts;
@@ -297,7 +300,10 @@ export class WorkerRoutes {
 
 const NO_CONTENT: Reply = { status: 204, headers: {} };
 
-/** Other combined jobs get no such header, because a proxy in front of a released worker may refuse its length. */
+/**
+ * Returns the header with a combined job's part keys. Other combined jobs get no such header, because a proxy in front of a
+ * released worker may refuse its length.
+ */
 function partKeysHeader({ workId, partKeys }: TakenJob): string {
   const text = JSON.stringify(partKeys);
   if (text.length <= PART_KEYS_LENGTH_MAX) return text;

@@ -3,8 +3,8 @@ import type { Transport } from "../transport/transport.ts";
 /** A transport whose connections can be ended from outside. */
 export interface DroppableTransport extends Transport {
   /**
-   * Makes the client treat its connection as lost, so it reconnects and retries its calls. After `disconnect()` they
-   * would fail.
+   * Makes the client treat its connection as lost, so it reconnects and retries its calls. `disconnect()` would make the
+   * calls fail instead.
    */
   drop(reason: string): void;
 }

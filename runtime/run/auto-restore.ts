@@ -29,8 +29,8 @@ export async function autoRestore(
   { settings, certificates, log, signal, oldestVersion }: RestoringServer,
 ): Promise<void> {
   const target = targetOf(settings, certificates);
-  // The server's own start waits longer for an unreachable store, and gives a better error. But it must not create a
-  // store then.
+  // The server's own start waits longer for an unreachable store, and gives a better error. But that start must not create a
+  // store.
   if (await target.hasData().catch((error) => mustExist(settings) || Promise.reject(error))) return;
   const say = (text: string) => log.info({ event: "restoring" }, text);
   const archive = new Archive(to, key, (problem) => say(`Trying again: ${problem}`));

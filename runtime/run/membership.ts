@@ -22,7 +22,10 @@ export async function membershipOf(
   return { memberId: "node-1", address: settings.text("address") ?? "", engine };
 }
 
-/** The permission to start empty expires by itself, so it cannot be forgotten in a deployment. */
+/**
+ * Whether the store must exist already. The permission to start empty expires by itself, so it cannot be forgotten in a
+ * deployment.
+ */
 export function mustExist(settings: Settings): boolean {
   const until = settings.text("createUntil");
   const untilUnixMs = until === undefined ? 0 : Date.parse(ZONED_TIME.test(until) ? until : "");

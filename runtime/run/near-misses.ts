@@ -6,8 +6,8 @@ import type { Settings } from "./settings.ts";
 import { cleaned, settingNear } from "./variables.ts";
 
 /**
- * Throws `InvalidArgumentError` for a variable that almost names a setting which nothing else gives. The program and its
- * machine have variables too, so a name that they are likely to use only gets a warning.
+ * Throws `InvalidArgumentError` if a variable's name is close to that of a setting, and the setting is not given in another
+ * way. A name that the program or its machine is likely to use for other purposes only gets a warning.
  */
 export function checkNearMisses(settings: Settings, program: ProgramOptions): void {
   for (const [variable, value] of settings.variables) {
@@ -40,7 +40,10 @@ function applies(name: SettingName, settings: Settings, program: ProgramOptions)
   return !name.startsWith("http") || (servesHttp(program) && !settings.isOff("httpAddress"));
 }
 
-/** Servers of 0.2.0 may run with a variable such as `HTTP_JWT_PROVIDER`, and must still start. */
+/**
+ * Settings that were added later. Servers of 0.2.0 may run with a variable such as `HTTP_JWT_PROVIDER`, and must still
+ * start.
+ */
 const LATER_SETTINGS: readonly SettingName[] = [
   "adminLocalOnly",
   "backupSameDisk",
@@ -52,7 +55,7 @@ const LATER_SETTINGS: readonly SettingName[] = [
   "httpJwtRequire",
 ];
 
-/** Many programs have `DATA_DIR`, `LOGLEVEL` or `JWT_SECRET`. */
+/** Settings with common names: many programs have `DATA_DIR`, `LOGLEVEL` or `JWT_SECRET`. */
 const COMMON_WORDS: readonly SettingName[] = [
   "address",
   "data",

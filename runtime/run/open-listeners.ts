@@ -140,7 +140,7 @@ function callsOf({ program, isDev }: Endpoints): string {
   return admitsAnonymous(guard) ? `${WITH_CLAIMS} that the service's function caller gives it${condition}` : NOTHING;
 }
 
-/** A rule that fails at present may admit a caller later. */
+/** Whether the rules may admit an anonymous caller. A rule that fails now counts as admitting, because it may pass later. */
 function admitsAnonymous(guard: Guard): boolean {
   try {
     return guard.refusal(parseCallerContext(""), []) === undefined;

@@ -29,7 +29,7 @@ export class Settings {
   readonly asksForHelp: boolean;
   /** All variables, including those that are not settings. */
   readonly variables: ReadonlyMap<string, string>;
-  /** The start logs these texts, which name flags and variables that have no effect. */
+  /** Warnings about flags and variables that have no effect. They are logged at startup. */
   readonly warnings: string[] = [];
   readonly #given = new Map<SettingName, Given>();
   #defaults: SettingDefaults;
@@ -51,8 +51,8 @@ export class Settings {
       this.#given.set(name, given);
       // `PORT` may belong to the program, so it is checked only where the server uses it.
       const problem = flag === "" || name === "httpPort" ? undefined : shellProblem(given.text);
-      // A store that was created under such a name must still open: a directory as it is, and a prefix in etcd by its
-      // flag.
+      // A store that was created under such a name must still open: a directory is accepted if it exists, and a prefix in
+      // etcd if it is given by its flag.
       const isMeant = () => existsSync(given.text) || (name === "etcdPrefix" && values !== undefined);
       if (problem !== undefined && !isMeant()) throw this.wrong(name, `but ${problem}`);
     }
@@ -175,7 +175,10 @@ export class Settings {
   }
 }
 
-/** One secret for a command of `hawser`. The variable wins over its file, which may be one that only the server can read. */
+/**
+ * One secret for a command of `hawser`. The variable wins over its file, because the file may be readable only by the
+ * server.
+ */
 export function secretOf(name: SettingName, environment: NodeJS.ProcessEnv): string | undefined {
   const { variable } = settingOf(name);
   const given = environment[variable] ? variable : `${variable}_FILE`;

@@ -37,7 +37,7 @@ function problemOf(name: string, token: string, rest: readonly string[]): string
   return "must have a token of 16 to 512 letters and digits: make one with openssl rand -hex 32";
 }
 
-/** The time that a lookup of digests takes tells nothing about the tokens. */
+/** Tokens are looked up by digest, so that the time of a lookup reveals nothing about them. */
 function digestOf(token: string): string {
   return createHash("sha256").update(token).digest("base64");
 }

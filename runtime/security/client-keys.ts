@@ -3,7 +3,7 @@ import { keyBytes } from "./key-pair.ts";
 /**
  * A list for the option `clientKeys` that you can change while servers run. A client with an added key can connect at
  * once. Removing a key also ends its clients' connections at once, and the sessions of its workers; with the transport
- * `zeromq` they continue until they end by themselves.
+ * `zeromq`, existing connections continue until they end by themselves.
  */
 export class ClientKeys extends Set<string> {
   readonly #watchers = new Set<KeysRemoved>();

@@ -62,8 +62,8 @@ function createFile(path: string, text: string, mode: number): void {
 }
 
 /**
- * Writes a new file and renames it over the old one. So the old file's mode does not apply, and programs that have it
- * open do not see the new contents.
+ * Writes a new file and renames it over the old one. So the old file's mode does not apply, and programs that have the old
+ * file open do not see the new contents.
  */
 function replaceFile(path: string, text: string, mode: number): void {
   const other = `${path}.new`;

@@ -38,8 +38,8 @@ export function checkAuthorize(authorize: Authorize | undefined): Authorize | un
 }
 
 /**
- * Warns of unknown properties, because a misspelt `limits` would silently disable a rate limit. It refuses no client,
- * because earlier releases ignored such properties.
+ * Warns of unknown properties, because a misspelt `limits` would silently disable a rate limit. No client is refused for
+ * them, because earlier releases ignored such properties.
  */
 function warningOfUnknownProperties(authorize: Authorize): Authorize {
   let hasWarned = false;

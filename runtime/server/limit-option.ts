@@ -4,7 +4,7 @@ import { limits as endpoint, type ServerEndpointLimits } from "../protocol/serve
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { count, describe } from "../shell/check-options.ts";
 
-/** The limits that one server can have of its own. The others belong to parts that it shares with its process. */
+/** The limits that one server can have of its own. The other limits belong to parts that the whole process shares. */
 export interface GivenLimits
   extends Partial<
     Omit<MemberLimits & ReplicatedLimits & ServerEndpointLimits, (typeof SHARED | typeof OPTIONS)[number]>
@@ -50,7 +50,10 @@ const MOST: Readonly<Record<string, number>> = {
   deadlineLookMs: 2 ** 31 - 1,
 };
 
-/** The HTTP API reads the first of these too, and the option `admission` sets the others. */
+/**
+ * These limits cannot be set for one server: the HTTP API reads the first of them too, and the option `admission` sets the
+ * others.
+ */
 const SHARED = [
   "authorizationTimeoutMs",
   "connectionsPerSecond",

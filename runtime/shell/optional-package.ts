@@ -7,7 +7,8 @@ import { InvalidArgumentError } from "../protocol/shared/errors.ts";
  * install with it.
  *
  * A package of plain JavaScript belongs into a bundle. So its `load` calls the global `require("name")`, which bundlers
- * follow. A package with native code must stay in node_modules. So its `load` calls `requireInstalled`, which they do not.
+ * follow. A package with native code must stay in node_modules. So its `load` calls `requireInstalled`, which bundlers do
+ * not follow.
  *
  * Throws `InvalidArgumentError` if the package is not installed or cannot be loaded.
  */

@@ -1,6 +1,7 @@
 /**
  * The metrics of a server's HTTP API and of its certificates. They have the attribute `member` too. Times are counters,
- * because a new histogram would change the type `HistogramName`, which the telemetries of released programs implement.
+ * because a new histogram would change the type `HistogramName`, on which the telemetry implementations of released programs
+ * depend.
  */
 export const httpMetrics = {
   "hawser.server.http.requests": {
@@ -40,7 +41,9 @@ export const httpMetrics = {
   },
 } as const;
 
-/** The metrics that 0.2.0 lacks. They are optional in `Catalogue`, so that programs which build one still compile. */
+/**
+ * The metrics that 0.2.0 lacks. They are optional in `Catalogue`, so that programs which build a `Catalogue` still compile.
+ */
 export const laterHttpMetrics = {
   "hawser.server.http.unsent": {
     kind: "updowncounter",

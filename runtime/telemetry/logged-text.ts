@@ -8,7 +8,7 @@ import { limits } from "./limits.ts";
  */
 export function loggedText(text: string): string {
   const { logTextLengthMax } = limits;
-  // The cut must not leave half a secret, which would no longer look like one.
+  // The cut must not leave half a secret, because half a secret would no longer be recognized and hidden.
   const head = text.length > logTextLengthMax ? `${text.slice(0, logTextLengthMax).replace(LAST_WORD, "")}…` : text;
   const parts = visibleText(head).split(SIGN_OF_CODE);
   return parts.map(withoutSecrets).join("").replaceAll(LABELLED_SECRET, "$1(hidden)");

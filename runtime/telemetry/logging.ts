@@ -55,10 +55,10 @@ export interface ServerLog {
 }
 
 /**
- * Creates a function that logs a server's reports. No line contains payloads or secret keys. An error's message may
- * contain some, so it is left out if a caller gets it; the log then shows only the error's class and code. Errors of
- * timers and jobs have no caller, and their messages are logged without what looks like a secret. Events that a hostile
- * peer can cause at will are rate-limited, and a line gives the number of suppressed ones.
+ * Creates a function that logs a server's reports. No line contains payloads or secret keys. An error's message may contain
+ * them, so if the error goes to a caller, the log shows only its class and code. Errors of timers and jobs have no caller,
+ * and their messages are logged without what looks like a secret. Events that a hostile peer can cause at will are
+ * rate-limited, and a line gives the number of suppressed ones.
  */
 export function serverLog(options: LoggingOptions): ServerLog {
   const { write, flush } = new Log<ServerReport>(options, serverLines);

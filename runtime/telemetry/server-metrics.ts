@@ -418,7 +418,9 @@ export const serverMetrics = {
   },
 } as const;
 
-/** The metrics that 0.2.0 lacks. They are optional in `Catalogue`, so that programs which build one still compile. */
+/**
+ * The metrics that 0.2.0 lacks. They are optional in `Catalogue`, so that programs which build a `Catalogue` still compile.
+ */
 export const laterServerMetrics = {
   "hawser.server.backup.warnings": {
     kind: "gauge",

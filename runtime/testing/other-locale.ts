@@ -139,7 +139,7 @@ function methodOf(name: string): Method {
   return Reflect.get(DATE_PROTOTYPE, name);
 }
 
-/** Fake timers put a subclass in the place of `Date`. */
+/** Returns the native prototype, because fake timers replace `Date` by a subclass. */
 function nativePrototype(prototype: Date): Date {
   return Object.hasOwn(prototype, "getHours") ? prototype : nativePrototype(Object.getPrototypeOf(prototype));
 }

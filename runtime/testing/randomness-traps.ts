@@ -5,8 +5,8 @@ import { StateMachineFault } from "./fault.ts";
  * `StateMachineFault` afterwards if the program's own code has used one; throwing during the call would look like a
  * refusal to the state machine.
  *
- * Libraries may use them, because loggers and the test runner's `console` do. If such a value reaches the state, the
- * twin shows it, since its clock is ahead by `skewMs`.
+ * Libraries may use them, because loggers and the test runner's `console` do. If such a value reaches the state, the twin
+ * reveals that, since the twin's clock is ahead by `skewMs`.
  */
 export function withoutRandomness<Result>(run: () => Result, skewMs: number): Result {
   let fault: StateMachineFault | undefined;

@@ -60,7 +60,8 @@ export class TestLog {
     this.nowUnixMs = nowUnixMs;
     this.core = new MemberCore({
       ...member,
-      // A server only reports a divergence of code without a version, and a test would not notice that.
+      // The version counts as declared, because without one a server only reports a divergence, and a test would not notice
+      // a report.
       versions: { ...member.versions, isDeclared: true },
       memberIds: () => [],
       engine: {},
@@ -119,7 +120,8 @@ export class TestLog {
   /** Activates the first version. With `chunks`, the state machine begins from that snapshot, as after a deployment. */
   begin(version: number, twin: Twin | undefined, chunks?: Iterable<Uint8Array>): Promise<unknown> {
     return this.#step(async () => {
-      // With rows the twin begins afterwards, because code cannot write the snapshot of a version that it no longer has.
+      // With rows the twin begins afterwards, because code cannot write the snapshot of a version that it no longer
+      // supports.
       if (chunks === undefined) this.#twin = twin;
       await this.start();
       throwError(await this.#call({ type: "changeVersion", change: { to: version, acceptsLoss: false } }));
@@ -304,7 +306,10 @@ export class TestLog {
     );
   }
 
-  /** A server only reports an error in an event, and a test would not notice it. Errors of commands reach their callers. */
+  /**
+   * Throws an error in an event handler, because a server only reports it, and a test would not notice. Errors of commands
+   * reach their callers.
+   */
   #throwProgrammingError(effects: readonly StateEffect[]): void {
     for (const effect of effects) {
       if (effect.type !== "stateMachineError" || effect.call === "apply") continue;

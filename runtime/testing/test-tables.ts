@@ -1,10 +1,7 @@
 import type { Inspection } from "../protocol/replicated/system-port.ts";
 import type { TableDefinition } from "../service/definition.ts";
 
-/**
- * The tables of a service as a query sees them. They show the state at each call, also while a migration has locked
- * them.
- */
+/** The tables of a service as a query sees them. They show the state at each call, even while a migration has locked them. */
 export function testTables(tables: readonly TableDefinition[], inspect: () => Inspection): object {
   return Object.fromEntries(tables.map((table) => [table.name, testTable(table, inspect)]));
 }

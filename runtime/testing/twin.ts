@@ -157,7 +157,7 @@ function textOfBytes(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString("latin1");
 }
 
-/** More than a year, and no whole number of days, hours or seconds. So every way to round the time shows it. */
+/** More than a year, and no whole number of days, hours or seconds. So the skew stays visible however the time is rounded. */
 const SKEW_MS = 400 * 86_400_000 + 3_661_001;
 const DIFFERS =
   "either the snapshot lacks a part of the state, or the code uses randomness, a clock or a variable outside the state machine, or the time zone or locale of its machine";

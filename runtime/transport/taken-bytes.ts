@@ -1,8 +1,8 @@
 import type { Socket } from "node:net";
 
 /**
- * Number of bytes that the kernel has taken from a socket. Once its buffer is full, the kernel takes more only after the
- * peer has acknowledged some. So a change shows that the peer reads, even within one long write.
+ * Number of bytes that the kernel has taken from a socket. Once the socket's buffer is full, the kernel takes more only
+ * after the peer has acknowledged some. So a change shows that the peer reads, even within one long write.
  *
  * Node has no public counter for partial writes; its own socket timeouts read the same handle. Without the handle this
  * returns 0, and only complete writes show that the peer is alive.

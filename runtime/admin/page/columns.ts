@@ -89,7 +89,7 @@ function beginning(whole: string): string {
   return `${whole.slice(0, 8)}…`;
 }
 
-/** A key is cut as an id is. The name of a user would not be recognised after three letters. */
+/** Formats the owner. A key is shortened like an id, but a user's name is not, because three letters would not identify it. */
 function ownerText({ owner }: SessionRow): string {
   if (owner === null) return "–";
   if (!owner.startsWith("user ")) return beginning(owner);

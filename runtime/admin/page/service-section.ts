@@ -56,7 +56,7 @@ export class ServiceSection {
     await this.#operator?.refresh();
   }
 
-  /** Another process answers now, and its schema may have other tables. */
+  /** Call this when another process answers, because its schema may have other tables. */
   reset(): void {
     this.#operator?.element.remove();
     this.#operator = undefined;

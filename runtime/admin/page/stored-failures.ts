@@ -78,7 +78,7 @@ type Kind = "jobs" | "timers";
 
 interface Failure {
   readonly title: string;
-  /** Identifies it in an admin command; `undefined` if it cannot be retried. */
+  /** Identifies the job or timer in an admin command; `undefined` if it cannot be retried. */
   readonly id: number | string | undefined;
   readonly facts: readonly (string | false)[];
   readonly data: readonly unknown[];

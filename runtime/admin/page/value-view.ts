@@ -1,6 +1,6 @@
 import { element } from "./element.ts";
 
-/** Shows a value of a row, a job or an error as text. A long one shows its beginning, and opens. */
+/** Shows a value of a row, a job or an error as text. A long value is cut off, and the user can expand it. */
 export function valueView(value: unknown): Node | string {
   if (value === undefined || value === null) return element("span", { class: "hint" }, "–");
   const text = typeof value === "string" ? value : JSON.stringify(value);

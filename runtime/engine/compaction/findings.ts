@@ -13,7 +13,7 @@ export type Finding =
   | { readonly type: "snapshot"; readonly index: number }
   /** Entries after the snapshot have changed the state. They and the snapshot may still contain deleted rows. */
   | { readonly type: "laterEntries"; readonly count: number }
-  /** A member has more snapshots than the one that it has promised, or has several and its name was not given. */
+  /** A member has snapshots besides the one that it has promised, or it has several and the member's name was not given. */
   | { readonly type: "severalSnapshots"; readonly count: number }
   /** The old data file still exists under other names. */
   | { readonly type: "hardLinks"; readonly count: number }

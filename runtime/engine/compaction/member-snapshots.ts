@@ -6,9 +6,9 @@ import { surveySnapshot } from "./survey.ts";
 import type { TextSearch } from "./text-search.ts";
 
 /**
- * Deletes the incomplete snapshots in the directory of a cluster's member. With `member` it also deletes those before the one
- * that the member has promised. Only etcd knows which one that is: the newest file may never have been promised, and then no
- * member would load it.
+ * Deletes the incomplete snapshots in the directory of a cluster's member. With `member` it also deletes the snapshots that
+ * are older than the member's promised one. Only etcd knows which snapshot is promised: the newest file may never have been
+ * promised, and then no member would load it.
  */
 export async function* compactSnapshots(
   directory: string,

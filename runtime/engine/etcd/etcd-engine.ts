@@ -275,7 +275,8 @@ export class EtcdEngine implements ConsensusEngine {
       const { memberId, prefix, electionTimeoutMs, snapshots, mustExist } = this.#options;
       this.#wasCopy = checked.home === "other";
       if (snapshots !== undefined) this.#own = await this.#openOwn(snapshots);
-      // Only members with snapshots of their own have a choice. If etcd fails here, the member's start says so.
+      // Only members with their own snapshots can choose where to start. If etcd fails here, the member's start reports the
+      // failure.
       const refusedIndex = snapshots && (await this.#application?.refusedIndex?.().catch(() => 0));
       if (this.#stopping !== undefined) throw new UnavailableError("the engine was stopped before it had started");
       this.#survey.start(checked.statuses);
@@ -305,8 +306,8 @@ export class EtcdEngine implements ConsensusEngine {
   }
 
   /**
-   * Records which etcd cluster holds the store, so that a later start can recognize a copy. If that fails, the next
-   * start does it.
+   * Records which etcd cluster holds the store, so that a later start can recognize a copy. If that fails, the next start
+   * records it.
    */
   async #noteHome({ home }: CheckedStore): Promise<void> {
     if (home === "this" || !this.#isAlive()) return;
@@ -315,7 +316,7 @@ export class EtcdEngine implements ConsensusEngine {
         "the store was copied from another cluster of etcd. That is right after a restore of etcd. If the original " +
           "still runs, stop this server and correct its endpoints",
       );
-      // A copy counts as a copy until its leader has skipped the ids of the original.
+      // The store counts as a copy until its leader has skipped the original's ids, so the application adopts the location.
       if (this.#application?.watchesHome) return;
     }
     await this.home.adoptLocation().catch(ignoreHandledElsewhere);
@@ -599,7 +600,10 @@ export class EtcdEngine implements ConsensusEngine {
     if (isNeeded && this.#leadership.role === "leader") await this.#writeSnapshot(index, own.chunks(file));
   }
 
-  /** Waits for the record in etcd, without which no start loads the snapshot. The server may stop directly after it. */
+  /**
+   * Waits for the snapshot's record in etcd, because no start loads a snapshot without one, and the server may stop right
+   * after saving.
+   */
   async #promised(index: number): Promise<void> {
     const endsAtMs = performance.now() + limits.etcdSettleTimeoutMs;
     while ((this.#core?.promisedIndex ?? 0) < index) {

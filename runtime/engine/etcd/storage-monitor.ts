@@ -134,7 +134,10 @@ export class StorageMonitor {
 
 const REPORTED_PERCENT_MIN = 80;
 const LACK_PERCENT_MIN = 25;
-/** Two snapshots with their logs can take this much of the default quota. */
+/**
+ * Growth is reported only from this percentage on, because two snapshots with their logs can take this much of the default
+ * quota.
+ */
 const GROWTH_PERCENT_MIN = 25;
 const GROWTH_CHECKS = 18;
 const GROWTH_PAUSES_MAX = 2;

@@ -49,7 +49,7 @@ export async function checkStore(check: StoreCheck): Promise<CheckedStore> {
     if (statuses.length === 0) throw errors.find(isFinal) ?? new NoEndpointAnswers(errors);
     for (const { endpoint, status } of statuses) assertVersion(endpoint, status);
     client.cluster.id = clusterOf(answers);
-    // Otherwise every other attempt would fail at a silent endpoint, and the last one decides what the error says.
+    // Otherwise every other attempt would fail at a silent endpoint, and the error text comes from the last attempt.
     client.preferLeader(answers);
     if (check.firstPayload !== undefined) await createStore(check);
     await testGuard(client, prefix);

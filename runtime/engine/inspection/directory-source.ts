@@ -16,9 +16,10 @@ import { type LogSource, NoStoreError, type SourceSnapshot } from "./log-source.
 /**
  * Opens the log in a data directory for reading. Throws `EngineError`.
  *
- * Every reader of LMDB writes to the lock file beside the data file, so that a writer leaves its pages alone. Beside a running
- * server this one does so too, and keeps each transaction short, because the data file grows during a long one. Without a server
- * it opens the data file by a link in a temporary folder, so that no byte of the directory changes.
+ * Every reader of LMDB writes to the lock file beside the data file, so that a writer leaves its pages alone. Beside a
+ * running server this reader does so too, and keeps each transaction short, because the data file grows during a long
+ * transaction.
+ * Without a server it opens the data file by a link in a temporary folder, so that no byte of the directory changes.
  */
 export async function openDirectorySource(path: string): Promise<LogSource> {
   const directory = resolve(path);

@@ -79,7 +79,7 @@ class Reader {
   }
 
   async open(attempt = 1): Promise<LogSource> {
-    // No store has this id, and a page of another store is answered by a view.
+    // No store has this id, so etcd answers with a view, as it does whenever a page of another store is requested.
     const view = viewOf(await this.#ask(this.#transactions.page(noStoreId, 1, 1)));
     const { storeId, head = 0, snapshot } = view;
     if (storeId === undefined) {

@@ -17,8 +17,8 @@ export interface SourceSnapshot {
   /** The last entry that the snapshot contains. */
   readonly index: number;
   /**
-   * Reads the chunks. A running server may replace them meanwhile, so the first one is read at the opening. `undefined`
-   * if the snapshot is on the disks of a cluster's members.
+   * Reads the chunks. A running server may replace them meanwhile, so the first chunk is read when the source is opened.
+   * `undefined` if the snapshot is on the disks of a cluster's members.
    */
   readonly chunks: (() => AsyncIterable<Uint8Array>) | undefined;
 }

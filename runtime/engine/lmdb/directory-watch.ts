@@ -47,7 +47,7 @@ export class DirectoryWatch {
     try {
       this.#seen = statSync(this.#directory);
     } catch {
-      // The check says what is wrong.
+      // `check` will report what is wrong.
       this.#seen = undefined;
       return true;
     }

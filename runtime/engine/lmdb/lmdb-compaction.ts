@@ -141,7 +141,7 @@ class StoreCopy {
   }
 }
 
-/** Checks every record of the new store as a start would, because the store is about to be the only one. */
+/** Checks every record of the new store as a start would, because it is about to replace the original. */
 async function readBack(folder: string, expectedIndex: number): Promise<void> {
   const store = new LmdbStore(folder, true);
   const { snapshot, lastIndex } = await store.open();
@@ -155,8 +155,8 @@ async function readBack(folder: string, expectedIndex: number): Promise<void> {
 }
 
 async function putInPlace(folder: string, directory: string): Promise<void> {
-  // The lock file names the newest transaction for as long as a reader has it open, so it must never be used with the
-  // other data file.
+  // The lock file names the newest transaction for as long as a reader has the file open, so the lock file must never be
+  // used with the other data file.
   await rm(join(directory, lockFile));
   for (const name of [dataFile, lockFile]) await rename(join(folder, name), join(directory, name));
   // The former store may need the write-ahead files until its replacement is durable.

@@ -175,7 +175,7 @@ export class LmdbFiles {
   }
 
   /**
-   * Bytes of a snapshot for the next transaction. It is short on a full disk, because `assertFreeSpace` assumes the
+   * Bytes of a snapshot for the next transaction. The piece is short on a full disk, because `assertFreeSpace` assumes the
    * worst case.
    */
   pieceBytes(): number {

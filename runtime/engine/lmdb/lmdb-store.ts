@@ -80,8 +80,8 @@ export class LmdbStore {
     await prepareDataDirectory(this.#directory);
     this.#lock = await this.#takeLock(this.#directory);
     try {
-      // A killed compaction has left a copy of rows there, which would outlive their deletion. The next compaction
-      // reports a folder that stays.
+      // A killed compaction has left a copy of rows there, which would outlive their deletion. If the folder cannot be
+      // removed, the next compaction reports it.
       await rm(join(this.#directory, compactionFolder), { recursive: true, force: true }).catch(() => {});
       await this.#mark.dropBeginnings();
       this.#files = await LmdbFiles.open(this.#directory, lmdb);

@@ -70,8 +70,8 @@ export class LmdbWriter {
   }
 
   /**
-   * Determines the outcome of a failed transaction. The disk had space, so the cause is serious, and the failed write
-   * may have done more harm than its error shows. So no later write is attempted.
+   * Determines the outcome of a failed transaction. No later write is attempted: the disk had space, so the cause is
+   * serious, and the write may have done more harm than its error shows.
    */
   async #explain(error: unknown): Promise<StoreWriteError> {
     const cause = await commitErrorOf(error);

@@ -6,9 +6,9 @@ import { dataFile } from "./lmdb-data-file.ts";
 import { lockFile } from "./lmdb-files.ts";
 
 /**
- * An empty marker file which says that a restore is creating the store of a directory. It is the restore's first write,
- * and is removed when the store has its first entry, which carries the same information. It has no meaning beside a
- * store that was claimed.
+ * An empty marker file which says that a restore is creating the store of a directory. The marker is the restore's first
+ * write, and is removed when the store has its first entry, which carries the same information. The marker has no meaning
+ * beside a store that was claimed.
  */
 export class RestoreMark {
   readonly #directory: string;
@@ -33,8 +33,8 @@ export class RestoreMark {
   }
 
   /**
-   * Removes the files of a marked store that LMDB had only started to write, because they look like damage. It needs
-   * the lock.
+   * Removes the files of a marked store that LMDB had only started to write, because they look like damage. The caller must
+   * hold the lock.
    */
   async dropBeginnings(): Promise<void> {
     if ((await this.#sizeOf(MARK)) === undefined || ((await this.#sizeOf(dataFile)) ?? 0) > 0) return;

@@ -31,7 +31,7 @@ export class WriteAheadContent {
     this.#unwritten = Buffer.alloc(sectorBytes, Buffer.from(id.slice(16), "hex"));
   }
 
-  /** A random id. Records begin and end with a byte below 80, and unwritten space has only others. */
+  /** A random id. Records begin and end with a byte below 0x80, and unwritten space contains no such byte. */
   static newId(): string {
     const random = randomBytes(16).map((byte, position) => (position < 8 ? byte & 0x7f : byte | 0x80));
     return Buffer.from(random).toString("hex");
@@ -77,7 +77,7 @@ export class WriteAheadContent {
   }
 }
 
-/** Whether the length of a refused record can be trusted, because the part that has it is as it was written. */
+/** Whether the length of a refused record can be trusted, because the part that holds the length is intact. */
 function hasCompleteHead(error: unknown): boolean {
   const cause = error instanceof DamagedRecordError ? error.cause : undefined;
   return !(cause instanceof WireError && headFields.has(cause.path));

@@ -24,20 +24,21 @@ import { WriteAheadContent } from "./write-ahead-content.ts";
  * place on the disk, where the store needs two flushes of several places. The store gets the entries later, many at a time.
  *
  * Files: one takes the new entries. When a quarter of it is used, the store gets what older files have, the next file
- * is made, and the older ones are removed. The store names every file that can have entries which it lacks. So a file
+ * is made, and the older ones are removed. The store names every file that may hold entries not yet in the store. So a file
  * that is missing is noticed, and one that is not named is a meaningless leftover.
  *
  * Recovery: entries that the store has are skipped, and all others must follow them without a gap.
  *
  * The fence: a write-ahead file does not know who leads. So a writer asks the store for a later claim after each write. A
- * process that takes over claims first, and then reads the files. Either it finds the entry, or the writer finds the claim
- * and answers nobody.
+ * process that takes over claims first, and then reads the files. Either that process finds the entry, or the writer finds
+ * the claim and answers nobody.
  *
  * The store can always do without the files: it then gets all their entries, names none, and the files are removed. This
  * happens at a start, at a clean shutdown, when somebody has removed or replaced a file, and when no new file can be made. In
  * the last case new entries go straight into the store, which needs no further descriptor and no new name.
  *
- * A process removes only files that it knew before its last transaction, which is fenced. Others may be a successor's.
+ * A process removes only files that it knew before its last transaction, which is fenced. Other files may belong to a
+ * successor.
  */
 export class WriteAheadStore implements LogStore {
   readonly #store: SettledStore;
@@ -61,7 +62,7 @@ export class WriteAheadStore implements LogStore {
   #next: Promise<NamedFile> | undefined;
   /** Why the last attempt to make a file failed, and when the next attempt is due. */
   #noFile: { readonly error: StoreWriteError; readonly retryAt: number } | undefined;
-  /** The image of the file before the current one. The next file takes it, when the store has the entries in it. */
+  /** The image of the file before the current one. The next file reuses this image once its entries are in the store. */
   #spareImage: Buffer | undefined;
   /** Resolves when the last requested transfer into the store is settled. */
   #transferring: Promise<void> = Promise.resolve();
@@ -156,9 +157,9 @@ export class WriteAheadStore implements LogStore {
 
   // ---------------------------------------------------------------- the start
 
-  /** Reads what the store lacks. `storedIndex`: the newest entry that it has. */
+  /** Reads the entries that the store lacks. `storedIndex`: the newest entry in the store. */
   async #recover(storedIndex: number): Promise<void> {
-    // What an earlier call has read may be applied already. So it stays, even if the system has dropped it meanwhile.
+    // Entries that an earlier call has read may be applied already, so they stay even if the system has dropped them since.
     this.#unsettled = this.#unsettled.filter(({ index }) => index > storedIndex);
     this.#lastIndex = Math.max(this.#lastIndex, storedIndex);
     // A former process that still runs can finish one file and begin the next while they are read. So only a gap that a
@@ -446,7 +447,7 @@ export class WriteAheadStore implements LogStore {
     this.#next = undefined;
   }
 
-  /** Lets the store name these files, and removes the others. The store must have the entries of those. */
+  /** Lets the store name these files, and removes the others. The store must already have the entries of the removed files. */
   async #nameOnly(ids: readonly string[]): Promise<void> {
     const former = this.#store.writeAheadFiles;
     if (ids.length > 0 || former.length > 0) await this.#store.nameFiles(ids);
@@ -565,7 +566,7 @@ interface CurrentFile extends NamedFile {
   readonly lastIndexBefore: number;
 }
 
-/** The error of other writes, for an entry that has waited for them and so was not written itself. */
+/** Converts the error of another write for an entry that was waiting behind that write, and so was not written itself. */
 function asNotWritten(error: StoreWriteError): StoreWriteError {
   if (error.outcome === "not-written") return error;
   return new StoreWriteError("not-written", error.isFinal, error.message, { cause: error });

@@ -52,7 +52,8 @@ async function throughProxy(
   stopped: AbortSignal,
   begins: () => void,
 ): Promise<readonly SigningKey[]> {
-  // undici makes itself the dispatcher of the program's `fetch` unless Node has set its own, which this line makes it do.
+  // undici makes itself the dispatcher of the program's `fetch` unless Node has already set one. This line makes Node set
+  // its own.
   new Headers();
   const undici = await import("undici");
   const httpsProxy = proxy.includes("://") ? proxy : `http://${proxy}`;
@@ -98,7 +99,10 @@ async function download(ask: Ask, stopped: AbortSignal): Promise<readonly Signin
   }
 }
 
-/** `fetch` has the same message for every failure of the network, and the reason in a cause. */
+/**
+ * Returns the reason for a failed `fetch`, which has the same message for every network failure and puts the reason in
+ * `cause`.
+ */
 function reasonOf(error: NodeJS.ErrnoException): string {
   return error.cause instanceof Error ? reasonOf(error.cause) : error.message || String(error.code);
 }

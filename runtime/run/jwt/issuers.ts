@@ -76,7 +76,7 @@ export function isUrl(text: string): boolean {
   return /^https?:\/\//i.test(text);
 }
 
-/** Providers differ in the slash at the end, and few people notice it. */
+/** Removes a trailing slash, because providers differ in whether they write one, and few people notice. */
 function withoutSlash(issuer: string): string {
   return issuer.replace(/\/$/, "");
 }

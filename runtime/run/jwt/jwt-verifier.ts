@@ -160,8 +160,8 @@ export class JwtVerifier {
 
   /** The caller learns only that the token is not valid, but an operator needs the reason to find a wrong setting. */
   #refuse(problem: string): undefined {
-    // The first two words of a problem never come from the token. They are the key, so that one client's invalid token
-    // does not hide another client's problem.
+    // The first two words of a problem never come from the token. They are the key for throttling the log, so that one
+    // client's invalid token does not hide another client's problem.
     this.#warn(problem.split(" ", 2).join(), { event: "jwtRefused", problem }, "a JWT was refused");
   }
 

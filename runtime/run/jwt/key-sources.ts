@@ -131,7 +131,7 @@ export class ProviderKeys implements KeySource {
   }
 }
 
-/** Some providers list their keys in a random order. */
+/** Summarizes the keys independently of their order, because some providers list them in a random order. */
 function summary(keys: readonly SigningKey[]): string {
   return String(keys.map(({ fingerprint }) => fingerprint).sort());
 }

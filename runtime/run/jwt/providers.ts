@@ -42,7 +42,7 @@ export function namedProviders(given: unknown, what: string): Providers {
   if (!isObject(given) || Object.keys(given).length === 0)
     throw new InvalidArgumentError(`${what} must be an object with at least one provider`);
   const entries = Object.entries(given).map(([name, provider]) => {
-    // Long subjects become `sha256:…`.
+    // The name `sha256` is reserved, because long subjects become `sha256:…`.
     if (!/^[a-z][a-z\d-]{0,31}$/.test(name) || name === "sha256") {
       const rule = "a name has up to 32 small letters, digits and dashes, begins with a letter, and is not sha256";
       throw new InvalidArgumentError(`${what} has the provider ${JSON.stringify(name)}, but ${rule}`);

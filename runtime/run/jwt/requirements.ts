@@ -12,7 +12,7 @@ export interface Requirement {
 
 /**
  * Reads items of the forms `PATH`, `!PATH`, `PATH=A|B` and `PATH?=A|B`, from the setting `setting`. `needed`: the paths without
- * which a token is refused anyway. Throws `InvalidArgumentError`, also for items that no token can meet.
+ * which a token is refused anyway. Throws `InvalidArgumentError` for malformed items, and for items that no token can meet.
  */
 export function parseRequirements(
   items: readonly string[],

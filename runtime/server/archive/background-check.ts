@@ -7,7 +7,7 @@ import { checkChain } from "./check-chain.ts";
 import type { Chain } from "./names.ts";
 
 export interface CheckListener {
-  /** The check calls this after each chain, also without problems, so that the warning about a repaired chain ends. */
+  /** The check calls this after each chain, even if it found no problems, so that the warning about a repaired chain ends. */
   checked(chain: Chain, problems: readonly string[]): void;
   /** The check calls this with its error after several failed reads, and with `undefined` after a read that succeeds. */
   readable(problem: string | undefined): void;

@@ -10,8 +10,8 @@ import { damagedArchive } from "./sealing.ts";
 import { continues, type End, type FilesOf } from "./trail.ts";
 
 /**
- * The end of the file with the last change up to the time, also if a restore has abandoned that history since. Rejects if the archive
- * cannot show that no other change came before the time.
+ * Returns the end of the file that holds the last change up to the time, even if a restore has since abandoned that history.
+ * Rejects if the archive cannot show that no other change came before the time.
  */
 export async function endAtTime(
   chains: readonly Chain[],
@@ -24,7 +24,8 @@ export async function endAtTime(
   const position = all.findIndex((files, at) => hadBegun(files, ends[at], atUnixMs));
   let end = ends[position];
   if (end === undefined) return undefined;
-  // Later chains may repeat entries that this one lacks, and it may itself have only repeated some of an earlier one.
+  // Later chains may repeat entries that this one lacks, and this chain may itself have only repeated entries of an earlier
+  // chain.
   for (const [at, other] of ends.entries())
     if (other !== undefined && (await continues(other, end, chains.slice(at), filesOf))) end = other;
   if (end.atUnixMs <= atUnixMs) assertNothingBetween(end, all.slice(0, position + 1), atUnixMs);
@@ -48,7 +49,7 @@ function hadBegun({ chain, snapshot }: ChainFiles, end: End | undefined, atUnixM
   return end.index > snapshot.index || (end.index === snapshot.index && snapshot.atUnixMs <= atUnixMs);
 }
 
-/** `files`: those of the chain that was being written at the time, which comes last, and of the later ones. */
+/** `files`: the files of the later chains and, last, those of the chain that was being written at the time. */
 function assertNothingBetween(end: End, files: readonly ChainFiles[], atUnixMs: number): void {
   const { index } = end;
   const logs = files.flatMap((one) => one.logs).filter((log) => log.index > index);
@@ -81,7 +82,10 @@ function assertNothingBetween(end: End, files: readonly ChainFiles[], atUnixMs: 
 /** The time that was asked for lies after everything in the archive. */
 export class ArchiveEndsError extends InvalidArgumentError {}
 
-/** The last entry of a file is the earlier one if the time was set back within it. */
+/**
+ * The earlier of the times of a file's first and last entry. The last entry is earlier if the time was set back within the
+ * file.
+ */
 function earliestOf({ firstAtUnixMs, atUnixMs }: LogFile): number {
   return Math.min(firstAtUnixMs, atUnixMs);
 }

@@ -37,7 +37,7 @@ export interface SnapshotFile extends Point {
   readonly partCount: number;
 }
 
-/** The point is that of its last entry. */
+/** A file of log entries. Its point is that of its last entry. */
 export interface LogFile extends Point {
   readonly chain: Chain;
   readonly firstIndex: number;

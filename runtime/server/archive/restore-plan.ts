@@ -109,7 +109,7 @@ async function endOf(
   return end;
 }
 
-/** After a restore several histories have the same index. The newest one counts, if it is known to have the entry. */
+/** After a restore several histories have the same index. The newest history that is known to have the entry is used. */
 async function endOfEntry(chains: readonly Chain[], filesOf: FilesOf, index: number): Promise<End | undefined> {
   const newest = await endOf(chains, filesOf, {});
   const trail = new Trail(newest);

@@ -30,7 +30,7 @@ export async function expiredChains(
     const isEarlier = ({ beganAtUnixMs }: Chain) => beganAtUnixMs <= kept.beganAtUnixMs;
     // A chain that was named by a clock far behind seems older than all before it, and replaces none.
     if (!before.some(isEarlier) || !(await hasSnapshot(kept))) continue;
-    // One that was named by a clock far ahead must not wait for its date.
+    // A chain that was named by a clock far ahead must not wait for its date.
     return before.filter((chain) => isEarlier(chain) || chain.beganAtUnixMs > unixMs).reverse();
   }
   return [];

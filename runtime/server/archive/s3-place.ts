@@ -40,7 +40,10 @@ export function s3Place(address: string, onRetry?: OnRetry): Place {
   };
 }
 
-/** A bucket with a default retention of Object Lock refuses a write without a checksum. More stores know MD5, which FIPS forbids. */
+/**
+ * A bucket with a default retention of Object Lock refuses a write without a checksum. MD5 is preferred, because more stores
+ * support it, but FIPS mode forbids it.
+ */
 function checksumOf(bytes: Uint8Array): { readonly ContentMD5: string } | { readonly ChecksumSHA256: string } {
   const digest = (name: string) => createHash(name).update(bytes).digest("base64");
   return getFips() === 1 ? { ChecksumSHA256: digest("sha256") } : { ContentMD5: digest("md5") };

@@ -83,7 +83,10 @@ export class Shipper {
     this.#step({ type: "restored" });
   }
 
-  /** An empty store has nothing to ship. A retired one ships only what waits, or it would be a rival of its successor. */
+  /**
+   * An empty store has nothing to ship. A retired store ships only the waiting entries, because otherwise it would compete
+   * with its successor.
+   */
   setLeading(leads: boolean): void {
     const { appliedIndex, service } = this.#member.replicated;
     const isLeading = leads && appliedIndex > 0;

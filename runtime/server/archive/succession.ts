@@ -4,8 +4,8 @@ import type { Chain } from "./names.ts";
 import { type Listing, tipOf } from "./restore-plan.ts";
 
 /**
- * Returns the chain that a store must not follow, because the store lacks its entries: an old copy would otherwise become the newest
- * state. A store that was restored since may follow any chain.
+ * Returns the chain, if any, that has entries which the store lacks. The store must not follow that chain, or an old copy
+ * would become the newest state. A store that was restored since may follow any chain.
  */
 export async function chainAhead(
   listing: Listing,

@@ -29,9 +29,9 @@ export interface BackupInfo {
   /** Number of jobs that are not done. */
   readonly workCount: number;
   readonly byteLength: number;
-  /** @internal Identifies the store's data. Left out if it is from a release that did not record that. */
+  /** @internal Identifies the store's data. Left out if the backup is from a release that did not record that. */
   readonly identity?: StoreIdentity;
-  /** @internal Only `restoreBackup` gives it, if the backup's time was ahead of this machine's clock. */
+  /** @internal Set only by `restoreBackup`, and only if the backup's time was ahead of this machine's clock. */
   readonly timeRepair?: TimeRepair;
 }
 

@@ -49,7 +49,8 @@ export async function fillStore(
     const assertStillEmpty = async () => {
       if (engine.notes !== undefined && (await hasData?.())) throw notEmpty("another restore has filled it");
     };
-    // The leader may be a restore that was killed, and is replaced after the election timeout. One that runs is waited for.
+    // The leader may be a restore that was killed, and is replaced after the election timeout. A restore that is still
+    // running is waited for.
     let endsAt = performance.now() + limits.restoreLeadTimeoutMs;
     for (let turn = 1; engine.leadership.role !== "leader"; turn++) {
       const { leader } = engine.leadership;

@@ -14,9 +14,8 @@ export interface BackupHead {
 /**
  * The records that begin the snapshot of a restored store.
  *
- * Unless the restore is a move, the old store has kept running after the backup, and so may an earlier restore of the
- * same one. Clients have seen their indexes and ids. So the new store skips a gap that grows faster than a service uses
- * them.
+ * Unless the restore is a move, the old store has kept running after the backup, and so may an earlier restore of the same
+ * backup. Clients have seen their indexes and ids. So the new store skips a gap that grows faster than a service uses them.
  */
 export function restoredHead(
   { index, takenAtUnixMs, service = serviceOfFormat1(index, takenAtUnixMs) }: BackupHead,

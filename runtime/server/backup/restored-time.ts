@@ -6,15 +6,16 @@ export interface TimeRepair {
   /** By how much the service's time went back. */
   readonly backMs: number;
   /**
-   * Whether timers, jobs and idempotency keys went back with it and so keep their remaining time. Otherwise they keep
-   * their dates.
+   * Whether timers, jobs and idempotency keys went back with the service's time and so keep their remaining time. Otherwise
+   * they keep their dates.
    */
   readonly movesDeadlines: boolean;
 }
 
 /**
- * Decides about a backup whose last entry has the time `newestUnixMs`. Deadlines move only if the clock that took the backup
- * agrees that its time was far ahead. Otherwise the wrong clock may be this machine's, and timers would fire early.
+ * Decides how to repair the time of a backup whose last entry has the time `newestUnixMs`. Deadlines move only if the clock
+ * that took the backup agrees that the service's time was far ahead. Otherwise the wrong clock may be this machine's, and
+ * timers would fire early.
  */
 export function timeRepair(newestUnixMs: number, takenAtUnixMs: number, nowUnixMs: number): TimeRepair | undefined {
   const backMs = newestUnixMs - nowUnixMs;

@@ -41,7 +41,10 @@ export interface GatewayRoute {
   readonly accessReviews: AccessReviews;
   /** @internal Whether the accounts of callers have quotas. */
   readonly holders: QuotaSwitch;
-  /** @internal Counts a request against its caller's rates, or says why it must be refused, unless it `overdraws` them. */
+  /**
+   * @internal Counts a request against its caller's rates, or returns why it must be refused. With `overdraws` it is never
+   * refused.
+   */
   charge(
     identified: IdentifiedClient,
     rates: Rates | undefined,
@@ -56,18 +59,18 @@ export interface GatewayRoute {
   readonly isAttemptOver: IsAttemptOver;
   /** @internal Resolves when this member has applied all that was answered before. `undefined` if its engine cannot tell. */
   barrier(): Promise<unknown> | undefined;
-  /** @internal Answers a query if this member follows and can. Gives `undefined` if the leader must. */
+  /** @internal Answers a query if this member is a follower and is able to. Returns `undefined` if the leader must answer. */
   queryAsFollower(query: Uint8Array, sessionId: string, caller: string): Promise<Answers["query"]> | undefined;
   report(report: ServerReport): void;
-  /** @internal Called regularly while the gateway has no connection, with the reason, and without one when it has a connection. */
+  /** @internal Called regularly with the reason while the gateway has no connection, and with `undefined` when it has one. */
   noteLink?(problem: string | undefined): void;
 }
 
 /**
  * Admits gateways: clients inside the members of a service that act for callers, as the HTTP API does. A gateway can
- * claim to be any user, so none is admitted until this member opens a gateway of its own. Then it admits that one, and
- * those of the other members, which prove the server's own key. A cluster without keys trusts every client that has no
- * identity.
+ * claim to be any user, so none is admitted until this member opens a gateway of its own. Then the member admits its own
+ * gateway, and the gateways of other members, which prove the server's own key. A cluster without keys trusts every client
+ * that has no identity.
  */
 export class GatewayAccess {
   readonly #options: CheckedServerOptions;
@@ -196,7 +199,10 @@ export class GatewayAccess {
     return routingId < 0 || placeOf(routingId, 1 + this.#options.alsoAt.length) === 0;
   }
 
-  /** Asks the application about every client but the gateways of members. It is asked about their callers instead. */
+  /**
+   * Asks the application about every client except the members' gateways. For a gateway, the application is asked about each
+   * caller instead.
+   */
   readonly authorize: Authorize = (request) => {
     const { authorize } = this.#options;
     return this.#isMember(request) || authorize === undefined ? true : authorize(request);

@@ -15,8 +15,8 @@ import {
 } from "../../shell/heap-gauge.ts";
 
 /**
- * Tells `HeapBudget` what the state takes, and warns when the heap fills up. Every member warns, because only the leader's
- * heap decides the limits.
+ * Tells `HeapBudget` what the state takes, and warns when the heap fills up. Every member warns, because the limits depend
+ * only on the leader's heap and so do not protect a follower.
  */
 export class HeapMonitor {
   readonly budget: HeapBudget;
@@ -66,7 +66,7 @@ export class HeapMonitor {
     this.#onReport({ type: "heapFillsUp", bytes, bytesMax, heapBytes: this.#limitBytes });
   }
 
-  /** The same snapshot, whose reading ends with an error if the heap is nearly full, and the rest would not fit into it. */
+  /** Wraps a snapshot so that reading it fails if the heap is nearly full and the rest of the snapshot would not fit. */
   guarding({ index, chunks }: SnapshotRef): SnapshotRef {
     return { index, chunks: this.#guarded(chunks) };
   }

@@ -9,8 +9,8 @@ export class MachineClocks {
   #uptimeLeadMs = uptimeLeadMs();
 
   /**
-   * A machine that wakes up looks like a jump of the wall clock, but its uptime has grown too. Reading that is slow, so
-   * it is read only when the two other clocks have moved apart.
+   * A machine that wakes up looks like a jump of the wall clock, but its uptime has grown too. Reading the uptime is slow,
+   * so it is read only when the two other clocks have moved apart.
    */
   readonly read = (): [wallUnixMs: number, now: number] => {
     const [wallUnixMs, now] = [Date.now(), performance.now()];

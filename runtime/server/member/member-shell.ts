@@ -360,8 +360,8 @@ export class MemberShell {
       if (isGateway) this.#gated.forget(connectionId);
       const refusal = isGateway ? undefined : this.#gated.refusal(connectionId, request);
       if (refusal === undefined) return gatewayAccess.authorize(request);
-      // Confirms the leadership first, because a refusal ends the client, and a former leader that does not know it yet
-      // has outdated rows.
+      // Confirms the leadership first, because a refusal ends the client, and a leader that has been replaced without
+      // knowing it has outdated rows.
       return this.gate.hasRules ? this.#options.engine.readBarrier().then(() => refusal) : refusal;
     };
   }

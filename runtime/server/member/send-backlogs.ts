@@ -6,8 +6,9 @@ import { limits } from "../limits.ts";
 /**
  * Limits the bytes that wait for all connections of one caller. A transport limits each connection, but a caller can open many.
  *
- * Only backlogs count: queues that are longer than a paced watch or job makes them. A caller beyond its quota loses the
- * connections with the longest ones. Its clients connect again and repeat their requests, as they do after any full queue.
+ * Only backlogs count: queues that are longer than a paced watch or job would cause. A caller beyond its quota loses the
+ * connections with the longest backlogs. Its clients connect again and repeat their requests, as they do after any full
+ * queue.
  */
 export class SendBacklogs {
   readonly #queueOf: (connectionId: RoutingId) => SendQueue | undefined;
@@ -57,7 +58,8 @@ export class SendBacklogs {
     }
     for (const { account, queue, bytes } of backlogs.sort((a, b) => b.bytes - a.bytes)) {
       const own = held.get(account) ?? 0;
-      // A single connection has the transport's limit, which a program may have raised.
+      // A caller with a single connection is exempt, because the transport's limit applies to it, and a program may have
+      // raised that limit.
       if (own === bytes || own <= Math.min(limits.callerBacklogBytesMax, limits.backlogBytesMax - total)) continue;
       held.set(account, own - bytes);
       total -= bytes;

@@ -72,7 +72,7 @@ export class WatchScheduler {
       const isBusy = began < this.#busyUntil;
       const owedUntil = Math.max(this.#restsUntil, began) + (now - began) / limits.watchShare;
       this.#restsUntil = isBusy ? Math.min(owedUntil, now + limits.watchRestMaxMs) : Number.NEGATIVE_INFINITY;
-      // No entry could come during the time slice, so its time does not show that the server is idle.
+      // No entry could come during the time slice, so the length of the slice does not show that the server is idle.
       if (isBusy) this.#busyUntil += now - began;
       this.#isScheduled = false;
       if (server.isDue()) this.schedule(now);

@@ -1,6 +1,6 @@
 import type { CallOutcome, CallWatcher, Migrator } from "../../protocol/replicated/migrator.ts";
 
-/** The calls of one command or query in this process, with those that it has applied as a follower or at its start. */
+/** The calls of one command or query in this process, including those that it has applied as a follower or at its start. */
 export interface HandlerMeasurements {
   readonly kind: "command" | "query";
   /** The name of the message in the schema. */
@@ -13,7 +13,7 @@ export interface HandlerMeasurements {
   readonly longestMs: number;
 }
 
-/** Counts and times the commands and queries of a service. The clock is read here, so the service has none. */
+/** Counts and times the commands and queries of a service. The clock is read here, so that the service needs no clock. */
 export class CallMeter implements CallWatcher {
   readonly #tallies = new Map<string, Tally>();
   #beganAt = 0;

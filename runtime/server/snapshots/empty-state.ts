@@ -2,15 +2,15 @@ import { SnapshotSkippedError } from "../../protocol/member/snapshots.ts";
 import type { SnapshotView } from "./snapshot.ts";
 
 /**
- * Wraps a view so that it fails at its end if the state machine returned no bytes, because its `snapshot` may not be
- * implemented yet.
+ * Wraps a view so that reading it fails at the end if the state machine returned no bytes, because its `snapshot` method may
+ * not be implemented yet.
  */
 export function refusingEmptyState(view: SnapshotView): SnapshotView {
   const { application } = view;
   return { ...view, application: Symbol.iterator in application ? checked(application) : checkedLater(application) };
 }
 
-/** An ordinary iterable stays one, because that is much faster to read. */
+/** A synchronous iterable stays synchronous, because that is much faster to read. */
 function* checked(chunks: Iterable<Uint8Array>): Generator<Uint8Array> {
   let isEmpty = true;
   for (const chunk of chunks) {

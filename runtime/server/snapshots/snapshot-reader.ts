@@ -40,7 +40,10 @@ export class SnapshotReader {
     return this.#reading?.promise;
   }
 
-  /** Passes the chunks of the present state to `store`. `refusesEmpty`: whether it fails if the state machine returns no byte. */
+  /**
+   * Passes the chunks of the present state to `store`. `refusesEmpty`: whether the read fails if the state machine returns
+   * no byte.
+   */
   async read(store: Store, refusesEmpty: boolean): Promise<void> {
     const view = viewOf(this.#state);
     const reading = view.isStable ? undefined : deferred();

@@ -214,7 +214,7 @@ class StoredRecords {
 }
 
 /**
- * Whether a codec, or `service()`, cannot read a chunk. They may come from another copy of hawser, so this checks the
+ * Whether a codec, or `service()`, cannot read a chunk. Both may come from another copy of hawser, so this checks the
  * error's code and not its class.
  */
 function isUnreadable(error: unknown): error is Error & { readonly code: unknown } {

@@ -4,9 +4,10 @@ import type { ApplyContext, StateMachine } from "../../protocol/replicated/state
 import { entryRefusedError } from "../../protocol/replicated/state-machine-report.ts";
 
 /**
- * Hides some log entries from the state machine. Their commands and workers' results are refused, and it is not told of
- * other events in them. This is necessary if an entry makes the state machine crash the process, because it would do so
- * again at every start. A service with system tables stores such events as failures, for the operator to retry or drop.
+ * Hides some log entries from the state machine. Their commands and workers' results are refused, and the state machine is
+ * not told of their other events. This is necessary if an entry makes the state machine crash the process, because it would
+ * do so again at every start. A service with system tables stores such events as failures, for the operator to retry or
+ * drop.
  */
 export function refusingEntries(stateMachine: StateMachine, indexes: readonly number[]): StateMachine {
   if (indexes.length === 0) return stateMachine;

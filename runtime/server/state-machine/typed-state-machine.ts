@@ -252,7 +252,7 @@ function decoded<Value>(decoder: PayloadDecoder<unknown> | undefined, payload: U
   return (decoder === undefined ? payload : decoder.decode(payload)) as Value;
 }
 
-/** Encodes the chunks when they are read. An ordinary iterable stays one, because that is much faster to read. */
+/** Encodes the chunks when they are read. A synchronous iterable stays synchronous, because that is much faster to read. */
 function encodedChunks(
   encoder: PayloadEncoder<never> | undefined,
   chunks: Iterable<unknown> | AsyncIterable<unknown>,

@@ -55,7 +55,8 @@ function attach(listener: WebSocketListener, http: Server, path: string, paths: 
   const upgrade = (request: IncomingMessage, socket: Socket, head: Buffer): void => {
     ignoreErrors(socket);
     if (pathOf(request) === path) {
-      // The program's other listeners come first, because the package `ws` throws in whichever is second.
+      // The program's other listeners come first, because the package `ws` throws in the second listener that takes a
+      // socket.
       const writtenBefore = socket.bytesWritten;
       inMicrotask(() => {
         const isTaken = socket.writableEnded || socket.bytesWritten > writtenBefore || socket.listenerCount("data") > 0;
@@ -99,7 +100,8 @@ function guard(listener: WebSocketListener, http: Server): void {
     ignoreErrors(socket);
     const isTooLong = error.code === "HPE_HEADER_OVERFLOW";
     const why = isTooLong ? "the headers, which include the token, are too long" : (error.reason ?? error.message);
-    // Probes of load balancers reset their connections before the first byte. Behind TLS the count misses its handshake.
+    // Probes of load balancers reset their connections before the first byte. With TLS the byte count does not include the
+    // handshake.
     const isProbe = error.code === "ECONNRESET" && !("encrypted" in socket) && (socket as Socket).bytesRead === 0;
     if (!isProbe) listener.report(socket as Socket, `the handshake failed: ${why} (${error.code})`);
     if (error.code?.startsWith("HPE_") === true) answer(socket, isTooLong ? 431 : 400);

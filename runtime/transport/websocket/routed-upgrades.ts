@@ -7,7 +7,7 @@ import { formatListeningAddress, parseListeningAddress } from "./listening-addre
 
 /**
  * A listener without a socket, to which the program passes requests. The program declares the address at which clients
- * reach it, and the server uses that address to judge whether other machines can.
+ * reach it, and the server uses that address to judge whether other machines can connect.
  */
 export class RoutedUpgrades {
   readonly #settings: ListenerSettings;

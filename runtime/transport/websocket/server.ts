@@ -83,7 +83,7 @@ export function webSocketServer(options: WebSocketServerOptions = {}): WebSocket
   const isEncrypted = tls !== undefined || server instanceof TlsServer;
   return {
     ...webSocket({ WebSocket: corkedSocketOf(ws) }),
-    // Everybody on the way can read and use a token that is not encrypted.
+    // Needs TLS, because anyone on the network path can read and use an unencrypted token.
     get authenticatesClients() {
       return user !== undefined && (routed?.isEncrypted ?? isEncrypted);
     },

@@ -16,8 +16,8 @@ export const pieceBytes: number = 16 * 1024;
 /** The prefix of the token. The server never chooses this subprotocol. */
 const tokenPrefix = "hawser.token.";
 /**
- * Replaces that prefix for a token with `/` or `=`, as Base64 has them. No subprotocol may have these, so they are
- * percent-encoded.
+ * Replaces that prefix for a token with `/` or `=`, as in Base64. A subprotocol must not contain these characters, so they
+ * are percent-encoded.
  */
 const escapedTokenPrefix = "hawser.escaped-token.";
 
@@ -32,7 +32,10 @@ export function tokenAmong(protocols: readonly string[]): string {
   return after(tokenPrefix) ?? after(escapedTokenPrefix)?.replace(/%(?:25|2F|3D)/gi, decodeURIComponent) ?? "";
 }
 
-/** Close codes of RFC 6455, section 7.4, and one for applications. A page sees them, but no status of HTTP. */
+/**
+ * Close codes of RFC 6455, section 7.4, and one for applications. They are used because a page can see a close code but not
+ * an HTTP status.
+ */
 export const closeCodes = {
   done: 1000,
   stopping: 1001,

@@ -130,7 +130,10 @@ function load(): ZeromqSockets {
   return { open, openRouter, awaitReaper };
 }
 
-/** The reaper takes sockets in the order of their closing, and frees their addresses. So `probe` can then take one of `last`. */
+/**
+ * The reaper takes sockets in the order of their closing, and frees their addresses. So once `probe` can bind an address of
+ * `last`, the reaper has taken all earlier sockets.
+ */
 function closeAndAwait(last: ZeromqRouter, probe: ZeromqRouter): boolean {
   const address = `inproc://reaped-${randomUUID()}`;
   last.bindSync(address);

@@ -34,8 +34,8 @@ export function acceptDirectly(accepted: Socket): Socket {
 }
 
 /**
- * Gives bytes straight to the kernel, which saves the stream and its request, and returns how many it has taken. Pass
- * the rest to `socket.write`, which waits for buffer space and reports a broken connection. On Windows a socket has no
+ * Gives bytes straight to the kernel, which saves the stream and its request, and returns how many the kernel has taken.
+ * Pass the rest to `socket.write`, which waits for buffer space and reports a broken connection. On Windows a socket has no
  * descriptor.
  */
 export function writeDirectly(socket: Socket, bytes: Uint8Array): number {

@@ -62,7 +62,8 @@ export function sealedFrameOf(seal: Seal, flags: number, body: Uint8Array): Buff
 /**
  * Finds the frames in a stream that arrives in pieces. A frame that lies within one piece is returned as a view into
  * it. Other frames are assembled in separate memory, which grows with the received bytes and not with the announced
- * length. It has at most four times the bytes that the peer has really sent; short frames share Node's blocks of 8 KiB.
+ * length. That memory is at most four times the bytes that the peer has really sent; short frames share Node's blocks of 8
+ * KiB.
  */
 export class FrameReader {
   /** The flags of the last frame that `next` returned, without LONG. */

@@ -156,7 +156,7 @@ class ZmtpListener implements Listener {
       // The owner is told later, because it may be in the middle of another call.
       inMicrotask(() => {
         if (!this.#forget(routingId) || this.#closed !== undefined) return;
-        // A program may clear its list and fill it again.
+        // The list is checked again, because a program may clear it and refill it.
         if (!clientKeys.has(key)) this.#handlers.dismissed?.(routingId);
         this.#handlers.lost(routingId);
       });

@@ -83,9 +83,9 @@ export class EtcdClient {
   }
 
   /**
-   * Sends later calls to etcd's leader, if that is an endpoint. Any other member has to forward each call to the
-   * leader, which costs a further round trip. Only the current member is asked who leads, because a partitioned member
-   * names itself. If the current one has failed, the calls go to one that has answered.
+   * Sends later calls to etcd's leader, if the leader is one of the endpoints. Any other member has to forward each call to
+   * the leader, which costs a further round trip. Only the current member is asked who leads, because a partitioned member
+   * names itself. If the current member has failed, the calls go to a member that has answered.
    */
   preferLeader(statuses: readonly EndpointStatus[]): void {
     const answers = statuses.map(({ status }) => (status instanceof Error ? undefined : status));

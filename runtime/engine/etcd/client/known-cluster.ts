@@ -6,7 +6,7 @@ import type { ResponseHeader } from "./etcd-messages.ts";
 export interface ClusterObserver {
   /** An endpoint has started to answer with another cluster's id. */
   onForeign(problem: string): void;
-  /** Most endpoints have done so for a while, so the known cluster is gone or was the wrong one. */
+  /** Most endpoints have answered with another cluster's id for a while, so the known cluster is gone or was the wrong one. */
   outvoted(endpoints: readonly string[]): void;
 }
 

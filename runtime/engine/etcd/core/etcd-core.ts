@@ -369,7 +369,7 @@ export class EtcdCore {
     return this.#checksName() && !this.#name.isTaken && isUpToDate && !this.#appender.isAppending;
   }
 
-  /** Whether this member checks that no other process has its name, and objects to one that wants it. */
+  /** Whether this member checks that no other process has its name, and objects when another process asks for the name. */
   #checksName(): boolean {
     return this.#state === "running" && this.#follower.hasStarted && this.#follower.isLive;
   }
@@ -387,8 +387,8 @@ export class EtcdCore {
   }
 
   /**
-   * When the last known leader no longer counts as leading: it has failed, or etcd has, or this member hears from
-   * neither. By then a new leader would have been visible.
+   * When the last known leader stops counting as the leader, because it has failed, etcd has failed, or this member hears
+   * from neither. By then a new leader would have been visible.
    */
   #leaderSilentAtMs(): number {
     // A full store accepts no heartbeats and no claims, so silence means nothing, and the leader stays.

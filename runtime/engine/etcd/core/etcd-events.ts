@@ -59,7 +59,10 @@ export type EtcdEvent =
    * `timeoutMs`. Comes at most once, before `stop`.
    */
   | { readonly type: "handOver"; readonly timeoutMs: number }
-  /** Ask this member to take over, for `timeoutMs`. One `invitationEnded` answers it, and no other `invite` comes before. */
+  /**
+   * Ask this member to take over, for `timeoutMs`. One `invitationEnded` answers it, and no other `invite` comes before that
+   * answer.
+   */
   | { readonly type: "invite"; readonly memberId: string; readonly timeoutMs: number }
   /** Refuse new requests, settle the pending ones, resign, and report `stopped`. Repetitions change nothing. */
   | { readonly type: "stop" };
@@ -82,8 +85,8 @@ export type DiskEvent =
   /** A file is not on this member's disk, or it was damaged and is deleted. This can come at any time. */
   | { readonly type: "fileLost"; readonly digest: string }
   /**
-   * The file of the last `restore` cannot be read. `isOwnDisk`: it may be intact, but the system refuses, for example
-   * for lack of file descriptors. Otherwise `fileLost` has come before. The member loads again.
+   * The file of the last `restore` cannot be read. `isOwnDisk`: the file may be intact, but the system refuses to read it,
+   * for example for lack of file descriptors. Otherwise `fileLost` has come before. The member loads again.
    */
   | { readonly type: "readFailed"; readonly failure: string; readonly isOwnDisk: boolean }
   /** The outcome of a `probe`. `failure`: why the snapshot does not count. Each probe gets exactly one. */
@@ -215,8 +218,8 @@ export interface MemberSnapshots {
   /** The complete snapshots on the disk when the member starts, whichever store they belong to. */
   readonly files: readonly SnapshotFile[];
   /**
-   * Whether snapshots are also stored in etcd. `false`: the leader stops that as soon as two members have promised
-   * theirs. `true`: it resumes that. `undefined`: no change.
+   * Whether snapshots are also stored in etcd. `false`: the leader stops storing them there as soon as two members have
+   * promised their own. `true`: the leader stores them there again. `undefined`: no change.
    */
   readonly inEtcd: boolean | undefined;
 }

@@ -31,7 +31,7 @@ export class HandOver {
     return this.#isOver ? undefined : Math.min(this.#endsAtMs, this.#retry?.atMs ?? this.#endsAtMs);
   }
 
-  /** Sends the resignation until etcd answers. It is conditional on the term, so a retry cannot end a later one. */
+  /** Sends the resignation until etcd answers. It is conditional on the term, so a retry cannot end a later term. */
   resign(resignation: Transaction): void {
     this.#retry = undefined;
     this.#isResigning = true;

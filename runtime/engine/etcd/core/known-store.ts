@@ -34,7 +34,7 @@ export class KnownStore {
     return { committedIndex: this.committedIndex, term: this.term };
   }
 
-  /** Notes a leader. Returns true if this is new. */
+  /** Notes a leader. Returns true if this leader was not known yet. */
   sawLeader(leader: SeenLeader, nowMs: number): boolean {
     if (leader.term <= this.term) return false;
     this.leader = leader;
@@ -50,7 +50,7 @@ export class KnownStore {
     this.hasHeardLeader = true;
   }
 
-  /** Notes a heartbeat. Returns true if this is new. */
+  /** Notes a heartbeat. Returns true if this heartbeat was not known yet. */
   sawHeartbeat(revision: number, nowMs: number): boolean {
     if (revision <= this.heartbeatRevision) return false;
     this.heartbeatRevision = revision;

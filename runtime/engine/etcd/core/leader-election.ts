@@ -43,8 +43,8 @@ export interface LeaderElectionOptions {
  * already applied every entry of earlier terms. All attempts at one claim carry the same number, by which the member
  * recognises a success whose answer was lost.
  *
- * A leader moves the leadership by naming a member in its heartbeats, which then claims at once. That claim compares the
- * heartbeat like any other, so the first heartbeat without the name withdraws the invitation.
+ * A leader moves the leadership by naming a member in its heartbeats, and that member then claims at once. That claim
+ * compares the heartbeat like any other, so the first heartbeat without the name withdraws the invitation.
  *
  * Correctness does not depend on time. If a leader steps down late or a claim comes early, the term keeps them apart,
  * because every write compares it.
@@ -303,7 +303,7 @@ interface LeadingRole extends LeaderTerm {
   /** When the next heartbeat is due, unless another write comes first. */
   beatAtMs: number;
   isBeating: boolean;
-  /** Lasts until a heartbeat after `endsAtMs` has ended. */
+  /** The invitation lasts until a heartbeat after `endsAtMs` has ended. */
   invitation: { readonly memberId: string; readonly endsAtMs: number } | undefined;
 }
 

@@ -363,8 +363,8 @@ export class LogFollower {
 
   #paged(result: TransactionResult, from: number, goal: Goal): void {
     if (!result.succeeded) {
-      // The answer comes from another store, or from a member that does not know this store yet. The next read is
-      // never stale, and decides.
+      // The answer comes from another store, or from a member that does not know this store yet. The next read is never
+      // stale, so it shows which is the case.
       this.#readView();
       return;
     }
@@ -487,7 +487,10 @@ type State =
   | { readonly type: "new" | "asking" | "finding" | "watching" | "over" }
   | { readonly type: "pausing"; readonly untilMs: number; readonly then: () => void }
   | { readonly type: "loading"; readonly goal: Goal; readonly isAsking: boolean }
-  /** `isAsked`: the application has received the snapshot. It must have applied everything before that first. */
+  /**
+   * `isAsked`: the application has received the snapshot. Before it gets the snapshot, it must have applied all earlier
+   * entries.
+   */
   | {
       readonly type: "restoring";
       readonly snapshot: ClusterSnapshot | SnapshotFile;

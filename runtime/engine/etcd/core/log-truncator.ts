@@ -72,7 +72,7 @@ export class LogTruncator {
     }
     if (leading === undefined || this.#isBusy || output.now < this.#dueMs) return;
     this.#readView(leading, (view, copies) => {
-      // While snapshots are in etcd, they decide what is deleted, and `SnapshotWriter` does it.
+      // While snapshots are stored in etcd, they determine which entries are deleted, and `SnapshotWriter` deletes them.
       if (view.cut === undefined ? inEtcd !== false : inEtcd === true) this.#lack = undefined;
       else this.#choose({ leading, view, copies, failures: new Map() });
     });
@@ -137,7 +137,7 @@ export class LogTruncator {
 
   /**
    * Reads the records again, because reading a large file takes time. In a busy service a holder may have promised a
-   * newer snapshot meanwhile, which it has just written and flushed.
+   * newer snapshot meanwhile, which needs no check, because the holder has just written and flushed it.
    */
   #cutIfPromised(leading: LeaderTerm, confirmed: readonly HeldCopy[], index: number): void {
     this.#readView(leading, (view, copies) => {

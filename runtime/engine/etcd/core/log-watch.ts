@@ -26,7 +26,7 @@ export interface LogWatchOptions {
  *   delays other clients. A stream can also end between two events of one transaction. So missed changes are loaded,
  *   and the next stream, at the next endpoint, begins where the load ended.
  * - Events of a new stream are held until a read of the store, sent after etcd has established the watch, has confirmed
- *   the store's identity. Without it the events could come from an etcd that was emptied and filled again, whose
+ *   the store's identity. Without that read the events could come from an etcd that was emptied and filled again, whose
  *   revisions look just as valid.
  */
 export class LogWatch {

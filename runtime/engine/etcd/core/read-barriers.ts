@@ -139,7 +139,7 @@ export class ReadBarriers {
     }
     const head = barrierHeadOf(result);
     if (head === undefined || head < sent.mark.committedIndex) {
-      // The answer is stale, or comes from another store. The next write shows which.
+      // The answer is stale, or comes from another store. The next write shows which is the case.
       const message = `a read of etcd ended with entry ${head ?? 0}, entry ${sent.mark.committedIndex} was seen before`;
       this.#failed(asked, { outcome: "refused", reason: "unavailable", message });
       return;

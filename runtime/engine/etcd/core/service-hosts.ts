@@ -58,8 +58,8 @@ export class ServiceHosts {
   }
 
   /**
-   * Whether the prefix may belong to another service: its last leader is missing in this member's list, and there is no
-   * key to decide. Members that know this leader should then take over first.
+   * Whether the prefix may belong to another service: its last leader is missing in this member's list, and there is no key
+   * `hosts` to settle the question. Members that know this leader should then take over first.
    */
   isDoubtful(lastLeader: string | undefined): boolean {
     const own = this.#own();

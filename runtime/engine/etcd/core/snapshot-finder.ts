@@ -33,7 +33,7 @@ export type FinalRecoveryStep = Exclude<RecoveryStep, { readonly type: "fetch" |
 
 /**
  * Finds the snapshot that precedes the remaining log, on a member that keeps snapshots on its own disk. The snapshot is
- * either there already, or is fetched from another member; the search then restarts and finds it on the disk.
+ * either there already, or is fetched from another member. After a fetch the search restarts and finds it on the disk.
  */
 export class SnapshotFinder {
   readonly #options: SnapshotFinderOptions;

@@ -78,7 +78,7 @@ export class SnapshotKeeper {
     else this.#next = { file, dueIndex, formerIndex: formerIndex ?? this.#promised?.file.index ?? 0 };
   }
 
-  /** Notes a file that another member has promised. This one promises it when it has loaded it. */
+  /** Notes a file that another member has promised. This member promises the file too, once it has loaded it. */
   fetched(file: SnapshotFile): void {
     this.#options.files.set(file.digest, file);
   }

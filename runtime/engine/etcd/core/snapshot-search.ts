@@ -30,7 +30,7 @@ export type RecoveryStep =
   | { readonly type: "file"; readonly file: SnapshotFile; readonly formerIndex: number }
   /** Fetch the snapshot of another member. `promised`: the digest in this member's own record. */
   | { readonly type: "fetch"; readonly from: HeldCopy; readonly promised: string | undefined }
-  /** Record first that this member fetches the snapshot of entry `index`. `revision`: that of its own record. */
+  /** Record first that this member fetches the snapshot of entry `index`. `revision`: the revision of this member's record. */
   | { readonly type: "announce"; readonly revision: number; readonly index: number }
   /** Replace the record about this member's own snapshot first, because it is not true. */
   | { readonly type: "correct"; readonly revision: number; readonly record: SnapshotCopy }
@@ -65,8 +65,9 @@ export function nextRecoveryStep(grounds: SearchInputs): RecoveryStep {
 }
 
 /**
- * At startup, the log up to the refused entry counts as deleted, as long as a member may still provide a snapshot that
- * contains it. Otherwise the log is replayed as usual, because the code may have been fixed.
+ * Returns the index up to which the log is skipped. At startup, the log up to the refused entry counts as deleted, as long
+ * as a member may still provide a snapshot that contains that entry. Otherwise the log is replayed as usual, because the
+ * code may have been fixed.
  */
 function skippedIndex({ copies, committedIndex, refusedIndex, avoided }: SearchInputs): number {
   const isOffered = usableCopies(copies, refusedIndex).some(({ memberId }) => !avoided.has(memberId));

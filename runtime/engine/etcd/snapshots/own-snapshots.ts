@@ -91,7 +91,7 @@ export class OwnSnapshots {
   ): Promise<SnapshotFile> {
     try {
       const file = await this.#files.write(storeId, index, chunks);
-      // The member must know the file before anything is awaited. Otherwise its next `keepFiles` could delete it.
+      // The member must know the file before anything is awaited. Otherwise its next `keepFiles` could delete the file.
       this.#owner.step({ type: "snapshotWritten", file, needsEntry });
       return file;
     } finally {
@@ -103,7 +103,7 @@ export class OwnSnapshots {
     return this.#files.chunks(file);
   }
 
-  /** Checks a file for the member's `restore`. Returns `undefined` after it has told the member why that has failed. */
+  /** Checks and opens a file for the member's `restore`. On failure it tells the member why, and returns `undefined`. */
   async openChecked(file: SnapshotFile): Promise<OpenSnapshot | undefined> {
     const { directory } = this.#options;
     try {

@@ -99,7 +99,7 @@ export async function fetchSnapshot(
     return await files.copy(digest, manifest, partsFrom, progressed);
   } catch (error) {
     if (!(error instanceof DamagedSnapshotError)) throw error;
-    // The holder has the state in its memory. It writes a new snapshot once it has found the damage itself.
+    // A thorough probe lets the holder find the damage itself. It then writes a new snapshot from the state in its memory.
     await probeSnapshot(copy, true, signal).catch(() => {});
     throw new DamagedSnapshotError(`${place.address} has sent a damaged snapshot: ${error.message}`, { cause: error });
   }
@@ -261,6 +261,6 @@ function listening(server: Server, address: string, option: string): Promise<num
   });
 }
 
-/** Each process has a secret of its own, so no key or setting is wrong. */
+/** Each process has its own secret, so this refusal does not mean that a key or a setting is wrong. */
 const OUTDATED_SECRET =
   "status 401: the member has restarted and not yet announced its snapshots again, or another process has its address";

@@ -149,8 +149,8 @@ export class SnapshotFiles {
   }
 
   /**
-   * Whether a snapshot is intact. Deletes it if not. Reads the whole file if `isThorough`, or if the system says that
-   * it was changed or replaced since it was last read or written.
+   * Returns whether a snapshot is intact, and deletes a damaged one. Reads the whole file if `isThorough`, or if the system
+   * says that the file was changed or replaced since it was last read or written.
    */
   async check(digest: string, isThorough: boolean, progressed?: Progressed): Promise<boolean> {
     const stored = this.#stored.get(digest);
@@ -162,7 +162,9 @@ export class SnapshotFiles {
     return opened !== undefined;
   }
 
-  /** Reads a whole snapshot and compares its digests. Returns `undefined` if it is gone or damaged, and deletes it. */
+  /**
+   * Reads a whole snapshot and compares its digests. If the snapshot is gone or damaged, deletes it and returns `undefined`.
+   */
   async openChecked(digest: string, progressed?: Progressed): Promise<OpenSnapshot | undefined> {
     const stored = this.#stored.get(digest);
     if (stored === undefined) {
@@ -312,7 +314,9 @@ export class SnapshotFiles {
     }
   }
 
-  /** Deletes these files and all leftovers. Never fails: the next `keep` tries again, and says why it cannot. */
+  /**
+   * Deletes these files and all leftovers. Never fails: the next `keep` tries again, and reports the reason if it fails too.
+   */
   async #discard(...paths: readonly string[]): Promise<void> {
     for (const path of paths) this.#leftovers.add(path);
     await this.#deleteLeftovers().catch(() => {});

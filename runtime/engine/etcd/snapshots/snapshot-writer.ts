@@ -117,7 +117,8 @@ export class SnapshotWriter {
 }
 
 /**
- * Collects all chunks of a snapshot. The application waits meanwhile, so it can continue before the chunks are in etcd.
+ * Collects all chunks of a snapshot. The application waits only for this step, and can continue before the chunks are in
+ * etcd.
  * `assertLeading` is called for each chunk and throws when the engine stops, so that a slow state machine cannot delay
  * the stop.
  *

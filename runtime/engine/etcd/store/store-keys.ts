@@ -120,8 +120,8 @@ export class StoreKeys {
   }
 
   /**
-   * The key of an additional record of a member. Earlier versions mistake it for another member's, so they also accept
-   * the displaced snapshot, and retain the log for the fetch.
+   * The key of an additional record of a member. Earlier versions mistake this record for another member's, so they also
+   * accept the displaced snapshot, and retain the log for the fetch.
    */
   besideCopy(memberId: string, kind: "displaced" | "fetch"): string {
     return `${this.copy(memberId)}/${kind}`;

@@ -264,7 +264,9 @@ export class StoreTransactions {
     return { compare: [this.#isStore(storeId)], success: [put], failure: [] };
   }
 
-  /** Reads all notes; `pageOf` reads the answer. It has none if the store is not `storeId`, when that is known. */
+  /**
+   * Reads all notes; `pageOf` reads the answer. If `storeId` is given and the store has another id, the answer has no notes.
+   */
   readNotes(storeId: string | undefined): Transaction {
     const compare = storeId === undefined ? [] : [this.#isStore(storeId)];
     return { compare, success: [{ type: "range", ...this.keys.notes }], failure: [] };

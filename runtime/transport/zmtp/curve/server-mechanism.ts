@@ -25,8 +25,8 @@ export interface CurveServerKeys extends KeyBytes {
 
 /**
  * The server's side of CURVE. Between HELLO and INITIATE it stores only the sixteen bytes that identify its cookie,
- * because the cookie holds the transient keys. So a cookie that was created for another connection is refused, and so
- * is one that is sent twice.
+ * because the cookie holds the transient keys. So a cookie that was created for another connection is refused, and so is a
+ * cookie that is sent twice.
  */
 export class CurveServer implements Mechanism {
   readonly name = "CURVE";
@@ -55,7 +55,7 @@ export class CurveServer implements Mechanism {
       : this.#receiveInitiate(command, this.#cookieNonce);
   }
 
-  /** This object never holds a secret of its connection. */
+  /** Does nothing, because this object never holds a secret of its connection. */
   wipe(): void {}
 
   #receiveHello(command: Uint8Array): MechanismStep {
