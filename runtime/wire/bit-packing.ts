@@ -127,8 +127,8 @@ export function pack({ bytes }: Target, offset: number, used: number, end: numbe
 }
 
 /**
- * Moves the bytes from `offset` up to `end` behind the `used` bits of `first`, which is what the byte at `offset` was before they were
- * written over it.
+ * Moves the bytes from `offset` up to `end` behind the `used` bits of `first`, which is the value that the byte at `offset`
+ * had before those bytes overwrote it.
  */
 export function moveBehindBits({ bytes }: Target, offset: number, end: number, first: number, used: number): void {
   let before = first;

@@ -76,7 +76,7 @@ export function internetChecksum(): Checksum {
   };
 }
 
-/** A checksum of bytes that contain it. Its own `size` bytes at `offset` count as zeros. */
+/** A checksum that is stored within the bytes that it covers. Its own `size` bytes at `offset` count as zeros. */
 export function checksumAround(compute: Checksum, offset: number, size: number): Checksum {
   return (bytes) => compute(new Uint8Array(bytes).fill(0, offset, offset + size));
 }

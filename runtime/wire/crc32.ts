@@ -3,7 +3,7 @@ export function crc32(bytes: Uint8Array): number {
   return continuedCrc32(bytes, 0);
 }
 
-/** The CRC-32 of earlier bytes, whose own is `soFar`, followed by `bytes`. */
+/** Continues a CRC-32 over `bytes`. `soFar` is the CRC-32 of the earlier bytes. */
 export function continuedCrc32(bytes: Uint8Array, soFar: number): number {
   let rest = ~soFar;
   for (let offset = 0; offset < bytes.length; offset++) {

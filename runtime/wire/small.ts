@@ -1,6 +1,6 @@
 /**
  * The runtime of small codecs, which web pages load. A generated codec has functions for each message of its own, which
- * is fast; a small one only says which forms a message has, and these functions follow it.
+ * is fast; a small codec only describes the form of each message, and these functions interpret that description.
  */
 import {
   invalidUtf8,

@@ -30,7 +30,7 @@ export function hasOwn(value: object, key: string): boolean {
  * Sets an entry of a decoded map. The key `__proto__` is treated as data and does not change the object's prototype.
  */
 export function setEntry<Value>(entries: Record<string, Value>, key: string, value: Value): void {
-  // The length alone nearly always decides, without a call.
+  // Comparing the length first rules out nearly every key without a call.
   if (key.length === 9 && key === "__proto__") {
     Object.defineProperty(entries, key, { value, enumerable: true, configurable: true, writable: true });
   } else {

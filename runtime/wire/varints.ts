@@ -101,7 +101,7 @@ function setV64({ bytes }: Target, offset: number, value: bigint): number {
 
 /**
  * Writes the length of the bytes from `offset + 1` up to `end`. If it needs more than one byte, the bytes move. `more`
- * is what the number says beyond their length. Returns where they end.
+ * is what the number says beyond their length. Returns the end of the bytes.
  */
 export function setLengthV32(target: Target, offset: number, end: number, more: number): number {
   return insertV32(target, offset, end, end - offset - 1 + more);

@@ -187,7 +187,10 @@ export function otherSize(
   return new WireError("ERR_WIRE_INVALID_VALUE", path, offset, `has ${size} ${unit}, but ${field} says ${given}`);
 }
 
-/** Returns the number that a value needs in a size field. Refuses it if an earlier value needs another; -1 stands for none. */
+/**
+ * Returns the number that a value needs in a size field. Refuses it if an earlier value needs a different number. `others`
+ * is -1 if no earlier value has set one.
+ */
 export function agreedSize(others: number, number: number, field: string, path: string, offset: number): number {
   if (others !== -1 && others !== number) throw otherNumber(path, offset, field, number, others);
   return number;

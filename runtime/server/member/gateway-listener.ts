@@ -151,14 +151,15 @@ export class GatewayAccess {
       this.#missed = { leader, since: performance.now(), isReported: false };
       return;
     }
-    // A leader that the engine has not heard either may have died, and then an election follows.
+    // If the engine has not heard from the leader either, nothing is reported: the leader may have died, and an election
+    // follows.
     const { leaderHeardAt = Number.POSITIVE_INFINITY } = this.#options.engine;
     if (this.#missed.isReported || leaderHeardAt <= this.#missed.since) return;
     this.#missed.isReported = true;
     this.#options.onReport({ type: "leaderUnreachable", leader, problem });
   }
 
-  /** The leader of a retired store serves nobody. */
+  /** The leader, if it is another member. A retired store gives `undefined`, because its leader serves nobody. */
   get #otherLeader(): string | undefined {
     const { leadership } = this.#options.engine;
     return leadership.role === "follower" && !this.#isRetired() ? leadership.leader : undefined;

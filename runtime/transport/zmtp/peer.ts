@@ -127,7 +127,7 @@ export class Peer {
     this.#receipts?.sent(message);
   }
 
-  /** Notes that no message waits any more. Commands overtake waiting messages, so only now a PING can follow them. */
+  /** Notes that no message waits any more. Commands overtake waiting messages, so only now can a PING be sent behind them. */
   noteAllSent(now: number): void {
     const context = this.#receipts?.take(now);
     if (context !== undefined) this.#sendCommands([encodeCommandMessage({ type: "Ping", ttl: 0, context })]);
@@ -159,7 +159,10 @@ export class Peer {
     this.#dueAt = now + Math.min(heartbeatIntervalMs, Math.max(1, Math.ceil(leftMs / stepMs)) * stepMs);
   }
 
-  /** All received bytes were read. A SERVER tells the sender of a long frame that it arrives, which only the receiver knows. */
+  /**
+   * Called when all received bytes were read. A SERVER tells the sender of a long frame that the frame is arriving, because
+   * only the receiver can see that.
+   */
   #pieceRead(now: number): undefined {
     this.#heartbeat?.heard(now);
     if (this.#hasCompleted) this.#progress = undefined;

@@ -268,7 +268,7 @@ export class ZmtpSocket {
     this.#write(pieces);
     if (this.#socket.writableLength > 0) {
       this.#isWriting = true;
-      // A callback costs each write a turn of `nextTick`, so only an incomplete write is followed by one.
+      // A callback costs each write a turn of `nextTick`, so only an incomplete write gets a callback.
       this.#socket.write(nothing, this.#written);
       this.#takenBytes = takenBytes(this.#socket);
       slab.keep();

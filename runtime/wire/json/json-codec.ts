@@ -110,8 +110,8 @@ export function jsonCodec<Message, Read extends Message = Message>(
 
 /**
  * Encodes a message in the first version that accepts it. Returns a function that decodes the frame. An older version
- * can accept a wrong value by dropping it, so it overrides a refusal only if its own form of the message gets the same
- * refusal.
+ * can accept a wrong value by dropping it, so an older version is used after a refusal only if its own form of the message
+ * gets the same refusal.
  */
 function encoded<Message>(message: Message, versions: readonly JsonCheck<Message>[]): () => Message {
   let refusal: WireError | undefined;

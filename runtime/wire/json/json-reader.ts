@@ -149,7 +149,7 @@ export class JsonReader {
 
   #record(json: JsonObject, record: JsonRecordShape, type: string | undefined, path: string, outer: Deciders): unknown {
     const keys = this.#keysOf(record, json);
-    // A misspelled name explains more than the missing field does, so it comes first.
+    // A misspelled name explains more than the missing field does, so the misspelling is reported first.
     for (const key of Object.keys(json)) {
       if (keys.includes(key) || (key === "type" && type !== undefined)) continue;
       throw new WireError("ERR_WIRE_INVALID_VALUE", propertyPath(path, key), 0, this.#whyNoField(key, record, keys));

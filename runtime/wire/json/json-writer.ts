@@ -153,7 +153,10 @@ export class JsonWriter {
     return `{${members}}`;
   }
 
-  /** A default of a field with `by` has one of its types, whatever the other fields say. If they choose another, it is left out. */
+  /**
+   * A default of a field with `by` has one of its types, whatever the other fields say. If they select another type, the
+   * default is left out.
+   */
   #field(value: unknown, field: JsonField, path: string, deciders: Deciders): string | undefined {
     const [{ shape }, depth] = [field, this.#depth];
     try {

@@ -48,8 +48,8 @@ export function readOwnValue(json: unknown, path: string, depth: number, bytesAs
 }
 
 /**
- * Refuses a value that a function has written as something else. Functions trust their types, so one that gets a text in the place of a
- * number may not notice it. Texts and bytes can have several forms, and numbers can be rounded.
+ * Refuses a value that a function has written as something else. Functions trust their types, so a function that gets a text
+ * in the place of a number may not notice it. Texts and bytes can have several forms, and numbers can be rounded.
  */
 export function checkOwnValue(given: unknown, readBack: unknown, path: string): void {
   const kind = kindOf(readBack);

@@ -44,7 +44,7 @@ export function tooDeepForJson(): WireError {
   return tooLarge(`is nested more than ${jsonDepthMax} deep`);
 }
 
-/** Creating one takes longer than parsing a short text. */
+/** The decoder is reused, because creating one takes longer than parsing a short text. */
 let decoder: InstanceType<typeof TextDecoder> | undefined;
 
 function textOf(bytes: Uint8Array): string {

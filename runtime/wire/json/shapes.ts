@@ -99,7 +99,7 @@ export type JsonFormerNames = Readonly<Record<string, NonNullable<JsonFieldVersi
 /** A value whose type depends on an earlier field. */
 export interface JsonChoiceShape<Value = number | string | null> {
   readonly kind: "choice";
-  /** The name of the field, then the properties that lead to the value which decides. */
+  /** The name of the field, then the properties that lead to the value which selects the type. */
   readonly by: readonly string[];
   readonly cases: readonly {
     readonly is: readonly Value[];

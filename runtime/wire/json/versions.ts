@@ -11,7 +11,10 @@ export interface JsonView {
   readonly version: number;
   /** Whether it also has the fields that this version lacks. */
   readonly showsAll?: boolean;
-  /** The version that the message was decoded from. An ignorable field that it lacks may have had another value, so it is left out. */
+  /**
+   * The version that the message was decoded from. An ignorable field that this version lacks is left out, because its real
+   * value is unknown.
+   */
   readonly source?: number;
 }
 
@@ -33,7 +36,10 @@ export function nameIn(formerNames: JsonFormerNames | undefined, name: string, v
   return (view && formerNames?.[name]?.find(({ before }) => view.version < before)?.name) ?? name;
 }
 
-/** A name never gets another meaning, so readers take the former ones in any version. Tokens and stored files have them too. */
+/**
+ * Maps a former name to the current one. A name never gets another meaning, so readers accept former names in any version.
+ * Tokens and stored files contain them too.
+ */
 export function currentName(formerNames: JsonFormerNames | undefined, json: unknown): unknown {
   if (formerNames === undefined) return json;
   return Object.keys(formerNames).find((name) => formerNames[name]?.some((former) => former.name === json)) ?? json;

@@ -84,14 +84,14 @@ export class EndFinder {
     this.#bytes = noBytes;
     const { size, needed } = this;
     if (size === -1 && needed > this.#maxSize) throw this.#tooLarge(`at least ${needed}`);
-    // If a frame is too short for its header, the decoder says so.
+    // If a frame is too short for its header, the decoder reports the error.
     if (size === -1 || size > count) return -1;
     this.size = -1;
     this.#next = this.#at = this.#bit = 0;
     return size;
   }
 
-  /** Returns false at the end, and if the operation needs more bytes. It is then done again. */
+  /** Returns false at the end, and if the operation needs more bytes. In the second case the operation runs again later. */
   #step(operation: Operation): boolean {
     switch (operation.op) {
       case "read":

@@ -20,7 +20,10 @@ export class FrameCutter {
   readonly #options: StreamOptions;
   /** Does all the work if the frames use a line. */
   readonly #line: LineCutter | undefined;
-  /** The family of the next frame, and that of the finder. They differ until a refused frame has been dropped. */
+  /**
+   * The family of the next frame, and the family that the finder is reading. They differ until a refused frame has been
+   * dropped.
+   */
   #wanted: FrameEnd;
   #followed: FrameEnd;
   #finder: EndFinder;
@@ -141,7 +144,7 @@ export class FrameCutter {
     for (const chunk of this.#waiting.splice(this.#waitingAt)) this.#waiting.push(new Uint8Array(chunk));
   }
 
-  /** The new family reads the collected bytes again, including those that the other one has refused. */
+  /** The new family reads the collected bytes again, including those that the previous family has refused. */
   #changeFamily(): void {
     this.#followed = this.#wanted;
     this.#finder = finderFor(this.#wanted, this.#options);

@@ -3,8 +3,8 @@
  *
  * Other bytes often look like a frame by chance: in MQTT any `c0 00` is a ping. They seldom look like several frames in
  * a row. So the search tries every place, joins frames that follow one another to chains, and believes the first chain
- * that chance can hardly explain. It judges each frame at the byte that completes it. So a wrong length does not
- * stop it. It reads each place once, and finds the same chain however the bytes arrive.
+ * that chance can hardly explain. It judges each frame at the byte that completes it. So a wrong length does not stop the
+ * search. The search reads each place once, and finds the same chain however the bytes arrive.
  *
  * A chain is believed with 6 points:
  *
@@ -24,7 +24,8 @@
  * unless they are blank or their constant begins with a zero, as much other data does.
  *
  * Only the chain from the reader's place leads through refused frames, because their lengths may be right. Unlisted frames
- * give it a point each. It ends if it has a weak frame and two refused ones, which is what chance makes.
+ * give it a point each. That chain ends if it has a weak frame and two refused ones, because random bytes produce that
+ * pattern.
  *
  * Frames without any point are believed if that chain ends exactly with the stream, or if at most four of them fill
  * the rest of a segment from an expected place. One frame from the reader's place may have begun in an earlier segment.
@@ -43,9 +44,9 @@
  *
  * A payload can hold a valid frame, which ends before the frame around it: in Modbus RTU `ff ff 00 00 00` is one. A
  * reader that believed it would lose synchronization again in the rest of the payload, and so in each such frame. So
- * the search *holds* what it believes while frames with 16 checked bits are open that have begun earlier. The first of
- * them that is valid wins. It waits only for frames within its *patience*, because a length can be noise, and not
- * beyond a pause.
+ * the search *holds* a believed chain while earlier frames with 16 checked bits are still incomplete. The first of them that
+ * is valid wins. The search waits only for frames within its *patience*, because a length can be noise, and not beyond a
+ * pause.
  *
  * The search keeps the bytes of eight of the largest frames and of a run. A longer chain or run loses its earlier frames.
  */
@@ -106,7 +107,7 @@ export class FrameSearch {
   #run = noRun;
   /** Rises by 2 with each unlisted frame, and falls by 1 with each place. */
   #crowd = 0;
-  /** Where the segment begins that has the last place tried, and where later ones do. */
+  /** The start of the segment that contains the last place tried, and the starts of later segments. */
   #segmentStart = -1;
   readonly #laterSegments = new Set<number>();
   /** Frames that are not complete yet, by their ends. */
@@ -128,7 +129,7 @@ export class FrameSearch {
     return this.#next - this.#keptBytes;
   }
 
-  /** Where the frames around the found chain end that were too long to wait for. */
+  /** The end of those frames around the found chain that were too long to wait for. */
   get doubtUpTo(): number {
     return this.#doubtUpTo;
   }

@@ -7,8 +7,8 @@ import type { SearchLimits } from "./limits.ts";
 
 /**
  * What ends the bytes so far. At a `chunk` a decision waits for the bytes that could change it. At an `arrival` a valid frame
- * does not wait, because its receiver may have to answer it. A `tick` says that the bytes have waited long enough, and a `pause`
- * also that the sender is silent.
+ * does not wait, because the receiver may have to answer that frame. A `tick` says that the bytes have waited long enough,
+ * and a `pause` also that the sender is silent.
  */
 export type End = "chunk" | "arrival" | "tick" | "segment" | "pause" | "stream";
 
@@ -184,9 +184,9 @@ export class FrameWalk {
   }
 
   /**
-   * Whether frames have come within the length of an unfinished one, which on a live line would block them. Without a
-   * checksum a payload could hold such frames, so in a stream that has had frames the sender must also have fallen
-   * silent.
+   * Whether other frames have arrived within the announced length of an unfinished frame. On a live line the unfinished
+   * frame would block them. Without a checksum a payload could hold such frames, so in a stream that has had frames the
+   * sender must also have fallen silent.
    */
   #holdsUpFrames(end: End): boolean {
     if ((end !== "tick" && end !== "pause") || this.#queue.length > this.#limits.aheadBytes) return false;
@@ -200,8 +200,9 @@ export class FrameWalk {
   }
 
   /**
-   * The short listed frame that is all that came since the last pause. Noise seldom looks like that, and a master that
-   * waits for each acknowledgement gets no run of them. The search itself believes a longer frame before a pause.
+   * Returns a short listed frame if nothing else has arrived since the last pause. Noise seldom looks like that, and a
+   * master that waits for each acknowledgement never gets a run of such frames. The search itself believes a longer frame
+   * before a pause.
    */
   #betweenPauses(end: End): Pick<Chain, "start" | "end"> | undefined {
     const start = this.#pausedAt;

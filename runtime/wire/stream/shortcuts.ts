@@ -12,7 +12,10 @@ export interface Shortcut {
   readonly more: number;
 }
 
-/** The shortcut for each first byte. Most protocols have such headers, and instructions would take a quarter of their time. */
+/**
+ * The shortcut for each first byte. Most protocols have such headers, and running the instructions would take a quarter of
+ * their time.
+ */
 export function shortcutsOf(instructions: readonly FrameInstruction[]): readonly (Shortcut | undefined)[] {
   let shortcuts = known.get(instructions);
   if (shortcuts === undefined) {
@@ -37,7 +40,7 @@ export function sizeBy({ offset, size, times, more }: Shortcut, bytes: Uint8Arra
   return count < 0 || count > end - content ? -1 : content + count - start;
 }
 
-/** Follows the instructions as far as the first byte decides on them. */
+/** Follows the instructions as far as the first byte determines their outcome. */
 function shortcutFor(byte: number, instructions: readonly FrameInstruction[]): Shortcut | undefined {
   let [next, bit, number] = [0, 0, 0];
   for (let step = instructions[0]; step !== undefined; step = instructions[next]) {

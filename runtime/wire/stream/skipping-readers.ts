@@ -69,7 +69,7 @@ export class SearchingReader implements SkippingReader {
     return this.#walk.bytes.slice();
   }
 
-  /** `push` has copied them. */
+  /** Does nothing, because `push` has copied the chunks. */
   releaseChunks(): void {}
 
   /** The next bytes are a frame that the caller has read. */

@@ -33,7 +33,7 @@ export class StreamDecoder<Message> implements Iterable<Message> {
   readonly #options: StreamOptions;
   readonly #frames: FrameCutter | SkippingReader;
   #end: "arrival" | "pause" | "stream" = "arrival";
-  /** Reads a copy of the bytes while an opening is awaited, so that a frame of another family stays. */
+  /** Reads a copy of the bytes while an opening is awaited, so that a frame of another family stays unread. */
   #trial: { readonly family: StreamFamily<unknown>; readonly cutter: FrameCutter } | undefined;
 
   constructor(frameEnd: FrameEnd, decode: DecodeAt<Message>, options: DecoderOptions = {}) {
