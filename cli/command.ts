@@ -8,8 +8,8 @@ export type ExitCode = 0 | 1 | 2;
 /**
  * One command of `hawser`. all-commands.ts lists them.
  *
- * A command's module is loaded even when another command runs. So it imports code that needs a package (`yaml`, `ajv`,
- * `ts-morph`) only when it runs, so that the other commands start fast.
+ * All command modules are loaded at each start. To keep the start fast, code that needs a package (`yaml`, `ajv`,
+ * `ts-morph`) is imported only when its command runs.
  */
 export interface Command {
   readonly name: string;

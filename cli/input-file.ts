@@ -49,7 +49,10 @@ export function inputFile(
   return { name, chunks: chunks(), close: () => stream?.destroy() };
 }
 
-/** Nothing ends a file's stream while its read waits for a silent sender. So pipes and terminals get a kind of `Socket`. */
+/**
+ * Opens a path as a stream. Pipes and terminals get a kind of `Socket`, because a file stream cannot be ended while its
+ * read waits for a silent sender.
+ */
 async function streamOf(path: string): Promise<Readable> {
   const fd = await promisify(open)(path, "r");
   if (isatty(fd)) return new TerminalStream(fd);

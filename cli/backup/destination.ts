@@ -37,7 +37,7 @@ async function targetOf(path: string): Promise<string> {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ELOOP") throw error;
     const target = await readlink(path).catch(() => undefined);
-    // `join` would shorten a `..` that follows another link.
+    // The path is not built with `join`, which would collapse a `..` that follows another link.
     return target === undefined ? path : targetOf(isAbsolute(target) ? target : dirname(path) + sep + target);
   }
 }
@@ -74,7 +74,7 @@ async function atomically<Result>(out: string, fill: (place: BackupPlace) => Pro
   }
   await file.close();
   await rename(partial, path).catch((error: NodeJS.ErrnoException) => {
-    // It may be the only backup of a retired store.
+    // The new file is not deleted, because it may be the only backup of a retired store.
     const problem = `${path} cannot be replaced (${error.code})`;
     throw new CommandError(`${problem}. The complete backup is in ${partial}`, { cause: error });
   });
@@ -86,7 +86,10 @@ async function atomically<Result>(out: string, fill: (place: BackupPlace) => Pro
   return result;
 }
 
-/** Node's own stream for a file does not notice a write that a full disk has cut short. */
+/**
+ * Writes to a redirected standard output directly, because Node's file stream does not notice a write cut short by a full
+ * disk.
+ */
 async function intoRedirection<Result>(fill: (place: BackupPlace) => Promise<Result>): Promise<Result> {
   const { size } = fstatSync(STANDARD_OUTPUT);
   const rehearse: BackupPlace["rehearse"] = (trial) =>
@@ -118,7 +121,10 @@ function pipe(): BackupPlace {
   };
 }
 
-/** Writes bytes in order, from `start` on. Without `start` it writes at the descriptor's own position, and moves that. */
+/**
+ * Writes bytes in order, from `start` on. Without `start` it writes at the descriptor's own position, and advances that
+ * position.
+ */
 class FileWriter {
   writtenBytes = 0;
   readonly #descriptor: number;

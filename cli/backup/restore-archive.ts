@@ -18,7 +18,7 @@ interface Choices {
   readonly "if-archived"?: boolean | undefined;
 }
 
-/** Without a target it only checks. */
+/** Restores an archive. Without a target store, it only checks the archive. */
 export async function restoreArchive(
   source: string,
   target: RestoreTarget | undefined,

@@ -81,7 +81,8 @@ const options = {
 type Values = ReturnType<typeof parseOptions<typeof options>>["values"];
 
 async function restore(args: readonly string[], output: CommandOutput): Promise<ExitCode> {
-  // A start script passes the server's variables on. Read in another way, they would name another archive or store.
+  // The arguments are cleaned as the server cleans its variables, because a start script passes those variables on. Without
+  // the same cleaning they could name another archive or store.
   const asSettings = args.map((arg) =>
     arg.replace(/^(--[\w-]+=|)(.*)$/s, (_, flag, value) => (existsSync(value) ? arg : flag + cleaned(value))),
   );
@@ -140,7 +141,7 @@ async function restoreFile(
   const { verifyBackup } = await import("../../runtime/server/backup/backup-file.ts");
   const { restoreBackup } = await import("../../runtime/server/backup/restore.ts");
   const file = await stat(path);
-  // A pipe can be read once only. Its damage is then found during the restore, which stays unfinished.
+  // A pipe can be read only once, so damage in its data is found during the restore, which then stays unfinished.
   const checksFirst = file.isFile() || engine === undefined;
   const read = <Info>(step: string, use: (bytes: AsyncIterable<Uint8Array>) => Promise<Info>) => {
     const progress = new Progress(step, output, file.isFile() ? file.size : undefined);
@@ -170,7 +171,7 @@ async function* contentOf(path: string): AsyncGenerator<Uint8Array> {
   yield* createReadStream(path, { highWaterMark: 256 * 1024 });
 }
 
-/** A final backup does not show whether the move is long past, so the operator has to say. */
+/** Requires a flag for a final backup, because the backup does not show whether its move is long past. */
 function checkKind({ isFinal }: BackupInfo, move: boolean, endsSessions: boolean): void {
   if (move && !isFinal) throw new CommandError("--move needs a backup from hawser backup --final");
   if (!isFinal || move || endsSessions) return;
@@ -179,9 +180,10 @@ function checkKind({ isFinal }: BackupInfo, move: boolean, endsSessions: boolean
   );
 }
 
-/** The engine would refuse the state only after it has marked the store. */
+/** Checks the size early, because the engine would refuse an oversized state only after it has marked the store. */
 function checkSize({ byteLength }: BackupInfo, { snapshotBytesMax = Number.POSITIVE_INFINITY }: ConsensusEngine): void {
-  // A backup is longer than its snapshot by the headers of its frames. Near the limit the engine decides.
+  // The limit has a margin, because frame headers make a backup longer than its snapshot. Near the limit, the engine does
+  // the check.
   if (byteLength <= 1.01 * snapshotBytesMax) return;
   const problem = `the backup has ${sizeOf(byteLength)}, and etcd takes a state of up to ${sizeOf(snapshotBytesMax)}`;
   throw usageError("restore", `${problem}: keep it on a member's disk, with --snapshots`);
@@ -223,5 +225,8 @@ async function engineOf(store: SelectedStore, values: Values): Promise<Consensus
   });
 }
 
-/** No server competes with a restore, so it keeps its claim through a slow moment. It still replaces a killed restore in time. */
+/**
+ * The timeout is long, so that a slow moment does not cost a restore its claim; no server competes for the claim. It is
+ * still short enough that a killed restore is replaced in time.
+ */
 const ELECTION_TIMEOUT_MS = 4_000;

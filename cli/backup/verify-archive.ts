@@ -51,7 +51,7 @@ async function readAll(archive: Archive, output: CommandOutput) {
     PROGRESS_MS,
   );
   try {
-    // The oldest chains come first, before the server removes them.
+    // Reads the oldest chains first, before the server removes them.
     for (const files of listed.toReversed()) {
       const check = await checkChain(archive, files, FILES_AHEAD, () => fileCount++);
       if (check === undefined) continue;

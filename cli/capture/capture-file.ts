@@ -173,7 +173,7 @@ const signatures: ReadonlyMap<number, "pcapng" | typeof little> = new Map<number
   [0xd4c3b2a1, little],
   [0x4d3cb2a1, little],
 ]);
-/** The same in hexadecimal. */
+/** The file signatures in hexadecimal. */
 export const captureSignatures: readonly string[] = [...signatures.keys()].map((signature) =>
   signature.toString(16).padStart(8, "0"),
 );

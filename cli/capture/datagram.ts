@@ -15,7 +15,7 @@ export function readDatagram(bytes: Uint8Array, formats: readonly FrameFormat[])
   return (best.result instanceof WireError ? severalFrames(bytes, formats.filter(hasFraming)) : undefined) ?? [best];
 }
 
-/** Reads one frame as the first family that lists it, or else as the one that gets furthest. */
+/** Reads one frame with the first family that lists its message, or else with the family whose decoding gets furthest. */
 export function likeliestReading(frame: Uint8Array, formats: readonly FrameFormat[]): Reading | undefined {
   let best: Reading | undefined;
   for (const format of formats) {
@@ -38,6 +38,6 @@ function severalFrames(bytes: Uint8Array, formats: readonly StreamFormat[]): rea
     readings.push(outcome.reading);
     offset += outcome.size;
   }
-  // A frame that is not a valid message is trusted only next to one that is.
+  // A frame that is not a valid message is trusted only next to a valid one.
   return readings.some(isListed) ? readings : undefined;
 }

@@ -13,7 +13,7 @@ export interface IpFragment {
   readonly onLoss: (start: Uint8Array) => void;
 }
 
-/** Reassembles the fragments of IP packets, in any order. Where fragments overlap, the later one counts. */
+/** Reassembles the fragments of IP packets, in any order. Where fragments overlap, the later one wins. */
 export class IpFragments {
   readonly #limits: CaptureLimits;
   /** Oldest first. */
@@ -27,7 +27,7 @@ export class IpFragments {
 
   /** Returns the whole payload if this fragment completes it. */
   add({ key, stamp, offset, bytes, isLast, onLoss }: IpFragment): Uint8Array | undefined {
-    // Senders use an identification again, so old fragments must not become a part of a new packet.
+    // Senders reuse identification numbers, so old fragments must not become a part of a new packet.
     const waitNs = BigInt(this.#limits.fragmentsWaitMs) * 1_000_000n;
     for (const [oldKey, { timeNs }] of this.#packets) {
       const isOld = (stamp.timeNs ?? 0n) - timeNs > waitNs;

@@ -30,8 +30,8 @@ export interface CaptureLimits extends SearchLimits {
   /** Segments that are remembered among the bytes that are not yet frames, for their packets and their starts. */
   readonly boundariesMax: number;
   /**
-   * Bytes of a direction without any frame in which every offset is tried. That is slow, and the data may be another
-   * protocol.
+   * How many bytes are searched at every offset in a direction that has shown no frame. The search is slow, and the data
+   * may be another protocol.
    */
   readonly foreignBytesMax: number;
   /** How often the bytes of a pipe are decided without waiting for more. A message waits at most twice as long. */

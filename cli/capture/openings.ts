@@ -27,7 +27,7 @@ export class Openings {
     this.#bytesMax = bytesMax;
   }
 
-  /** The opening that begins the bytes. `open`: more bytes must decide. */
+  /** Finds the opening at the start of the bytes. The result `open` means that more bytes are needed to tell. */
   find(bytes: Uint8Array, formats: readonly SidedFormat[], end: End): Opening | "none" | "open" {
     const canWait = end !== "stream" && bytes.length <= this.#bytesMax;
     const look = (key: string, at: number, among: readonly StreamFormat[]): Outcome => {

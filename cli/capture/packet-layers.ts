@@ -126,7 +126,10 @@ export class PacketLayers {
     return whole === undefined ? undefined : behindProtocol({ protocol, payload: whole });
   }
 
-  /** TCP notices its own losses, and may send the bytes again. A datagram without its start may be of any port. */
+  /**
+   * Reports a packet with lost fragments. TCP is exempt, because it notices its own losses and may resend the bytes. A
+   * datagram without its start may belong to any port.
+   */
   #reportLoss(packet: Opened, protocol: number, start: Uint8Array): void {
     const udp = ipProtocols[protocol] === "udp" && start.length > 0 ? headers.decodeUdpMessage(start) : undefined;
     const what = "the capture lacks some of its IP fragments, or has cut them";

@@ -18,7 +18,7 @@ export interface OpenedInput {
 
 export interface ReadOptions extends Selection {
   rawFormats(): readonly FrameFormat[];
-  /** Called after each chunk. The reading waits for it, and stops if it returns false. */
+  /** Called after each chunk. Reading waits for the result, and stops if it is false. */
   proceed(): Promise<boolean>;
 }
 
@@ -87,8 +87,8 @@ async function peeked(source: AsyncIterable<Uint8Array>): Promise<Omit<OpenedInp
 }
 
 /**
- * The chunks, and a `tick` among them every so often, or a `pause` if none has come since the last tick. The owner of the
- * source closes it.
+ * Yields the chunks, with a periodic `tick` among them, or a `pause` if no chunk has come since the last tick. The owner of
+ * the source must close the source.
  */
 async function* withTicks(
   chunks: AsyncIterable<Uint8Array>,

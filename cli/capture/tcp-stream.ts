@@ -23,7 +23,7 @@ export interface Piece {
   readonly isFin: boolean;
 }
 
-/** Puts the segments of one direction of a connection in order. Where they overlap, the first bytes count. */
+/** Puts the segments of one direction of a connection in order. Where they overlap, the first bytes win. */
 export class TcpStream {
   /** The sequence number of the first byte. */
   readonly firstSequence: number;
@@ -36,7 +36,7 @@ export class TcpStream {
   #waitingBytes = 0;
   #newest: PacketRef | undefined;
   #isOver = false;
-  /** The furthest that the receiver has acknowledged, and in which packet. */
+  /** The highest offset that the receiver has acknowledged, and the packet with that acknowledgement. */
   #acknowledged: { readonly offset: number; readonly stamp: PacketRef } | undefined;
 
   constructor(firstSequence: number, receiver: StreamReceiver, limits: CaptureLimits) {
@@ -57,7 +57,7 @@ export class TcpStream {
     return this.#waitingBytes + this.#receiver.heldBytes;
   }
 
-  /** Where the first hole ends, and where the last piece behind it does. */
+  /** The end of the first hole, and the end of the last piece after that hole. */
   get hole(): { readonly end: number; readonly lastEnd: number } | undefined {
     const [first, last] = [this.#waiting[0], this.#waiting.at(-1)];
     return first === undefined || last === undefined ? undefined : { end: first.offset, lastEnd: endOf(last) };
@@ -75,7 +75,7 @@ export class TcpStream {
       this.#deliverWaiting();
       return;
     }
-    // A copy does not keep the large chunk of the file alive.
+    // The bytes are copied, so that they do not keep the file's large chunk in memory.
     this.#waiting.splice(this.#indexBehind(piece.offset), 0, { ...piece, bytes: new Uint8Array(piece.bytes) });
     this.#waitingBytes += piece.bytes.length;
     const { waitingBytesMax, waitingSegmentsMax } = this.#limits;

@@ -21,9 +21,9 @@ export interface Leader {
   /** False only with the option `orFollower`. */
   readonly isLeader: boolean;
   readonly isRetired: boolean;
-  /** The newest version of the state machine that the code of any member has; 0 if none has said it. */
+  /** The newest version of the state machine that the code of any member has; 0 if no member has reported one. */
   readonly newestVersion: number;
-  /** The version of the state machine that was active when the member was found. Earlier releases do not say it. */
+  /** The version of the state machine that was active when the member was found. Earlier releases do not report it. */
   readonly version: number | undefined;
   /** Why some endpoints have not said to which store they belong. */
   readonly problems: readonly string[];
@@ -76,8 +76,9 @@ type AskedMember = LeaderAnswer & { readonly endpoint: URL };
 type OperatorValues = { readonly [Name in keyof typeof operatorOptions]?: string | undefined };
 
 /**
- * Finds the leader among the endpoints, and waits for the end of an election. Throws a CommandError, also if the endpoints
- * belong to two stores. With `orFollower` any member that serves will do if none of them leads.
+ * Finds the leader among the endpoints, and waits for the end of an election. Throws a CommandError on failure, which
+ * includes endpoints that belong to two different stores. With `orFollower` any member that serves will do if none of them
+ * leads.
  */
 export async function findLeader(
   command: string,
@@ -96,8 +97,8 @@ export async function findLeader(
     const members = outcomes.filter((outcome) => typeof outcome !== "string");
     assertOneStore(members);
     const [leader, ...others] = members.filter(leads);
-    // A former leader soon learns who replaced it. A server of another cluster never does. Endpoints of an earlier
-    // release name no store.
+    // A former leader soon learns who replaced it. A server of another cluster never does, so waiting would not help.
+    // Endpoints of an earlier release name no store.
     const rival = others.find(
       ({ logId, memberId }) => !logId || logId !== leader?.logId || memberId !== leader.memberId,
     );
@@ -156,7 +157,10 @@ async function askAll(
   return Promise.all(outcomes).finally(() => clearTimeout(timer));
 }
 
-/** A restored or moved store has the `storeId` of its original, so the id of the log decides where both have one. */
+/**
+ * Whether the ids belong to different stores. A restored or moved store keeps its original's `storeId`, so the log ids are
+ * compared if both sides have one.
+ */
 export function areOtherStores(one: StoreIds, other: StoreIds): boolean {
   if (one.logId && other.logId) return one.logId !== other.logId;
   return !!one.storeId && !!other.storeId && one.storeId !== other.storeId;

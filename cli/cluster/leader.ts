@@ -29,7 +29,8 @@ Example:
     const leader = await findLeader("leader", positionals, values);
     const { memberId, endpoints, problems } = leader;
     const names = [...endpoints.keys()];
-    // After a misspelt --from, a script would stop the member that still leads. A member that is down does not lead.
+    // `--from` must name a known member, or after a typo a script would stop the member that still leads. The check is
+    // skipped if an endpoint has not answered, because a member that is down does not lead.
     const needed = to ?? (problems.length === 0 ? from : undefined);
     if (needed !== undefined && !endpoints.has(needed)) {
       const problem = `${needed} is not among the members that have answered: ${names.join(", ")}`;
@@ -42,7 +43,10 @@ Example:
   },
 });
 
-/** The leader sees only who follows its log. A member's probe also shows that it is about to stop, or has other keys. */
+/**
+ * Moves the leadership to the first ready candidate. The leader sees only which members follow its log, so each candidate
+ * is probed too: the probe shows if a member is about to stop, or has other keys.
+ */
 async function move(leader: Leader, candidates: readonly (readonly [string, URL])[]): Promise<string> {
   const problems = [...leader.problems];
   for (const [to, endpoint] of candidates) {

@@ -14,7 +14,7 @@ export interface StatusAnswer extends Pick<AdminStatus, "hawserVersion" | "nowUn
 /** An endpoint with its answer, or with the reason why there is none. */
 export type Asked = { readonly url: string } & ({ readonly answer: StatusAnswer } | { readonly error: string });
 
-/** The output of `hawser status --json`. `null` means that no member has said it. */
+/** The output of `hawser status --json`. `null` means that no member has reported the value. */
 export interface ServiceReport {
   readonly service: string | null;
   readonly storeId: string | null;

@@ -55,7 +55,7 @@ Example:
       steps = [],
       newLogFormat,
     } = await leader.post(`api/${values.try ? "try-upgrade" : "upgrade"}?${parameters.join("&")}`);
-    // A leader with an earlier release of hawser does not notice that its own code is the old one.
+    // Checked here, because a leader with an earlier release of hawser does not notice that its own code is outdated.
     if ((to ?? logFormat) === undefined && leader.newestVersion > Number(version)) {
       const problem = `a member has version ${leader.newestVersion}, and the leader's code only ${version}, which is active`;
       throw new CommandError(`${problem}: run the new release on all members first`);

@@ -46,7 +46,7 @@ export class Builder {
     try {
       return await this.#build();
     } catch (error) {
-      // A file can be gone at any moment, as during a change of branch.
+      // A file can disappear at any moment, as during a change of branch.
       const isOfFile = error instanceof Error && "syscall" in error;
       if (!(error instanceof CommandError || error instanceof OutputError || isOfFile)) throw error;
       this.#output.printError(`hawser: ${error.message}`);

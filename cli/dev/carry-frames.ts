@@ -78,7 +78,10 @@ export class FrameCarrier {
     return codecOf(this.#to, family).encode(message, version);
   }
 
-  /** A draft of the short form ends when its last change is reverted, so its frames go into the release before. */
+  /**
+   * Decodes a frame, and caps its version. Reverting the last change of a short-form draft removes the draft, so its frames
+   * move to the previous release.
+   */
   #decoded(family: ServiceFamily, frame: Uint8Array): { readonly message: Message; readonly version: number } {
     const { message, version } = codecOf(this.#from, family).decode(frame);
     return { message, version: this.words ? Math.min(version, this.#to.versions.at(-1) ?? 1) : version };
@@ -106,7 +109,7 @@ export class FrameCarrier {
     return this.#renames.get(stored);
   }
 
-  /** Layouts describe neither the header of a frame nor constraints. */
+  /** Checks by decoding the frame, because layouts describe neither the header of a frame nor constraints. */
   #readsAs(family: StoredFamily, frame: Uint8Array, type: string | undefined): boolean {
     try {
       return codecOf(this.#to, family).decode(frame).message.type === type;

@@ -12,8 +12,8 @@ import type { Serving } from "./server-messages.ts";
 import { checkTypes } from "./type-check.ts";
 
 /**
- * A module that runs beside the server, such as a worker. It is built after the server is ready, so that it delays no
- * save. It restarts only when its own code has changed, or at the next save after it has exited.
+ * A module that runs beside the server, such as a worker. The module is built after the server is ready, so that its build
+ * does not delay a restart. It restarts only when its own code has changed, or at the next save after it has exited.
  */
 export class Companion {
   readonly #entry: string;

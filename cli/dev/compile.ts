@@ -58,7 +58,10 @@ export function possibleImports(modules: readonly string[]): readonly string[] {
   return [...found];
 }
 
-/** The imports that lead through a symbolic link. The compiler names only their targets, which stay the same when a link is changed. */
+/**
+ * The imports that lead through a symbolic link. They are needed because the compiler names only the link targets, and
+ * those files do not change when a link does.
+ */
 export function linkedImports(modules: readonly string[]): readonly string[] {
   return possibleImports(modules).filter((path) => existsSync(path) && realpathSync(path) !== path);
 }

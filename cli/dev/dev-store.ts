@@ -51,7 +51,7 @@ export async function prepareStore(
   const former = storedProgram(data);
   const from = former && service && (await changedDefinition(former, program, service.definition));
   const stored = former && (await readStore(from !== undefined));
-  // The same program needs the replay too, because the last entry may be the one that crashed it.
+  // An unchanged program needs the replay too, because the last entry may be the one that crashed it.
   if (stored?.lastChange !== undefined) return { type: "needsReplay" };
   const version = versionIn(stored?.records ?? []);
   const isDraftGone = from?.shortForm?.isReleased === false && version === (service?.version ?? 0) + 1;

@@ -17,8 +17,8 @@ export class FileWatch {
   }
 
   /**
-   * Replaces the list. A file that is new in it counts as saved if it has changed after `readAtUnixMs`, because a build has read it
-   * before this call. A file need not exist; a folder changes with its names.
+   * Replaces the list of watched files. A newly listed file counts as saved if it changed after `readAtUnixMs`, because a
+   * build read the file before this call. A file need not exist. A folder counts as changed when the names in it change.
    */
   watch(paths: Iterable<string>, readAtUnixMs: number): void {
     const stampBefore = (path: string) => {

@@ -20,7 +20,7 @@ export class Generator {
   #done: string | undefined;
 
   constructor(output: CommandOutput) {
-    // The list of written files and the notes of the check would come at each save.
+    // Normal output is dropped, or the list of written files and the notes of the check would be printed at each save.
     this.#output = { ...output, print() {} };
   }
 
@@ -70,7 +70,7 @@ function tasksOf(scripts: Readonly<Record<string, unknown>>): readonly GenerateT
   );
 }
 
-/** `found` gets each file before it is read, also one that is missing. */
+/** `found` is called with each file before the file is read, even if the file is missing. */
 async function findInputs(schema: string, found: (path: string) => void): Promise<void> {
   found(schema);
   found(lockPathOf(schema));

@@ -81,7 +81,7 @@ class Loop {
   readonly #programs = new Map<ProgramId, Program>();
   #programCount = 0;
   readonly #processes = new Map<number, ChildProcess>();
-  /** A process that has loaded hawser ahead of time, which takes longer than all the rest of a start. */
+  /** A spare process that has already loaded hawser, because that takes longer than the rest of a server's startup. */
   #spare: ChildProcess | undefined;
   #serving: Serving | undefined;
   #seeding: Promise<void> = Promise.resolve();
@@ -243,7 +243,7 @@ function ownToken(): string {
   return readFileSync(devFolder.token, "utf8").trim();
 }
 
-/** The import says what is wrong with a seed. */
+/** Errors are ignored here, because the import reports what is wrong with a seed. */
 function seedFilesIfAny(seeds: readonly string[]): readonly string[] {
   try {
     return seedFiles(seeds);

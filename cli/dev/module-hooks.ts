@@ -1,6 +1,7 @@
 /**
- * Hooks for Node's loader, which give it the modules of a program from memory. Each has the URL of its source, so packages and files
- * are found from there. The hooks run in a thread of their own, and each registration is a module of its own.
+ * Hooks for Node's loader, which give it the modules of a program from memory. Each module has the URL of its source, so
+ * packages and files are found from there. The hooks run in a thread of their own, and each registration is a module of its
+ * own.
  */
 import type { InitializeHook, LoadHook, ResolveHook } from "node:module";
 

@@ -1,6 +1,6 @@
 /**
- * Kills a server whose `hawser dev` was killed, and which cannot stop by itself because a handler is in an endless
- * loop. It is registered with Node's loader only to run in the loader's thread.
+ * Kills a server whose `hawser dev` was killed, in case a handler is in an endless loop and the server cannot stop by
+ * itself. This module is registered with Node's loader only so that it runs in the loader's thread.
  */
 import type { InitializeHook } from "node:module";
 

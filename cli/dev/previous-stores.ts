@@ -12,7 +12,7 @@ export interface Previous {
 
 /**
  * Moves a store into `folder` under the next number, and deletes the oldest ones. `changes` are those of the conversion
- * that has replaced it.
+ * that replaced the store.
  */
 export function keepAsPrevious(store: string, folder: string, changes: readonly string[]): Previous {
   const numbers = readdirSync(folder)

@@ -14,7 +14,9 @@ export interface Program {
   readonly othersDigest: string;
 }
 
-/** The program that has last run on the store in this directory. Only it can read the rows and replay the log. */
+/**
+ * Returns the program that last ran on the store in this directory. Only that program can read the rows and replay the log.
+ */
 export function storedProgram(directory: string): Program | undefined {
   const path = join(directory, PROGRAM_FILE);
   return existsSync(path) ? JSON.parse(readFileSync(path, "utf8")) : undefined;

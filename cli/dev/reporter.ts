@@ -12,7 +12,7 @@ export class Reporter {
   readonly #said = new Set<string>();
   #savedAt = 0;
   #serving: Serving | undefined;
-  /** What the preparation of the store has found. It counts only if the server then serves. */
+  /** What the preparation of the store has found. The result applies only if the server then starts to serve. */
   #prepared: Ready | undefined;
   #exitCode: number | null = null;
 

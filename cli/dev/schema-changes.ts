@@ -30,7 +30,7 @@ export function changedMessages(from: ServiceDefinition, to: ServiceDefinition):
       if (own === undefined) return true;
       const hasMoved = before.some(({ name }) => name === own.name) || after.some(({ name }) => name === old.name);
       if (own.name !== old.name && hasMoved) return true;
-      // Only the values count, whatever the kind.
+      // Both layouts get the same kind, so that only their values are compared.
       const [was, is] = [
         { ...old, kind: "work" },
         { ...own, kind: "work" },

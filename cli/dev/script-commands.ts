@@ -1,6 +1,7 @@
 /**
- * The arguments of each `hawser generate` in a script of package.json. It knows the quotes that Windows and POSIX shells have in
- * common, and single quotes. The result is `undefined` if such a command needs a shell, as for a variable.
+ * Returns the arguments of each `hawser generate` in a script of package.json. The parser knows the quotes that Windows and
+ * POSIX shells have in common, and single quotes. The result is `undefined` if such a command needs a shell, as for a
+ * variable.
  */
 export function generateArguments(script: string): readonly (readonly string[])[] | undefined {
   const commands: string[][] = [[]];

@@ -16,8 +16,9 @@ export interface TypeCheck {
 }
 
 /**
- * Checks a module and all that it imports by the project's own compiler and tsconfig.json. So an error in a test or a client does not
- * hold the server back. Returns `undefined` if the project lacks either. Checks with another `number` can run at the same time.
+ * Checks a module and all that it imports with the project's own compiler and tsconfig.json. Other files are not checked,
+ * so an error in a test or a client does not hold the server back. Returns `undefined` if the project lacks the compiler or
+ * tsconfig.json. Checks with another `number` can run at the same time.
  */
 export async function checkTypes(entry: string, isColourful: boolean, number = 0): Promise<TypeCheck | undefined> {
   const [program, ...first] = await compilerCommand();
@@ -46,7 +47,7 @@ function writeConfig(entry: string, path: string): readonly string[] {
   };
   // The project's compiler reports what is wrong with the file.
   const host = { ...ts.sys, readFile, onUnRecoverableConfigFileDiagnostic() {} };
-  // Nothing imports a file that declares globals.
+  // Declaration files are listed explicitly, because nothing imports a file that declares globals.
   const declarations = ts
     .getParsedCommandLineOfConfigFile(own, {}, host)
     ?.fileNames.filter((file) => /\.d\.[cm]?ts$/.test(file));
@@ -73,7 +74,8 @@ async function compilerCommand(): Promise<readonly string[]> {
     return [];
   }
   try {
-    // The script of TypeScript 7 only starts a native program, and takes half as long as the whole check for that.
+    // Runs the native program of TypeScript 7 directly. The script that only launches it takes half as long as the whole
+    // check.
     const { default: nativePath } = await import(pathToFileURL(join(folder, "lib", "getExePath.js")).href);
     return [nativePath()];
   } catch {
@@ -81,7 +83,7 @@ async function compilerCommand(): Promise<readonly string[]> {
   }
 }
 
-/** A linked hawser is not part of the project, although its path has no node_modules. */
+/** Whether a file belongs to the project. A linked hawser does not, although its path has no node_modules. */
 function isOwn(file: string): boolean {
   return !file.split(sep).includes("node_modules") && !file.startsWith(LINKED_HAWSER);
 }

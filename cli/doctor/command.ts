@@ -124,7 +124,7 @@ function ownKeys(keyPath: string | undefined): KeyPair {
   );
 }
 
-/** The option takes a key as well as a file, because a public key is not secret. */
+/** Returns the server's key. The option takes the key itself as well as a file, because a public key is not secret. */
 function serverKeyOf(text: string): string {
   return decodeZ85(text)?.byteLength === keyByteLength ? text : readPublicKey(text);
 }

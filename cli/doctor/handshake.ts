@@ -14,7 +14,8 @@ export async function shakeHands(
   time: StepTime,
 ): Promise<Outcome<ServerLink>> {
   const progress: HandshakeProgress = { received: Buffer.alloc(0), stage: "greeting", mechanism: "", socketType: "" };
-  // This listener comes before the link's own, because the first bytes identify a service that does not speak ZMTP.
+  // This listener is added before the link's own listener, because the first bytes identify a service that does not speak
+  // ZMTP.
   socket.on("data", (bytes: Buffer) => keepFirst(progress, bytes));
   const link = new ServerLink(socket, observed(mechanism, progress), time.limitMs);
   try {

@@ -23,8 +23,8 @@ export interface OpenSocket {
 }
 
 /**
- * Opens a TCP connection to the first address that accepts one. The connection belongs to the caller. Each address
- * before it causes a warning, because a client loses an attempt there.
+ * Opens a TCP connection to the first address that accepts one. The connection belongs to the caller. Each address that
+ * failed earlier causes a warning, because a client loses an attempt there.
  */
 export async function openSocket(hosts: readonly string[], port: number, time: StepTime): Promise<Outcome<OpenSocket>> {
   const failures: Finding[] = [];

@@ -55,7 +55,7 @@ async function speaksTls({ host, port }: Recheck, time: StepTime): Promise<boole
 
 /**
  * Gets the server's greeting without sending a complete one. libzmq closes the connection when it reads the name of a
- * mechanism that it does not support, before it sends its own.
+ * mechanism that it does not support, before it has sent its own mechanism.
  */
 async function slowGreeting({ host, port }: Recheck, time: StepTime): Promise<Buffer> {
   const socket = connectTcp({ host, port });

@@ -67,7 +67,7 @@ export class SessionCheck {
       resendAfterMs: sharedLimits.resendAfterMs,
       epochOffsetMs: performance.timeOrigin,
       random: Math.random,
-      // Deployed decoders refuse 0.
+      // The nonce is never 0, because deployed decoders refuse 0.
       newNonce: () => randomBytes(8).readBigInt64BE() || 1n,
       // This session must not use other members, because each of them is visited separately, with all steps.
       isAddress: () => false,

@@ -20,7 +20,7 @@ export async function printMessages(
   const input = await openTraffic(file, options);
   const printer = new LinePrinter(codecs, options.isText === true, output);
   const ignored = await readTraffic(input, codecs, options, printer, output);
-  // A reader such as `head` has all that it wants.
+  // Stops early if a reader such as `head` has closed the output.
   if (!(await printer.proceed())) return 0;
   for (const line of ignoredLines(ignored)) output.printError(line);
   const { messages, problems } = printer;

@@ -66,7 +66,7 @@ function frameOf(
   return family.encode(family.json.fromJsonValue(own.message, { bytesAsText }), version ?? ownVersion);
 }
 
-/** A message can have a field `message` too, but it always has a `type`. */
+/** Whether a line is output of `hawser decode`. A plain message can have a field `message` too, but always has a `type`. */
 function isLineOfDecode(
   json: unknown,
 ): json is { message: unknown; family?: unknown; version?: unknown; text?: unknown } {
@@ -98,7 +98,10 @@ function causeOf(line: Uint8Array): string | undefined {
   return undefined;
 }
 
-/** The lines that each chunk completes. A line above the limit of JSON is given unfinished, so that it is refused. */
+/**
+ * Yields the lines that each chunk completes. A line above the size limit for JSON is yielded unfinished, so that it is
+ * refused.
+ */
 async function* linesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<readonly Uint8Array[]> {
   const queue = new ByteQueue();
   for await (const chunk of chunks) {

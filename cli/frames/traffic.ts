@@ -14,7 +14,7 @@ import type { PrefixBytes, TrafficOptions } from "./traffic-options.ts";
 
 /** What a command does with traffic. */
 export interface TrafficListener extends Pick<Findings, "frame" | "skipped"> {
-  /** Called after each chunk of the input. The reading stops if it returns false. */
+  /** Called after each chunk of the input. Reading stops if the result is false. */
   proceed(): Promise<boolean>;
 }
 

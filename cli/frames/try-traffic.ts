@@ -159,5 +159,5 @@ function isFine({ total, whole, skipped }: Counts): boolean {
   return total > 0 && whole === total && skipped === 0;
 }
 
-/** Nobody reads more before fixing the schema. */
+/** The limit on examples. Nobody reads more than this before fixing the schema. */
 const examplesMax = 20;

@@ -8,7 +8,10 @@ export class BuildInputs {
   readonly #paths = new Set<string>();
   readonly #isAbsolute: boolean;
 
-  /** All paths are absolute if that of the schema is. CMake needs that, because it reads a depfile in another directory. */
+  /**
+   * All paths are absolute if the schema's path is. CMake needs absolute paths, because it reads a depfile in another
+   * directory.
+   */
   constructor(schema: string) {
     this.#isAbsolute = isAbsolute(schema);
     this.add(schema);

@@ -176,7 +176,7 @@ async function orDiagnostics<Result>(
   }
 }
 
-/** Codecs work without JSON and streams. So a program that has files of its own with these names keeps them. */
+/** Leaves out the files for JSON and streams if the program has its own files with those names. Codecs work without them. */
 async function withoutTaken(
   files: readonly GeneratedFile[],
   out: string,

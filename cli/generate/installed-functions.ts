@@ -17,7 +17,7 @@ export async function copyOfInstalledFunctions(
   const [path, name] = [resolve(schema, "..", module), basename(module)];
   if (!relative(out, path).split(sep).includes("node_modules")) return undefined;
   const text = await readTextFile(path);
-  // A copy would not find the files beside the module.
+  // No copy is made of a module with relative imports, because the copy would not find those files.
   if (/\b(?:from|import) *\(?["']\./.test(text)) return undefined;
   const copy = {
     name: name.endsWith("functions.ts") ? name : "functions.ts",

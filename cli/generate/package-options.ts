@@ -22,8 +22,8 @@ interface Target extends Pick<GenerateOptions, "emit"> {
 
 /**
  * What the packages for other languages depend on besides the schema: the output directory, and the schema's custom
- * functions. `onInput` gets each file of functions that is needed, also a missing one, so that a build notices when
- * somebody writes it.
+ * functions. `onInput` is called with each required file of functions, even a missing one, so that a build notices when the
+ * file is created.
  */
 export function packageOptions(
   document: SchemaDocument,

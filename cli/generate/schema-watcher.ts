@@ -28,7 +28,10 @@ export class SchemaWatcher {
     return this.#events;
   }
 
-  /** Reads all files, and says whether one differs from the last time. A change can add imports, which are then watched too. */
+  /**
+   * Reads all files, and returns whether any has changed since the last call. A change can add imports, which are then
+   * watched too.
+   */
   async hasChanged(): Promise<boolean> {
     const texts = [await readTextFile(this.#schema)];
     const read = (path: string) => {

@@ -45,7 +45,7 @@ export async function projectFiles(root: string, project: Project): Promise<read
   return files;
 }
 
-/** The page's files replace those of the same name, except that it adds to package.json and the README. */
+/** Adds the page's files. They replace files of the same name, except package.json and the README, which they extend. */
 function withPage(base: readonly ProjectFile[], page: readonly ProjectFile[]): readonly ProjectFile[] {
   const contents = new Map(base.map(({ path, content }) => [path, content]));
   for (const { path, content } of page) {
@@ -84,8 +84,8 @@ async function generatedFiles(
 }
 
 /**
- * A file that would have an effect in `templates` has the suffix `.template` there: a package.json would make its folder another
- * package, and npm does not pack .gitignore.
+ * Returns the files of a template. In `templates`, a file whose real name would have an effect has the suffix `.template`:
+ * a package.json would make its folder another package, and npm does not pack .gitignore.
  */
 async function templateFiles(template: string): Promise<readonly ProjectFile[]> {
   const entries = await readdir(template, { withFileTypes: true, recursive: true });

@@ -127,7 +127,10 @@ class Links {
     return `${this.#fromChunk("export", this.#namesOf(path), path, path)}\n`;
   }
 
-  /** A module that imports all members of a chunk which others need, as if it were at the root of the package. */
+  /**
+   * The text of a module that re-exports whatever other files need from a chunk. Its paths start at the root of the
+   * package.
+   */
   exportsOf(chunk: string): string {
     const exports = [...(this.#exports.get(chunk) ?? [])];
     return exports.map(([alias, { path, name }]) => `export { ${name} as ${alias} } from "./${path}";`).join("\n");
@@ -185,8 +188,9 @@ async function join(chunk: string, members: readonly string[], contents: string)
 }
 
 /**
- * esbuild calls a class `_Name` if it refers to itself, and `Name2` if the chunk has that name twice. Programs see these names, and
- * the replicated state stores that of an error. esbuild's own `keepNames` would slow down every closure.
+ * Restores class names. esbuild calls a class `_Name` if the class refers to itself, and `Name2` if the chunk has that name
+ * twice. Programs see these names, and the replicated state stores the name of an error. esbuild's own `keepNames` would
+ * slow down every closure.
  */
 function withClassNames(code: string, original: string): string {
   const declared = new Set(original.match(/(?<=\bclass )\w+/g));
@@ -197,7 +201,10 @@ function withClassNames(code: string, original: string): string {
   );
 }
 
-/** The same for functions. Bundlers keep what these statements name, so the chunks of pages do without them. */
+/**
+ * Restores function names likewise. Chunks for pages omit these statements, because bundlers keep every function that they
+ * mention.
+ */
 function withFunctionNames(code: string, original: string): string {
   const declared = new Set(original.match(/(?<=\bfunction\*? )\w+/g));
   const renamed = [...code.matchAll(/(?<=^(?:async )?function\*? )(\w+?)\d+(?=\()/gm)].filter(
@@ -207,8 +214,8 @@ function withFunctionNames(code: string, original: string): string {
 }
 
 /**
- * A page's bundler drops a whole file that the page does not use. Within a chunk it must keep each constant that a call computes,
- * unless the call is marked as pure. The package has no side effects, so all are.
+ * A page's bundler drops a whole file that the page does not use. Within a chunk, the bundler must keep each constant that
+ * a call computes, unless the call is marked as pure. The package has no side effects, so this marks all such calls.
  */
 function withPureConstants(code: string): string {
   return code.replace(/^(var \w+ = )(.*(?:\n[ })\]].*)*);$/gm, (whole, start: string, value: string) => {

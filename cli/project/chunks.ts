@@ -52,7 +52,7 @@ export function closureOf(modules: Modules, roots: readonly string[]): ReadonlyS
   return found;
 }
 
-/** Stack traces show this path, so it names the folder that most members come from. */
+/** Returns the path of a chunk. Stack traces show the path, so it names the folder that most members come from. */
 function pathOf(members: readonly string[], count: number): string {
   const folders = members.map((path) => posix.dirname(path).split("/").slice(1, 3).join("-"));
   const size = (folder: string) => folders.filter((each) => each === folder).length;
@@ -60,7 +60,7 @@ function pathOf(members: readonly string[], count: number): string {
   return `dist/chunks/${name}${count > 1 ? `-${count}` : ""}.js`;
 }
 
-/** If files imported each other in a cycle, one would run before what it imports. */
+/** Refuses import cycles between files, because one file would run before the code that it imports. */
 function refuseCircles(modules: Modules, chunks: ReadonlyMap<string, readonly string[]>): void {
   const files = new Map([...chunks].flatMap(([chunk, members]) => members.map((path) => [path, chunk] as const)));
   const done = new Set<string>();

@@ -106,12 +106,13 @@ export async function checkLoaded(
   );
   const { schemaWarnings } = await import("../../codegen/schema-warnings.ts");
   const { rowWarnings } = await import("../../codegen/evolution/release-report.ts");
-  // `hawser release` has named the rows that old clients cannot read, and the author has accepted them.
+  // A short file gets no row warnings: `hawser release` has listed the rows that old clients cannot read, and the author
+  // has accepted them.
   const further = [...schemaWarnings(loaded), ...(loaded.short ? [] : rowWarnings(loaded)), ...(await prove(loaded))];
   const exitCode = await printFindings(settled, loaded, output, further);
   if (exitCode !== 0) return exitCode;
   const report = task.isBrief ? undefined : await draftReport(loaded);
-  // Scripts run `check` before programs whose output is piped.
+  // The report goes to standard error, because scripts run `check` before programs whose output is piped.
   if (report) output.printError(report);
   if (task.mustBeReleased && Object.values(loaded.document.versions).some(({ status }) => status === "draft")) {
     output.printError(`${schema} has unreleased changes: run hawser ${loaded.short ? "release" : "freeze"}`);

@@ -88,8 +88,8 @@ async function lockVersion(number: number, schema: LoadedSchema, output: Command
   if (state.kind === "unusable") return 1;
   const { path, lock } = state;
   const findings = lock === undefined ? [] : await findingsAgainst(lock, schema);
-  // In the version whose entry is about to be overwritten, warnings count too. So does another unit in any version, because the
-  // lock would then have two units for one definition.
+  // In the version whose entry is about to be overwritten, warnings count too. A changed unit counts in any version,
+  // because the lock would then have two units for one definition.
   const grave = findings.filter(
     ({ verdict, version, rule }) =>
       verdict === "refused" || (verdict === "warning" && (version === number || rule === "C045")),

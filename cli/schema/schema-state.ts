@@ -57,7 +57,8 @@ export async function loadSchemaState(
     throw new CommandError(error.message, { cause: error });
   }
   const { readImportedFile } = await import("../../codegen/schema/imports/import-source.ts");
-  // Git does not follow links, and has no installed packages. So both count as they are on the disk now.
+  // Git does not follow links, and has no installed packages. So links and packages are taken from the disk in their
+  // current state.
   const read = (file: string) => {
     const [real, folder] = [realPath(file), directory ?? "."];
     if (real.split(sep).includes("node_modules")) return readImportedFile(file);

@@ -77,7 +77,7 @@ export class AdminCommands {
   /** Posts lines to the leader, and returns its answer. */
   async ask<Answer>(path: string, lines: readonly AdminCommandLine[]): Promise<Answer> {
     const body = lines.map(({ text }) => text).join("\n");
-    // Only rows that exchange unique values are more than a batch.
+    // Only a cycle of rows that exchange unique values can be larger than a batch.
     const target = lines.length > BATCH_LINES ? `${path}&cycle` : path;
     for (let tries = 1; ; tries++) {
       try {
@@ -93,7 +93,7 @@ export class AdminCommands {
   }
 }
 
-/** Passes the lines to `send` in batches, and never divides an array. */
+/** Passes the lines to `send` in batches, and never splits an array. */
 export async function inBatches<Line extends AdminCommandLine>(
   lines: Iterable<Line | readonly Line[]>,
   send: (batch: readonly Line[]) => Promise<void>,

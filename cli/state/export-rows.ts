@@ -47,7 +47,10 @@ export function exportRows(request: ListRequest, options: ExportOptions, output:
 
 type Version = number | typeof MIXED_VERSION;
 
-/** A single row can always be read, because a stalled migration may need that row repaired. */
+/**
+ * Returns the version of the exported rows. A single row can be read even during a migration, because a stalled migration
+ * may need that row repaired.
+ */
 async function versionOf(source: OpenSource, options: ExportOptions): Promise<Version | undefined> {
   const { table, keyParts, mayBeMixed } = options;
   const version = await source.version();

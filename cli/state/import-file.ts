@@ -53,7 +53,7 @@ export async function* sectionsOf(
   yield { lines, absent: [], isLast: true };
 }
 
-/** The name is made on demand, because a file can have millions of lines. */
+/** A line of a file. Its name is built on demand, because a file can have millions of lines. */
 class FileLine implements RowLine {
   readonly number: number;
   readonly text: string;

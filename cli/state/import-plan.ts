@@ -54,8 +54,8 @@ export class ImportPlan {
   }
 
   /**
-   * The other rows, to be put after all free ones. The rows of a group exchange values in a cycle, so they need one entry.
-   * Throws `RefusedLine` for a value that a stored row keeps.
+   * The other rows, to be put after all free ones. The rows of a group exchange values in a cycle, so they must share one
+   * log entry. Throws `RefusedLine` for a value that a stored row keeps.
    */
   blockedGroups(): readonly (readonly RowLine[])[] {
     const awaited = new Map([...this.#blocked].map((line) => [line, this.#awaitedBy(line)]));
@@ -78,7 +78,10 @@ export class ImportPlan {
   }
 }
 
-/** Tarjan's strongly connected components, each after those that it has edges to. A chain can be too long for recursion. */
+/**
+ * Returns the strongly connected components (Tarjan's algorithm), each after the components that it has edges to. It is
+ * iterative, because a chain can be too long for recursion.
+ */
 function components<Node>(edges: ReadonlyMap<Node, readonly Node[]>): Node[][] {
   const found: Node[][] = [];
   const open: Node[] = [];

@@ -65,7 +65,7 @@ export async function importRows(
 
 /** What the leader reported before the import. */
 interface Target {
-  /** False if it runs a release that can neither check rows nor move ids. */
+  /** False if the leader runs a release that can neither check rows nor move ids. */
   readonly canCheck: boolean;
   /** `undefined` if there is no such table, which the first request will say. */
   readonly summary: TableSummary | undefined;
@@ -77,7 +77,10 @@ class Import {
   readonly #options: ImportOptions;
   readonly #canCheck: boolean;
   readonly #key: readonly string[];
-  /** The version that rows without one count as, even if an upgrade comes during the import. A migration has no such version. */
+  /**
+   * The version assumed for rows that name none, even if an upgrade happens during the import. It is `undefined` during a
+   * migration.
+   */
   readonly #activeVersion: number | undefined;
   readonly #output: CommandOutput;
   readonly #plan: ImportPlan;
@@ -150,7 +153,10 @@ class Import {
     return lastId;
   }
 
-  /** Programs for earlier releases import JSON lines without a version, so only CSV can be refused for that. */
+  /**
+   * Handles a file that names no version. CSV is refused. JSON lines only get a warning, because programs for earlier
+   * releases import them without a version.
+   */
   #doubt(steps: readonly string[]): void {
     const version = this.assumedVersion;
     const problem = `the file does not say which version its rows have, and rows from before ${steps.join(" and ")} would be wrong`;
@@ -169,7 +175,7 @@ class Import {
     for (const line of lines) this.#plan.add(line, { key: keyIn(line, this.#key), isStored: false, uniques: [] });
   }
 
-  /** A cycle that is too large for one entry must be refused before the first change. Smaller ones are not worth a request. */
+  /** Refuses a cycle that is too large for one entry, before anything has changed. Small cycles are not worth the request. */
   async #checkCycle(group: readonly RowLine[]): Promise<void> {
     if (group.length < CYCLE_LINES && group.every(({ text }) => text.length < CYCLE_LINE_CHARACTERS)) return;
     try {
@@ -202,7 +208,7 @@ class Import {
 }
 
 function saysVersion(text: string): boolean {
-  // The property can also be in a map, or be written with escapes.
+  // The line is parsed to be sure, because the property's name can also occur in a map, or be written with escapes.
   return /\$|\\u0024/.test(text) && parsed(text)[VERSION_PROPERTY] !== undefined;
 }
 

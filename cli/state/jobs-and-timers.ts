@@ -70,7 +70,7 @@ interface Subject {
   readonly noun: string;
   /** The line of an admin command for an operand. */
   named(operand: string): string;
-  /** The same for a line of the list of failures; `undefined` if the action does not apply. */
+  /** The line of an admin command for an entry in the list of failures; `undefined` if the action does not apply. */
   listed(line: string, action: Action): string | undefined;
   /** What the command says about the failures that the action does not apply to, and how it then ends. */
   readonly skipped: { readonly why: string; readonly exitCode: ExitCode };

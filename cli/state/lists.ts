@@ -18,9 +18,9 @@ export interface ListRequest {
 /** A running service, a directory or a backup. */
 export interface OpenSource {
   tables(): Promise<readonly TableSummary[]>;
-  /** The active version of the service; `undefined` if its release does not say it. */
+  /** The active version of the service; `undefined` if its release does not report it. */
   version(): Promise<number | undefined>;
-  /** The schema, as a store keeps it; `undefined` if the service's release does not say it. */
+  /** The schema, as a store keeps it; `undefined` if the service's release does not report it. */
   schema(): Promise<string | undefined>;
   /** The list shows the state at some moment before this resolves. */
   lines(name: ListName, parameters: URLSearchParams): Promise<AsyncIterable<string[]> | Iterable<string[]>>;
@@ -58,7 +58,7 @@ export async function reading(
   }
 }
 
-/** Prints no faster than the reader reads, and ends if the reader does. */
+/** Prints no faster than the reader reads, and stops when the reader closes the output. */
 export async function printAll(
   batches: AsyncIterable<string[]> | Iterable<string[]>,
   textOf: (lines: readonly string[]) => string,

@@ -1,6 +1,6 @@
 import { isUtf8 } from "node:buffer";
 
-/** A line that is not blank. Lines count from 1, with the blank ones. */
+/** A line that is not blank. Lines count from 1, including the blank ones. */
 export interface TextLine {
   readonly number: number;
   readonly text: string;

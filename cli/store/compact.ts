@@ -60,7 +60,7 @@ Example:
   },
 };
 
-/** No line quotes a search text, because the output may go into a log. */
+/** Formats a finding. The line never quotes a search text, because the output may go into a log. */
 function lineOf(finding: Finding, isMemberNamed: boolean): string {
   switch (finding.type) {
     case "snapshot":
@@ -132,7 +132,7 @@ function placeOf({ record, count, expiresAt }: Finding & { readonly type: "inSna
   }
 }
 
-/** The name of a file can have control characters. */
+/** Quotes a path, because a file name can have control characters. */
 function quoted(path: string): string {
   return escaped(JSON.stringify(path));
 }

@@ -133,7 +133,10 @@ function hintingReader(output: CommandOutput): PayloadReader {
   };
 }
 
-/** Reads payloads by the schema in a snapshot; `undefined` if it has none. If that cannot be used, they stay bytes. */
+/**
+ * Returns a reader that decodes payloads with the snapshot's schema; `undefined` if the snapshot has none. If the schema
+ * cannot be used, payloads stay bytes.
+ */
 async function catalogReader(records: AsyncIterable<SnapshotRecord>, output: CommandOutput) {
   const { catalogIn } = await import("../../runtime/engine/inspection/index.ts");
   // The log of a store with a damaged snapshot is still of use, and printing the snapshot names the damage.
@@ -214,7 +217,9 @@ async function* backupLines(path: string, readerFor: ReaderChoice): AsyncIterabl
   }
 }
 
-/** Prints no faster than the reader reads, so that a long log needs no memory, and ends if the reader does. */
+/**
+ * Prints no faster than the reader reads, so that a long log needs no memory, and stops when the reader closes the output.
+ */
 async function printAll(lines: AsyncIterable<LogLine>, textOf: (line: LogLine) => string, output: CommandOutput) {
   const { EngineError } = await import("../../runtime/engine/inspection/index.ts");
   let waiting = 0;

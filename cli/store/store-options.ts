@@ -81,7 +81,10 @@ export function fileOf(option: string, path: string | undefined): string | undef
 
 const ETCD_ONLY = ["prefix", "cacert", "cert", "key", "user", "password-file"] as const;
 
-/** A secret from the same variables as a server takes it from, so that one file of settings serves both. */
+/**
+ * Reads a secret from the same variables as a server does, so that one settings file serves both the server and this
+ * command.
+ */
 export function secretOfServer(name: Parameters<typeof secretOf>[0]): string | undefined {
   try {
     return secretOf(name, process.env);

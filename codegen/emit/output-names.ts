@@ -20,5 +20,8 @@ export type OutputName = keyof typeof outputSummaries;
 
 export const outputNames: readonly OutputName[] = Object.keys(outputSummaries) as OutputName[];
 
-/** `--emit all` leaves these out. Projects rely on what it writes, and their builds would pick up the files of another language. */
+/**
+ * `--emit all` leaves these out. Projects rely on the set of files that it writes, and their builds would pick up new files
+ * in another language.
+ */
 export const namedOnly: readonly OutputName[] = ["react", "rust", "c"];

@@ -1,8 +1,8 @@
 import { Unsupported } from "./unsupported.ts";
 
 /**
- * The names of one scope that programs use. A clash is refused, because a number after the later name would let an addition to the
- * schema give an existing name another meaning.
+ * The names of one scope that programs use. A clash is refused rather than resolved with a numeric suffix. With suffixes,
+ * an addition to the schema could change the meaning of an existing name.
  */
 export class PublicNames {
   readonly #language: string;
@@ -12,7 +12,7 @@ export class PublicNames {
     this.#language = language;
   }
 
-  /** Returns the name. `owner` describes what has it, such as `the value Motor.Stop`. */
+  /** Returns the name. `owner` describes the named thing, such as `the value Motor.Stop`. */
   claim(name: string, owner: string): string {
     const other = this.#owners.get(name) ?? owner;
     if (other !== owner)

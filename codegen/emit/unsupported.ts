@@ -1,4 +1,4 @@
-/** Thrown if the schema uses a feature that a target language does not support. The message names it. */
+/** Thrown if the schema uses a feature that a target language does not support. The message names the feature. */
 export class Unsupported extends Error {
   override readonly name = "Unsupported";
 }

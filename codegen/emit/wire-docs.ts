@@ -30,7 +30,7 @@ export function wireParts(step: Step, unit: string | undefined): string[] {
   ];
 }
 
-/** Describes the field with the tag of a message. A message without tags has those that no other one has. */
+/** Describes the field with the tag of a message. A message without tags takes every tag that no other message has. */
 export function tagDoc(tags: readonly Plain[] = []): string {
   return `The tag of the message: ${tags.length === 0 ? "any that no other message has" : tags.join(", ")}.`;
 }

@@ -46,7 +46,7 @@ function formOf(base: Step): AcceptedForm {
   return base.kind === "bytes" ? { keepsZeros: base.keepsZeros } : {};
 }
 
-/** Whether a decoder for `outer` accepts all encodings that one for `inner` accepts, and reads them the same way. */
+/** Whether a decoder for `outer` accepts all encodings that a decoder for `inner` accepts, and reads them the same way. */
 export function isFormWithin(inner: AcceptedForm, outer: AcceptedForm): boolean {
   return (
     (!outer.isShortest || inner.isShortest === true) &&

@@ -104,8 +104,8 @@ function compareFrozen(known: BaselineVersion, current: SchemaState, number: num
 const keepsExamples: readonly EvolutionRuleId[] = ["C003", "C013", "C030", "C031", "C032", "C042", "C043", "C060"];
 
 /**
- * The version that a new version is compared with: the one before it, from the baseline if it exists there, else from
- * the new schema.
+ * The version that a new version is compared with: its predecessor, taken from the baseline if present there, else from the
+ * new schema.
  */
 function predecessor(baseline: Baseline, document: SchemaDocument, number: number): VersionProjection | undefined {
   if (document.versions[String(number - 1)] === undefined) return undefined;

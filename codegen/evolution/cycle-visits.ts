@@ -3,8 +3,8 @@ import { isRecursive } from "../model/recursion.ts";
 import type { JsonValue } from "./canonical-json.ts";
 
 /**
- * Keeps the view of a recursive type finite. Within the outermost recursive type, each one is described once, and later
- * only referred to by number. The view therefore contains no names, and grows no faster than the schema.
+ * Keeps the view of a recursive type finite. Within the outermost recursive type, each recursive type is described once,
+ * and later only referred to by number. The view therefore contains no names, and grows no faster than the schema.
  */
 export class CycleVisits {
   readonly #version: VersionModel;

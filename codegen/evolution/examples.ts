@@ -130,7 +130,7 @@ class Examples {
     return fields.length === 0 ? tag : [tag, ...fields];
   }
 
-  /** The example of a message inside a message: the one with the lowest tag that contains no messages itself. */
+  /** The example of a nested message. Among the messages that contain no others, it is the one with the lowest tag. */
   #inner(family: Family | undefined): JsonValue {
     const cases = family?.held?.cases ?? [];
     const [message] = cases.toSorted(({ is: [a = 0] }, { is: [b = 0] }) => (a < b ? -1 : 1));

@@ -33,7 +33,7 @@ function summary(findings: readonly Finding[]): string {
   return findings.length === 0 ? "nothing changes" : "compatible";
 }
 
-/** Peers still read each other's bytes after such a change, but misunderstand them. */
+/** Whether a change alters the meaning: peers still read each other's bytes, but misunderstand them. */
 function changesMeaning({ rule }: Finding): boolean {
   return rule === "C045";
 }

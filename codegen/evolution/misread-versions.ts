@@ -14,7 +14,8 @@ export function wasMisread({ projection, version }: ProjectedVersion): boolean {
   );
   if (parts.some((part) => bodyOf(part)?.some(({ place }) => place === "tail"))) return true;
   const { magic, version: number, heads } = projection.frame;
-  // If the first family has its own header, they wrote no magic and version at all, so its bytes have really changed.
+  // If the first family has its own header, those releases wrote no magic and version at all, so the family's bytes have
+  // really changed.
   if (heads !== undefined && (magic ?? number) !== undefined && heads[version.families[0]?.name ?? ""] === undefined)
     return true;
   const fields = fieldsIn(projection);

@@ -55,7 +55,7 @@ export class OldClient {
     );
   }
 
-  /** The changes in the rows of all tables, also of those that the client's version lacks. */
+  /** The changes in the rows of all tables, including tables that the client's version lacks. */
   rowChanges(): readonly Change[] {
     const rows = Object.values(this.#document.tables ?? {}).map(({ row }) => row);
     return this.#inTypes(rows, () => true);

@@ -64,7 +64,10 @@ function answerText(change: Change, isOfRow: boolean): string | readonly [] {
   return kind === "renamed" ? renamedText(change) : [];
 }
 
-/** Jobs never drop or substitute values, so neither `ignorable` nor `olderAs` helps. */
+/**
+ * Describes the effect of a change on jobs. Jobs never drop or substitute values, so neither `ignorable` nor `olderAs`
+ * helps.
+ */
 function jobText(change: Change): string | readonly [] {
   if (change.kind === "renamed") return renamedText(change);
   if (change.kind === "removed")
@@ -95,7 +98,7 @@ export function rowWarnings(schema: {
   for (const version of document.tables === undefined ? [] : frozenVersions(document).toReversed()) {
     const client = new OldClient(document, version);
     const stored = client.rowChanges();
-    // A field of an answer that has changed together with a row's field of its name is probably a copy.
+    // An answer's field is probably a copy of a row's field if both have the same name and changed together.
     const isStored = (change: Change) =>
       stored.some(
         (one) =>

@@ -3,8 +3,8 @@ import type { FlowProjection, VersionProjection } from "./projection.ts";
 import { isSameTag } from "./taken.ts";
 
 /**
- * The flows of `before`, with the names that their messages and fields have in `after`. C030 reports each rename, so a
- * flow that only follows it counts as unchanged. A flow may be renamed together with its `ask`.
+ * The flows of `before`, with the names that their messages and fields have in `after`. C030 reports each rename, so a flow
+ * that only follows a rename counts as unchanged. A flow may be renamed together with its `ask`.
  */
 export function renamedFlows(before: VersionProjection, after: VersionProjection): VersionProjection["flows"] {
   const familiesOf = familiesIn(before);

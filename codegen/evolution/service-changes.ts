@@ -67,7 +67,7 @@ function compareSystemTables(comparison: Comparison): void {
   }
 }
 
-/** Only the set of fields decides which rows collide. So a unique index may get another name or order. */
+/** Only the set of fields determines which rows collide, so a unique index may be renamed or reordered. */
 function compareUnique(comparison: Comparison, table: string, from: TableProjection, to: TableProjection): void {
   const was = uniqueIndexes(comparison.before.projection, from);
   const is = uniqueIndexes(comparison.after.projection, to);

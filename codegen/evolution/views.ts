@@ -87,7 +87,7 @@ function acceptOf(step: Step, from: ProjectedVersion): JsonValue[] {
   const { decode, encode } = acceptedBySide(step, from);
   const own = from.visits.once(step, () => acceptOfBase(step, from));
   if (depth === undefined && !isRecursive(step.name, from.version)) return own;
-  // Each use has constraints of its own, also where the type is only a number in the view.
+  // Each use has constraints of its own, even where the type is only a number in the view.
   return [{ depth: depth ?? null, decode: sideView(decode), encode: sideView(encode), is: own }];
 }
 

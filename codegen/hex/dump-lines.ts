@@ -27,7 +27,7 @@ export function parseDumpLine(text: string, number: number): DumpLine {
   return { number, indent, offset, ...columns };
 }
 
-/** Whether a column of characters shows these bytes. Spaces do not count, because dumps add some and editors remove some. */
+/** Whether a column of characters shows these bytes. Spaces are ignored, because dumps add some and editors remove some. */
 export function showsBytes(characters: string, groups: readonly string[]): boolean {
   const bytes = Buffer.from(groups.join(""), "hex").filter((byte) => byte !== 0x20);
   const shown = characters.replaceAll(" ", "");
@@ -53,7 +53,10 @@ function columnsOf(text: string): Pick<DumpLine, "groups" | "characters"> {
   return { groups, characters: others.slice(taken).join("").trim() };
 }
 
-/** od and hexdump can print words, octal and decimal numbers, which only their width and spacing tell from bytes. */
+/**
+ * Splits a line of od or hexdump. These can also print words, octal and decimal numbers, which differ from bytes only in
+ * width and spacing.
+ */
 function columnsOfOd(text: string, number: number): Pick<DumpLine, "groups" | "characters"> {
   const end = text.indexOf(">");
   const numbers = (end < 0 ? text : text.slice(0, end)).trimEnd();

@@ -72,7 +72,7 @@ function checkDirection(lines: readonly DumpLine[]): void {
   );
 }
 
-/** `xxd -e` prints little-endian words, and only its characters tell it from `xxd -g4`. */
+/** Checks for the little-endian words of `xxd -e`. Only the character column distinguishes that output from `xxd -g4`. */
 function checkByteOrder(lines: readonly DumpLine[]): void {
   const width = lines[0]?.groups[0]?.length ?? 0;
   if (width <= 2) return;
@@ -85,7 +85,8 @@ function checkByteOrder(lines: readonly DumpLine[]): void {
   // A last word that is not whole is padded on its left, so it seems to begin the characters.
   const isPadded = ({ characters }: DumpLine) => /^[0-9a-f]{2} {2}/i.test(characters);
   const isLittleEndian = lines.some((line) => !isInOrder(line) && (isReversed(line) || isPadded(line)));
-  // Groups of two bytes are the usual form of xxd and tcpdump, and count unless the characters speak against them.
+  // Groups of two bytes are the usual form of xxd and tcpdump, and are accepted unless the character column contradicts
+  // them.
   if (width === 4 ? !isLittleEndian : lines.every(isInOrder) && !lines.every(isReversed)) return;
   throw new HexError("the dump has words, and its characters do not confirm their byte order; use xxd -g1");
 }
@@ -120,5 +121,5 @@ function digitsOf(lines: readonly DumpLine[], base: number): string | HexError {
 /** The line that tcpdump or tshark prints before the bytes of a packet. */
 const title = /^(\d\d:\d\d:\d\d\.\d+ |IP6? |[A-Z][\w ]* \(\d+ bytes?\):\s*$)/;
 
-/** A line with `*` lets a short text stand for any number of bytes. */
+/** A limit is needed, because a line with `*` lets a short text stand for any number of bytes. */
 const FRAME_BYTES_MAX = 128 * 1024 * 1024;

@@ -21,7 +21,7 @@ export class BitGroups {
     this.#version = version;
   }
 
-  /** Runs `read` for a field or a tag. It gets the position of the value if that can be a member of a group. */
+  /** Runs `read` for a field or a tag. `read` gets the value's position if the value can be a member of a group. */
   within<Result>(step: Step, read: (place: BitPlace | undefined) => Result): Result {
     const start = this.#place;
     const form = start?.bit === undefined ? "bitwise" : bitFormOf(step, start, this.#version);

@@ -1,8 +1,8 @@
 import type { ChecksumAlgorithm, Crc } from "../model/checksums.ts";
 
 /**
- * Computes a checksum from its definition, without the lookup tables of the runtimes, so that vectors reveal a bug in
- * those.
+ * Computes a checksum from its definition, without the lookup tables of the runtimes, so that vectors reveal a bug in those
+ * tables.
  */
 export function checksumOf(algorithm: ChecksumAlgorithm, bytes: Uint8Array): bigint {
   switch (algorithm.kind) {

@@ -95,7 +95,7 @@ export class ExampleValues {
     return this.#value(step, undefined, { family, values: {}, parts: [], outer });
   }
 
-  /** A value in which one field has changed, with new examples for the fields that depend on it. */
+  /** A value in which one field has changed, with new examples for the fields that depend on that field. */
   refitted(parts: readonly Part[], value: ValueRecord, field: string, family: string, outer: OuterValues): ValueRecord {
     const changed = new Set([field]);
     const values = { ...value };
@@ -300,7 +300,7 @@ export class ExampleValues {
 
   #isPresent(by: Presence, context: FieldContext): boolean {
     const earlier = by.kind === "part" ? this.#known(by, context) : undefined;
-    // If the encoder computes the deciding number, it adapts to the value, so the field can be present.
+    // If the encoder computes the controlling number, that number adapts to the value, so the field can be present.
     return by.kind !== "part" || earlier === undefined || isAnnounced(by, earlier);
   }
 

@@ -44,8 +44,8 @@ export class FrameCursor {
   }
 
   /**
-   * The error for the first fixed-size run that is truncated. Decoders report it before any error in the value in front
-   * of those runs.
+   * The error for the first fixed-size run that is truncated. Decoders report the truncation before any error in the value
+   * that precedes those runs.
    */
   missing(first: FixedRun | undefined, start: number = this.byte): PendingProblem | undefined {
     const { end } = this;

@@ -61,7 +61,7 @@ export interface ReadingContext {
  * Reads values by the steps of a version, and records the meaning of every bit.
  *
  * It makes its checks in the same order as generated decoders, which check the bounds of several fields at once. So if
- * a frame has several errors, it reports the same one. Fields before the error are still recorded.
+ * a frame has several errors, it reports the same error as they do. Fields before the error are still recorded.
  */
 export class FrameReader {
   readonly #cursor: FrameCursor;
@@ -478,7 +478,7 @@ export class FrameReader {
       };
       const from = role.from === undefined ? undefined : (names.get(role.from)?.at ?? 0);
       if (from !== undefined && !role.isAround) verify(from, at, this.#cursor.missing(following));
-      // Decoders verify the innermost first.
+      // Decoders verify the innermost checksum first.
       else checks.unshift(() => verify(from ?? start, this.#cursor.byte));
     }
   }
@@ -518,7 +518,7 @@ interface TypedSequence extends SequenceStep {
 interface FoundCase {
   readonly found: TypedSequence | undefined;
   readonly known: Known;
-  /** Whether the value has the tag. */
+  /** Whether the tag is a property of the value. */
   readonly isKept: boolean;
 }
 

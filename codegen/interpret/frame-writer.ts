@@ -37,7 +37,8 @@ export interface WritingContext {
 }
 
 /**
- * An earlier part that later ones refer to: either its known value, or the index of a number that they will determine.
+ * An earlier part that later ones refer to: either its known value, or the index of a number that the later parts will
+ * determine.
  */
 type Source = Known | { readonly later: number };
 

@@ -6,7 +6,7 @@ import { isRecord, type Value } from "./value.ts";
 export class NotEncodable extends Error {
   override readonly name = "NotEncodable";
 
-  /** The problem as a sentence. Its message can begin with a path, which continues the name of the message. */
+  /** The problem as a sentence. The error's message can begin with a path, which continues the name of the message. */
   about(messageName: string): string {
     return /^[.[ ]/.test(this.message) ? messageName + this.message : this.message;
   }

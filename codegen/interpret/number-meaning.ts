@@ -50,7 +50,7 @@ export function meaningOf(
   }
 }
 
-/** Whether a `number` holds it exactly. */
+/** Whether a JavaScript `number` holds the value exactly. */
 export function isSafe(number: bigint): boolean {
   return Number.isSafeInteger(Number(number));
 }

@@ -4,8 +4,8 @@ import type { Known } from "./names.ts";
 import { invalidValue, type WireProblem } from "./wire-problem.ts";
 
 /**
- * Tracks the lengths, counts and flags of one message, struct or case. One that nothing uses in a frame must have the
- * value that encoders write. Otherwise the bytes that it counts would be read as something else.
+ * Tracks the lengths, counts and flags of one message, struct or case. If nothing in a frame uses such a field, the field
+ * must have the value that encoders write. Otherwise the bytes that it counts would be read as something else.
  */
 export class UnusedNumbers {
   readonly #parts: readonly Part[];

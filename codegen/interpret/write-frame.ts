@@ -57,7 +57,7 @@ function settled(
   throw new NotEncodable("its lengths and checksums depend on one another");
 }
 
-/** Each round settles the numbers that depend on those of the one before. Frames need three or four. */
+/** Each round settles the numbers that depend on the numbers of the previous round. Frames need three or four. */
 const roundsMax = 100;
 
 function textOf(numbers: readonly Computed[]): string {

@@ -7,7 +7,10 @@ import { canHold } from "../plan/literals.ts";
 import { shapesOf } from "../plan/shapes.ts";
 import { hasNull } from "./records.ts";
 
-/** The JSON text of the default for an omitted field. An optional field has none, because omitting it means absent. */
+/**
+ * The JSON text of the default for an omitted field. An optional field has no default, because omitting the field means
+ * that it is absent.
+ */
 export function defaultText({ step, default: given }: Part, all: VersionModel): string | undefined {
   // Kept padding is empty if it has only zeros.
   if (step.kind === "padding") return '""';
@@ -21,7 +24,7 @@ export function defaultText({ step, default: given }: Part, all: VersionModel): 
   return value === undefined ? undefined : valueText(value, hasFunction(own, all));
 }
 
-/** Whether `null` means the same as leaving the field out. It does unless it can be a value of the field. */
+/** Whether `null` means the same as leaving the field out. That is so unless `null` is a valid value of the field. */
 export function isNullAbsent(part: Part, all: VersionModel): boolean {
   return (part.step.kind === "optional" || defaultText(part, all) !== undefined) && !takesNull(part.step, all);
 }

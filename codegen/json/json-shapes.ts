@@ -71,7 +71,7 @@ interface ChoiceShape<Value = number | string | null> {
   readonly otherwise?: Shape;
 }
 
-/** A flag can decide on a default too. */
+/** A flag can also select a default. */
 export type ConditionShape = ChoiceShape<number | string | false | null>;
 
 interface ConditionalDefault {
@@ -211,7 +211,7 @@ export function isRequiredUntilRemoved({ since, removed, step, default: given }:
   return removed !== undefined && since <= record.since && given !== undefined && step.kind !== "optional";
 }
 
-/** The last form in which a field was required that is now optional. */
+/** The last earlier form in which a now optional field was required. */
 function requiredForm({ step, earlier = [] }: Part): EarlierForm | undefined {
   return step.kind === "optional" ? earlier.findLast((form) => (form.step ?? step).kind !== "optional") : undefined;
 }

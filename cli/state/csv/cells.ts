@@ -24,7 +24,7 @@ export interface Column {
 export interface CellRules {
   /** No spreadsheet has edited the file, so apostrophes are data, and no number was rounded. */
   readonly isRaw: boolean;
-  /** The decimal mark, and what shows it; `undefined` if nothing does. */
+  /** The decimal mark, and the evidence for it; `undefined` if there is no evidence. */
   readonly decimal: { readonly mark: DecimalMark; readonly source: string } | undefined;
   /** Whether commas separate the cells, which they do where the decimal mark is a point. */
   readonly hasCommas: boolean;
@@ -61,7 +61,7 @@ export function isNumeric({ kind }: Column): boolean {
   return kind === "integer" || kind === "bigint" || kind === "float";
 }
 
-/** Spreadsheets keep 15 digits of a number, and write zeros for the others. */
+/** Whether a number is too precise for spreadsheets, which keep 15 digits of a number, and write zeros for the others. */
 export function isBeyondSpreadsheets(number: string): boolean {
   return /^-?\d{15}0*[1-9]\d*$/.test(number);
 }
@@ -70,7 +70,10 @@ export function shown(cell: string): string {
   return JSON.stringify(shortened(cell));
 }
 
-/** Nobody can type the steps of a scale such as 1/3, and a spreadsheet's sums are a little off. */
+/**
+ * Whether a value lies between two steps of a scale. Fractional scales such as 1/3 are exempt, because nobody can type
+ * their steps. Small differences are tolerated, because a spreadsheet's sums are slightly off.
+ */
 function isBetweenSteps(value: number, scaling: Scaling): boolean {
   if (scaling.scale.includes("/") || scaling.offset.includes("/")) return false;
   const distance = Math.abs(value - physicalOf(rawOf(value, scaling), scaling));

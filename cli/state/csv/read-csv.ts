@@ -55,7 +55,10 @@ function startsWithSpace(name: string): boolean {
   return name.startsWith(" ");
 }
 
-/** Leaves out the rows without a value. The library's own count of lines takes a CRLF within a cell for two. */
+/**
+ * Leaves out the rows without a value. The library's line count is not used, because it counts a CRLF within a cell as two
+ * lines.
+ */
 function recordsOf(text: string, delimiter: string, trim: boolean, isRaw: boolean): readonly CsvRecord[] {
   const records: CsvRecord[] = [];
   let line = 1;

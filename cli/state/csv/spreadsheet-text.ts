@@ -2,7 +2,7 @@
 // quotes. An apostrophe before the cell prevents both. Exported files depend on `isAtRisk`: a change would make their
 // imports keep or lose an apostrophe.
 
-/** Puts an apostrophe before a text that a spreadsheet would change, and before such a text that has apostrophes already. */
+/** Puts an apostrophe before a text that a spreadsheet would change, even if that text already has leading apostrophes. */
 export function protect(text: string): string {
   return isAtRisk(text) ? `'${text}` : text;
 }

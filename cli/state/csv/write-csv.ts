@@ -34,7 +34,8 @@ export class CsvWriter {
   }
 
   #text(records: readonly (readonly (string | undefined)[])[]): string {
-    // A spreadsheet may split at another delimiter than this one, and a formula could start there.
+    // Cells with any common delimiter are quoted, because a spreadsheet may split at another delimiter, and a formula could
+    // start there.
     const quoted_match = /^$|[,;|\t\r\n]|^\s|\s$/;
     return stringify(records as unknown[], { delimiter: this.#options.delimiter ?? ",", quoted_match, eof: false });
   }

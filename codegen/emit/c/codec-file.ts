@@ -51,7 +51,7 @@ export class CodecFile {
     return [...this.#constants.values(), ...this.#prototypes, ...this.#functions.values()];
   }
 
-  /** Returns the name of a function, and prints the function at the first call. It comes after those that it calls. */
+  /** Returns the name of a function, and prints the function on first use, after the functions that it calls. */
   function(name: string, head: () => string, body: (writer: CWriter) => void): string {
     const open = this.#open.get(name);
     if (open !== undefined) this.#prototypes.add(`${open};`);
@@ -150,8 +150,8 @@ export function patternRefusal(pattern: string, owner: string): Unsupported {
 }
 
 /**
- * Adds `(void)name;` for the variables and parameters that a function never reads. The plan has some only for the texts of errors,
- * which C leaves out.
+ * Adds `(void)name;` for the variables and parameters that a function never reads. The plan has some variables only for
+ * error messages, which C leaves out.
  */
 function withUnusedMarked(code: string): string {
   const [head = "", ...lines] = code.split("\n");

@@ -51,7 +51,10 @@ export function wordsIn(code: string): readonly string[] {
   return code.match(/\b[A-Za-z_]\w*/g) ?? [];
 }
 
-/** The definitions that some code needs, directly or through others. Compilers warn of unused ones, and devices have little flash. */
+/**
+ * The definitions that some code needs, directly or through others. The rest is left out, because compilers warn of unused
+ * definitions, and devices have little flash.
+ */
 export function neededBy(code: string, definitions: readonly Definition[]): ReadonlySet<Definition> {
   const words = new Set(wordsIn(bareCode(code).replaceAll(/(?:\.|->)\w+/g, "")));
   const needed = new Set<Definition>();

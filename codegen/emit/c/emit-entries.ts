@@ -178,7 +178,7 @@ export function emitBounds(file: CodecFile, family: Family): void {
     define(
       `No valid frame of a ${names.type}${allowed} takes more of the arena.`,
       names.arenaMax,
-      // C has no array without elements.
+      // The size is at least 1, because C has no empty arrays.
       byPointer(({ arena }) => Math.max(1, arena.max)),
     );
 }

@@ -95,7 +95,10 @@ export function schemaName(name: string): string {
     : snake;
 }
 
-/** The functions and constants of the source get their names later than some locals, so locals keep away from their prefixes. */
+/**
+ * Returns a name for a local. It avoids the prefixes of the source's functions and constants, which are named later than
+ * some locals.
+ */
 export function localName(name: string): string {
   return acronymSnakeCase(name).replace(/^(?=(?:decode|encode|measure|wire)_)/, "the_");
 }

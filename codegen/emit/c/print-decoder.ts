@@ -25,7 +25,10 @@ import { lengthText, readText } from "./numbers.ts";
 import { narrowed, type Place, placeOf } from "./places.ts";
 import type { CTypes } from "./value-types.ts";
 
-/** Prints a function of the plan, and those that it calls. Returns its name. It fills `value`, which begins as zeros. */
+/**
+ * Prints a function of the plan, and those that it calls. Returns its name. The printed function fills `value`, which
+ * begins as zeros.
+ */
 export function printDecoder(file: CodecFile, key: string): string {
   const planned = file.decoders.functions[key] as DecoderFunction;
   const name = file.names.internal(`decode ${key}`, `decode_${planned.name}`);

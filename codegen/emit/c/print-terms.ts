@@ -166,7 +166,7 @@ function needsBytes(term: Term): boolean {
   return term.kind === "byteAt" || term.kind === "isUnreadable" || ("of" in term && needsBytes(term.of));
 }
 
-/** C compares a value as it is, and converts the other side. */
+/** The shape to compare a term in: C compares a value as it is, and converts the other side. */
 function comparedShape(term: Term): Shape {
   return term.kind === "text" || term.kind === "number" ? term.of.shape : term.shape;
 }

@@ -236,13 +236,16 @@ export class CTypes {
     return found;
   }
 
-  /** The value of a member, also if it is behind a pointer. */
+  /** The value of a member, even if it is behind a pointer. */
   read(of: string, one: Member | Alternative): string {
     const place = member(of, "constant" in one ? `as.${one.name}` : one.name);
     return one.isBoxed ? target(place) : place;
   }
 
-  /** A struct or union that contains itself without a list between is behind a pointer, except in lists. */
+  /**
+   * Whether a value is behind a pointer. That holds for a struct or union that contains itself with no list in between,
+   * except where it is a list element.
+   */
   isBoxed(wanted: Shape): boolean {
     const shape = this.shapes.resolved(wanted);
     if (shape.kind !== "record" && shape.kind !== "union") return false;
@@ -304,7 +307,7 @@ export class CTypes {
   }
 }
 
-/** Only a field has `by`, so only an option can be around its choice. */
+/** Returns the choice in a shape, if any. Only a field has `by`, so only an option can wrap the choice. */
 function choiceIn(shape: Shape): Shape | undefined {
   const inner = shape.kind === "option" ? shape.of : shape;
   return inner.kind === "chosen" ? inner : undefined;

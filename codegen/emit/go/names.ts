@@ -87,7 +87,7 @@ export class LocalNames {
   declare(name: string, suffix = ""): string {
     const wanted = goName(name).replace(/^[A-Z]+?(?=[A-Z][a-z]{2}|[^A-Z]|$)/, (first) => first.toLowerCase()) + suffix;
     let found = free(this.#names.isNeeded(wanted) ? `the${goName(wanted)}` : wanted, this.#taken);
-    // A number at its end can make it `int8`.
+    // A numeric suffix can turn the name into a reserved one, such as `int8`.
     while (this.#names.isNeeded(found)) found = free(`the${goName(found)}`, this.#taken);
     return found;
   }

@@ -41,7 +41,7 @@ export function printEncoder(file: CodecFile, key: string): string {
   });
 }
 
-/** Functions take a struct by its pointer. */
+/** Whether a term is a struct, which functions take by pointer. */
 function isRecord({ types }: CodecFile, { shape }: Term): boolean {
   return types.shapes.resolved(shape).kind === "record";
 }
@@ -248,7 +248,7 @@ class Printer {
     const shape = types.shapes.resolved(value.shape);
     if (shape.kind === "bool") return appendText(step, `bit(${text})`, "uint8");
     if (value.kind !== "literal") return appendText(step, text, types.text(shape));
-    // Go converts no negative constant to an unsigned type.
+    // The constant is made unsigned here, because Go refuses to convert a negative constant to an unsigned type.
     const isFixed = step.coding === "fixed" && step.longer === undefined;
     return appendText(step, isFixed ? String(BigInt.asUintN(step.bits, BigInt(text))) : text, "uint8");
   }

@@ -30,7 +30,10 @@ export class TermPrinter {
     return text;
   }
 
-  /** `depth` is 1 for a whole expression, and more in operands and arguments. gofmt puts spaces around operators by it. */
+  /**
+   * `depth` is 1 for a whole expression, and more in operands and arguments. The depth determines whether gofmt puts spaces
+   * around operators.
+   */
   text(term: Term, depth = 1): string {
     const { types } = this.#file;
     const inner = (one: Term) => this.text(one, depth + 1);
@@ -88,7 +91,7 @@ export class TermPrinter {
         return term.scale === undefined ? `int64(${of})` : lengthText(of, types.text(shape), term.scale, depth === 1);
       case "isMalformed":
         if (shape.kind === "ipv4") return `!${receiver(of)}.Is4()`;
-        // A zone, as in fe80::1%eth0, has no place on the wire.
+        // An address with a zone, as in fe80::1%eth0, is refused, because the wire format cannot carry the zone.
         if (shape.kind === "ipv6") return `!${receiver(of)}.Is6() || ${receiver(of)}.Zone() != ""`;
         return `!${std.utf8}.ValidString(${of})`;
       case "among":

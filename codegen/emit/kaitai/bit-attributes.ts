@@ -17,7 +17,7 @@ export class BitAttributes {
   readonly #file: KsyFile;
   /** Number of bits so far that do not belong to whole bytes. */
   #bitCount = 0;
-  /** Whether a flag of a bit-packed version comes before. From there on all values are read bit by bit. */
+  /** Whether a flag of a bit-packed version has occurred. From there on all values are read bit by bit. */
   #isPacked = false;
   /** Which bit of a byte comes first. */
   #order: "big" | "little" = "big";

@@ -84,7 +84,7 @@ function printKsy(ksy: Ksy, options: Pick<GenerateOptions, "sourceName">): strin
 /**
  * Escapes a doc for comments in all target languages. A space is added to the marks that open or close comments, as in
  * `* /`. Backslashes are doubled, because Java and Python read escapes in comments. All of Unicode's line breaks become
- * line feeds: C# ends a comment at each of them, and Kaitai's compiler continues it only after a line feed.
+ * line feeds: C# ends a comment at each of them, and Kaitai's compiler continues the comment only after a line feed.
  */
 function commentSafe(doc: string): string {
   return doc

@@ -38,7 +38,7 @@ export class KnownNumbers {
     return new KnownNumbers(undefined, undefined);
   }
 
-  /** For a type inside this one. With `hasSize` it gets a substream, whose positions count from its own start. */
+  /** For a type inside this one. With `hasSize` the inner type gets a substream, whose positions count from its own start. */
   inner(hasSize = false): KnownNumbers {
     const outer = this.#start?.replaceAll(/(?<![.\w])_(?=io|parent)/g, "_parent._");
     if (outer === undefined || !hasSize) return new KnownNumbers(this, outer);
@@ -55,7 +55,7 @@ export class KnownNumbers {
     this.#known.set(name, known);
   }
 
-  /** Makes the attributes of a type in this one known, by way of the attribute `id` that has it. */
+  /** Makes the attributes of an inner type known here, through the attribute `id` of that type. */
   adopt(inner: KnownNumbers, id: string): void {
     for (const [name, known] of inner.#known) this.#known.set(name, { ...known, id: `${id}.${known.id}` });
   }
@@ -70,12 +70,12 @@ export class KnownNumbers {
     return scaledText(this.number(name), scale);
   }
 
-  /** The number or text of the attribute that decides. */
+  /** The expression for the number or text of the attribute that selects a case or controls a condition. */
   deciding(by: Decider, version: VersionModel): string {
     return numberOf(this.#decider(by, version));
   }
 
-  /** Whether the attribute that decides is any number but 0, one of some values, or none of them. */
+  /** The condition that the controlling attribute is non-zero, is one of some values, or is none of them. */
   condition(
     by: Decider,
     { is, ranges = [], isNot }: Values & { readonly isNot?: boolean | undefined },
@@ -154,7 +154,7 @@ export function hasEnum({ names = [] }: NumberStep): boolean {
   return names.length > 0 && names.every(({ number }) => isEnumTag(number));
 }
 
-/** Some targets cannot name or compare negative numbers, or those beyond 31 bits. */
+/** Whether a tag can be an enum value. Some targets cannot name or compare negative numbers, or those beyond 31 bits. */
 export function isEnumTag(tag: Plain): boolean {
   return typeof tag === "number" && tag >= 0 && tag < 2 ** 31;
 }
@@ -166,7 +166,7 @@ export function scaledText(number: string, { times, more }: Scale): string {
   return more > 0 ? `${product} - ${more}` : `${product} + ${-more}`;
 }
 
-/** Kaitai reads one bit as true or false. */
+/** Whether a step is a single bit, which Kaitai reads as true or false. */
 function isBit(step: BaseStep): boolean {
   return step.kind === "number" && step.coding === "fixed" && step.bits === 1;
 }

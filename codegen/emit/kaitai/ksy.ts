@@ -58,7 +58,9 @@ export type KsyValid =
 /** The type of a message inside another one. */
 export const innerMessage = "inner_message";
 
-/** A condition that refuses every number. C# could not compile it as an expression if the attribute is optional. */
+/**
+ * A condition that refuses every number. C# could not compile the condition as an expression if the attribute is optional.
+ */
 export const nothing: KsyValid = { min: 1, max: 0 };
 
 /** Refuses the frame if there is a byte after a message that should fill its container. */
@@ -70,7 +72,10 @@ export const surplus: KsyAttribute = {
   valid: nothing,
 };
 
-/** An attribute that refuses the frame, if there is no condition or it holds: either its byte is missing, or it is not valid. */
+/**
+ * An attribute that always refuses the frame, because its byte is either missing or invalid. With `condition`, it does so
+ * only if the condition holds.
+ */
 export function refusal(id: string, doc: string, condition?: string): KsyAttribute {
   return { id, doc, ...(condition === undefined ? {} : { if: condition }), type: "u1", valid: nothing };
 }

@@ -52,8 +52,8 @@ function tagged(file: KsyFile, tags: Tags, choice: ChoiceStep, known: KnownNumbe
 }
 
 /**
- * Kaitai starts every type at a byte boundary. So if the tag shares a byte with other fields, it is read ahead, and the
- * message's type contains all those fields.
+ * Kaitai starts every type at a byte boundary. So if the tag shares a byte with other fields, the tag is read ahead, and
+ * the message's type contains all those fields.
  */
 function sharedTag(file: KsyFile, tags: Tags, choice: ChoiceStep, { known, beforeTag }: MessagePlace): KsyType {
   const tag: Part = { name: tags.name, step: tags.step, since: 1 };

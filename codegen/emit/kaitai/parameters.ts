@@ -5,7 +5,7 @@ import type { KsyType } from "./ksy.ts";
 import type { KsyFile } from "./ksy-file.ts";
 import { fieldId } from "./names.ts";
 
-/** The parameters of a named type, which are the fields around it that it uses. `structType` gives the type of such a struct. */
+/** The parameters of a named type: the outer fields that the type uses. `structType` gives the type of such a struct. */
 export function parametersOf(
   { version }: KsyFile,
   { outer = [], depth, doc }: NamedType,

@@ -45,7 +45,10 @@ export function placed(
   };
 }
 
-/** The languages of Kaitai Struct differ in how they round and divide, so its readers give the raw number. */
+/**
+ * Adds the scale's formula to a doc. Readers return the raw number, because Kaitai's target languages differ in how they
+ * round and divide.
+ */
 function withFormula(doc: string | undefined, step: BaseStep, unit: string | undefined): string | undefined {
   if (step.kind !== "number" || step.scaling === undefined) return doc;
   const note = `This is the raw number. The value is ${formulaText(step.scaling)}${unit === undefined ? "" : `, in ${unit}`}.`;
@@ -112,8 +115,8 @@ export function whyEndIsUnknown(
 export const dependsOnPlainBytes = "They depend on a field in the plain bytes before them.";
 
 /**
- * Whether a later part depends on a field inside the first part that Kaitai's readers leave as plain bytes. This happens in an
- * inlined struct with `trailingZeros: omit`, and after a value whose end readers cannot find.
+ * Whether a later part depends on a field inside the first part, where Kaitai's readers leave that field as plain bytes.
+ * This happens in an inlined struct with `trailingZeros: omit`, and after a value whose end readers cannot find.
  */
 export function hidesUsedField(
   [first, ...later]: readonly Part[],

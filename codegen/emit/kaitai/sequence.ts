@@ -274,8 +274,8 @@ function inLastByte(parts: readonly Part[], version: VersionModel): readonly Par
 }
 
 /**
- * The fields before a trailer are a substream of whole bytes. So the header fields that share their first byte move
- * into it.
+ * Moves the header fields that share a byte with the body into the body. The body (the fields before a trailer) is a
+ * substream of whole bytes.
  */
 function withSharedByteInBody(parts: readonly Part[], version: VersionModel): readonly Part[] {
   const at = parts.findIndex((part) => bodyOf(part) !== undefined);

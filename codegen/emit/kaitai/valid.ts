@@ -35,7 +35,10 @@ export function validPrefix(checks: readonly Checks[], kind: "length" | "count",
   return minMax(tighten([own, ...decoded.map((each) => each[kind] ?? anyNumber)]));
 }
 
-/** Bounds that every target can compare with. In targets that only have signed numbers, great numbers are negative. */
+/**
+ * Returns bounds that every target can compare with. Large bounds would be negative in targets that have only signed
+ * numbers.
+ */
 function comparable(type: string, { min, max }: Range): Range {
   const safeMax = max !== undefined && isSafe(max) ? max : undefined;
   if (type === "u8") return safeMax === undefined ? anyNumber : { min: greatest(min, 0n), max: safeMax };

@@ -95,7 +95,7 @@ export class ValueAttributes {
       checks,
       isOptional: presence !== undefined,
     });
-    // In UTF-16 `strz` ends at a code unit of zeros, and `terminator` would at one byte.
+    // In UTF-16 `strz` ends at a code unit of zeros, while `terminator` would end at a single zero byte.
     const hasUnitEnd = isUtf16(step.encoding) && (extent.kind === "stop" || extent.kind === "fixed");
     const size = extent.kind === "fixed" ? where : {};
     const content = {
@@ -155,7 +155,7 @@ export class ValueAttributes {
     ];
   }
 
-  /** An entry of a list that a byte ends. The last one has only that byte. */
+  /** The type for an entry of a list with a terminator byte. The last entry has only that byte. */
   #terminatedType(value: PlacedValue, { item, key }: ListStep, byte: number): string {
     const { key: typeKey, name } = this.#partName(value.notation, value.type, item);
     return this.#file.type(`${typeKey} until`, `${name}_until`, () => {
@@ -239,7 +239,7 @@ export class ValueAttributes {
     return step.kind === "sequence" && step.parts.every((part) => part.step.kind === "lacking");
   }
 
-  /** A value whose type an earlier number decides. */
+  /** The switch for a value whose type is selected by an earlier number. */
   switchOf(step: ChoiceStep, by: Decider, typeOf: (step: Step) => string): KsySwitch {
     const { version } = this.#file;
     // A case of Kaitai has one value, so with ranges the switch is on the position of the case.

@@ -42,11 +42,11 @@ function findHead({ frame }: Family): FrameHead {
   return { opening, choice: isOnly ? undefined : choice, following, tail, shared: [...opening, ...alike] };
 }
 
-/** What a part is in all messages; `undefined` if some have another one in its place. */
+/** Returns the part that all messages share; `undefined` if some message has a different part in its place. */
 function inAll(part: Part, messages: readonly (readonly Part[])[]): Part | undefined {
   const others = messages.map((parts) => parts.find((one) => isSame(one, part)));
   if (others.includes(undefined)) return undefined;
-  // A length that some messages do not use is a constant 0 in them, but that does not hold for the other messages.
+  // A length that some messages do not use is a constant 0 in those messages only.
   const isAlike = others.every((other) => isDeepStrictEqual(other?.role, part.role));
   return isAlike ? part : { ...part, role: { kind: "used" } };
 }

@@ -9,7 +9,7 @@ import { allFields } from "./notation-section.ts";
 import { maxSizeText } from "./sizes.ts";
 import { limitLines, withoutOptional } from "./type-facts.ts";
 
-/** Lists every constraint besides the type, and the error of a decoder if it is broken. */
+/** Lists every constraint besides the type, and the error that a decoder reports for a violation. */
 export function limitsSection(source: ManualSource): Section {
   const { maxSize } = source.model;
   const rows = limitedThings(source).flatMap(({ name, checks }) => {

@@ -28,7 +28,7 @@ export interface ManualSource {
 /** A message, or the case of a union, with the parts that are its own. */
 export interface Described extends SequenceType {
   readonly tags: readonly Plain[];
-  /** It has every tag that no other message has. */
+  /** Whether it takes every tag that no other message has. */
   readonly isUnlisted?: boolean | undefined;
   /** The parts with names, without those that all messages of the family have alike. */
   readonly fields: readonly Part[];
@@ -206,8 +206,8 @@ export function messagesNamed(name: string, { model }: ManualSource): readonly F
 }
 
 /**
- * A cache, because a manual looks a message up wherever it is named, and a linear search each time would take quadratic
- * time.
+ * A cache, because a manual looks a message up wherever the message is named, and a linear search each time would take
+ * quadratic time.
  */
 const messagesByName = new WeakMap<Model, ReadonlyMap<string, readonly FamilyMessage[]>>();
 

@@ -114,7 +114,7 @@ function messageSection(family: Family, message: Described, source: ManualSource
   ]);
 }
 
-/** Inlined fields with a length have no row of their own that could say this. */
+/** Describes the inlined fields that are trimmed. They have no table row of their own that could say so. */
 export function trimmedBlocks({ trimmed }: Pick<Described, "trimmed">): Block[] {
   return trimmed.map((scope) => {
     const names = fieldsOf({ kind: "sequence", parts: [{ step: scope, since: 1 }] }).map(

@@ -63,7 +63,7 @@ export function schemaValueText(value: SchemaValue): string {
   return entries.length === 0 ? "{}" : `{ ${entries.join(", ")} }`;
 }
 
-/** Each tag alone, but of many consecutive ones only the first and the last. */
+/** Groups tags into runs. Each tag stands alone, except that many consecutive tags are given by their first and last. */
 export function tagRuns(tags: readonly Plain[]): readonly (readonly [first: Plain, last?: Plain])[] {
   const runs: Plain[][] = [];
   for (const tag of tags) {

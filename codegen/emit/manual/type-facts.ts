@@ -9,7 +9,7 @@ import { isEverywhere, isPresent, lifetimeText, type ManualSource, typeIn } from
 import { schemaValueText } from "./notation.ts";
 import { decidingStep, plainsPhrase } from "./part-roles.ts";
 
-/** The type of a field in the notation of schemas, with links to named types. An earlier field can decide on it. */
+/** The type of a field in the notation of schemas, with links to named types. An earlier field can select the type. */
 export function typeLines(part: Part, siblings: readonly Part[], source: ManualSource): Lines {
   const { step } = part;
   const inner = withoutOptional(step);

@@ -213,7 +213,7 @@ function inVersions(versions: Parameters<typeof versionsText>[0], source: Manual
   return isVersioned(source) ? ` in ${versionsText(versions)}` : "";
 }
 
-/** The fields and types that use a type directly, and not by another named type. */
+/** The fields and types that use a type directly, and not through another named type. */
 function usersOf({ name }: NamedType, source: ManualSource): readonly LinkInline[] {
   let users = usersByType.get(source.model);
   if (users === undefined) {

@@ -58,7 +58,10 @@ class MessagesFile {
     this.#known.add("ProtocolVersion");
   }
 
-  /** Declares a type after those that it uses. A type checker would take a later `KeyError` for that of Python. */
+  /**
+   * Declares a type after the types that it uses. Otherwise a type checker would mistake a `KeyError` that is declared
+   * later for Python's own.
+   */
   type(type: NamedType): void {
     if (this.#known.has(className(type.name))) return;
     const cycle = cycleOf(type.name, this.#model.all);
@@ -185,7 +188,8 @@ export function hasDefault({ step, isOptionalLater, default: given }: Part): boo
 }
 
 /**
- * The first keyword-only field of a dataclass. It needs one if a field without a default follows one with a default.
+ * The first keyword-only field of a dataclass. A dataclass needs one if a field without a default follows one with a
+ * default.
  */
 export function keywordOnlyFrom(fields: readonly Part[]): Part | undefined {
   const first = fields.findIndex(hasDefault);

@@ -7,7 +7,7 @@ export function memoryArgument(step: Step, { version }: Pick<Context, "version">
   return usesFunctions(step, version) ? ", memory" : "";
 }
 
-/** The parameter for it. */
+/** The parameter that receives the state which custom functions share within a frame. */
 export function memoryParameter(step: Step, { version }: Context): string[] {
   return usesFunctions(step, version) ? ["memory: dict[str, int]"] : [];
 }

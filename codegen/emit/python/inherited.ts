@@ -9,7 +9,10 @@ import { attributesOf } from "./value-types.ts";
 /** The variables of a function that writes a value. At first they are its parameters for the fields and depths around the value. */
 export class Variables {
   readonly names: LocalNames = new LocalNames();
-  /** The variable of each field. That of a size field is -1 while the number is unknown, unless it is set once. */
+  /**
+   * The variable of each field. A size field's variable is -1 while the number is unknown, unless the variable is set only
+   * once.
+   */
   readonly fields: Map<string, string>;
   readonly nesting: Nesting<string>;
   readonly inherited: Inherited;
@@ -51,7 +54,10 @@ export class Variables {
   }
 }
 
-/** The expression for the value that decides. `earlier` is the variable of the earlier field, and `step` its type. */
+/**
+ * The expression for the value that selects a case or controls a condition. `earlier` is the variable of the earlier field,
+ * and `step` its type.
+ */
 export function decidingText({ file }: Context, by: Decider, earlier: string, step: Step): string {
   const members = membersOf(step, by, file.model.all);
   return [earlier, ...members.map(({ owner, name }) => attributesOf(owner).get(name))].join(".");

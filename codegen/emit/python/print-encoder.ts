@@ -276,7 +276,7 @@ class Printer {
     const { chunks } = this.#values;
     const at = chunks.offset;
     const index = chunks.all.length;
-    // The offsets of errors inside count the length prefix, which is known after them.
+    // Error offsets in the content include the length prefix, which is known only after the content.
     if (extent.kind === "prefix") chunks.push({ text: "", size: reservedSizeOf(extent.number) });
     this.#all(body);
     if (extent.kind === "prefix") chunks.splice(index, 1);

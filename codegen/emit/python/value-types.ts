@@ -67,7 +67,7 @@ const plainTypes = {
   ...{ text: "str", uuid: "str", ipv4: "str", ipv6: "str", unknownCase: "UnknownCase" },
 };
 
-/** Whether null is a value of a step. If such a value can also be absent, `None` says that it is absent, and `NULL` that it is null. */
+/** Whether null is a value of a step. If such a value can also be absent, `None` means absent, and `NULL` means null. */
 export function canBeNull(step: Step, version: VersionModel): boolean {
   const base = baseOf(step, version);
   const isWrapper = base.kind === "scope" || (base.kind === "choice" && base.by.kind === "part");

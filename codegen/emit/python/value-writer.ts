@@ -75,7 +75,7 @@ export class ValueWriter {
     });
   }
 
-  /** The expression for the earlier field, or the property of one, that decides on a value. */
+  /** The expression for the earlier field, or its property, that selects a value's case or presence. */
   deciding(by: Decider): string {
     const earlier = this.#variables.fields.get(by.part) ?? "";
     return decidingText(this.#context, by, earlier, this.#around.givenFields.get(by.part) as Step);
@@ -326,7 +326,7 @@ export class ValueWriter {
     this.chunks.push({ text: data, size: undefined });
   }
 
-  /** A value whose type an earlier field decides. */
+  /** A value whose type is selected by an earlier field. */
   #chosen(value: WireValue, choice: ChoiceStep, by: Decider, local: string): void {
     const { file, family } = this.#context;
     const writer = this.#writer;
@@ -340,8 +340,8 @@ export class ValueWriter {
     const branch = (step: Step) => () => {
       const typed = this.#names.declare(`${value.name}Value`);
       const type = annotation(step, context);
-      // A bool and a member of an enum are ints, so mypy knows that a value of such types is one.
-      // In the same way a str is a Sequence[str], and bytes are a Sequence[int].
+      // A bool and a member of an enum are ints, so mypy treats a value of such a type as an int. In the same way a str is
+      // a Sequence[str], and bytes are a Sequence[int].
       const includes = (one: string, other: string) =>
         one === other ||
         (one === "int" ? isInt(other) : one === { str: "Sequence[str]", bytes: "Sequence[int]" }[other]);

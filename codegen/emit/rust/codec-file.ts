@@ -33,12 +33,12 @@ export class CodecFile {
     this.spelling = new Spelling(types, "m::");
   }
 
-  /** Each follows the first one that uses it. */
+  /** The items in order. Each follows the first item that uses it. */
   get items(): readonly Lines[] {
     return [...this.#items.values()].map(({ lines }) => lines);
   }
 
-  /** Returns the name of a function or constant, and prints it at the first call. */
+  /** Returns the name of a function or constant, and prints it on first use. */
   item(key: string, wanted: string, print: (name: string) => Lines): string {
     let item = this.#items.get(key);
     if (item === undefined) {
@@ -54,7 +54,7 @@ export class CodecFile {
     this.runtime.add("pattern");
     const name = this.item(`pattern ${pattern}`, "matches_pattern", (own) => {
       const { registers, program } = compilePattern(parsePattern(pattern));
-      // No text is long enough to tell a greater count of repetitions from this one.
+      // Repetition counts are capped, because no text is long enough to tell a greater count from the cap.
       const steps = program.map(
         ({ name: op, operands }) =>
           `        (Op::${pascalCase(op)}, &[${operands.map((one) => Math.min(one, 2 ** 31 - 1)).join(", ")}]),`,
@@ -104,7 +104,10 @@ export class CodecFile {
   }
 }
 
-/** If all messages were inlined into the function of their family, a small one would save as many registers as the largest. */
+/**
+ * The inlining attributes. If all messages were inlined into their family's function, a small message would have to save as
+ * many registers as the largest.
+ */
 export const inlining: Readonly<Record<"family" | "message" | "type", Lines>> = {
   family: ["#[inline(always)]"],
   message: ["#[inline(never)]"],

@@ -63,7 +63,7 @@ export class DecoderTerms {
     return value.value === null ? spelling.literal({ kind: "none", shape: { kind: "bool" } }, type) : this.text(value);
   }
 
-  /** A value of the bytes that are read, which owns them if they are a copy. */
+  /** A value taken from the input bytes. If those bytes are a copy, the value owns them. */
   kept(value: Value): Value {
     return this.data === "data" ? value : { ...value, text: this.#file.spelling.owned(value) };
   }

@@ -32,7 +32,7 @@ const head: Lines = [
   "pub(super) use super::json_values::{object, string};",
 ];
 
-/** `rustKey` tells the cases of a choice apart that have different types in Rust. */
+/** `rustKey` distinguishes the cases of a choice that have different Rust types. */
 type Extended = Shape & { readonly isOptional?: boolean; readonly rustKey?: string };
 type ShapeOf<Kind extends Shape["kind"]> = Extended & { readonly kind: Kind };
 type ItemOf<Kind extends Item["kind"]> = Item & { readonly kind: Kind };
@@ -231,7 +231,7 @@ class JsonPrinter {
     return constant;
   }
 
-  /** The variants of a chosen value have the order in which the cases first have their types. */
+  /** The variants of a chosen value are ordered by the first case that has each type. */
   #choice({ by, cases, otherwise }: ConditionShape): string {
     const all = cases.map(({ is, ranges, shape }) => ({
       values: [...is.map(decidingText), ...ranges.map(({ min, max }) => `Is::Between(${min}, ${max})`)],

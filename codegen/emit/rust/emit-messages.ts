@@ -123,7 +123,7 @@ class ItemPrinter {
     return item?.declared?.doc || "See its type.";
   }
 
-  /** Unions and the values of custom functions have no obvious default. */
+  /** Whether a type has a default. Unions and the values of custom functions have no obvious default. */
   #hasDefault(type: RustType): boolean {
     const item = this.#types.item(type);
     if (item?.kind !== "struct")
@@ -137,7 +137,7 @@ class ItemPrinter {
     return known;
   }
 
-  /** The default of a field, unless that of its type serves. */
+  /** The default of a field, unless the default of its type is sufficient. */
   #defaultOf({ type }: Member, field: ItemOf<"struct">["declared"]["fields"][number] | undefined): string | undefined {
     if (field?.part.default === undefined)
       return type.kind === "ipv4" || type.kind === "ipv6" ? `${this.spelling.type(type)}::UNSPECIFIED` : undefined;
@@ -274,7 +274,7 @@ class ItemPrinter {
   }
 }
 
-/** The notation of schemas has brackets, which Markdown keeps only in code. */
+/** Marks schema notation as code, because Markdown preserves its brackets only in code. */
 function inCode(line: string | undefined): string | undefined {
   return line?.replace(/^Wire: ([^`]*[<[][^`]*)\.$/, "Wire: `$1`.");
 }

@@ -73,7 +73,9 @@ json = []
 `;
 }
 
-/** rustfmt skips what is generated, so that no setting of a project makes it differ from what the schema gives. */
+/**
+ * The root file. It tells rustfmt to skip the generated code, so that a project's format settings cannot change that code.
+ */
 function rootOf(model: Model, modules: readonly RustModule[], isModule: boolean): string {
   const { values, checksums } = customFunctions(model);
   const hasOwnFunctions = values.length + checksums.length > 0 && !modules.some(({ name }) => name === "functions");
@@ -108,7 +110,7 @@ function rootOf(model: Model, modules: readonly RustModule[], isModule: boolean)
   );
 }
 
-/** A module has the edition of its crate, and the prelude of 2018 lacks these traits. */
+/** Imports the traits that the 2018 prelude lacks, because a module has the edition of its crate. */
 function withTraits(text: string): string {
   const traits = {
     "::try_from": "convert::TryFrom",

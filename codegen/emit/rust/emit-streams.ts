@@ -63,7 +63,7 @@ function familyItems(model: Model, family: Family, end: FrameEnd, spelling: Spel
   const decoded = hasVersion ? `(${spelling.type(type)}, m::ProtocolVersion)` : spelling.type(type);
   const message = spelling.owned({ text: hasVersion ? "decoded.0" : "decoded", type });
   const decode = `${spelling.path(type)}::decode(frame)`;
-  // `Self::Decoded` could also be a message.
+  // The path is qualified, because `Self::Decoded` could also name a message.
   const associated = "<Self as Family>::Decoded";
   const unlisted = unlistedOf(family, model.all);
   const pattern = unlisted && `${spelling.path(type, unlisted.name)} { .. }`;

@@ -132,7 +132,8 @@ export class EncoderTerms {
       case "differs":
         return spelling.differs(of, term.literal);
       default:
-        // The types of Rust rule out texts that are not Unicode, addresses of another kind, and values of an enum without a name.
+        // No check is needed: Rust's types rule out non-Unicode texts, addresses of another kind, and enum values without a
+        // name.
         return "false";
     }
   }

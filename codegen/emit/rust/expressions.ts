@@ -6,7 +6,7 @@ export function binary(left: string, operator: string, right: string): string {
   const side = (text: string, isRight: boolean) => {
     const other = precedenceOf(text);
     const isUnclear = own > comparison && own < sum && other !== own && other < casting;
-    // After a type, `<` would begin its arguments.
+    // After a type, `<` would be parsed as the start of type arguments.
     const isAmbiguous = !isRight && operator.startsWith("<") && / as \w+$/.test(text);
     const isLooser = other < own || (other === own && (isRight || own === comparison));
     return isLooser || isUnclear || isAmbiguous ? `(${text})` : text;
@@ -29,7 +29,7 @@ export function not(text: string): string {
   return text.startsWith("!") ? text.slice(1) : `!${text}`;
 }
 
-/** An expression that a field or a method can follow. Those follow references by themselves. */
+/** An expression that a field or a method can follow. Field accesses and method calls dereference automatically. */
 export function receiver(text: string): string {
   return precedenceOf(text) <= casting ? `(${text})` : text.replace(/^[*&]+/, "");
 }

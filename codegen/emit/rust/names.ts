@@ -38,7 +38,7 @@ export function constantName(name: string): string {
   return acronymSnakeCase(name).toUpperCase();
 }
 
-/** The name of a type. It ends with `_` if Rust or the runtime has it. */
+/** The name of a type. It ends with `_` if Rust or the runtime already uses the name. */
 export function typeName(name: string): string {
   return ["Self", "UnknownCase", "WireError", "WireErrorCode"].includes(name) ? `${name}_` : name;
 }

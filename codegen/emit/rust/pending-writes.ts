@@ -21,7 +21,10 @@ export class PendingWrites {
     return plus(["out.offset()", ...sizes.filter((size) => typeof size === "string")].join(" + "), fixed);
   }
 
-  /** Every offset expression includes all pending sizes, so their number is limited. */
+  /**
+   * Whether the limit of pending writes is reached. There is a limit because every offset expression includes all pending
+   * sizes.
+   */
   get isFull(): boolean {
     return this.#writes.length >= 16 || this.#writes.filter(({ size }) => typeof size === "string").length > 2;
   }
@@ -38,7 +41,7 @@ export class PendingWrites {
     return this.#writes.includes(write);
   }
 
-  /** Prints the writes before one of them, and forgets that one. */
+  /** Prints the pending writes that precede `write`, and forgets `write` itself. */
   flushBefore(write: Write): Lines {
     const index = this.#writes.indexOf(write);
     const after = this.#writes.splice(index).slice(1);

@@ -32,7 +32,7 @@ class Printer {
   readonly #spelling: Spelling;
   readonly #pending = new PendingWrites();
   readonly #terms: EncoderTerms;
-  /** The variables that a later statement sets, and the offsets at which a later one writes a number. */
+  /** The variables that a later statement sets, and the offsets at which a later statement writes a number. */
   readonly #changed = new Set<Term>();
   readonly #patched = new Set<Term>();
   /** The bytes reserved for numbers that are not written yet, by their offsets. */
@@ -67,7 +67,7 @@ class Printer {
     return this.#spelling.types.of(shape);
   }
 
-  /** A message or case without fields has no struct. */
+  /** Whether a term is a message or case without fields, which has no struct. */
   #isUnit({ shape }: Term): boolean {
     const found = this.#spelling.types.variantOf(shape);
     return found !== undefined && found.variant.type === undefined;
@@ -202,7 +202,7 @@ class Printer {
       const parameter = parameters[index] as Variable;
       if (this.#isUnit(parameter)) return [];
       if (!this.#isLent(parameter, callee.value)) return terms.as(term, this.#type(parameter));
-      // A reference to a box serves as one to its content.
+      // A reference to a box also serves as a reference to its content.
       const { text, type } = terms.value(term);
       return reference(
         keyOf(type.kind === "box" ? type.of : type) === keyOf(this.#type(parameter)) ? text : terms.opened(term).text,

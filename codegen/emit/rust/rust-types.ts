@@ -25,7 +25,7 @@ export type RustType = { readonly alias?: string | undefined } & (
     >
 );
 
-/** A declaration of `messages.rs`. `name` is always that in Rust, and `key` that in the schema. */
+/** A declaration of `messages.rs`. `name` is always the Rust name, and `key` the name in the schema. */
 export type Item = { readonly name: string } & Readonly<
   | { kind: "struct"; declared: RecordDeclaration; members: readonly Member[] }
   /** A family or a union. A case without fields has no type. Without `declared`, the types of a field with `by`. */
@@ -49,7 +49,10 @@ export interface Member extends Variant {
 /** The types of a schema in Rust. */
 export class RustTypes {
   readonly shapes: Shapes;
-  /** Fields that choose among the same types share the enum of the first. These are the names of the others, each with that enum. */
+  /**
+   * Fields that choose among the same types share the enum of the first. This maps the names of the other fields' types to
+   * the shared enum.
+   */
   readonly otherNames: Map<string, string> = new Map();
   readonly #items = new Map<string, Item>();
   readonly #scope = new PublicNames("Rust");
@@ -137,7 +140,7 @@ export class RustTypes {
     return holders.has(type.name);
   }
 
-  /** Whether the schema has a type of this name, which then hides that of Rust. */
+  /** Whether the schema has a type of this name, which then hides Rust's type. */
   declares(name: string): boolean {
     return this.#items.has(name) || this.otherNames.has(name);
   }
@@ -233,7 +236,7 @@ export class RustTypes {
     }
   }
 
-  /** For each item, those that have it in a member. */
+  /** For each item, the items that contain it in a member. */
   #users(isDeep: boolean): ReadonlyMap<string, readonly string[]> {
     const users = new Map(this.items.map(({ name }) => [name, [] as string[]]));
     for (const item of this.items)
@@ -242,7 +245,7 @@ export class RustTypes {
   }
 }
 
-/** The same for types that Rust does not tell apart. */
+/** A key that is equal for types that Rust does not tell apart. */
 export function keyOf(type: RustType): string {
   if ("of" in type) return `${type.kind}<${keyOf(type.of)}>`;
   return "name" in type ? `${type.kind} ${type.name}` : (numberType(type) ?? type.kind);

@@ -32,7 +32,10 @@ export class Spelling {
     return [...this.#imports].sort().map((path) => `use ${path};`);
   }
 
-  /** A name of Rust's library or of the runtime. A schema can have a type `Option` of its own, which hides it. */
+  /**
+   * A name of Rust's library or of the runtime. A schema can have a type `Option` of its own, which hides the library's
+   * name.
+   */
   std(name: keyof typeof imported | keyof typeof prelude): string {
     const path = `${{ ...imported, ...prelude }[name]}::${name}`;
     if (this.#prefix === "" && this.types.declares(name)) return path;
@@ -122,7 +125,10 @@ export class Spelling {
     }
   }
 
-  /** `from` is generic, so Rust does not know within its array that bytes must be a slice. */
+  /**
+   * Prints an element of the array passed to `from`. That function is generic, so Rust cannot infer that bytes must be a
+   * slice.
+   */
   #element(literal: Literal, type: RustType): string {
     const text = this.literal(literal, type);
     return text.replace(/^((?:Some\()*[\w:]*Borrowed\(b"(?:[^"\\]|\\.)*")/, "$1.as_slice()");

@@ -69,7 +69,10 @@ export function followedIf(place: Place, condition: string, emit: () => void): v
   place.earlier.set(bytesFollow, outer);
 }
 
-/** The value that decides, as the schema's numbers and texts are compared with it. */
+/**
+ * The value that selects a case or controls a condition, in the form in which it is compared with the schema's numbers and
+ * texts.
+ */
 export interface Deciding {
   readonly text: string;
   readonly isFlag: boolean;
@@ -104,8 +107,8 @@ export function widenedTag(text: string, isNumber: boolean): string {
 }
 
 /**
- * The subject of a `switch` whose default throws. Without the cast the compiler would narrow it to the listed cases, and
- * refuse a later comparison with another value.
+ * The subject of a `switch` whose default throws. Without the cast the compiler would narrow the subject to the listed
+ * cases, and refuse a later comparison with another value.
  */
 export function unnarrowed(text: string, cases: readonly Values[], kind?: "boolean" | "bigint"): string {
   const isText = cases.some(({ is }) => typeof is?.[0] === "string");

@@ -2,8 +2,8 @@ import { pascalCase } from "../../model/naming.ts";
 import type { CodecFile } from "./codec-file.ts";
 
 /**
- * Functions that call one of the schema's custom functions and turn what it throws into a `WireError`. Each calls only one,
- * so that the engine can inline it.
+ * Functions that call one of the schema's custom functions and turn what it throws into a `WireError`. Each wrapper calls
+ * only one custom function, so that the engine can inline the call.
  */
 
 /** The name of the function that reads a value and stores its end in `readEnd`. */
@@ -46,7 +46,10 @@ export function customWriter(file: CodecFile, name: string): string {
   }));
 }
 
-/** The name of the function that gives an upper bound for the bytes of a value; 0 for one that is refused when it is written. */
+/**
+ * The name of the function that gives an upper bound for the bytes of a value; that function returns 0 for a value that the
+ * writer will refuse.
+ */
 export function customSizer(file: CodecFile, name: string): string {
   return file.function(file.nameFor(`sizeMaxOwn${pascalCase(name)}`, `size of own function ${name}`), () => ({
     parameters: [`value: wire.OwnValue<typeof ${file.customFunction(name)}>`],

@@ -9,8 +9,8 @@ import { numberRead, numberSize } from "./number-functions.ts";
 import { printDecoder } from "./print-decoder.ts";
 
 /**
- * Emits functions that say how long the frame at the start of some bytes is, for streams: one for all families if their frames begin alike,
- * else one for each that can say it.
+ * Emits functions that say how long the frame at the start of some bytes is, for streams: one function for all families if
+ * their frames begin alike, else one for each family whose frame length can be determined.
  */
 export function emitFrameLengths(file: CodecFile): void {
   for (const { family, place } of lengthFields(file.model))
@@ -18,7 +18,10 @@ export function emitFrameLengths(file: CodecFile): void {
   for (const family of file.model.all.families) if (decodesInPlace(file.model, family)) emitDecodeAt(file, family);
 }
 
-/** Whether a family has `decodeClientMessageAt`. Padding and functions count from the start of the bytes, and so do magic and version. */
+/**
+ * Whether a family has `decodeClientMessageAt`. Padding, functions, magic and version rule it out, because they count from
+ * the start of the bytes.
+ */
 export function decodesInPlace(model: Model, family: Family): boolean {
   const hasLength = lengthField(model, family) !== undefined;
   return hasLength && headerOf(model).size === 0 && !countsFromStart(family.frame, model.all);

@@ -135,7 +135,10 @@ function workMembers(family: Family, model: Model): readonly CodecMember[] {
   return [{ name: "versions", type: "readonly number[]", value }, ...(reword === undefined ? [] : [reword])];
 }
 
-/** Lets a worker answer in the version of its job, which a server with older code reads. One version leaves no choice. */
+/**
+ * Lets a worker answer in the version of its job, so that a server with older code can read the answer. A schema with one
+ * version does not need this.
+ */
 function rewordMember(work: Family, { versions, all }: Model): CodecMember | undefined {
   const result = all.families.find(({ name }) => name === "workResult")?.typeName;
   if (result === undefined || versions.length === 1) return undefined;

@@ -21,8 +21,8 @@ export function writeVarint(file: CodecFile, number: NumberStep, at: string, val
 }
 
 /**
- * The expression that writes a varint at `at` as the length prefix of the bytes up to `end`. They begin after its
- * shortest form, and move if it needs more space. The expression returns their new end.
+ * The expression that writes a varint at `at` as the length prefix of the bytes up to `end`. Those bytes begin after the
+ * varint's shortest form, and are moved if the varint needs more space. The expression returns their new end.
  */
 export function setVarintLength(file: CodecFile, number: NumberStep, at: string, end: string, scale: Scale): string {
   const name = number.longer === undefined ? `wire.setLength${codingName(number)}` : longerLength(file, number);

@@ -355,7 +355,7 @@ export class ValueWriter {
     this.advance(`${value.name}End`, `${write}(target, ${positionText(this.#position)}, ${local}, ${value.path})`);
   }
 
-  /** A value whose type an earlier part decides. */
+  /** A value whose type is selected by an earlier part. */
   #chosen(value: WireValue, choice: ChoiceStep, by: Decider, local: string): void {
     const writer = this.#writer;
     const [part, deciding, isRanged] = [deciderName(by), this.deciding(by), hasRanges(choice.cases)];
@@ -413,7 +413,10 @@ export class ValueWriter {
     for (const one of this.#plan(value)) this.#print(one, checked);
   }
 
-  /** The functions of the runtime that write a terminator look for it in the content, so `noTerminator` needs no code. */
+  /**
+   * The functions of the runtime that write a terminator also search the content for that terminator, so `noTerminator`
+   * needs no code.
+   */
   #print(one: ValueOperation, checked: CheckedValue): void {
     const writer = this.#writer;
     if (isCheck(one)) emitChecks(writer, [one], checked);

@@ -10,7 +10,7 @@ import { typeText } from "./value-type.ts";
 export type FamilyContext = Context & { readonly family: Family };
 
 /**
- * The base name of the functions for a value: the name of its type if that determines the bytes, else the name of the
+ * The base name of the functions for a value: the name of its type if the type determines the bytes, else the name of the
  * field. It ends with the suffix of the layout.
  */
 export function compositeName({ file, version, bitOrder }: Context, value: WireValue): string {

@@ -8,7 +8,7 @@ import { type RecordDeclaration, type Shape, shapesIn, shapesOf } from "../../pl
 import { shapeText } from "./value-type.ts";
 
 /**
- * The types of what decoders return, in which a field with `by` narrows by the field that decides.
+ * The types of what decoders return, in which a field with `by` is narrowed by the field that selects its case.
  *
  * `ResourceRecord` stays an interface that takes any pair of the two fields, so programs can build, spread and extend it.
  * `ExactResourceRecord` is a union with a member for each case. The members are instances of the interface itself, with the narrower
@@ -182,7 +182,7 @@ interface Decided {
   readonly choice: ChoiceStep;
 }
 
-/** The properties that decide the types of others. A default, which older versions give, need not fit the case. */
+/** The properties that select the types of other properties. A default, which older versions give, need not fit the case. */
 function decisionsOf(properties: readonly Part[]): ReadonlyMap<Part, readonly Decided[]> {
   const decisions = new Map<Part, Decided[]>();
   for (const part of properties) {
@@ -217,7 +217,7 @@ function valuesOf(step: Step, cases: readonly Case[], all: VersionModel): readon
   }
   const text = shapeText(shapesOf(all).of(step));
   if (base.kind === "bytes") return [...listed.map(plainValue), { text }];
-  // The compiler has no type for all numbers but some, so the others are listed if they are few.
+  // The compiler has no type for "all numbers except these", so the remaining numbers are listed if they are few.
   const { min = 0n, max = 0n } = acceptedValues(step, all, () => undefined).extent ?? {};
   if (max - min >= listedNumbersMax) {
     const ranges = cases.flatMap(({ ranges = [] }) => ranges).map((range) => ({ plain: range.min, text }));

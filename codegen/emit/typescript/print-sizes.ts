@@ -120,8 +120,9 @@ class Printer {
     } else {
       this.bind(key, "key");
       const terms = this.#case({ into: item, size: each }, `value[key] as ${codecType(item.shape, this.#file)}`);
-      // Inherited properties are counted too. That keeps the upper bound correct, and leaving them out would take
-      // longer. But one that is nested too deep would end the measuring, and not the writing.
+      // Inherited properties are counted too. That keeps the upper bound correct, and leaving them out would take longer.
+      // Types with a depth limit are the exception: an inherited property that is nested too deep would stop the measuring,
+      // but not the writing.
       const keys = this.#planned.depths.length === 0 ? "in value" : "of Object.keys(value)";
       writer.writeLine(`let size = ${extent};`).writeLine(`for (const key ${keys}) size += ${terms.join(" + ")};`);
     }

@@ -43,7 +43,7 @@ export function literalText(literal: Literal, shapes: Shapes, isRounded = true):
   }
 }
 
-/** The condition that an expression does not equal a literal, whether that is rounded or not. */
+/** The condition that an expression does not equal a literal, in either its rounded or its exact form. */
 export function differsText(expression: string, literal: Literal, shapes: Shapes): string {
   if (literal.kind === "some") return differsText(expression, literal.of, shapes);
   const { kind } = literal.shape;

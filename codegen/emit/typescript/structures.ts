@@ -14,7 +14,10 @@ import { headerComment, withSingleBlankLines } from "./source-file.ts";
 /** One statement of a generated file: a structure if ts-morph has one for it, else text. */
 export type Statement = StatementStructures | WriterFunction | string;
 
-/** Prints a generated file with structures. It takes one step, because ts-morph parses the file again at each change. */
+/**
+ * Prints a generated file with structures. All statements are added in one step, because ts-morph parses the file again at
+ * each change.
+ */
 export function printStructures(statements: readonly Statement[], options: GenerateOptions): string {
   const project = new Project({
     useInMemoryFileSystem: true,

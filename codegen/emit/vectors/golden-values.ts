@@ -118,10 +118,7 @@ class GoldenValues {
     return [...samples.map(ofSample), ...this.#atPrefixEnd(base, site, accepted)];
   }
 
-  /**
-   * The longest value that a two-byte length allows. It is used once in a version, because it would make the files too
-   * large.
-   */
+  /** The longest value that a two-byte length allows. It is used only once per version, to keep the files small. */
   #atPrefixEnd({ form, extent }: BytesStep, site: ValueSite, accepted: AcceptedValues): readonly Golden[] {
     const kind = form === "bytes" ? "bytes" : "string";
     const isReachable = accepted.extent !== undefined && accepted.extent.max === BigInt(longestSampleSize);
@@ -212,7 +209,10 @@ class GoldenValues {
   }
 }
 
-/** Bytes that may be invalid for each case. Of those with one name, the first that is read back as bytes becomes a vector. */
+/**
+ * Bytes that may be invalid for each case. Among candidates with the same name, the first that reads back as bytes becomes
+ * a vector.
+ */
 function invalidCases(step: Step): readonly Golden[] {
   if (step.kind !== "choice" || !step.keepsInvalid) return [];
   return step.cases.flatMap(({ is: [tag = 0] }) =>

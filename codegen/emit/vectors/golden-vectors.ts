@@ -48,8 +48,8 @@ export function goldenVectors(
 }
 
 /**
- * Returns the function that makes the vectors of one message. It leaves out variations that read back as something else. That takes half
- * of its time, and is not done for those that `isSound` accepts.
+ * Returns the function that makes the vectors of one message. That function leaves out variations that read back as
+ * something else. This check takes half of its time, and is skipped for variations that `isSound` accepts.
  */
 export function goldenVectorsOf(
   source: VectorSource,
@@ -127,7 +127,7 @@ class GoldenVectors {
     return [...vectors, ...this.#afterZero(message, usual.value, frame), ...this.#ignored(message, usual.value, frame)];
   }
 
-  /** The message of unlisted tags with those at the ends of the type. */
+  /** The message for unlisted tags, with the tags at both ends of the type's range. */
   #otherTags(name: string, { family, name: message }: VectorMessage, usual: ValueRecord): readonly Candidate[] {
     const choice = familyOf(this.#source.version, family).frame.parts.at(-1)?.step;
     if (choice?.kind !== "choice" || choice.by.kind !== "prefix" || !caseNamed(choice, message)?.isOther) return [];

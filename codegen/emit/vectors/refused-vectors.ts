@@ -185,7 +185,7 @@ class RefusedVectors {
     const { model, version, functions, examples } = this.#source;
     const computed = parts.filter(({ role }) => role?.kind === "used");
     if (computed.length === 0) return [];
-    // An absent field can need another number in the field that decides on it.
+    // An absent field can need another number in the field that controls its presence.
     const without = parts.flatMap(({ name = "", step }) => {
       if (step.kind !== "optional") return step.kind === "list" && !step.key ? [{ ...example, [name]: [] }] : [];
       const absent = { ...example, [name]: undefined };
@@ -208,7 +208,7 @@ class RefusedVectors {
     });
   }
 
-  /** Frames in which a field has a number for which a later one has no case. */
+  /** Frames in which a field has a number for which a later field has no case. */
   #withoutCase({ parts }: VectorMessage, frame: WrittenFrame): readonly DamagedFrame[] {
     return parts.flatMap(({ name, step }) => {
       const choice = step.kind === "optional" ? step.step : step;

@@ -2,9 +2,10 @@ import type { Part, Step, VersionModel } from "../../model/model.ts";
 import { byTag, contentOf, isField, typeNameOf, type VectorMessage, type VectorSource } from "./vector-source.ts";
 
 /**
- * The one message of a version in which the inside of a struct or union is varied. It is the first one that uses the
- * type, by family name and tag, so it does not depend on the order of the schema. Other messages only use the example
- * of the type, or of each of its cases. Without this limit large schemas would give the same vectors hundreds of times.
+ * The one message of a version in which the inside of a struct or union is varied. It is the first message that uses the
+ * type, by family name and tag, so the choice does not depend on the order of the schema. Other messages only use the
+ * example of the type, or of each of its cases. Without this limit large schemas would give the same vectors hundreds of
+ * times.
  */
 export class TypeHomes {
   readonly #version: VersionModel;

@@ -48,7 +48,7 @@ export class Variations<Kind> {
   readonly #homes: TypeHomes;
   readonly #refits: boolean;
   readonly #valuesHere: ValuesHere<Kind>;
-  /** The types around the present place. One that contains itself is varied only in its outermost value. */
+  /** The types around the present place. A type that contains itself is varied only in its outermost value. */
   readonly #open = new Set<Step>();
 
   /** With `refits`, the fields that depend on a varied one get new examples. */

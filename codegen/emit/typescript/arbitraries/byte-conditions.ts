@@ -5,8 +5,8 @@ import { stepSearch } from "../../../model/step-search.ts";
 import { stepsIn } from "../../../model/steps-in.ts";
 
 /**
- * Whether only the encoder knows that a value can be written: its bytes must fill whole words, an element must not begin with the
- * terminator of its list, or fields must fit together. An arbitrary asks the encoder then.
+ * Whether only the encoder can tell if a value is writable: its bytes must fill whole words, an element must not begin with
+ * the terminator of its list, or fields must fit together. In that case the arbitrary asks the encoder.
  */
 export function hasByteConditions(step: Step, version: VersionModel): boolean {
   return hasOwnConditions(step, version) || hasOpenType(step, version, new Set());
@@ -24,13 +24,13 @@ function hasOpenType(step: Step, version: VersionModel, seen: Set<string>): bool
 }
 
 const hasOwnConditions = stepSearch((step) => {
-  // Padding can take no bytes, which an element of a list must not.
+  // Padding can be empty, but an element of a list must take at least one byte.
   if (step.kind === "padding") return step.isKept === true || step.to > 1;
   if (step.kind === "bytes" && step.encoding !== undefined) return true;
   if (step.kind === "sequence") return step.parts.some(dependsOnOthers) || sharesSize(step.parts);
   // No rule checks the example of a custom function, and a field with cases has one example for all of them.
   if (step.kind === "function") return true;
-  // The deciding number may have no case.
+  // The selecting number may have no case.
   if (step.kind === "choice" && step.by.kind === "part") return step.otherwise === undefined;
   if (step.kind === "choice") return step.size !== undefined && (refusesSizes(step.size) || canOverflow(step.size));
   if (step.kind === "scope" && canOverflow(step.extent)) return true;
@@ -38,7 +38,7 @@ const hasOwnConditions = stepSearch((step) => {
   return "extent" in step && refusesSizes(step.extent);
 });
 
-/** Whether the sizes of other fields decide that a part can be written. */
+/** Whether the sizes of other fields determine if a part can be written. */
 function dependsOnOthers({ role, step }: Part): boolean {
   if (step.kind === "optional") return step.by.kind === "rest";
   const isConstrained = step.kind === "named" || step.checks !== undefined;
@@ -46,7 +46,7 @@ function dependsOnOthers({ role, step }: Part): boolean {
   return role?.kind === "used" && isConstrained;
 }
 
-/** Random values can exceed a short length. */
+/** Whether a length is so short that random values can exceed it. */
 function isShort(step: Step): boolean {
   return step.kind === "number" && (step.bytesMax === undefined ? step.bits : step.bytesMax * 7) < 16;
 }

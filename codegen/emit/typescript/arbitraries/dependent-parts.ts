@@ -175,7 +175,7 @@ export class DependentParts {
   #isAmong({ part, path = [], decider }: Decider, { is = [], ranges = [] }: Values): string {
     const step = decider ?? (this.#parts.findLast(({ name }) => name === part) ?? this.#drawn.get(part))?.step;
     if (!this.#drawn.has(part) && !this.#parts.some(({ name }) => name === part)) {
-      // A struct that is only inlined cannot see the deciding field, so any case will do.
+      // A struct that is only inlined cannot see the selecting field, so any case will do.
       const flag = `$case${this.flags.size}`;
       this.flags.set(flag, "fc.boolean()");
       return `more.${flag}`;

@@ -192,7 +192,7 @@ class ArbitrariesFile {
     const { name, doc, outer = [] } = type;
     this.#levels = new Levels(all, name);
     this.#drawn = new Map(outer.map((part) => [part.name, { step: part.step, expression: variableOf(part.name) }]));
-    // The default keeps calls that were written before the type differed between versions generating the same values.
+    // The default makes old calls, written before the type differed between versions, keep generating the same values.
     const version = `version: ProtocolVersion${outer.length === 0 ? ` = ${this.#conditions.firstOf(type)}` : ""}`;
     const parameters = [
       ...(this.#conditions.differ({ kind: "named", name }) ? [version] : []),
@@ -279,7 +279,7 @@ class ArbitrariesFile {
     return `${chains.join("")}${object}${")".repeat(chains.length)}`;
   }
 
-  /** A field that types need. As a size it stays small, because every list that it counts gets so many elements. */
+  /** A field that types need. If it is a size, it stays small, because every list that it counts gets that many elements. */
   #needed(
     { step, example }: Part,
     { isSize, decisive }: ReturnType<typeof usesOfField>,

@@ -29,9 +29,9 @@ export interface ValueContext {
   readonly levels: Levels;
   /** The expressions of the fields that are drawn before the others, and of those around a type. */
   readonly drawn: ReadonlyMap<string, string>;
-  /** Returns a call of the function for messages that can be in another one, with a length before them. */
+  /** Returns a call of the function for nested messages, which have a length prefix. */
   readonly callNested: (extent: Extent) => string;
-  /** The condition that the version has a message which another can hold; `undefined` if every version has one. */
+  /** The condition that the version has a message that can be nested; `undefined` if every version has one. */
   readonly canNest: () => string | undefined;
   /** Returns an object without a name of its own. */
   readonly record: (step: Extract<Step, { readonly kind: "sequence" }>) => string;
@@ -175,7 +175,10 @@ function bytesExpression(base: BytesStep, accepted: Accepted, context: ValueCont
   }
 }
 
-/** A text cannot have the byte after it at its end, or anywhere if this byte ends it. */
+/**
+ * The filter for texts. A text cannot end with the byte that follows it, and cannot contain that byte at all if it is the
+ * terminator.
+ */
 function textFilter(step: BytesStep): string {
   const { extent, fill } = step;
   const character = (byte: number) => JSON.stringify(String.fromCharCode(byte));

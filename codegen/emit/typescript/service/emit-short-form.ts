@@ -157,7 +157,7 @@ class ShortService {
     ]);
   }
 
-  /** An index that is no longer unique is there only for old releases, or as a plain one. */
+  /** The type of a table. An index that is no longer unique remains only for old releases, or as a plain index. */
   #tableType(name: string, module: string, hasIndexes = true): string {
     const { indexes, unique = {}, ...table } = Reflect.get(this.#model.tables ?? {}, name) as Table;
     const row = shapesOf(this.#model.all).declared("record", { kind: "record", name: table.row });

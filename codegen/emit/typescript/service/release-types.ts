@@ -20,9 +20,9 @@ export function releaseTypes(document: SchemaDocument, release: number, isOnlyRo
   const useOf = usesIn({ ...document, tables: Object.fromEntries(tables) });
   const replaced = replacedValues(document);
   const has = ({ since, removed = Infinity }: Lifetime) => since <= release && release < removed;
-  // An adopted schema may have removed a value without a replacement, and old clients can still send that.
+  // An adopted schema may have removed a value without a replacement, and old clients can still send that value.
   const isSent = (type: string, name: string) => useOf(type).sent.size > 0 && replaced[type]?.[name] === undefined;
-  // A migration may pass on a value that its release replaces, because that is done after it.
+  // A migration may pass on a value that its release replaces, because the replacement happens after the migration.
   const isPassedOn = (type: string, name: string) => {
     const since = replaced[type]?.[name]?.since ?? Infinity;
     return since <= release && Object.values(document.shortForm?.migrations ?? {}).some((one) => one.since === since);
