@@ -24,7 +24,10 @@ function systemTablesWarnings({ document, text, file }: Parameters<typeof exampl
   return sink.diagnostics;
 }
 
-/** The lints of which `check` and `generate` warn too: checksums that cover nothing, claims that can get a caller refused, and defaults that set a flag. */
+/**
+ * The lints that `check` and `generate` also report as warnings: checksums that cover nothing, claims that can get a caller
+ * refused, and defaults that set a flag.
+ */
 export function seriousLints({ text, file }: { readonly text: string; readonly file: string }): readonly Diagnostic[] {
   // Linting loads the schema again, so skip it if none of these lints can apply.
   const isPossible = /check|caller/.test(text) || (/\bwhen\W?:/.test(text) && text.includes("default"));

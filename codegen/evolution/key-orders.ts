@@ -15,7 +15,7 @@ export function* keyOrders(
   const current = document?.versions[number] === undefined ? undefined : projectVersion(document, number);
   const ordered = inOrderOf(projection, current) as VersionProjection;
   yield ordered;
-  // The schema may have lost or renamed messages since.
+  // Sorting by tag is tried too, because the schema may have lost or renamed messages since the lock was written.
   const families = Object.entries(ordered.messages).map(([family, members]) => [
     family,
     Object.fromEntries(Object.entries(members).toSorted(byTag)),

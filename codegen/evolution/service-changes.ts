@@ -128,7 +128,10 @@ function reportTimer(comparison: Comparison, name: string, from: string | undefi
   }
 }
 
-/** A stored timer has the parts of its key by position, so new names are harmless unless a name moves. */
+/**
+ * Whether two keys differ only in the names of their fields. A stored timer has the parts of its key by position, so new
+ * names are harmless unless a name moves.
+ */
 function hasRenamedFields(from: string, to: string): boolean {
   const fieldName = /\w+(?=:)/g;
   const [before = [], after = []] = [from, to].map((key): readonly string[] => key.match(fieldName) ?? []);

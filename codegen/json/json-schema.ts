@@ -132,7 +132,7 @@ class Schemas {
   }
 
   of(step: Step, around: Place): JsonSchema {
-    // The constraints of a field narrow those of its type.
+    // A named type is only referenced if the field has no constraints, because those would narrow the type.
     if (step.kind === "named" && step.checks === undefined) return this.#dialect.reference(step.name);
     const schema = this.#present(step, around);
     return hasNull(baseOf(step, this.#all)) ? { anyOf: [schema, { type: "null" }] } : schema;

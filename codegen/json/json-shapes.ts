@@ -232,7 +232,7 @@ function conditionalDefault(part: Part, record: JsonRecord): ConditionalDefault 
   const base = presentStep(by.decider ?? decider.step, record.all);
   const isFlag = base.kind === "number" && base.value === "boolean";
   if (fields.some(({ name, role }) => name === by.part && role?.kind === "used")) {
-    // The flag is not in the JSON, so another field that depends on it shows whether it is set.
+    // The flag is not in the JSON, so the presence of another field that depends on the flag shows whether the flag is set.
     const source = flagSource(fieldsWhen(by.part, fields));
     if (!isFlag || source?.name === undefined || hasConditionalDefault(source)) return undefined;
     return { text, choice: { kind: "choice", by: [source.name], cases: [] }, isNot: true };
@@ -288,7 +288,7 @@ function presentShape(step: Exclude<Step, NumberStep>, around: Context): Shape {
 /** The bounds come from the constraints of `step`, so that an error names the effective limit. */
 function numberShape(base: NumberStep, step: Step, all: VersionModel): Shape {
   if (base.value === "boolean") return { kind: "boolean" };
-  // The encoder checks the bounds, after it has rounded.
+  // The shape has no bounds, because the encoder checks them after rounding.
   if (base.scaling !== undefined) return { kind: "float", bits: 64 };
   if (base.value === "name") {
     const names = (base.names ?? []).map(({ name }) => name);

@@ -8,7 +8,7 @@ export interface Surroundings {
   readonly all: VersionModel;
   /** The family whose messages a nested message can be. */
   readonly family: Family | undefined;
-  /** The parts that can decide on a value, the nearest last. */
+  /** The parts that can select a value's case or presence, the nearest last. */
   readonly parts: readonly Pick<Part, "name" | "step" | "role">[];
 }
 
@@ -21,7 +21,7 @@ export interface JsonRecord extends Surroundings {
   readonly isDeprecated: boolean;
   /** The first version that has it. */
   readonly since: number;
-  /** All of its parts, also those of the header. */
+  /** All of its parts, including those of the header. */
   readonly step: SequenceStep;
   /** The tags of a message. */
   readonly tags: Case | undefined;

@@ -25,7 +25,10 @@ export function numberSchema(step: NumberStep, { extent = integerBounds(step), n
     : { anyOf: [text, integerSchema(safe, not.map(Number).filter(Number.isSafeInteger))] };
 }
 
-/** Readers round, so there is no `multipleOf`, and each bound is half a step beyond the last value. */
+/**
+ * The schema of a scaled number. Readers round, so there is no `multipleOf`, and each bound is half a step beyond the last
+ * value.
+ */
 function physicalSchema(raw: Bounds, not: readonly string[], scaling: Scaling): JsonSchema {
   const roundedTo = ({ min, max }: Bounds): JsonSchema => {
     const halves = [Number(min) - 0.5, Number(max) + 0.5].map((half) => physicalOf(half, scaling));
@@ -76,7 +79,10 @@ export function bytesSchema(step: BytesStep, accepted: AcceptedValues): JsonSche
   };
 }
 
-/** JSON Schema counts characters and not bytes, so these limits are the loosest that the byte limits imply. */
+/**
+ * The schema of a text. JSON Schema counts characters and not bytes, so these limits are the loosest that the byte limits
+ * imply.
+ */
 function textSchema({ encoding, extent, fill, keepsZeros }: BytesStep, accepted: AcceptedValues): JsonSchema {
   const { min = 0n, max = safeMax } = accepted.extent ?? {};
   const isWide = isUtf16(encoding);

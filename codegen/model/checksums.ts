@@ -59,7 +59,7 @@ export function crcText({ width, poly, init, refin, refout, xorout }: Crc): stri
 
 const crcPattern = /^crc\(width=(\d+) poly=(\w+) init=(\w+) refin=(\w+) refout=(\w+) xorout=(\w+)\)$/;
 
-/** The canonical name for all spellings of a checksum. For CRC-32 it is `crc32`, because existing locks have that. */
+/** The canonical name for all spellings of a checksum. For CRC-32 it is `crc32`, because existing locks use that name. */
 export function checksumIdentity(name: string): string {
   const algorithm = checksumAlgorithm(name);
   if (algorithm?.kind !== "crc") return name;

@@ -3,8 +3,8 @@ import type { Part, Step, VersionModel } from "./model.ts";
 import { stepsIn } from "./steps-in.ts";
 
 /**
- * Whether a value contains a field with `when: rest` that no length encloses. If that field is absent, decoders would
- * read the bytes after the value as the field, so encoders must know whether any follow.
+ * Whether a value contains a field with `when: rest` that no length encloses. If that field is absent, decoders would read
+ * the bytes after the value as the field, so encoders must know whether any bytes follow.
  */
 export function canEndEarly(step: Step, version: VersionModel, seen: Set<Step> = new Set()): boolean {
   const base = baseOf(step, version);

@@ -106,7 +106,10 @@ const latin1 = String.fromCharCode(...Array.from({ length: 128 }, (_, index) => 
 
 const controls = latin1.slice(0, 32);
 
-/** The tables are here because those of `TextDecoder` differ between versions of Node, and generated code must not. */
+/**
+ * The tables are here because those of `TextDecoder` differ between versions of Node, and generated code must be the same
+ * for all of them.
+ */
 const upperHalves: ReadonlyMap<string, string> = new Map([
   ["ascii", none.repeat(128)],
   ["latin1", latin1],

@@ -406,7 +406,7 @@ function scalingAlong(definition: Typed, context: LoweringContext): Scaling | un
   return definitionsAlong(definition, context).map(scalingOf).find(Boolean);
 }
 
-/** The step of `null<n, T>` does not refer to T by name, so the definition takes over T's unit. */
+/** The unit of a definition. The step of `null<n, T>` does not refer to T by name, so the definition takes over T's unit. */
 export function unitOf(definition: Typed, context: LoweringContext): string | undefined {
   if (!/^ *null\b/.test(definition.type)) return definition.unit;
   return definitionsAlong(definition, context).find(({ unit }) => unit !== undefined)?.unit;
@@ -452,7 +452,7 @@ function fixedText(form: "uuid" | "ipv4" | "ipv6", count: number): BytesStep {
   return { kind: "bytes", form, extent: { kind: "fixed", count } };
 }
 
-/** Fixed-size strings are padded with zeros. */
+/** The fill byte for a length: fixed-size strings are padded with zeros. */
 function fillOf(length: Length): { readonly fill?: number } {
   return typeof length === "number" ? { fill: 0 } : {};
 }

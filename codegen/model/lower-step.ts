@@ -27,7 +27,10 @@ export function withScaling(step: Step, form: ScaleForm): Step {
   return step.kind === "number" && scaling !== undefined ? { ...step, scaling } : step;
 }
 
-/** Adds the encoding of a string. A constant needs none: it must be ASCII, whose bytes are the same in UTF-8. */
+/**
+ * Adds the encoding of a string. A constant needs no encoding, because it must be ASCII, and ASCII bytes are the same in
+ * UTF-8.
+ */
 export function withEncoding(
   step: Step,
   { encoding = "utf-8", value }: Pick<FieldDefinition, "encoding" | "value">,

@@ -138,7 +138,7 @@ class FamilyLowering {
     });
   }
 
-  /** Magic and version start the frames of all families, even of a family with its own header. */
+  /** Returns the parts for magic and version. They start the frames of all families, even of a family with its own header. */
   #opening(): readonly Part[] {
     const { magic, version } = this.#frame;
     const lifetime = { since: 1 };
@@ -205,8 +205,8 @@ class FamilyLowering {
     const fields = lowering.fields(message.fields ?? {}, message.since ?? 1);
     const tail = lowering.fields(this.#frame.tail ?? {}, 1);
     if (tail.length === 0) return [...inPlace("head", opening), ...fields];
-    // Decoders locate the trailer in whole bytes from the end. So its first bits, which share a byte with the fields,
-    // go into the body.
+    // Decoders locate the trailer in whole bytes from the end. So the trailer's first bits, which share a byte with the
+    // fields, go into the body.
     const bitsFrom = (index: number) => fixedBits({ kind: "sequence", parts: tail.slice(index) }, this.#version) ?? 0;
     const shared = [...tail.keys()].find((index) => bitsFrom(index) % 8 === 0) ?? tail.length;
     const step = {
@@ -218,8 +218,8 @@ class FamilyLowering {
   }
 
   /**
-   * Only frames without a `header` can nest messages, because it would be unclear which header fields a nested message
-   * has.
+   * The choice between nested messages. Only frames without a `header` can nest messages, because it would be unclear which
+   * header fields a nested message has.
    */
   #nestedChoice(messages: MessageEntries): ChoiceStep {
     const choice = this.#choice("tag", this.#frame.tag ?? "u8", messages, (message) =>

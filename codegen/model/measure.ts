@@ -94,7 +94,7 @@ function sumOf(sizes: readonly (number | undefined)[]): number | undefined {
   );
 }
 
-/** The minimum size of a step in bits. Decoders use it to refuse a count that cannot fit the rest of the frame. */
+/** The minimum size of a step in bits. Decoders use this size to refuse a count that cannot fit the rest of the frame. */
 export function leastBits(step: Step, version: VersionModel): number {
   let known = leastByStep.get(version);
   if (known === undefined) {

@@ -37,8 +37,8 @@ export function paddedMessages(
 }
 
 /**
- * The union to use when encoding the case `own`. If the case has padding, its varint size is limited to one byte,
- * because rule P002 has never covered unions.
+ * The union to use when encoding the case `own`. If the case has padding, its varint size is limited to one byte, because
+ * rule P002, which forbids a varint length around padding, has never covered unions.
  */
 export function unionFor(own: Step, union: ChoiceStep, version: VersionModel): ChoiceStep {
   const { size } = union;

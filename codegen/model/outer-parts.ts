@@ -20,7 +20,7 @@ export function findOuterParts(version: VersionModel): OuterParts | undefined {
   return { ofTypes: binder.ofTypes, ofHeaders };
 }
 
-/** The names of the earlier parts that a step itself uses, without those of the steps in it. */
+/** The names of the earlier parts that a step itself uses, without those that its inner steps use. */
 function partsUsedBy(step: Step): readonly string[] {
   const of = (extent: Extent | undefined) => (extent?.kind === "part" ? [extent.part] : []);
   if (step.kind === "named") return step.outer ?? [];
@@ -114,7 +114,7 @@ class Binder {
   }
 }
 
-/** Whether a step, or one in it, uses one of some earlier parts. */
+/** Whether a step, or a step inside it, uses one of the named earlier parts. */
 export function usesAny(step: Step, names: ReadonlySet<string>): boolean {
   return partsUsedBy(step).some((name) => names.has(name)) || stepsIn(step).some((inner) => usesAny(inner, names));
 }

@@ -18,7 +18,7 @@ export function cycleOf(name: string, version: VersionModel): readonly NamedType
 
 const cyclesByVersion = new WeakMap<VersionModel, ReadonlyMap<string, readonly NamedType[]>>();
 
-/** Every cycle has a type with a `depth`, so the search starts only at those types. */
+/** Finds the cycles of types. Every cycle has a type with a `depth`, so the search starts only at those types. */
 function findCycles({ types }: VersionModel): ReadonlyMap<string, readonly NamedType[]> {
   const cycles = new Map<string, readonly NamedType[]>();
   const limited = types.filter(({ depth }) => depth !== undefined);

@@ -88,8 +88,8 @@ interface Fraction {
 const fractionForm = /^(-?[0-9]{1,40})(?:\.([0-9]{1,40}))?(?:[eE]([-+]?[0-9]{1,3}))?(?:\/([0-9]{1,40}))?$/;
 
 /**
- * A YAML number is read as the shortest decimal that gives the same double. Up to 15 digits, that is what the author
- * wrote.
+ * The text of a number. A YAML number is read as the shortest decimal that gives the same double. Up to 15 digits, that
+ * decimal is what the author wrote.
  */
 function textOf(written: number | bigint | string): string {
   return String(written).replaceAll(/ *\/ */g, "/");
@@ -113,7 +113,10 @@ function isDouble(integer: bigint): boolean {
   return Number.isFinite(Number(integer)) && BigInt(Number(integer)) === integer;
 }
 
-/** Divides in decimal digits, because a quotient of two rounded numbers would be rounded twice. */
+/**
+ * The double nearest to a fraction. It divides in decimal digits, because a quotient of two rounded numbers would be
+ * rounded twice.
+ */
 function nearestDouble({ above, under }: Fraction): number {
   return Number(`${(above * 10n ** 200n) / under}e-200`);
 }

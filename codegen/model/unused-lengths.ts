@@ -30,7 +30,10 @@ function partsOf(step: Case["step"]): readonly Part[] {
   return step.kind === "sequence" ? step.parts : [];
 }
 
-/** Presence flags also have the role `used`, but they are meaningful on their own. */
+/**
+ * Whether a part is a length or count. Presence flags also have the role `used`, but are excluded because they are
+ * meaningful on their own.
+ */
 function isLength({ role, step }: Part): boolean {
   return role?.kind === "used" && !(step.kind === "number" && step.value === "boolean");
 }

@@ -32,7 +32,7 @@ export function requestDialect({ reference, add }: Components): Dialect {
     reference,
     scalar: (exact, step) => scalarSchema(exact, step, add),
     record(exact, rules, nullable) {
-      // The client for Java leaves null out, so the server takes a missing field for null.
+      // The client for Java leaves null out, so the server treats a missing field as null.
       const required = (exact as Keywords).required?.filter((name) => !nullable.includes(name));
       return { ...withDefaultType(exact), required, ...onlyForValidators(rules) };
     },
@@ -85,7 +85,8 @@ export function openUnionSchema(
     not: { required: ["type"], properties: { type: { enum: cases.map((one) => one.name) } } },
   });
   return {
-    // Generated clients ignore `not`, so a listed case fits twice. With `anyOf` they take the first one that fits.
+    // Generated clients ignore `not`, so a listed case also fits the catch-all. With `anyOf` they take the first case that
+    // fits.
     ...unionSchema("anyOf", cases, [other], reference),
     ...placeholderFor(other),
   };
@@ -93,8 +94,8 @@ export function openUnionSchema(
 
 /**
  * TypeScript cannot narrow a union in which one `type` is any string. So generators give such a case the name of its schema
- * as a placeholder: hey-api in each choice with a discriminator, and openapi-typescript only in a `oneOf`. It also finds one
- * in an extension, which other tools skip.
+ * as a placeholder: hey-api in each choice with a discriminator, and openapi-typescript only in a `oneOf`.
+ * openapi-typescript also finds a `oneOf` in an extension, which other tools skip.
  */
 export function placeholderFor(other: JsonSchema): JsonSchema {
   return { "x-placeholder": { oneOf: [other], discriminator: { propertyName: "type" } } };
@@ -124,20 +125,20 @@ function scalarSchema(exact: JsonSchema, step: NumberStep | FloatStep | BytesSte
   if (step.value === "boolean") return exact;
   if (step.scaling !== undefined) return { ...exact, format: "double" };
   if (step.value === "number") return { ...exact, format: integerFormat(step) };
-  // The server also takes small ones as numbers, but a choice of two types would be a class of its own in each client.
+  // The server also takes small values as numbers, but a choice of two types would be a class of its own in each client.
   if (step.value === "bigint") return { ...(first ?? exact), format: step.isSigned ? "int64" : "uint64" };
   if (second === undefined) return exact;
   const unknown = { ...(second as Keywords).properties?.["unknown"], format: integerFormat(step) };
   return { anyOf: [first, { ...second, properties: { unknown } }] };
 }
 
-/** The format fits the type and not the field's range, which a later release may widen. */
+/** The `format` of an integer. It follows the type and not the field's range, which a later release may widen. */
 function integerFormat(step: NumberStep): string {
   const { min, max } = integerBounds(step);
   return min >= -(2n ** 31n) && max < 2n ** 31n ? "int32" : "int64";
 }
 
-/** With a default, generated classes fill in their own `type`. */
+/** Gives `type` a default, so that generated classes fill it in themselves. */
 function withDefaultType(record: JsonSchema): JsonSchema {
   const { properties = {} } = record as Keywords;
   const name = (properties["type"] as Keywords | undefined)?.const;
@@ -145,7 +146,7 @@ function withDefaultType(record: JsonSchema): JsonSchema {
   return { ...record, properties: { ...properties, type: { type: "string", const: name, default: name } } };
 }
 
-/** Generators read `allOf` as inheritance, and skip `then`. */
+/** Wraps rules in `then`, so that only validators see them. Generators read `allOf` as inheritance, but skip `then`. */
 function onlyForValidators(rules: readonly JsonSchema[]): JsonSchema {
   // biome-ignore lint/suspicious/noThenProperty: this is a keyword of JSON Schema
   return rules.length === 0 ? {} : { if: {}, then: { allOf: rules } };

@@ -44,7 +44,7 @@ export class MessageSchemas {
       kind === "work" ? [ask] : [...answers, ...refusals],
     );
     const inAnswers = Object.entries(this.usedBy(answered.map(({ typeName }) => referenceTo(typeName))));
-    // This draft only shows which schemas differ, so it adds none.
+    // This draft only shows which schemas differ, so it adds no schemas.
     const plain = jsonSchemaDefinitions(model, requestDialect({ reference: referenceTo, add: referenceTo }));
     const inputNames = new Map<string, string>();
     for (const [name, schema] of inAnswers) {
@@ -67,7 +67,9 @@ export class MessageSchemas {
     return referenceTo(free);
   }
 
-  /** Adds a case whose `type` is any string, and which is in no choice that would give it a placeholder in TypeScript. */
+  /**
+   * Adds a case whose `type` is any string, with its own TypeScript placeholder, because no enclosing choice provides one.
+   */
   addOther(name: string, schema: JsonSchema): JsonSchema {
     const free = this.#freeName(name);
     const self = referenceTo(free);
@@ -118,7 +120,7 @@ export class MessageSchemas {
       .map(([name, schema]) => ({ name, schema: withoutAbsent(schema), isRequired: required.includes(name) }));
   }
 
-  /** The schema to which this one refers, or this one if it is no reference. */
+  /** The schema that a reference points to. Any other schema is returned unchanged. */
   resolved(schema: JsonSchema): JsonSchema {
     const { $ref } = schema as Keywords;
     return $ref === undefined ? schema : this.resolved(this.#definitions.get($ref.slice(PREFIX.length)) ?? {});
@@ -144,7 +146,10 @@ export class MessageSchemas {
     return Object.fromEntries([...this.#definitions].filter(([name]) => names.has(name)));
   }
 
-  /** A number tells equal names apart, because generators drop underscores. A name that has this very `schema` is free. */
+  /**
+   * Returns an unused name. The suffix is a number, because generators drop underscores. A name that already has this very
+   * `schema` counts as free.
+   */
   #freeName(wanted: string, schema?: JsonSchema): string {
     for (let count = 1; ; count++) {
       const name = count === 1 ? wanted : `${wanted}${count}`;
@@ -154,8 +159,9 @@ export class MessageSchemas {
 }
 
 /**
- * Generators know an object by its `properties`. With a choice of two types, the client for Python could not leave the body out.
- * openapi-typescript warns of a case of a union that has neither `type` nor `allOf`.
+ * A schema that accepts a message or null. Generators recognize an object by its `properties`. With a choice of two types,
+ * the client for Python could not leave the body out. openapi-typescript warns of a case of a union that has neither `type`
+ * nor `allOf`.
  */
 function objectOrNull(message: JsonSchema): JsonSchema {
   return { ...message, type: undefined, allOf: [{ not: { not: { type: ["object", "null"] } } }] };

@@ -41,7 +41,7 @@ export const otherReasonSchema: JsonSchema = {
   additionalProperties: true,
 };
 
-/** The problem that ends a watch. It says that it has no `type`, so that TypeScript can tell it from the answers. */
+/** The problem that ends a watch. The schema rules out `type`, so that TypeScript can tell the problem from the answers. */
 export function finalProblemSchema(problem: JsonSchema): JsonSchema {
   return {
     description: "Why a watch has ended. Unlike an answer, it has no `type`.",

@@ -3,7 +3,7 @@ import { namesIn, shapesIn } from "../json/shape-search.ts";
 import type { Model, SequenceType } from "../model/model.ts";
 import type { Call } from "../model/service-model.ts";
 
-/** The changes between a schema's versions that the server cannot hide from a JSON caller whose version it does not know. */
+/** The changes between a schema's versions that the server cannot hide from a JSON caller of unknown version. */
 export function unversionedRisks(model: Model, calls: readonly Call[]): readonly string[] {
   const oldest = model.versions[0]?.number ?? 1;
   const shapes = jsonShapes(model);

@@ -37,7 +37,7 @@ export function complementOf(ranges: CodePoints): CodePoints {
 function search(atom: string, characters: string): CodePoints {
   const ranges: [number, number][] = [];
   let end = -1;
-  // An unbounded repetition would fill the stack of the engine.
+  // The repetition is bounded, because an unbounded one would fill the stack of the engine.
   for (const { 0: run, index } of characters.matchAll(new RegExp(`(?:${atom}){1,4096}`, "gu"))) {
     const last = [...run.slice(-2)].at(-1)?.codePointAt(0) ?? 0;
     const before = ranges.at(-1);

@@ -36,7 +36,7 @@ export function compilePattern(pattern: Pattern): {
 
 class Compiler {
   readonly program: Instruction[] = [];
-  /** A group has two registers, and so has a repetition. */
+  /** The number of registers. Each group and each repetition has two. */
   registers: number;
   /** The groups that something refers to. */
   readonly #groups: readonly Pattern[];

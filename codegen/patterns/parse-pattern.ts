@@ -93,7 +93,7 @@ class Parser {
   }
 }
 
-/** The name of a group can have escapes. */
+/** Decodes the escapes in the name of a group. */
 function groupName(written: string): string {
   return Object.keys(new RegExp(`(?<${written}>)`, "u").exec("")?.groups ?? {})[0] ?? written;
 }
@@ -102,5 +102,5 @@ function groupName(written: string): string {
 const character =
   /\[(?:\\.|[^\]\\])*\]|\\u[dD][89abAB]\w\w\\u[dD][c-fC-F]\w\w|\\(?:[pPu]\{[^}]*\}|u\w{4}|x\w\w|c\w|.)|./suy;
 
-/** No string is longer, and every language has this integer. */
+/** The cap on repetition counts. No string is longer, and every language can represent this integer. */
 const countMax = 2 ** 31 - 1;

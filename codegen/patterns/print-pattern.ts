@@ -1,7 +1,10 @@
 import { type CodePoints, complementOf, lastCodePoint } from "./code-points.ts";
 import { childrenOf, nodesOf, type Pattern } from "./parse-pattern.ts";
 
-/** A pattern for Python's `re.fullmatch` with the flag `re.ASCII`; `undefined` if that would give other verdicts than JavaScript. */
+/**
+ * A pattern for Python's `re.fullmatch` with the flag `re.ASCII`; `undefined` if Python would match differently than
+ * JavaScript.
+ */
 export function pythonRegex(pattern: Pattern): string | undefined {
   const isForeign = (node: Pattern) =>
     // A reference to a group that has not matched fails in Python, and is empty in JavaScript.
@@ -9,7 +12,7 @@ export function pythonRegex(pattern: Pattern): string | undefined {
   return nodesOf(pattern).some(isForeign) ? undefined : print(pattern, python);
 }
 
-/** A pattern for Go's `regexp`; `undefined` if that cannot compile it. */
+/** A pattern for Go's `regexp`; `undefined` if that package cannot compile the pattern. */
 export function goRegex(pattern: Pattern): string | undefined {
   const isForeign = ({ kind }: Pattern) => kind === "backreference" || kind === "lookaround";
   if (nodesOf(pattern).some(isForeign) || repetitionsOf(pattern) > goRepetitionsMax) return undefined;

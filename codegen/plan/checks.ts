@@ -96,10 +96,13 @@ export function hasEmptyElements(list: ListStep, version: VersionModel): boolean
   return list.extent.kind !== "fixed" && leastEntryBits(list, version) === 0;
 }
 
-/** Without this check a few bytes could announce billions of elements, or a list without a count would never end. */
+/**
+ * Refuses an element of zero bytes. Without this check a few bytes could announce billions of elements, or a list without a
+ * count would never end.
+ */
 export const emptyElementCheck: Check = limit("size", "<", 1n, "lengthOutOfRange", "the smallest is 1");
 
-/** `possible` is the range that the type can hold. Bounds that it already guarantees need no check. */
+/** `possible` is the range that the type can hold. Bounds that the type already guarantees need no check. */
 function rangeChecks(
   subject: Limit["subject"],
   error: Limit["error"],

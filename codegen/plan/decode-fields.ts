@@ -69,7 +69,7 @@ export class FieldPlanner {
     const [local, isUsed] = [body.earlierField(name), body.watched.get(name)?.isUsed];
     const accepted = empty === undefined ? [unused] : [unused, empty];
     const isUnexpected = isFlag ? [flag(local, true)] : accepted.map((number) => compare(local, "!=", literal(number)));
-    // If no operation sets `isUsed`, the condition leaves it out, so that pruning removes its declaration.
+    // If no operation sets `isUsed`, the condition leaves that flag out, so that pruning removes its declaration.
     const isSet = flattened(body.operations).some((one) => one.op === "set" && one.into === isUsed);
     const condition = {
       kind: "all",

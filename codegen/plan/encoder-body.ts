@@ -135,7 +135,10 @@ export class EncoderBody {
     return path.reduce((of, name) => this.field(of, name), this.earlier(part));
   }
 
-  /** The values to compare a deciding field with. Names of enum values become their numbers, and other values stay. */
+  /**
+   * The values to compare with the field that a `when` or `by` refers to. Names of enum values become their numbers, and
+   * other values stay.
+   */
   plainsFor({ shape }: Term, plains: readonly Plain[]): readonly Plain[] {
     const { shapes } = this.context;
     const names = shapes.resolved(shape).kind === "enum" ? shapes.declared("enum", shape).step.names : [];

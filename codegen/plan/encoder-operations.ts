@@ -29,8 +29,8 @@ export type SizeFields = Readonly<Record<string, SizeField>>;
 export interface SizeField {
   readonly step: NumberStep;
   /**
-   * True if exactly one later field always sets the number, and nothing reads it afterwards. Otherwise the number
-   * starts as unknown: the first field that is written sets it, and each further one verifies it.
+   * True if exactly one later field always sets the number, and nothing reads it afterwards. Otherwise the number starts as
+   * unknown: the first field that is written sets it, and each further field verifies it.
    */
   readonly isSetOnce: boolean;
 }
@@ -50,7 +50,7 @@ export type FieldOperation = OfField &
         presence: PresenceCheck | undefined;
         /**
          * Set if the field is the tag of a message with several tags. Fails if the value is not in `values`. With
-         * `isUnlisted`, fails if it is in `values`.
+         * `isUnlisted`, fails if the value is in `values`.
          */
         tags:
           | { readonly expected: string; readonly values: readonly Plain[]; readonly isUnlisted: boolean }

@@ -17,8 +17,8 @@ export interface MessageWriting {
 }
 
 /**
- * Versions share a message's function, so the result depends only on the message and its header. With `isNestedMessage` the
- * message is nested in another one.
+ * Plans how a message is written. Versions share a message's function, so the result depends only on the message and its
+ * header. With `isNestedMessage` the message is nested in another one.
  */
 export function messageWriting(
   version: VersionModel,

@@ -22,8 +22,8 @@ export interface Inherited {
 export const nothingInherited: Inherited = { fields: new Map(), depths: [] };
 
 /**
- * The name of the flag that tells a value which can end early whether more bytes follow it. Encoders pass it like an
- * earlier field. The name cannot collide with a field's name.
+ * The name of the flag that says whether more bytes follow a value. Values that can end early need the flag, and encoders
+ * pass it like an earlier field. The name cannot collide with a field's name.
  */
 export const bytesFollow = "BytesFollow";
 

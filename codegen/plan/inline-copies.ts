@@ -47,7 +47,10 @@ function copyIn(one: Operation, defined: ReadonlySet<number>, version: VersionMo
   return undefined;
 }
 
-/** Some languages distinguish null from absent, and convert between the two when they copy such a value. */
+/**
+ * Whether a local can be null. Some languages distinguish null from absent, and convert between the two when they copy such
+ * a value.
+ */
 function canBeNull({ type }: Local, version: VersionModel): boolean {
   const base = typeof type === "string" ? undefined : baseOf(type, version);
   return base !== undefined && "extent" in base && base.extent.kind === "prefix" && base.extent.null !== undefined;

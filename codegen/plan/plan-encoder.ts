@@ -80,7 +80,8 @@ export function planValue(
   const base = baseOf(step, version);
   if (base.kind === "list") {
     const elements = elementSizesOf(base, version).flatMap(({ field, scale, size }): ValueOperation[] => {
-      // The size is known now, so drop the limits that it meets. Each element compares it with a supplied field itself.
+      // The size is known now, so drop the limits that it meets. If the program supplies the field, each element compares
+      // its own size with that field.
       const operations = setSize(field, scale, "bytes", { ...around, givenFields: new Map() }).filter(
         (one) => one.kind !== "tooLarge" || size > one.max,
       );
@@ -212,7 +213,10 @@ class EncoderPlanner {
     return { operations, sizeFields: Object.fromEntries(sizeFields) };
   }
 
-  /** The body before a trailer has no length prefix, so its fields can share a byte with the header. */
+  /**
+   * Plans the parts of a frame. The body before a trailer has no length prefix, so its fields can share a byte with the
+   * header.
+   */
   #frame(parts: readonly Part[]): readonly WriteOperation[] {
     const at = parts.findIndex((part) => bodyOf(part) !== undefined);
     if (at === -1) return this.#sequence(parts);

@@ -21,7 +21,10 @@ export interface Failure {
   readonly problem: string;
 }
 
-/** Finds the messages for which `attempt` has thrown an error, by trying each of them alone. `what` begins the problem. */
+/**
+ * Finds the messages for which `attempt` has thrown an error, by trying each message alone. `what` is the start of the
+ * problem's text.
+ */
 export function failuresOf(
   document: SchemaDocument,
   error: unknown,
@@ -36,7 +39,7 @@ export function failuresOf(
         attempt({ ...protocol, messages: { [family]: { [message]: definition } } });
         return [];
       } catch (own) {
-        // Without the others, a message can fail for another reason.
+        // Without the other messages, a message can fail for another reason.
         if (reasonOf(own) !== reason) return [];
         return [{ rule: "G001", place: { family, message }, problem: `${what} for ${message}: ${reason}` }];
       }

@@ -118,7 +118,7 @@ function impossibleTexts({ step }: Part, parts: readonly Part[], version: Versio
   });
 }
 
-/** The fields of each message, struct and case, with the pointer to them, and with those of the header before them. */
+/** The fields of each message, struct and case, with their pointer and the header fields that precede them. */
 function sequencesIn({
   families,
   types,

@@ -69,7 +69,10 @@ function problemsOf(vector: GoldenVector, model: Model, { typeName }: Family, co
   }
 }
 
-/** Decoders add the defaults of the fields that a version lacks. */
+/**
+ * Whether a decoded value contains the expected one. It may have more, because decoders add the defaults of the fields that
+ * a version lacks.
+ */
 function contains(read: unknown, expected: unknown): boolean {
   if (typeof read !== "object" || typeof expected !== "object" || read === null || expected === null)
     return read === expected;

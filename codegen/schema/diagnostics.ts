@@ -62,7 +62,7 @@ export class DiagnosticSink {
     sink.#add(rule, span, text, advice, severity);
   }
 
-  /** A sink for an imported file, whose diagnostics become a part of this one's. */
+  /** A sink for an imported file, whose diagnostics are included in this sink's diagnostics. */
   imported(text: string, file: string): DiagnosticSink {
     const sink = new DiagnosticSink(text, file);
     this.#imported.push(sink);

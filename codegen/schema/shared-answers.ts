@@ -57,7 +57,10 @@ function answersTo(kind: string, document: SchemaDocument): ReadonlyMap<string, 
   return answers;
 }
 
-/** The message gets the fields that its original has in its versions. By default those are the versions of the original. */
+/**
+ * Completes a message with the fields that its original has in the message's versions. By default the message has the same
+ * versions as the original.
+ */
 function completed(message: MessageDefinition, original: MessageDefinition): MessageDefinition {
   const { since = original.since, removed = original.removed } = message;
   const { fields, examples } = original;

@@ -55,7 +55,7 @@ function withoutDoc(mapping: Mapping, path: SchemaPath): Mapping {
   if (path.length > 0 && definitionAt(path) === undefined) return mapping;
   const shared = "from" in mapping && { fields: undefined, examples: undefined };
   const entries = Object.entries({ ...mapping, ...("doc" in mapping && { doc: "-" }), ...shared });
-  // The text is then the same for the short form and for what `hawser expand` prints.
+  // The keys are sorted, so that the text is the same for the short form and for what `hawser expand` prints.
   return Object.fromEntries(inKeyOrder(path, entries, ([key]) => key));
 }
 
@@ -84,7 +84,10 @@ function shortened(mapping: Mapping, path: SchemaPath): Mapping {
   }
 }
 
-/** A named type gives its field a doc. It gives an example too, unless the field has a key that may refuse that example. */
+/**
+ * Shortens a field. A named type supplies the field's doc, and also its example unless the field has a key that may refuse
+ * that example.
+ */
 function shortenedField({ doc, example, ...field }: Mapping): Mapping {
   if (!/^[A-Z]\w*\??$/.test(String(field["type"]))) return { ...field, example, doc: doc && "-" };
   return Object.keys(field).every((key) => KEYS_WITHOUT_EFFECT.includes(key)) ? field : { ...field, example };

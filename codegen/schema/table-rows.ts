@@ -10,8 +10,8 @@ export function rowMessageOf(table: string): string {
 }
 
 /**
- * Adds a message for each table. A stored row is then an ordinary frame: it has its version, every language can read
- * it, and the rules for tags, versions and locks apply to it. If the author has a family `row`, it is left in place,
+ * Adds a message for each table. A stored row is then an ordinary frame: it has its version, every language can read it,
+ * and the rules for tags, versions and locks apply to it. If the author has a family `row`, that family is left in place,
  * and rule D001 refuses it.
  */
 export function withRowMessages(document: SchemaDocument): SchemaDocument {

@@ -100,7 +100,7 @@ class Assembler {
   readonly calls: { readonly name: string; readonly at: number }[] = [];
   readonly #registers = new Map<string, number>();
 
-  /** `last` follows the block. The cases of a final switch each get their own, which saves a jump. */
+  /** `last` follows the block. The cases of a final switch each get their own copy of it, which saves a jump. */
   block(block: Block, last?: "end" | "return"): void {
     const statements = merged(block);
     const final = statements.at(-1);

@@ -48,7 +48,9 @@ export class ScalarBlocks {
     });
   }
 
-  /** Checks a constant, byte by byte if it has whole bytes. `undefined` if only the decoder can. */
+  /**
+   * Checks a constant, byte by byte if it has whole bytes. Returns `undefined` if only the decoder can check the constant.
+   */
   constant(step: Step, value: SchemaValue, path: string, code: RefusalCode): Block | undefined {
     const base = baseOf(step, this.#version);
     if (value === null) return undefined;

@@ -58,9 +58,7 @@ export class ValueBlocks {
     ]);
   }
 
-  /**
-   * Skips the parts after a length, which is the current number. It reads only those that fields after the struct use.
-   */
+  /** Skips the parts after a length, which is the current number. A part is read only if a field after the struct uses it. */
   #counted(parts: readonly Part[], owner: string, prefixes: readonly string[]): Block {
     const lastUsed = parts.findLastIndex((part) => this.#prefixesUsing(part, prefixes).length > 0);
     if (lastUsed === -1) return [takeBytes];
@@ -115,7 +113,7 @@ export class ValueBlocks {
     );
   }
 
-  /** Reads the tag of a choice and goes to its case. `others` is for the tags that have none. */
+  /** Reads the tag of a choice and goes to its case. `others` is for the tags that have no case. */
   tagged(
     { by, cases }: ChoiceStep,
     path: string,
@@ -204,7 +202,7 @@ export class ValueBlocks {
     }
   }
 
-  /** Skips a value with a length. It looks inside only for parts that later ones may use. */
+  /** Skips a value with a length. It looks inside only for parts that later parts may use. */
   #scope(scope: ScopeStep, path: string, names: readonly string[]): Block {
     const { extent, step, trimmed } = scope;
     const isUsed =

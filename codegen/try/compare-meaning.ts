@@ -9,7 +9,7 @@ import { WireFacts } from "./wire-facts.ts";
 /** The result of comparing a frame's value with its expected `meaning`. */
 export interface Comparison {
   readonly difference: Difference | undefined;
-  /** The fields that have another name in the meaning: that name, by path. */
+  /** For each field that the meaning names differently: the name in the meaning, by the field's path. */
   readonly renamed: ReadonlyMap<string, string>;
 }
 
@@ -133,7 +133,7 @@ class Comparer {
     return bytes !== undefined && this.#facts.hasBytes(path, bytes);
   }
 
-  /** The path of a field: that of the first owner that has it. */
+  /** The path of a field under the first owner that has the field. */
   #pathOf(name: string, owners: readonly string[]): string {
     const paths = owners.map((owner) => `${owner}.${name}`);
     return paths.find((path) => this.#facts.byteOf(path) !== undefined) ?? paths[0] ?? name;

@@ -19,7 +19,7 @@ export class FramesFileError extends Error {
 
 export interface FramesFile {
   readonly frames: readonly CapturedFrame[];
-  /** The keys of frames that have no effect, each with the first frame that has it. */
+  /** The unknown keys of frames, which have no effect. Each maps to the first frame that has the key. */
   readonly unknownKeys: ReadonlyMap<string, string>;
 }
 
@@ -41,7 +41,7 @@ function capturedFrame(frame: unknown, index: number, unknownKeys: Map<string, s
   const where = name === number ? number : `${number}, ${name}`;
   for (const key of Object.keys(frame)) {
     if (knownKeys.includes(key)) continue;
-    // A mistyped key would switch its check off, and the frame would pass.
+    // Typos are detected here, because a mistyped key would switch its check off, and the frame would pass.
     const meant = nearestName(key, checkedKeys);
     if (meant !== undefined && frame[meant] === undefined)
       throw new FramesFileError(`has the unknown key ${JSON.stringify(key)} in ${where}; did you mean "${meant}"?`);

@@ -18,7 +18,9 @@ export interface FrameResult {
   readonly renamed: Comparison["renamed"];
 }
 
-/** Reads a captured frame, compares its meaning, and writes it again. Without a family of its own it may belong to any. */
+/**
+ * Reads a captured frame, compares its meaning, and writes it again. A frame that names no family may belong to any family.
+ */
 export function tryFrame(frame: CapturedFrame, model: Model, functions: OwnFunctions): FrameResult {
   const all = (model.versions[0]?.families ?? []).map(({ name }) => name);
   const named = all.filter((name) => name === frame.family);

@@ -116,7 +116,10 @@ function idsAlong(step: BaseStep, [name, ...rest]: readonly string[], version: V
   return [...bodiesAround(field, step.parts), fieldId(name), ...idsAlong(baseOf(field.step, version), rest, version)];
 }
 
-/** What a length counts, and an inlined struct with a length, are in an attribute `body` with a type of its own. */
+/**
+ * The `body` attributes that enclose a field. The fields after a length, and an inlined struct with a length, each go into
+ * such an attribute with a type of its own.
+ */
 function bodiesAround(field: Part, parts: readonly Part[]): readonly string[] {
   const names = new UniqueNames();
   for (const [index, part] of parts.entries()) {

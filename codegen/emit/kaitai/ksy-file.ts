@@ -19,7 +19,7 @@ export interface Content {
   readonly isMessage?: boolean;
 }
 
-/** Makes the attributes of a type. Types within types need it too. */
+/** Makes the attributes of a type. Nested types need this function too. */
 export type AttributesOf = (file: KsyFile, content: Content) => readonly KsyAttribute[];
 
 /** Collects the parts of a .ksy file. Types and enums are created when they are first needed. */

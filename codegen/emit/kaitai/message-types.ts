@@ -60,7 +60,7 @@ function sharedTag(file: KsyFile, tags: Tags, choice: ChoiceStep, { known, befor
   const ahead = file.type("tag ahead", "tag_ahead", () => {
     const owner = { key: "tag ahead", name: "tag_ahead" };
     const shared = file.attributes({ parts: beforeTag, known: KnownNumbers.apart(), owner });
-    // Readers keep the bits that are left of a byte, even if they go back to its start.
+    // The rest of the byte is read too, because readers keep a byte's unread bits even after they go back to its start.
     const bits = bitAfter({ kind: "sequence", parts: [...beforeTag, tag] }, 0, file.version) ?? 0;
     const rest = { id: "surplus", doc: "The other bits of the last byte.", type: `b${8 - bits}` };
     return {

@@ -98,7 +98,10 @@ export class MovingBits {
   }
 }
 
-/** Readers drop the rest of a byte where bytes follow bits. */
+/**
+ * Attributes that skip to the next byte boundary. They work because readers drop the rest of a byte where bytes follow
+ * bits.
+ */
 export function toWholeByte(id: string): KsyAttribute[] {
   return [
     { id: `${id}_bits`, if: "false", type: "b1" },

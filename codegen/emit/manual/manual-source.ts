@@ -134,7 +134,8 @@ function alike(
   const groups = groupBy(present, (version) => {
     const step = stepIn(version);
     if (step === undefined) return "";
-    // The messages that a message can hold are not compared here.
+    // The messages that a message can hold are not compared here, so a message that holds others gets a layout for each
+    // version.
     return layoutKey(step, version) + (containsMessages(step, version) ? ` in version ${version.number}` : "");
   });
   return [...groups.values()];

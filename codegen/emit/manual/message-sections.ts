@@ -114,7 +114,9 @@ function messageSection(family: Family, message: Described, source: ManualSource
   ]);
 }
 
-/** Describes the inlined fields that are trimmed. They have no table row of their own that could say so. */
+/**
+ * Describes the trimmed groups of inlined fields. Such a group has no table row of its own that could mention the trimming.
+ */
 export function trimmedBlocks({ trimmed }: Pick<Described, "trimmed">): Block[] {
   return trimmed.map((scope) => {
     const names = fieldsOf({ kind: "sequence", parts: [{ step: scope, since: 1 }] }).map(

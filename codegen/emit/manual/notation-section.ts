@@ -225,7 +225,7 @@ function isNullable(extent: Extent): boolean {
   return extent.kind === "prefix" && extent.null !== undefined;
 }
 
-/** A number can have an order of its own. */
+/** Describes the byte order of a number that has its own; otherwise returns an empty text. */
 function orderText(notation = ""): string {
   if (notation.endsWith("be")) return "; the most significant byte comes first";
   return notation.endsWith("le") ? "; the least significant byte comes first" : "";

@@ -42,7 +42,7 @@ export function brokenLine(text: string, indentation = ""): string[] {
   if (found === undefined) return [indentation + text];
   const { open, close, commas } = found;
   const [, target, value] = /^(\w+(?:: \w+)? = |return )(.*)$/s.exec(text) ?? [];
-  // Operators outside of the brackets need brackets around all of it.
+  // If there are operators outside the brackets, the whole value needs brackets around it.
   if (
     target !== undefined &&
     value !== undefined &&

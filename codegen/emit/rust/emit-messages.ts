@@ -145,7 +145,7 @@ class ItemPrinter {
     const text = this.spelling.literal(literal, type);
     const isUsual = literal.kind === "none" || /^(?:0|0\.0|false|[\w:]+::(?:new\(|Borrowed\(b?"")\))$/.test(text);
     if (isUsual) return type.kind === "item" ? text : undefined;
-    // A closed enum begins with its default.
+    // If the default is the first value of a closed enum, it equals the type's own default.
     const item = this.#types.item(type);
     const isFirst =
       item?.kind === "enum" && !item.isOpen && literal.kind === "name" && literal.name === item.members[0]?.key;
@@ -172,7 +172,7 @@ class ItemPrinter {
       const from = spelling.type(inner);
       const head = `impl${this.#types.borrows(inner) ? "<'a>" : ""} ${spelling.std("From")}<${from}>`;
       const method = block(`fn from(value: ${from}) -> Self`, [`Self::${variant}(value)`]);
-      // The type of a function can be that of another variant.
+      // No conversion is emitted for a custom function's type, because another variant can have the same type.
       return !declared && this.#types.has(type, ["custom"])
         ? []
         : [block(`${head} for ${spelling.type(type, this.#types.borrows(inner) ? "'a" : "'_")}`, method)];

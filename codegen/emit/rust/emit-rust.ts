@@ -123,7 +123,7 @@ function withTraits(text: string): string {
   return text.replace(/^(?=(?:#\[.*\n)*use )|(?![\s\S])/m, imports.join(""));
 }
 
-/** Only the root of a crate can import `alloc` for all files. */
+/** Adds `extern crate alloc` to a file that needs it, because only the root of a crate can import `alloc` for all files. */
 function withAlloc(text: string): string {
   return /\balloc::/.test(text) && !text.includes("extern crate alloc;")
     ? text.replace(/^use /m, "extern crate alloc;\n\nuse ")

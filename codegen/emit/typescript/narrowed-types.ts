@@ -11,9 +11,9 @@ import { shapeText } from "./value-type.ts";
  * The types of what decoders return, in which a field with `by` is narrowed by the field that selects its case.
  *
  * `ResourceRecord` stays an interface that takes any pair of the two fields, so programs can build, spread and extend it.
- * `ExactResourceRecord` is a union with a member for each case. The members are instances of the interface itself, with the narrower
- * fields as its argument. The compiler relates such instances in both directions, so a variable that a decoder has initialized still
- * takes a `ResourceRecord`.
+ * `ExactResourceRecord` is a union with a member for each case. The members are instances of the interface itself, with the
+ * narrower fields as its argument. The compiler relates such instances in both directions, so a variable that a decoder has
+ * initialized still takes a `ResourceRecord`.
  */
 export class NarrowedTypes {
   readonly #all: VersionModel;

@@ -4,7 +4,7 @@ import { generatedHeader } from "../generated-header.ts";
 /**
  * Prints a generated file: the header, then the statements in the given order.
  *
- * The result is not formatted, because formatters change between versions. So the same statements always give the same
+ * The result is not formatted, because formatters change between versions, and equal statements must give the same
  * bytes.
  */
 export function printSourceFile(statements: readonly string[], options: GenerateOptions): string {

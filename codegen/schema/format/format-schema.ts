@@ -16,7 +16,7 @@ export type FormatResult =
  * Formats a schema: two spaces for each level, a fixed order of keys in definitions, lines of up to 120 columns, and
  * quotes around docs in braces. Values in braces stay there if they fit.
  *
- * Comments, values and the order of names are kept. This is checked, and FormatError is thrown rather than returning a
+ * Comments, values and the order of names are kept. The result is checked, and FormatError is thrown rather than returning a
  * text with another meaning.
  *
  * The text must be YAML as schemas use it, but need not be a valid schema. `file` names it in diagnostics.

@@ -3,7 +3,7 @@ import { dirname, isAbsolute, join, relative, resolve } from "node:path";
 
 /**
  * Resolves an import path. It is relative to the importer's real folder, after following symbolic links. If no file is
- * there, it is tried relative to the link, and then as a file of a package in a `node_modules` above the importer.
+ * there, the path is tried relative to the link, and then as a file of a package in a `node_modules` above the importer.
  */
 export function locate(importer: string, path: string): string {
   const written = join(dirname(importer), path);

@@ -19,7 +19,7 @@ export function readImportedFile(path: string): string {
   try {
     const stats = statSync(path);
     if (!stats.isFile()) throw new Error("it is not a file");
-    // A character of a schema takes at most three bytes.
+    // A larger file must be too long, because a character of a schema takes at most three bytes.
     if (stats.size > 3 * schemaLengthMax) throw new Error(`it has ${stats.size} bytes, too many for a schema`);
     bytes = readFileSync(path);
   } catch (error) {

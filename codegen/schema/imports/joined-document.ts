@@ -80,7 +80,10 @@ function checkBitOrder({ document, source, sink }: SchemaFile, imported: readonl
   return others.length === 0;
 }
 
-/** A schema without its own `functions` uses the module of the first imported definition that needs one. */
+/**
+ * The module of custom functions. A schema without its own `functions` uses the module of the first imported definition
+ * that needs one.
+ */
 function functionsOf(root: SchemaFile, imported: readonly Entry[]): Pick<SchemaDocument, "functions"> {
   const user = imported.find(
     ({ home, definition }) => home.document.functions !== undefined && usesFunctions(definition),

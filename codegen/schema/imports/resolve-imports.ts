@@ -9,8 +9,8 @@ import { type Entry, joinedDocument, type Scope } from "./joined-document.ts";
 import { type ReadLong, type SchemaFile, SchemaFiles } from "./schema-files.ts";
 
 /**
- * Adds the imported types and messages to a schema, with all types that they use. The rules then check them as a part
- * of it, and their diagnostics name the imported file. Returns `undefined` after an error, because every use of a
+ * Adds the imported types and messages to a schema, with all types that they use. The rules then check them as a part of
+ * the schema, and their diagnostics name the imported file. Returns `undefined` after an error, because every use of a
  * missing type would cause a further error.
  */
 export function resolveImports(root: SchemaFile, imports: ImportSource, readLong: ReadLong): ShapeResult | undefined {
@@ -83,7 +83,7 @@ function ownEntries(home: SchemaFile): Scope {
 }
 
 /**
- * A definition keeps the byte and bit order of the first file that has them. A file with only types need not have any.
+ * A definition keeps the byte and bit order of the first file that has them. A file with only types need not have an order.
  */
 function withOrderOf({ document }: SchemaFile, entry: Entry): Entry {
   const usual = isLibrary(document) ? undefined : "big";

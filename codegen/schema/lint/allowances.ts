@@ -6,8 +6,9 @@ import type { Finding } from "./lint-context.ts";
 import { type LintId, lints } from "./lints.ts";
 
 /**
- * Removes the findings that a comment allows: `# lint: allow L012`. The comment can list more ids and a reason. It
- * comes above or beside a definition and applies to all of it. A comment that allows nothing becomes a finding itself.
+ * Removes the findings that a comment allows: `# lint: allow L012`. The comment can list more ids and a reason. It stands
+ * above or beside a definition, and applies to the whole definition. A comment that allows nothing becomes a finding
+ * itself.
  */
 export function withoutAllowed(findings: readonly Finding[], text: string, source: SchemaSource): Finding[] {
   const allowances = commentsOf(text).flatMap((comment) => allowanceOf(comment, text, source));

@@ -42,5 +42,8 @@ export function lintSchema(text: string, file: string, allowed: readonly LintId[
   return { isValid: true, diagnostics: sink.diagnostics };
 }
 
-/** These are about docs, widths, tags and examples, which the author of a short file does not write. */
+/**
+ * The lints that apply only to the long form. They are about docs, widths, tags and examples, which the author of a short
+ * file does not write.
+ */
 const OF_LONG_FORM: readonly LintId[] = ["L010", "L011", "L013", "L017", "L018", "L019"];

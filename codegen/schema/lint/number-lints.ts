@@ -53,7 +53,7 @@ function lintEnds(
 
 function lintUnit(context: LintContext, { name, pointer, site, definition }: TypedThing): void {
   if (!measureName.test(name) || definition.unit !== undefined || inheritsUnit(context, site.type)) return;
-  // A type whose name is a measure was already reported.
+  // Skipped if the type's name is a measure, because the type itself was already reported.
   if (site.type.kind === "named" && measureName.test(site.type.name)) return;
   const message = `"${name}" looks like a time or a size, but has no unit`;
   context.reportKey("L012", pointer, message, "add a unit, such as unit: ms or unit: bytes");

@@ -66,7 +66,10 @@ function lintLimit(context: LintContext, { name, site, definition }: TypedThing,
   context.reportType("L013", site, part, message, hint);
 }
 
-/** Ignores lengths with a scale or in an earlier field, because only existing protocols use them. */
+/**
+ * Whether a type has a plain length. Ignores lengths with a scale or in an earlier field, because only existing protocols
+ * use them.
+ */
 function isSized(type: TypeExpression): type is SizedExpression {
   return "length" in type && extents.some((extent) => extent === type.length);
 }

@@ -19,7 +19,8 @@ export function lintTags(context: LintContext): void {
     }
   }
   for (const [family, members] of Object.entries(messages)) {
-    // A shared answer brings its tag from another family, so the tags before it were never used here.
+    // A family with a shared answer is exempt: the answer brings its tag from another family, so the tags before it were
+    // never used here.
     if (
       Object.entries(members).some(
         ([name, { from }]) => from && !context.schema.source.has(`/messages/${family}/${name}`),
@@ -44,13 +45,13 @@ function lintGaps(
   reserved: readonly ReservedEntry[] = [],
   advice: string,
 ): void {
-  // The author cannot choose the tags of an existing protocol.
+  // An existing protocol is exempt, because the author cannot choose its tags.
   if (context.isGiven) return;
   const used = members.flatMap(({ tag = [] }) => [tag].flat().filter((one) => typeof one === "number"));
   const taken = [...used.map((tag) => [tag, tag] as const), ...reserved.flatMap(reservedRange)];
   const gaps = gapsBetween(taken.toSorted((a, b) => a[0] - b[0]));
   const count = gaps.reduce((sum, [first, last]) => sum + last - first + 1, 0);
-  // Tags that are letters, bits or groups of hundreds have more gaps than values on purpose.
+  // Tags that are letters, bits or groups of hundreds are exempt, because they have more gaps than values on purpose.
   if (count === 0 || count > used.length) return;
   const text = gaps.map(([first, last]) => (first === last ? String(first) : `${first}..${last}`)).join(", ");
   const verb = count === 1 ? "tag" : "tags";

@@ -25,8 +25,8 @@ export function lintValues(context: LintContext): void {
 }
 
 /**
- * Encoders set a flag if the fields that depend on it have values. Unless one of those fields is in all versions, a
- * default alone can set it.
+ * Encoders set a flag if the fields that depend on it have values. Unless one of those fields is in all versions, a default
+ * alone can set the flag.
  */
 function lintFlagDefaults(context: LintContext): void {
   const { schema } = context;

@@ -40,7 +40,10 @@ export function checkBits(context: RuleContext): void {
   }
 }
 
-/** Lowering takes as long as all other rules, and most schemas have no type that could share a byte. */
+/**
+ * Whether a text names a type that could share a byte. This check is worthwhile because lowering takes as long as all other
+ * rules, and most schemas have no such type.
+ */
 function mentionsBits(text: string): boolean {
   const sizes = Array.from(text.matchAll(/\b[ui](\d+)/g), ([, bits]) => Number(bits));
   return /\bbit(?:le|be)?\b|\balign\b/.test(text) || sizes.some((bits) => bits % 8 !== 0 && bits !== 53);
@@ -170,7 +173,7 @@ class BitRule {
     progress.first ??= field;
     if (form !== "number" && (progress.composite === undefined || place.bit !== undefined)) progress.composite = field;
     progress.place = after;
-    // The fields after a wrong one are checked as if it were right.
+    // The fields after a wrong one are checked as if that field were right.
     if (after.bit === 0 || (problem !== undefined && !this.#isPacked))
       Object.assign(progress, { place: wholeByte, first: undefined, composite: undefined });
   }
@@ -227,7 +230,7 @@ class BitRule {
     ];
   }
 
-  /** A `length<L>` counts whole bytes, so it must end at a byte boundary. */
+  /** Why a length is misplaced, if it is. A `length<L>` counts whole bytes, so it must end at a byte boundary. */
   #lengthProblem({ name, role }: Part, after: BitPlace, { composite }: Progress): Problem | undefined {
     if (role?.kind !== "length") return undefined;
     if (after.bit !== 0 || composite === undefined)

@@ -7,8 +7,8 @@ import { integerOf, integerOfLength, type Problem } from "./number-rules.ts";
 import { type Field, type RuleContext, visitType } from "./rule-context.ts";
 
 /**
- * P010: an encoder can compute each number that is not part of the message, and nothing that it writes earlier depends
- * on that number.
+ * P010: an encoder can compute each number that is not part of the message, and nothing that the encoder writes earlier
+ * depends on that number.
  */
 export function checkComputed(context: RuleContext): void {
   for (const { field, problem, isTolerated } of idleChecksums(context))
@@ -67,8 +67,8 @@ function decisionProblem(
 }
 
 /**
- * If one field gives the length of every element, encoders know its value in advance only if the elements have a fixed
- * size.
+ * If one field gives the length of every element, encoders know that field's value in advance only if the elements have a
+ * fixed size.
  */
 function elementProblem(context: RuleContext, type: TypeExpression): Problem | undefined {
   let problem: Problem | undefined;
@@ -127,8 +127,8 @@ function isNullable(context: RuleContext, { site }: Field): boolean {
 }
 
 /**
- * Whether the field can be absent in some frames of a message. A condition on the tag does not count, because it is the
- * same for all of them.
+ * Whether the field can be absent in some frames of a message. A condition on the tag does not count, because its result is
+ * the same for all frames of that message.
  */
 function isConditional({ definition: { when } }: Field, earlier: Earlier): boolean {
   return when !== undefined && earlier.get(conditionOf(when).part)?.site.type.kind !== "tag";

@@ -29,7 +29,10 @@ export function checkExamples(context: RuleContext): void {
   for (const sequence of fieldSequences(context)) checkMessageExamples(context, sequence);
 }
 
-/** An example may be rounded to its scale. A default is compared with decoded values, so it must be exact. */
+/**
+ * The problems that count for an example. An example may be rounded to its scale. A default is compared with decoded
+ * values, so it must be exact.
+ */
 function ofExample(problems: readonly ValueProblem[]): readonly ValueProblem[] {
   return problems.filter(({ isRounded }) => !isRounded);
 }

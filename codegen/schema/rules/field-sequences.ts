@@ -21,7 +21,7 @@ export interface FieldSequence {
 
 export interface SequenceEntry {
   readonly field: Field;
-  /** The types that the field can have here. The tag of a message can decide on one. */
+  /** The types that the field can have here. The tag of a message can select one of them. */
   readonly sites: readonly TypeSite[];
   readonly place: "head" | "own" | "tail";
   /** Whether the field belongs to an inlined struct that has its own length. */
@@ -108,7 +108,7 @@ function entriesOf(
   return fields.flatMap((field) => expand(field, false));
 }
 
-/** The types of a field in a message with this tag; `undefined` if it has no such field. */
+/** The types of a field in a message with this tag; `undefined` if the message has no such field. */
 function sitesHere(field: Field, tag: KnownTag | undefined): readonly TypeSite[] | undefined {
   const { by, when, cases = {} } = field.definition;
   if (tag === undefined) return sitesOfField(field);

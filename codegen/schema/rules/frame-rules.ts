@@ -144,7 +144,7 @@ function checkFunctions(context: RuleContext): void {
   for (const site of context.sites) {
     visitType(site.type, (part) => {
       const name = part.kind === "function" ? part.name : part.kind === "check" ? part.function : undefined;
-      // Released schemas may name a module although they use only crc32.
+      // crc32 counts as a use of the module, because released schemas may name a module although they use only crc32.
       isUsed ||= name === "crc32" || (name !== undefined && checksumAlgorithm(name) === undefined);
       if (name === undefined || (part.kind === "check" && checksumAlgorithm(name) !== undefined)) return;
       if (!/^[a-z][A-Za-z0-9]*$/.test(name)) {

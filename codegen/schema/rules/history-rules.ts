@@ -79,7 +79,10 @@ function namesOf({ name, definition }: Field): readonly string[] {
   return [name, ...Object.values(definition.before ?? {}).flatMap((form) => form.name ?? [])];
 }
 
-/** A named type can refer to a field of any of its containers, so every use of the name in the schema counts. */
+/**
+ * Finds a reference to a field's name. A named type can refer to a field of any of its containers, so every use of the name
+ * in the schema counts.
+ */
 function referenceTo(name: string, { groups, aliases, document }: RuleContext): string | undefined {
   const word = new RegExp(`[<,] *${name}\\b(?! *[<[])`);
   const decides = (text = "") =>
@@ -100,7 +103,7 @@ function referenceTo(name: string, { groups, aliases, document }: RuleContext): 
   return other === undefined ? undefined : `is used by "${other}"`;
 }
 
-/** V013: the target of `olderAs` is older than its value, so a chain of them always ends. */
+/** V013: the target of `olderAs` is older than its value, so a chain of `olderAs` always ends. */
 function checkSubstitutes(context: RuleContext): void {
   for (const [type, definition] of Object.entries(context.document.types)) {
     if (!("enum" in definition)) continue;
@@ -122,8 +125,8 @@ function checkSubstitutes(context: RuleContext): void {
 }
 
 /**
- * V012, for a schema whose forms are all valid. Stored values are carried into each next version, so that version must
- * be able to hold them.
+ * V012, for a schema whose forms are all valid. Stored values are carried into each next version, so that version must be
+ * able to hold those values.
  */
 export function checkGrowth(context: RuleContext): void {
   const all = lowerVersion(context.document, { number: 0, packing: "byte", doc: "" });

@@ -11,7 +11,10 @@ export interface IdleChecksum {
   readonly isTolerated: boolean;
 }
 
-/** A checksum in a header is fine if it covers something in one message, because others can be empty. */
+/**
+ * Finds the idle checksums. A checksum in a header is fine if it covers something in at least one message, because other
+ * messages can be empty.
+ */
 export function idleChecksums(context: RuleContext): readonly IdleChecksum[] {
   const idle = new Map<Field, IdleChecksum>();
   const useful = new Set<Field>();

@@ -121,7 +121,8 @@ function contentProblem(context: RuleContext, type: TypeExpression): Problem | u
 }
 
 /**
- * The `range` of a length type can limit a string, bytes or a list. The size of anything else follows from its parts.
+ * Why a length type with a `range` cannot measure a structure; `undefined` if it has no range. Such a range can limit only
+ * a string, bytes or a list, because the size of anything else follows from its parts.
  */
 function rangeProblem(context: RuleContext, length: Length): Problem | undefined {
   if (typeof length !== "object" || !context.aliases.has(length.name)) return undefined;

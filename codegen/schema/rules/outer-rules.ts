@@ -15,7 +15,7 @@ import type { Field, RuleContext } from "./rule-context.ts";
 import { usedNames } from "./value-fields.ts";
 
 /**
- * P011: one function reads a named type everywhere and gets its outer fields as arguments, so those must be alike in
+ * P011: one function reads a named type everywhere and gets its outer fields as arguments, so those fields must be alike in
  * all places.
  */
 export function checkOuterFields(context: RuleContext): void {
@@ -87,7 +87,7 @@ function otherType(context: RuleContext, entry: SequenceEntry, first: SequenceEn
   ];
 }
 
-/** A type that passes a field on cannot have one of the same name. */
+/** A type that passes an outer field on cannot have its own field of the same name. */
 function checkOwnFields(context: RuleContext, { type, name, passing }: OuterField): void {
   for (const { owner, entries } of fieldSequences(context)) {
     const own = passing.includes(owner.typeName ?? "") ? entries.find(({ field }) => field.name === name) : undefined;

@@ -155,7 +155,7 @@ class ReferenceRule {
     const own = entries[this.#index] as SequenceEntry;
     const other = covered.find((one) => {
       const { type } = one.field.site;
-      // Of two that cover each other, only one is reported.
+      // Of two checksums that cover each other, only one is reported.
       const isOwnFault = isAround || (type.kind === "check" && type.from === undefined);
       return isOwnFault && coveredBy(entries, entries.indexOf(one)).includes(own);
     });
@@ -332,7 +332,7 @@ class ReferenceRule {
       );
   }
 
-  /** A field cannot depend on one that may be absent, unless both have the same `when`. */
+  /** A field cannot depend on another field that may be absent, unless both have the same `when`. */
   #checkPresence(entry: SequenceEntry, report: Report): void {
     // P011 checks outer fields.
     if (!this.#sequence.entries.includes(entry)) return;

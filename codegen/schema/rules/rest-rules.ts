@@ -64,8 +64,8 @@ function checkPresence(context: RuleContext, { name, site }: Field): boolean {
 }
 
 /**
- * Only fields that share a version with the `rest` can follow it on the wire. A trailer may follow, because its size is
- * fixed.
+ * Checks the fields after a `rest`. Only those that share a version with it count, because the others never follow it on
+ * the wire. A trailer may follow, because its size is fixed.
  */
 function checkFollowers(context: RuleContext, { entries }: FieldSequence, index: number): void {
   const entry = entries[index];

@@ -91,7 +91,10 @@ function checkPlainIndex(context: RuleContext, index: IndexDefinition, pointer: 
   }
 }
 
-/** In a version that lacks a required field, every row has the field's default. */
+/**
+ * Refuses a unique index over a required field that some version lacks, because every row of that version has the field's
+ * default.
+ */
 function checkUniqueField(context: RuleContext, field: Field, pointer: string, unique: Field["lifetime"]): void {
   const { since, removed } = field.lifetime;
   if (field.site.optional || (since <= unique.since && removed >= unique.removed)) return;

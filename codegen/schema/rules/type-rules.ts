@@ -101,7 +101,7 @@ function unknownType(context: RuleContext, name: string): { message: string; hin
 }
 
 function checkUse(context: RuleContext): void {
-  // An expression that cannot be read may use any type.
+  // Unused types are not reported after a malformed expression, which may use any type, or in a library.
   if (context.unreadableTypes.length > 0 || isLibrary(context.document)) return;
   const used = new Set<string>();
   const follow = (site: Pick<TypeSite, "type">): void => {

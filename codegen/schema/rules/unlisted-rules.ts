@@ -26,8 +26,8 @@ export function checkUnlisted(context: RuleContext): void {
 }
 
 /**
- * Encoders compute a length before the tag in the same way for all messages. If this message did not use that length,
- * it would have to be 0.
+ * Encoders compute a length before the tag in the same way for all messages. If this message did not use that length, the
+ * length would have to be 0.
  */
 function checkHeader(
   context: RuleContext,

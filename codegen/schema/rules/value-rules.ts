@@ -78,7 +78,7 @@ export function valueProblems(
   }
 }
 
-/** An alias like `A: sized<u8, A>` has no values, which A002 reports. */
+/** Whether an alias wraps itself. An alias like `A: sized<u8, A>` has no values, which A002 reports. */
 function wrapsItself(context: RuleContext, type: TypeExpression): boolean {
   const seen = new Set<TypeExpression>();
   for (
@@ -114,7 +114,7 @@ export function fieldValueProblems(
   return problems.find(({ length }) => length === 0) ?? problems[0] ?? [];
 }
 
-/** Like `fieldValueProblems`, for the default of a field. `outer`: the fields whose defaults leave this one out. */
+/** Like `fieldValueProblems`, for the default of a field. `outer`: the fields whose defaults omit this field. */
 export function defaultProblems(context: RuleContext, field: Field, outer: readonly string[] = []): ValueProblem[] {
   const { definition, pointer } = field;
   if (definition.default === undefined) return [];
@@ -122,7 +122,7 @@ export function defaultProblems(context: RuleContext, field: Field, outer: reado
   return fieldValueProblems(context, field, definition.default, child(pointer, "default"), around);
 }
 
-/** What decides whether a value may leave out a field that has a default. */
+/** The context that determines whether a value may leave out a field that has a default. */
 interface Surroundings {
   /** The pointers of the fields whose defaults contain the value. */
   readonly defaults: readonly string[];
@@ -262,7 +262,7 @@ function textProblems(at: ValueSite, value: string): ValueProblem[] {
   ];
 }
 
-/** Whether a text matches a pattern. An invalid pattern is reported at its definition, so it matches here. */
+/** Whether a text matches a pattern. An invalid pattern is reported at its definition, so it counts as a match here. */
 function matches(pattern: string, value: string): boolean {
   try {
     return new RegExp(`^(?:${pattern})$`, "u").test(value);
@@ -385,7 +385,7 @@ function fieldsProblems(
   ];
 }
 
-/** A field with a default may be left out, unless its default would then contain itself. */
+/** Whether a value may omit a field. A field with a default may be omitted, unless its default would then contain itself. */
 function mayBeLeftOut({ context, around: { defaults, isVerbatim } }: ValueSite, field: Field): boolean {
   const { site, definition, pointer } = field;
   if (site.optional || definition.when !== undefined || site.type.kind === "align") return true;

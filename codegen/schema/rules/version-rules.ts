@@ -191,8 +191,8 @@ function checkFieldOrder(context: RuleContext, group: FieldGroup): void {
 }
 
 /**
- * Whether a field is one of the new fields directly before or after a constant that their version removes. They replace
- * that constant.
+ * Whether a field helps to replace a constant: it is new in the version that removes the constant, and belongs to the new
+ * fields directly before or after it.
  */
 function takesReservedBits({ fields }: FieldGroup, field: Field): boolean {
   const { since } = field.lifetime;

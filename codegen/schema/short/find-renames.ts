@@ -1,5 +1,5 @@
 /**
- * Applies the short file's renames to the history. Only `was` renames a member; where it may be missing, the author
+ * Applies the short file's renames to the history. Only `was` renames a member; where a `was` may be missing, the author
  * gets a question.
  */
 import { answeringFamilies, callKinds } from "../../model/service-model.ts";
@@ -26,7 +26,7 @@ interface Group {
   readonly loss?: string;
 }
 
-/** Owners come first, so that the members of a renamed owner are found. */
+/** Returns the history with the current names. Owners are renamed first, so that the members of a renamed owner are found. */
 export function withCurrentNames(history: SchemaDocument, today: Declarations, next: NextRelease): SchemaDocument {
   return [ownerGroups, typeGroups, valueGroups, fieldGroups].reduce((document, groupsIn) => {
     const renames = new Map(groupsIn(document, today).map((group) => [group.owner, renamesIn(group, document, next)]));

@@ -66,7 +66,7 @@ export function historyText(released: SchemaDocument): string {
   return `${head}\n${longText(released)}`;
 }
 
-/** Each field, value and table gets one line, so that a reviewer sees what a release has changed. */
+/** Prints the long form. Each field, value and table gets one line, so that a reviewer sees what a release has changed. */
 export function longText(document: SchemaDocument): string {
   const ordered = (value: unknown, path: readonly string[]): unknown => {
     if (typeof value !== "object" || value === null || Array.isArray(value)) return value;

@@ -77,7 +77,10 @@ function readHistory({ document, source, sink }: ShortFile, { imports, loadLong 
   );
 }
 
-/** The types of an imported short file become the importer's own, so its history has their changes. Their imports are not followed. */
+/**
+ * The types of an imported short file become the importer's own, so the importer's history has their changes. The imported
+ * file's own imports are not followed.
+ */
 function withImports(
   text: string,
   source: SchemaSource,

@@ -43,7 +43,7 @@ export function lowerShort(file: ShortFile, released: SchemaDocument | undefined
   return result(withoutEmpty(long, "") as unknown as SchemaDocument);
 }
 
-/** A file without calls only has types for other files. */
+/** Merges the declarations with the history. A file without calls only provides types for other files. */
 function merged(history: SchemaDocument, today: Declarations, next: NextRelease, oldest: number): SchemaDocument {
   const { document, docs, imported } = next.file;
   const merger = new TypeMerger(history, today, next);
@@ -88,7 +88,7 @@ function withCaller(
   return { ...types, [caller]: { ...types[caller], ...next.since() } as TypeDefinition };
 }
 
-/** A refusal that only old clients can get keeps its status. */
+/** The statuses of refusals. A refusal that only old clients can get keeps its status. */
 function statusesOf(
   { statuses = {} }: SchemaDocument,
   next: NextRelease,
@@ -127,8 +127,8 @@ function versionsOf({ versions }: SchemaDocument, next: NextRelease, oldest: num
 }
 
 /**
- * Fields keep their former names under `before` instead. Former names of tables and types are not needed, because
- * neither frames nor JSON contain them.
+ * Collects the former names of members. Fields keep theirs under `before` instead. Former names of tables and types are not
+ * needed, because neither frames nor JSON contain them.
  */
 function formerNames(history: SchemaDocument, next: NextRelease): NonNullable<ShortFormRecord["formerNames"]> {
   const all: Record<string, Record<string, Readonly<Record<string, string>>>> = structuredClone(
@@ -143,7 +143,7 @@ function formerNames(history: SchemaDocument, next: NextRelease): NonNullable<Sh
   return sorted(Object.fromEntries(Object.entries(all).map(([owner, names]) => [owner, sorted(names)])));
 }
 
-/** `hawser dev` uses these keys to carry its data from one state of a draft to the next. */
+/** The keys that only a draft needs. `hawser dev` uses them to carry its data from one state of a draft to the next. */
 function draftWords(today: Declarations): Pick<ShortFormRecord, "was" | "fallbacks"> {
   const was: Record<string, Record<string, string | null>> = {};
   const fallbacks: Record<string, Record<string, SchemaValue>> = {};

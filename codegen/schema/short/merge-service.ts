@@ -23,8 +23,8 @@ import { listText, own, picked } from "./short-document.ts";
 
 export class ServiceMerger {
   /**
-   * The answers that a call no longer returns. Its flow keeps them, because idempotency keys may have stored them and
-   * old workers may still send them.
+   * The answers that a call no longer returns. The call's flow keeps them, because idempotency keys may have stored them
+   * and old workers may still send them.
    */
   readonly unusedAnswers: Record<string, readonly string[]> = {};
   readonly #history: SchemaDocument;

@@ -67,7 +67,7 @@ export class TypeMerger {
       if (before !== undefined) return [name, this.#releasedField(owner, now, before)];
       return [name, old === undefined ? this.#newForm(now) : this.#newField(owner, now)];
     });
-    // A field without a doc of its own shows that of its named type.
+    // A field without a doc of its own shows the doc of its named type.
     for (const [, field] of merged as [string, Writable<FieldDefinition>][])
       if (field.doc === noDoc && /^[A-Z]\w*\??$/.test(field.type)) delete field.doc;
     return Object.fromEntries(merged);
@@ -101,7 +101,10 @@ export class TypeMerger {
     return field;
   }
 
-  /** A named type has an example of its own, unless the field limits it. The keys of a map have none. */
+  /**
+   * Adds an example where a field needs one. A named type has its own example, which suffices unless the field limits the
+   * type. The keys of a map have no example.
+   */
   #addExample(field: Writable<Form>): void {
     const isLimited = LIMITS.some((key) => field[key] !== undefined);
     const isPlain = isLimited || !/\b[A-Z]/.test(field.type);
@@ -210,7 +213,7 @@ export class TypeMerger {
     );
   }
 
-  /** The fields of a case are used wherever its union is. */
+  /** Where an owner's fields are used. The fields of a case are used wherever its union is. */
   #ownerUse(owner: string): Use {
     return this.#useOf(owner.replace(/^([A-Z]\w*)\..*/, "$1"));
   }
@@ -304,7 +307,7 @@ export class TypeMerger {
   }
 }
 
-/** The long form has no empty `fields`. */
+/** Omits `fields` if it is empty, as the long form requires. */
 export function withFields(fields: FieldDefinitions): { readonly fields?: FieldDefinitions } {
   return Object.keys(fields).length === 0 ? {} : { fields };
 }

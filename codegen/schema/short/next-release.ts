@@ -66,7 +66,9 @@ export class NextRelease {
   }
 }
 
-/** The released members in their order, then the new ones by name. So the order in the file changes no byte. */
+/**
+ * The released members in their order, then the new ones by name. This way the order in the file does not affect the bytes.
+ */
 export function inReleasedOrder<Today extends Declared, Released>(
   released: Readonly<Record<string, Released>> = {},
   today: readonly Today[],

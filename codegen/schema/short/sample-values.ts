@@ -31,7 +31,7 @@ class Samples {
     this.#isEmpty = isEmpty;
   }
 
-  /** Limits only grow, so a value of the oldest form fits all. */
+  /** A value for a form. Limits only grow, so a value of the oldest form fits all later forms. */
   ofForm(form: Form, outer: Limits = {}): SchemaValue {
     const oldest = formIn<Form & { readonly before?: never }>(form, 1);
     return this.#of(parseFieldType(oldest.type).type, { ...oldest, ...outer });

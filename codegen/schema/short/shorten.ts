@@ -109,7 +109,7 @@ class Shortening {
     return this.#each(path, Object.fromEntries(all), (field) => this.#form(field as Form));
   }
 
-  /** The history keeps the example. The short file has it only where none can be made up. */
+  /** Shortens a form. The history keeps the example, so the short file has one only where no example can be generated. */
   #form(form: Form): unknown {
     const { example, ...limits } = picked(form, ...formKeys);
     if (Object.keys(limits).length === 0) return form.type;

@@ -10,7 +10,7 @@ import { svgSequence } from "./svg-sequence.ts";
 /**
  * Prints a manual as one HTML page that loads nothing. `header` marks the file as generated.
  *
- * The page's content security policy enforces this: it allows only this style and this script.
+ * The page's content security policy ensures that nothing is loaded: it allows only the page's own style and script.
  */
 export function printHtml(manual: Section, header: string): string {
   const digest = createHash("sha256").update(pageScript).digest("base64");

@@ -46,7 +46,7 @@ function dependsOnOthers({ role, step }: Part): boolean {
   return role?.kind === "used" && isConstrained;
 }
 
-/** Whether a length is so short that random values can exceed it. */
+/** Whether a length type is so narrow that random values can exceed it. */
 function isShort(step: Step): boolean {
   return step.kind === "number" && (step.bytesMax === undefined ? step.bits : step.bytesMax * 7) < 16;
 }

@@ -175,10 +175,7 @@ function bytesExpression(base: BytesStep, accepted: Accepted, context: ValueCont
   }
 }
 
-/**
- * The filter for texts. A text cannot end with the byte that follows it, and cannot contain that byte at all if it is the
- * terminator.
- */
+/** The filter for texts. A text cannot contain its terminator, and cannot end with its fill byte. */
 function textFilter(step: BytesStep): string {
   const { extent, fill } = step;
   const character = (byte: number) => JSON.stringify(String.fromCharCode(byte));
@@ -217,7 +214,7 @@ function scopeExpression({ extent, step }: ScopeStep, context: ValueContext): st
   return step.kind === "held" ? context.callNested(extent) : valueExpression(step, context);
 }
 
-/** Some numbers count several bytes or elements at once. */
+/** Cuts a value to a size that its length can express, if the length counts several bytes or elements per unit. */
 function inSteps(extent: Extent): string {
   if ((extent.kind !== "prefix" && extent.kind !== "part") || extent.scale.times === 1) return "";
   const { times, more } = extent.scale;

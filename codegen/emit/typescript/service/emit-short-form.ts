@@ -46,7 +46,7 @@ export function emitReact(model: Model, options: GenerateOptions, document: Sche
     "",
     "export const ClientProvider: ReturnType<typeof hawser.urlProvider> = hawser.urlProvider(hooks);",
     ...["useClient", "useWatch"].map((one) => `export const ${one}: hawser.Hooks<Codec>["${one}"] = hooks.${one};`),
-    // The marks let a bundler leave out the hooks that a page does not use.
+    // The `__PURE__` marks let a bundler leave out the hooks that a page does not use.
     "export const useCommand: hawser.UseCommand<Codec, typeof refusals> = /* @__PURE__ */ hawser.commandHook(hooks, refusals);",
     "export const usePages: hawser.UsePages<Codec> = /* @__PURE__ */ hawser.pagesHook(hooks);",
   ];
@@ -192,7 +192,7 @@ class ShortService {
     if (only === undefined || other !== undefined) return answerType(call);
     const { fields } = shapesOf(this.#model.all).declared("record", { kind: "record", name: only.typeName });
     const isEmpty = fields.every(({ part, shape }) => part.removed !== undefined || shape.kind === "option");
-    // Without these two, an answer without fields would accept a promise or a boolean.
+    // Without `object` and `then?: never`, an answer without fields would accept a promise or a boolean.
     const then = fields.some(({ name }) => name === "then") ? "" : "; readonly then?: never";
     const untyped = `(Omit<types.${only.typeName}, "type"> & object & { readonly type?: "${only.name}"${then} })`;
     return [untyped, ...call.refusals.map(({ typeName }) => `types.${typeName}`), ...(isEmpty ? ["void"] : [])].join(
