@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { Node, Project, type Symbol as TypeSymbol, ts } from "ts-morph";
 import type { Packages } from "./released-code.ts";
 
@@ -165,8 +165,9 @@ function allowNewMetrics(released: string, today: string): void {
  */
 function shareConditions(project: Project, released: string, today: string): void {
   for (const file of project.getSourceFiles()) {
-    const [path, todayPath] = [file.getFilePath(), file.getFilePath().replace(released, today)];
-    if (path === todayPath || !existsSync(todayPath)) continue;
+    const path = file.getFilePath();
+    const todayPath = path.includes(released) ? currentPathOf(path.replace(released, today)) : undefined;
+    if (todayPath === undefined) continue;
     for (const alias of file.getTypeAliases()) {
       const [name, text] = [alias.getName(), alias.getText()];
       const isConditional = alias.getFirstDescendantByKind(ts.SyntaxKind.ConditionalType) !== undefined;
@@ -177,6 +178,13 @@ function shareConditions(project: Project, released: string, today: string): voi
       writeFileSync(path, readFileSync(path, "utf8").replace(text, shared));
     }
   }
+}
+
+/** A file of the release may have moved into a subfolder since. */
+function currentPathOf(path: string): string | undefined {
+  const folder = dirname(path);
+  const names = existsSync(folder) ? readdirSync(folder) : [];
+  return [path, ...names.map((name) => join(folder, name, basename(path)))].find(existsSync);
 }
 
 /** A statement that only compiles if programs can still use an export. */
