@@ -93,8 +93,8 @@ export class Gate {
   }
 
   /**
-   * Registers an HTTP API, and returns the users who may take jobs through it. The workers that it names apply to
-   * connections too, unless the server decides that by `workers` or `authorize`, or `bindsConnections` is false.
+   * Registers an HTTP API, and returns the users who may take jobs through it. Only the users in `named` may take
+   * these jobs over connections too, unless the server has `workers` or `authorize`, or `bindsConnections` is false.
    */
   addApi(jobTypes: readonly string[], named: readonly string[], bindsConnections = true): readonly string[] {
     const { workers, hasAuthorize } = this.#parts;

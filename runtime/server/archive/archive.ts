@@ -21,7 +21,7 @@ export class Archive {
   /** The bytes of all files that were read. */
   readBytes = 0;
 
-  /** `address` is a directory or `s3://…`. With `onRetry`, reads from S3 outlast an outage. Throws `InvalidArgumentError`. */
+  /** `address` is a directory or `s3://…`. With `onRetry`, a failed S3 read is retried. Throws `InvalidArgumentError`. */
   constructor(address: string, key: string | undefined, onRetry?: OnRetry) {
     const scheme = /^([a-z][\w+]+):\//i.exec(address)?.[1]?.toLowerCase();
     if (scheme !== undefined && scheme !== "s3")

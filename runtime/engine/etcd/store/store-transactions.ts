@@ -258,7 +258,7 @@ export class StoreTransactions {
     };
   }
 
-  /** Replaces a member's note. A process of a former store writes nothing. */
+  /** Replaces a member's note. Writes nothing if the store has been replaced, and so has another id. */
   postNote(storeId: string, memberId: string, note: Uint8Array): Transaction {
     const put: Operation = { type: "put", key: this.keys.note(memberId), value: note };
     return { compare: [this.#isStore(storeId)], success: [put], failure: [] };

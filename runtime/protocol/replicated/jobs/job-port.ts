@@ -23,7 +23,7 @@ export interface JobKeys {
 export interface JobPort {
   /** The path of an option that needs format 3, such as `work.Charge.priority`, if the code has one. */
   readonly optionOfFormat3: string | undefined;
-  /** Whether an unfinished job has a custom idempotency key. This scans every job that has one, or was split. */
+  /** Whether an unfinished job has a custom idempotency key. The getter scans all jobs with such a key or with parts. */
   readonly hasCustomKeys: boolean;
   schedulingOf(capability: string): JobScheduling;
   /** Returns `undefined` for a job without a custom key and without parts. */
@@ -33,8 +33,8 @@ export interface JobPort {
 }
 
 /**
- * A symbol, so that no property of a released state machine is mistaken for it. A service may come from another copy of
- * hawser.
+ * The key of the job port. It is a symbol so that it cannot clash with a property of an existing state machine. It uses
+ * `Symbol.for` because a service may come from another copy of hawser.
  */
 export const JOB_PORT: unique symbol = Symbol.for("hawser.jobs");
 

@@ -243,7 +243,7 @@ export class JobReaders implements Reading {
 
 /** What the leader remembers about a job that a worker could not read or answer. */
 interface JobProblems {
-  /** How often polls that name no versions have refused the job, and which versions the last one reads. */
+  /** How often workers that name no versions have refused the job, and which versions the last such worker can read. */
   tries: number;
   unnamedRead?: readonly number[] | undefined;
   /** To how many more polls it was offered since its last pause. */

@@ -104,8 +104,8 @@ export class RequestQuotas {
   }
 
   /**
-   * Reports that the replicated state has refused an idempotency key, and returns the cause if the session takes
-   * refusals. In that case earlier commands in the same entry have used the last capacity.
+   * Reports that the replicated state has refused an idempotency key, because earlier commands in the same entry used
+   * the last capacity. Returns the cause if the client of the session can parse it.
    */
   keysFull(session: LiveSession, requestId: RequestId): Overload | undefined {
     const held = session.held?.get(requestId);
