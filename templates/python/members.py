@@ -212,8 +212,8 @@ class Members:
 
         def run(attempt: Attempt, frame: bytes) -> None:
             ended.append(_do(service, worker, attempt, frame))
-            # The jobs that end while a report is in flight share the next request. They wait only briefly, because its
-            # answer may be lost, and their own time runs.
+            # The jobs that end while a report is in flight share the next request. They wait only briefly, because
+            # its answer may be lost, and their own time limits keep running.
             has_turn = reporting.acquire(timeout=1)
             reports = []
             with suppress(IndexError):
