@@ -51,8 +51,8 @@ function readingOf(value: unknown): Reading {
 }
 
 /**
- * Corrects three faults of the runtime: it reads 64-bit numbers as floating point, reads negative ones wrongly if the
- * lower half is below 2^31, and drops a byte order mark at the beginning of a text.
+ * Corrects four flaws of the runtime: it reads 64-bit numbers as floating point, reads negative ones wrongly if the
+ * lower half is below 2^31, drops a byte order mark at the start of a text, and refuses bit fields of more than 32 bits.
  */
 function makeRuntimeExact(): void {
   const { prototype } = KaitaiStream;
@@ -68,6 +68,14 @@ function makeRuntimeExact(): void {
   prototype["readU8be"] = reader((view, at) => view.getBigUint64(at));
   prototype["readS8le"] = reader((view, at) => view.getBigInt64(at, true));
   prototype["readU8le"] = reader((view, at) => view.getBigUint64(at, true));
+  const wide = (read: BitReader, isBig: boolean) =>
+    function (this: unknown, count: number): number | bigint {
+      if (count <= 32) return read.call(this, count);
+      const [first, second] = [BigInt(read.call(this, count - 32)), BigInt(read.call(this, 32))];
+      const value = isBig ? (first << 32n) | second : (second << BigInt(count - 32)) | first;
+      return Number.isSafeInteger(Number(value)) ? Number(value) : value;
+    };
+  Object.assign(prototype, { readBitsIntBe: wide(readBitsIntBe, true), readBitsIntLe: wide(readBitsIntLe, false) });
   const text = (bytes: Uint8Array, encoding: string) => new TextDecoder(encoding, { ignoreBOM: true }).decode(bytes);
   Reflect.set(KaitaiStream, "bytesToStr", text);
 }
@@ -84,3 +92,8 @@ const KaitaiStream = runtime.KaitaiStream as unknown as {
   new (bytes: ArrayBufferLike): object;
   readonly prototype: Record<string, (this: Int64Stream) => number | bigint>;
 };
+type BitReader = (this: unknown, count: number) => number;
+const { readBitsIntBe, readBitsIntLe } = KaitaiStream.prototype as unknown as Record<
+  `readBitsInt${"Be" | "Le"}`,
+  BitReader
+>;

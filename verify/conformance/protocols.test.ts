@@ -7,7 +7,9 @@ import { emitKaitai, ksyId } from "../../codegen/emit/kaitai/emit-kaitai.ts";
 import { fieldId } from "../../codegen/emit/kaitai/names.ts";
 import { bytesOfText } from "../../codegen/interpret/forms.ts";
 import { readFrame } from "../../codegen/interpret/read-frame.ts";
+import { stepsWithin } from "../../codegen/model/bit-layout.ts";
 import type { Model } from "../../codegen/model/model.ts";
+import { rawOf } from "../../codegen/model/scaling.ts";
 import { tries } from "../../test/support/effort.ts";
 import { otherSteps, type ProtocolFrame, protocolFrames, protocolNames } from "../../test/support/protocol-frames.ts";
 import { RandomFrames } from "../../test/support/random-frame.ts";
@@ -166,13 +168,22 @@ function isSame(found: unknown, expected: unknown, model: Model): boolean {
     return (found instanceof Uint8Array ? Buffer.from(found).toString("hex") : String(found)) === text;
   }
   if (typeof expected === "boolean") return Boolean(found) === expected;
-  // Kaitai reads a signed number of four bits without its sign.
-  if (typeof expected === "number") return Number(found) === expected || Number(found) === expected + 16;
+  if (typeof expected === "number") return [expected, ...rawNumbersOf(expected, model)].includes(Number(found));
   if (found === expected) return true;
   if (typeof found === "number") return numbersOf(String(expected), model).includes(found);
   const forms = ["ipv4", "ipv6"] as const;
   const addresses = forms.map((form) => Buffer.from(bytesOfText(String(expected), form) ?? []).toString("hex"));
   return found instanceof Uint8Array && addresses.includes(Buffer.from(found).toString("hex"));
+}
+
+/** A value as readers return it, for each number of the schema: without its scale, and unsigned if it fills no whole bytes. */
+function rawNumbersOf(value: number, { versions }: Model): readonly number[] {
+  const steps = versions.flatMap((version) => version.families.flatMap(({ frame }) => stepsWithin(frame, version)));
+  return steps.flatMap((step) => {
+    if (step.kind !== "number") return [];
+    const raw = step.scaling === undefined ? value : rawOf(value, step.scaling);
+    return raw < 0 && step.isSigned && step.bits % 8 !== 0 ? raw + 2 ** step.bits : raw;
+  });
 }
 
 /** What a name stands for in any enum. */
