@@ -8,7 +8,7 @@ import type { CaptureLimits } from "./limits.ts";
 
 /** A packet as it is stored in a capture file. */
 export interface CapturedPacket {
-  readonly stamp: PacketRef;
+  readonly packetRef: PacketRef;
   /** Says which header the data begins with. */
   readonly linkType: number;
   readonly data: Uint8Array;
@@ -128,7 +128,7 @@ export class CaptureFile {
   }
 
   #found(timeNs: bigint | undefined, linkType: number, data: Uint8Array, originalLength: number): void {
-    this.#receive({ stamp: { packet: ++this.#packets, timeNs }, linkType, data, originalLength });
+    this.#receive({ packetRef: { packet: ++this.#packets, timeNs }, linkType, data, originalLength });
   }
 
   #bounded(size: number): number {

@@ -48,9 +48,9 @@ export class CaptureReader {
 
   /** Stops looking ahead for the segments that were there at the last tick, or for all if the source is silent. */
   tick(isSilent: boolean): void {
-    const newest = this.#ahead.at(-1)?.stamp.packet ?? 0;
+    const newest = this.#ahead.at(-1)?.packetRef.packet ?? 0;
     const last = isSilent ? newest : this.#newestAtTick;
-    while ((this.#ahead[0]?.stamp.packet ?? Number.POSITIVE_INFINITY) <= last) this.#readNext();
+    while ((this.#ahead[0]?.packetRef.packet ?? Number.POSITIVE_INFINITY) <= last) this.#readNext();
     this.#newestAtTick = newest;
   }
 
@@ -81,18 +81,18 @@ export class CaptureReader {
   }
 
   #readDatagram(segment: Segment): void {
-    const { stamp, route, payload, missing } = segment;
+    const { packetRef, route, payload, missing } = segment;
     const side = this.#sideOf(segment);
     const formats = this.#selection.datagramFormats(side);
     if (formats.length === 0) this.#findings.ignored(withoutFamily);
     else if (missing > 0) {
       const what = `skipped a datagram of ${bytesText(payload.length + missing)}`;
-      this.#findings.skipped({ stamp, route }, `${what}: the capture has only the first ${payload.length}`);
+      this.#findings.skipped({ packetRef, route }, `${what}: the capture has only the first ${payload.length}`);
     } else {
       for (const reading of readDatagram(payload, formats)) {
         // Other families of one side are alternatives for the same frames, and the first is the usual one.
-        if (side === "either") noteRival({ stamp, route }, reading, formats, this.#findings);
-        this.#findings.frame({ stamp, route }, reading);
+        if (side === "either") noteRival({ packetRef, route }, reading, formats, this.#findings);
+        this.#findings.frame({ packetRef, route }, reading);
       }
     }
   }

@@ -18,7 +18,7 @@ export interface Route {
 
 /** Where in the input something is. A raw stream has only offsets, and a datagram has none. */
 export interface Place {
-  readonly stamp?: PacketRef | undefined;
+  readonly packetRef?: PacketRef | undefined;
   readonly route?: Route | undefined;
   /** In bytes from the start of the stream, or from its first captured byte. */
   readonly offset?: number | undefined;

@@ -34,7 +34,7 @@ export class FrameSplitter implements StreamReceiver {
   readonly #walk: FrameWalk;
   #formats: readonly SidedFormat[];
   /** The segments of the walk's bytes. */
-  #segments: { readonly start: number; readonly stamp: PacketRef }[] = [];
+  #segments: { readonly start: number; readonly packetRef: PacketRef }[] = [];
   /** The packet that contains the start of the bytes that the walk is searching. */
   #lossStamp: PacketRef | undefined;
   /** Set until the usual frames begin. */
@@ -61,26 +61,26 @@ export class FrameSplitter implements StreamReceiver {
     return this.#walk.length;
   }
 
-  data(bytes: Uint8Array, stamp?: PacketRef): void {
+  data(bytes: Uint8Array, packetRef?: PacketRef): void {
     if (this.#isEncrypted) return;
     const walk = this.#walk;
     const start = walk.offset + walk.length;
     // Beyond the limit only the newest segment is kept, so a frame's packet can be too early.
-    if (stamp !== undefined)
-      this.#segments[Math.min(this.#segments.length, this.#limits.boundariesMax)] = { start, stamp };
-    if (walk.isLost) this.#lossStamp ??= stamp;
+    if (packetRef !== undefined)
+      this.#segments[Math.min(this.#segments.length, this.#limits.boundariesMax)] = { start, packetRef };
+    if (walk.isLost) this.#lossStamp ??= packetRef;
     const isAdrift = (walk.isLost || !this.#isComplete) && !walk.hasFrames;
     if (isAdrift && (beginsWithHello(bytes) || beginsWithEncryptedRecord(bytes))) {
       this.end();
-      this.#skipTls(start, stamp);
+      this.#skipTls(start, packetRef);
       return;
     }
-    if (!this.#isComplete) this.#beginAnywhere(bytes, stamp);
-    walk.append(bytes, stamp !== undefined);
+    if (!this.#isComplete) this.#beginAnywhere(bytes, packetRef);
+    walk.append(bytes, packetRef !== undefined);
     const unwanted = Math.min(this.#unwanted, bytes.length);
     this.#unwanted -= unwanted;
     walk.drop(unwanted);
-    this.#split(stamp === undefined ? "chunk" : "segment");
+    this.#split(packetRef === undefined ? "chunk" : "segment");
     walk.shrink();
   }
 
@@ -89,11 +89,11 @@ export class FrameSplitter implements StreamReceiver {
     this.#split(isSilent ? "pause" : "tick");
   }
 
-  gap(count: number, stamp: PacketRef, cause: string): void {
+  gap(count: number, packetRef: PacketRef, cause: string): void {
     if (this.#isEncrypted) return;
     const walk = this.#walk;
     const held = walk.length;
-    const place = this.#place(walk.offset + held, stamp);
+    const place = this.#place(walk.offset + held, packetRef);
     const missing = missingText(count, cause);
     const size = walk.awaitedSize ?? this.#unwanted;
     if (held + count <= size) {
@@ -122,19 +122,19 @@ export class FrameSplitter implements StreamReceiver {
     return {
       frame: (offset, size, reading) => this.#take(offset, size, reading, this.#formats),
       oversized: (offset, size, reason) =>
-        this.#findings.skipped(this.#place(offset, this.#stampOf(offset + size - 1)), `skipped a frame: ${reason}`),
+        this.#findings.skipped(this.#place(offset, this.#packetRefOf(offset + size - 1)), `skipped a frame: ${reason}`),
       skipped: (offset, count, reason) =>
         this.#findings.skipped(this.#place(offset, this.#lossStamp), `skipped ${bytesText(count)}: ${reason}`),
       recognizes: () => {
         const { offset, bytes } = this.#walk;
         // A protocol can answer with one byte before it changes to TLS.
         const hello = [0, 1].find((skip) => beginsWithHello(bytes.subarray(skip)));
-        if (hello !== undefined) this.#skipTls(offset, this.#stampOf(offset + hello));
+        if (hello !== undefined) this.#skipTls(offset, this.#packetRefOf(offset + hello));
         return hello !== undefined;
       },
       searches: () => {
         const { offset, length, hasFrames } = this.#walk;
-        this.#lossStamp = length === 0 ? undefined : this.#stampOf(offset);
+        this.#lossStamp = length === 0 ? undefined : this.#packetRefOf(offset);
         const guessesUpTo = this.#route === undefined || hasFrames ? undefined : this.#limits.foreignBytesMax;
         return { segmentStarts: this.#segments.map(({ start }) => start), guessesUpTo };
       },
@@ -142,12 +142,12 @@ export class FrameSplitter implements StreamReceiver {
   }
 
   /** A capture can miss the handshake of TCP and still have the first bytes. An opening frame shows that. */
-  #beginAnywhere(bytes: Uint8Array, stamp: PacketRef | undefined): void {
+  #beginAnywhere(bytes: Uint8Array, packetRef: PacketRef | undefined): void {
     this.#isComplete = true;
     if (typeof this.#openings?.find(bytes, this.#formats, "stream") === "object") return;
     this.#openings = undefined;
     this.#walk.lose(false, "the capture begins after the connection did");
-    this.#lossStamp = stamp;
+    this.#lossStamp = packetRef;
   }
 
   #split(end: End): void {
@@ -190,13 +190,13 @@ export class FrameSplitter implements StreamReceiver {
 
   /** A frame belongs to the packet that completes it. */
   #take(offset: number, size: number, reading: Reading, rivals: readonly SidedFormat[]): void {
-    const place = this.#place(offset, this.#stampOf(offset + size - 1));
+    const place = this.#place(offset, this.#packetRefOf(offset + size - 1));
     noteRival(place, reading, rivals, this.#findings);
     this.#findings.frame(place, reading);
   }
 
-  #skipTls(offset: number, stamp: PacketRef | undefined): void {
-    this.#findings.skipped(this.#place(offset, stamp), tlsText);
+  #skipTls(offset: number, packetRef: PacketRef | undefined): void {
+    this.#findings.skipped(this.#place(offset, packetRef), tlsText);
     this.#isEncrypted = true;
     this.#walk.drop(this.#walk.length);
   }
@@ -206,12 +206,12 @@ export class FrameSplitter implements StreamReceiver {
     while ((this.#segments[1]?.start ?? Number.POSITIVE_INFINITY) <= this.#walk.offset) this.#segments.shift();
   }
 
-  #place(offset: number, stamp: PacketRef | undefined): Place {
-    return { stamp, route: this.#route, offset };
+  #place(offset: number, packetRef: PacketRef | undefined): Place {
+    return { packetRef, route: this.#route, offset };
   }
 
-  #stampOf(offset: number): PacketRef | undefined {
+  #packetRefOf(offset: number): PacketRef | undefined {
     const next = this.#segments.findIndex(({ start }) => start > offset);
-    return this.#segments.at(next === -1 ? -1 : next - 1)?.stamp;
+    return this.#segments.at(next === -1 ? -1 : next - 1)?.packetRef;
   }
 }

@@ -5,7 +5,7 @@ import type { CaptureLimits } from "./limits.ts";
 export interface IpFragment {
   /** The same for all fragments of one packet. */
   readonly key: string;
-  readonly stamp: PacketRef;
+  readonly packetRef: PacketRef;
   readonly offset: number;
   readonly bytes: Uint8Array;
   readonly isLast: boolean;
@@ -26,15 +26,15 @@ export class IpFragments {
   }
 
   /** Returns the whole payload if this fragment completes it. */
-  add({ key, stamp, offset, bytes, isLast, onLoss }: IpFragment): Uint8Array | undefined {
+  add({ key, packetRef, offset, bytes, isLast, onLoss }: IpFragment): Uint8Array | undefined {
     // Senders reuse identification numbers, so old fragments must not become a part of a new packet.
     const waitNs = BigInt(this.#limits.fragmentsWaitMs) * 1_000_000n;
     for (const [oldKey, { timeNs }] of this.#packets) {
-      const isOld = (stamp.timeNs ?? 0n) - timeNs > waitNs;
+      const isOld = (packetRef.timeNs ?? 0n) - timeNs > waitNs;
       if (!isOld && this.#packets.size <= this.#limits.fragmentedPacketsMax) break;
       this.#giveUp(oldKey);
     }
-    const packet = this.#packets.get(key) ?? unfinished(stamp, onLoss);
+    const packet = this.#packets.get(key) ?? unfinished(packetRef, onLoss);
     this.#packets.set(key, packet);
     const end = Math.min(offset + bytes.length, payloadBytesMax);
     if (end > packet.bytes.length) {

@@ -21,7 +21,7 @@ import { beginsWithHello, tlsText } from "./tls.ts";
 
 /** Cuts a stream into frames. A raw stream has no packets, and says when its bytes have waited long enough. */
 export interface Splitter extends StreamReceiver {
-  data(bytes: Uint8Array, stamp?: PacketRef): void;
+  data(bytes: Uint8Array, packetRef?: PacketRef): void;
   tick?(isSilent: boolean): void;
 }
 
@@ -42,7 +42,7 @@ class LineSplitter implements Splitter {
   /** The bytes that the cutter has got, and those that the capture lacks. */
   #count = 0;
   #missing = 0;
-  #stamp: PacketRef | undefined;
+  #packetRef: PacketRef | undefined;
   /** A piece at this offset of the cutter may have lost its beginning. */
   #doubt: { readonly offset: number; readonly cause: string } | undefined;
   #isEncrypted = false;
@@ -60,9 +60,9 @@ class LineSplitter implements Splitter {
     return this.#cutter.heldBytes;
   }
 
-  data(bytes: Uint8Array, stamp?: PacketRef): void {
+  data(bytes: Uint8Array, packetRef?: PacketRef): void {
     if (this.#isEncrypted) return;
-    this.#stamp = stamp;
+    this.#packetRef = packetRef;
     this.#isEncrypted = this.#count === 0 && beginsWithHello(bytes);
     if (this.#isEncrypted) {
       this.#findings.skipped(this.#place(0), tlsText);
@@ -73,10 +73,10 @@ class LineSplitter implements Splitter {
     for (let piece = this.#cutter.next(); piece !== undefined; piece = this.#cutter.next()) this.#read(piece);
   }
 
-  gap(count: number, stamp: PacketRef, cause: string): void {
+  gap(count: number, packetRef: PacketRef, cause: string): void {
     if (this.#isEncrypted) return;
     this.end();
-    this.#stamp = stamp;
+    this.#packetRef = packetRef;
     this.#findings.skipped(this.#place(this.#count), missingText(count, cause));
     this.#missing += count;
     this.#doubt = { offset: this.#count, cause: "they follow missing bytes" };
@@ -121,6 +121,6 @@ class LineSplitter implements Splitter {
   }
 
   #place(offset: number): Place {
-    return { stamp: this.#stamp, route: this.#route, offset: offset + this.#missing };
+    return { packetRef: this.#packetRef, route: this.#route, offset: offset + this.#missing };
   }
 }

@@ -8,7 +8,7 @@ import type { CaptureLimits } from "./limits.ts";
 
 /** A datagram of UDP, or a segment of TCP. */
 export interface Segment {
-  readonly stamp: PacketRef;
+  readonly packetRef: PacketRef;
   readonly route: Route;
   readonly fromPort: number;
   readonly toPort: number;
@@ -33,8 +33,13 @@ export class PacketLayers {
   }
 
   /** Returns `undefined` for a packet with something else, and for a fragment that does not complete its packet. */
-  open({ stamp, linkType, data, originalLength }: CapturedPacket): Segment | undefined {
-    const packet: Opened = { stamp, source: "", destination: "", missing: Math.max(0, originalLength - data.length) };
+  open({ packetRef, linkType, data, originalLength }: CapturedPacket): Segment | undefined {
+    const packet: Opened = {
+      packetRef,
+      source: "",
+      destination: "",
+      missing: Math.max(0, originalLength - data.length),
+    };
     try {
       let next: Layer | Segment | undefined = { kind: linkLayers[linkType] ?? `link type ${linkType}`, bytes: data };
       for (let count = 0; next !== undefined && "kind" in next; count++) {
@@ -117,7 +122,7 @@ export class PacketLayers {
     if (fragmentOffset === 0 && !hasMoreFragments) return behindProtocol(header);
     const whole = this.#fragments.add({
       key: `${packet.source} ${packet.destination} ${protocol} ${identification}`,
-      stamp: packet.stamp,
+      packetRef: packet.packetRef,
       offset: fragmentOffset * unitBytes,
       bytes: payload,
       isLast: !hasMoreFragments && packet.missing === 0,
@@ -136,14 +141,14 @@ export class PacketLayers {
     if (ipProtocols[protocol] !== "udp") this.#ignore("IP fragments whose other parts are missing");
     else if (udp === undefined)
       this.#omissions.skipped(
-        { stamp: packet.stamp },
+        { packetRef: packet.packetRef },
         `skipped a datagram from ${packet.source} to ${packet.destination}: ${what}`,
       );
     else if (!this.#isSelected(udp.sourcePort, udp.destinationPort)) this.#ignore("other ports");
     else {
-      const { stamp, route } = segmentOf(packet, udp, udp.payload, undefined);
+      const { packetRef, route } = segmentOf(packet, udp, udp.payload, undefined);
       this.#omissions.skipped(
-        { stamp, route },
+        { packetRef, route },
         `skipped a datagram: ${what}. A filter by port takes only the first fragment`,
       );
     }
@@ -162,7 +167,7 @@ interface Layer {
 
 /** What the headers so far have said. In a tunnel the innermost addresses count. */
 interface Opened {
-  readonly stamp: PacketRef;
+  readonly packetRef: PacketRef;
   source: string;
   destination: string;
   missing: number;
@@ -200,14 +205,14 @@ function behindProtocol({ protocol, payload }: { readonly protocol: number; read
 }
 
 function segmentOf(
-  { stamp, source, destination, missing }: Opened,
+  { packetRef, source, destination, missing }: Opened,
   { sourcePort: fromPort, destinationPort: toPort }: Pick<Tcp, "sourcePort" | "destinationPort">,
   payload: Uint8Array,
   tcp: Tcp | undefined,
 ): Segment {
   const transport = tcp === undefined ? "udp" : "tcp";
   const route = { transport, from: `${source}:${fromPort}`, to: `${destination}:${toPort}` } as const;
-  return { stamp, route, fromPort, toPort, payload, missing, tcp };
+  return { packetRef, route, fromPort, toPort, payload, missing, tcp };
 }
 
 const linkLayers: Readonly<Record<number, string>> = {

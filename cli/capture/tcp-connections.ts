@@ -30,7 +30,7 @@ export class TcpConnections {
 
   /** `ahead` has the segments that follow in the capture. */
   add(segment: Segment, tcp: Tcp, ahead: readonly Segment[]): void {
-    const { route, stamp } = segment;
+    const { route, packetRef } = segment;
     const key = route.from < route.to ? `${route.from} ${route.to}` : `${route.to} ${route.from}`;
     const hasContent = !tcp.isReset && (tcp.isSyn || tcp.isFin || segment.payload.length + segment.missing > 0);
     let connection = this.#live.get(key) ?? this.#closed.get(key);
@@ -43,13 +43,13 @@ export class TcpConnections {
       connection = { key, streams: new Map(), lastPacket: 0, lastSynPacket: 0, heldBytes: 0, isClosed: false };
       this.#live.set(key, connection);
     }
-    connection.lastPacket = stamp.packet;
+    connection.lastPacket = packetRef.packet;
     // The data that this segment acknowledges is delivered before the segment's own bytes.
     const answered = tcp.isAck ? connection.streams.get(route.to) : undefined;
     if (answered !== undefined) {
       skipAcknowledgedHoles(answered, segment, tcp, ahead);
       const offset = answered.offsetOf(tcp.acknowledged);
-      if (offset < answered.position + nearBytes) answered.acknowledge(offset, stamp);
+      if (offset < answered.position + nearBytes) answered.acknowledge(offset, packetRef);
     }
     if (hasContent) this.#addContent(connection, segment, tcp, ahead);
     this.#settle(connection, tcp);
@@ -60,7 +60,7 @@ export class TcpConnections {
   }
 
   #addContent(connection: Connection, segment: Segment, tcp: Tcp, ahead: readonly Segment[]): void {
-    const { route, stamp, payload: bytes, missing } = segment;
+    const { route, packetRef, payload: bytes, missing } = segment;
     let stream = connection.streams.get(route.from);
     if (stream === undefined) {
       const { first, packet } = firstOfStream(segment, tcp, ahead);
@@ -74,11 +74,14 @@ export class TcpConnections {
       );
       connection.streams.set(route.from, stream);
     }
-    const piece: Piece = { stamp, offset: stream.offsetOf(dataSequence(tcp)), bytes, missing, isFin: tcp.isFin };
+    const piece: Piece = { packetRef, offset: stream.offsetOf(dataSequence(tcp)), bytes, missing, isFin: tcp.isFin };
     const early = Math.min(-piece.offset, bytes.length);
     // A keep-alive repeats the byte before the next one, with any value.
     if (early > 0 && piece.offset < -1)
-      this.#omissions.skipped({ stamp, route }, `skipped ${bytesText(early)} from before the first captured segment`);
+      this.#omissions.skipped(
+        { packetRef, route },
+        `skipped ${bytesText(early)} from before the first captured segment`,
+      );
     else if (bytes.length > 0 && endOf(piece) <= stream.position) this.#omissions.ignored("repeated TCP segments");
     stream.add(piece);
   }
@@ -137,10 +140,10 @@ interface Connection {
 /** Whether a segment belongs to a later connection between the same ports. */
 function isAnother(
   { streams, isClosed, lastSynPacket }: Connection,
-  { route, payload, stamp }: Segment,
+  { route, payload, packetRef }: Segment,
   tcp: Tcp,
 ): boolean {
-  if (stamp.packet === lastSynPacket) return false;
+  if (packetRef.packet === lastSynPacket) return false;
   const stream = streams.get(route.from);
   if (tcp.isSyn && !tcp.isAck && (isClosed || stream?.isOver === true)) return true;
   if (stream === undefined) return false;
@@ -152,12 +155,12 @@ function isAnother(
 
 /** The header with which a stream begins. Without a SYN, a segment with earlier bytes may still follow. */
 function firstOfStream(
-  { route, stamp }: Segment,
+  { route, packetRef }: Segment,
   tcp: Tcp,
   ahead: readonly Segment[],
 ): { readonly first: Tcp; readonly packet: number } {
-  let [first, packet] = [tcp, stamp.packet];
-  for (const { route: other, tcp: later, stamp: laterStamp } of ahead) {
+  let [first, packet] = [tcp, packetRef.packet];
+  for (const { route: other, tcp: later, packetRef: laterStamp } of ahead) {
     if (first.isSyn) break;
     if (later === undefined || !goes(other, route.from, route.to)) continue;
     const before = (first.sequence - dataSequence(later)) | 0;

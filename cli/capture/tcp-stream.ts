@@ -5,16 +5,16 @@ import type { CaptureLimits } from "./limits.ts";
 export interface StreamReceiver {
   /** The bytes that the receiver holds. */
   readonly heldBytes: number;
-  /** `stamp` is the packet that completes these bytes and all earlier ones. */
-  data(bytes: Uint8Array, stamp: PacketRef): void;
+  /** `packetRef` is the packet that completes these bytes and all earlier ones. */
+  data(bytes: Uint8Array, packetRef: PacketRef): void;
   /** The next bytes are not in the capture. `cause` completes the sentence "5 bytes are missing, because …". */
-  gap(count: number, stamp: PacketRef, cause: string): void;
+  gap(count: number, packetRef: PacketRef, cause: string): void;
   end(): void;
 }
 
 /** What a segment adds to its stream. */
 export interface Piece {
-  readonly stamp: PacketRef;
+  readonly packetRef: PacketRef;
   /** From the first byte of the stream. */
   readonly offset: number;
   readonly bytes: Uint8Array;
@@ -37,7 +37,7 @@ export class TcpStream {
   #newest: PacketRef | undefined;
   #isOver = false;
   /** The highest offset that the receiver has acknowledged, and the packet with that acknowledgement. */
-  #acknowledged: { readonly offset: number; readonly stamp: PacketRef } | undefined;
+  #acknowledged: { readonly offset: number; readonly packetRef: PacketRef } | undefined;
 
   constructor(firstSequence: number, receiver: StreamReceiver, limits: CaptureLimits) {
     this.firstSequence = firstSequence;
@@ -86,21 +86,21 @@ export class TcpStream {
   skipHole(): void {
     const [next] = this.#waiting;
     if (next === undefined) return;
-    this.#receiver.gap(next.offset - this.#position, next.stamp, "the capture lacks a segment");
+    this.#receiver.gap(next.offset - this.#position, next.packetRef, "the capture lacks a segment");
     this.#position = next.offset;
     this.#deliverWaiting();
   }
 
-  acknowledge(offset: number, stamp: PacketRef): void {
-    if (offset > (this.#acknowledged?.offset ?? 0)) this.#acknowledged = { offset, stamp };
+  acknowledge(offset: number, packetRef: PacketRef): void {
+    if (offset > (this.#acknowledged?.offset ?? 0)) this.#acknowledged = { offset, packetRef };
   }
 
   end(): void {
     while (this.#waiting.length > 0) this.skipHole();
-    const { offset = 0, stamp } = this.#acknowledged ?? {};
+    const { offset = 0, packetRef } = this.#acknowledged ?? {};
     // An acknowledgement of one more byte can be the answer to a FIN that the capture lacks.
-    if (stamp !== undefined && !this.#isOver && offset > this.#position + 1)
-      this.#receiver.gap(offset - this.#position, stamp, "the capture lacks a segment that was acknowledged");
+    if (packetRef !== undefined && !this.#isOver && offset > this.#position + 1)
+      this.#receiver.gap(offset - this.#position, packetRef, "the capture lacks a segment that was acknowledged");
     this.#close();
   }
 
@@ -127,15 +127,16 @@ export class TcpStream {
 
   #deliver(piece: Piece): void {
     const fresh = piece.bytes.subarray(this.#position - piece.offset);
-    const stamp = this.#newest !== undefined && this.#newest.packet > piece.stamp.packet ? this.#newest : piece.stamp;
+    const packetRef =
+      this.#newest !== undefined && this.#newest.packet > piece.packetRef.packet ? this.#newest : piece.packetRef;
     if (fresh.length > 0) {
-      this.#newest = stamp;
+      this.#newest = packetRef;
       this.#position += fresh.length;
-      this.#receiver.data(fresh, stamp);
+      this.#receiver.data(fresh, packetRef);
     }
     const end = endOf(piece);
     if (end > this.#position) {
-      this.#receiver.gap(end - this.#position, piece.stamp, "the capture has only the start of the packet");
+      this.#receiver.gap(end - this.#position, piece.packetRef, "the capture has only the start of the packet");
       this.#position = end;
     }
     if (piece.isFin && end === this.#position) this.#close();

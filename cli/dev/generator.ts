@@ -30,18 +30,19 @@ export class Generator {
     if (this.#state(this.inputs.map(fingerprintOf)) === this.#done) return true;
     this.#done = undefined;
     const schemas = [...new Set(this.tasks.map(({ schema }) => schema))];
-    const stamps = new Map<string, string>();
+    const fingerprints = new Map<string, string>();
     try {
-      for (const schema of schemas) await findInputs(schema, (path) => stamps.set(resolve(path), fingerprintOf(path)));
+      for (const schema of schemas)
+        await findInputs(schema, (path) => fingerprints.set(resolve(path), fingerprintOf(path)));
     } finally {
-      this.inputs = [...stamps.keys()];
+      this.inputs = [...fingerprints.keys()];
     }
     const permissions = { rules: [], source: false, because: undefined };
     for (const schema of schemas)
       if ((await checkSchema({ schema, older: [], permissions, isBrief: true }, this.#output)) !== 0) return false;
     for (const task of this.tasks)
       if ((await generateFiles({ ...task, isChecked: true }, this.#output)) !== 0) return false;
-    this.#done = this.#state([...stamps.values()]);
+    this.#done = this.#state([...fingerprints.values()]);
     return true;
   }
 

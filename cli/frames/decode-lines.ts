@@ -91,11 +91,11 @@ class LinePrinter implements TrafficListener {
 }
 
 /** The first keys of a line, each with a comma behind it. */
-function placeKeys({ stamp, route, offset }: Place): string {
-  const time = stamp?.timeNs === undefined ? undefined : timeText(stamp.timeNs);
+function placeKeys({ packetRef, route, offset }: Place): string {
+  const time = packetRef?.timeNs === undefined ? undefined : timeText(packetRef.timeNs);
   return (
     (time === undefined ? "" : `"time":"${time}",`) +
-    (stamp === undefined ? "" : `"packet":${stamp.packet},`) +
+    (packetRef === undefined ? "" : `"packet":${packetRef.packet},`) +
     (route === undefined ? "" : `"transport":"${route.transport}","from":"${route.from}","to":"${route.to}",`) +
     (offset === undefined ? "" : `"offset":${offset},`)
   );

@@ -96,9 +96,9 @@ export async function readTraffic(
 }
 
 /** `packet 7, tcp 192.0.2.1:50000 > 192.0.2.2:1883, byte 12` */
-export function placeText({ stamp, route, offset }: Place): string {
+export function placeText({ packetRef, route, offset }: Place): string {
   const parts = [
-    stamp && `packet ${stamp.packet}`,
+    packetRef && `packet ${packetRef.packet}`,
     route && `${route.transport} ${route.from} > ${route.to}`,
     offset === undefined ? undefined : `byte ${offset}`,
   ];

@@ -19,12 +19,12 @@ export interface Endpoints {
 }
 
 /** Logs one line for each endpoint: what callers can do there without a token or key, and whether tokens arrive in clear text. */
-export function logEndpoints(doors: Endpoints, member: string, logger: Logger): void {
-  const asksForProof = doors.http?.hasUsers === true || doors.settings.text("curveKeys") !== undefined;
+export function logEndpoints(endpoints: Endpoints, member: string, logger: Logger): void {
+  const asksForProof = endpoints.http?.hasUsers === true || endpoints.settings.text("curveKeys") !== undefined;
   for (const { door, address, needs, open, exposure, hasProxy = false } of [
-    ...clientEndpoints(doors),
-    ...webEndpoints(doors),
-    ...adminEndpoints(doors),
+    ...clientEndpoints(endpoints),
+    ...webEndpoints(endpoints),
+    ...adminEndpoints(endpoints),
   ]) {
     const isLocal = !hasProxy && isLocalAddress(address);
     const can = `${isLocal ? "every program of this machine" : "everybody who reaches it"} can ${open}`;
@@ -35,7 +35,7 @@ export function logEndpoints(doors: Endpoints, member: string, logger: Logger): 
     // A local endpoint is a risk too if it bypasses the authentication that another endpoint requires.
     const isBypass = door !== "admin" && asksForProof;
     // A proxy that adds no header looks like a local program, and its clients would get a role.
-    const givesRole = door !== "clients" && open?.startsWith(WITH_CLAIMS) === true && !doors.isDev;
+    const givesRole = door !== "clients" && open?.startsWith(WITH_CLAIMS) === true && !endpoints.isDev;
     const isRisk =
       needs === undefined && open !== OWN_ROUTES && open !== NOTHING && (!isLocal || isBypass || givesRole);
     const ending = exposure ?? (isRisk && isLocal && givesRole ? UNNOTICED_PROXY : "");
@@ -44,11 +44,14 @@ export function logEndpoints(doors: Endpoints, member: string, logger: Logger): 
       `${address} ${text}${ending}`,
     );
   }
-  const hasProofs = asksForProof || doors.program.alsoAt !== undefined || typeof doors.program.transport === "object";
-  if (!hasProofs && callsOf(doors) === NOTHING) {
-    const [users, claims] = (["httpUsers", "callerClaims"] as const).map((name) => doors.settings.usualNameOf(name));
+  const hasProofs =
+    asksForProof || endpoints.program.alsoAt !== undefined || typeof endpoints.program.transport === "object";
+  if (!hasProofs && callsOf(endpoints) === NOTHING) {
+    const [users, claims] = (["httpUsers", "callerClaims"] as const).map((name) =>
+      endpoints.settings.usualNameOf(name),
+    );
     const cure = `give users or keys, for example by ${users} and ${claims}`;
-    const hint = doors.program.devClaims === undefined ? "" : "; only hawser dev admits callers without them";
+    const hint = endpoints.program.devClaims === undefined ? "" : "; only hawser dev admits callers without them";
     logger.warn(
       { member, event: "nobodyAdmitted" },
       `no caller can have claims, so every call is refused: ${cure}${hint}`,
@@ -57,6 +60,7 @@ export function logEndpoints(doors: Endpoints, member: string, logger: Logger): 
 }
 
 interface Endpoint {
+  /** The log has this field, so it keeps its released name. */
   readonly door: "clients" | "http" | "webSocket" | "admin";
   readonly address: string;
   /** The credentials that a caller must show. */
@@ -68,8 +72,8 @@ interface Endpoint {
   readonly hasProxy?: boolean;
 }
 
-function clientEndpoints(doors: Endpoints): readonly Endpoint[] {
-  const { program, settings, addresses, http } = doors;
+function clientEndpoints(endpoints: Endpoints): readonly Endpoint[] {
+  const { program, settings, addresses, http } = endpoints;
   const hasKeys = settings.text("curveKeys") !== undefined;
   const isDecided = settings.text("curveClients") === undefined && program.authorize !== undefined;
   const isCluster = (settings.list("members") ?? []).length > 1;
@@ -87,17 +91,17 @@ function clientEndpoints(doors: Endpoints): readonly Endpoint[] {
       return { ...place, needs: isDecided ? "a key that authorize admits" : "a listed key" };
     return {
       ...place,
-      open: trustsAll && index === 0 ? "act for any user, because the members have no keys" : callsOf(doors),
+      open: trustsAll && index === 0 ? "act for any user, because the members have no keys" : callsOf(endpoints),
     };
   });
 }
 
-function webEndpoints(doors: Endpoints): readonly Endpoint[] {
-  const { program, http, addresses } = doors;
+function webEndpoints(endpoints: Endpoints): readonly Endpoint[] {
+  const { program, http, addresses } = endpoints;
   if (http === undefined) return [];
   const { address, hasUsers, hasProxy } = http;
   const token = program.user === undefined ? "a token" : "what the program's function user asks for";
-  const guarded = hasUsers ? { needs: token, exposure: exposureAt(address, hasProxy) } : { open: callsOf(doors) };
+  const guarded = hasUsers ? { needs: token, exposure: exposureAt(address, hasProxy) } : { open: callsOf(endpoints) };
   const ownRoutes = program.onRequest === undefined ? {} : { open: OWN_ROUTES };
   const webSocket: Endpoint = { door: "webSocket", address: addresses.at(-1) ?? "", hasProxy, ...guarded };
   return [

@@ -137,7 +137,7 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
         settings,
         isDev,
         addresses: server.addresses,
-        http: web?.door,
+        http: web?.endpoint,
         adminAddress,
       };
       logEndpoints(endpoints, member, log);

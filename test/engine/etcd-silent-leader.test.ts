@@ -23,20 +23,20 @@ describeWithEtcd("a gateway without a link", () => {
       transport: createMemoryTransport(),
       onReport: (report) => void reports.push(report),
     };
-    const door = new GatewayAccess(
+    const access = new GatewayAccess(
       options as CheckedServerOptions,
       () => [],
       () => false,
     );
-    const { noteLink } = door.open();
+    const { noteLink } = access.open();
     // No sign of the leader can arrive between these calls, as after its death.
     for (const _ of [1, 2, 3]) noteLink?.("no answer");
-    expect([reports, door.isCutOff]).toEqual([[], false]);
+    expect([reports, access.isCutOff]).toEqual([[], false]);
     const missedAt = performance.now();
     await committing(leader, "alive");
     await expect.poll(() => engine.leaderHeardAt).toBeGreaterThan(missedAt);
     for (const _ of [1, 2]) noteLink?.("no answer");
-    expect([reports, door.isCutOff]).toEqual([
+    expect([reports, access.isCutOff]).toEqual([
       [{ type: "leaderUnreachable", leader: "a", problem: "no answer" }],
       true,
     ]);

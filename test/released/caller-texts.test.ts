@@ -5,7 +5,7 @@ import { callerText } from "../../runtime/protocol/shared/caller-context.ts";
 import { textOfClaims } from "../../runtime/service/service-guard.ts";
 
 /** Logs and clients keep these texts, so they never change. */
-test("a stamp has the claims in Base64 for URLs, and then the owner", () => {
+test("a callerContext has the claims in Base64 for URLs, and then the owner", () => {
   const claims = textOfClaims(Uint8Array.of(1, 1, 0xfb, 0xff, 0xfe));
   expect(callerText("user ann", claims)).toBe("with AQH7__4 user ann");
 });
@@ -15,8 +15,8 @@ test.each([
   ["with BAEE ", { claims: "BAEE" }],
   ["user with BAEE user ann", { owner: "user with BAEE user ann", user: "with BAEE user ann" }],
   ["", {}],
-])("the caller %j is read as %j", (stamp, asking) => {
-  expect(parseCallerContext(stamp)).toEqual(asking);
+])("the caller %j is read as %j", (callerContext, asking) => {
+  expect(parseCallerContext(callerContext)).toEqual(asking);
 });
 
 test.each([

@@ -20,7 +20,7 @@ export interface NeverRunLine {
   readonly text: string;
 }
 
-/** What is stored between runs: for the hash of each source text, the ranges of its JavaScript that have run. */
+/** The command saves this between runs. It maps the hash of each source text to the ranges of its JavaScript that have run. */
 export type Saved = Readonly<Record<string, readonly (readonly [start: number, end: number])[]>>;
 
 /** What has run of one source file. */

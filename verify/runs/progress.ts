@@ -8,7 +8,7 @@ import type { Result, RunProgress, Step } from "./steps.ts";
 export class StoredProgress implements RunProgress {
   readonly #file: string;
   readonly #sources: string;
-  /** What is left of the steps that have run: `null` if nothing is. */
+  /** Maps each step that has run to the command that a resumed run must repeat, or to `null` if the step has passed. */
   readonly #left: Map<Step, Step | null>;
 
   /** `sources` identifies the checked code. The progress of other code never counts, and none does without `resumes`. */

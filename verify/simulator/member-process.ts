@@ -590,9 +590,10 @@ export class MemberProcess extends SimulatedProcess {
   #decide({ authorizationId, connectionId, request }: ServerEffect & { type: "authorize" }): void {
     const link = this.links.get(connectionId);
     if (link === undefined) return;
-    const door = this.#endpoint;
-    if (door === undefined) decide(this, link, request, (answer) => this.step({ ...answer, authorizationId }));
-    else this.after(0, () => this.step({ type: "authorized", authorizationId, decision: door.decide(link, request) }));
+    const endpoint = this.#endpoint;
+    if (endpoint === undefined) decide(this, link, request, (answer) => this.step({ ...answer, authorizationId }));
+    else
+      this.after(0, () => this.step({ type: "authorized", authorizationId, decision: endpoint.decide(link, request) }));
   }
 
   #request(request: MemberRequest, settle: Settle): void {

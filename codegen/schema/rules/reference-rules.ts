@@ -155,7 +155,7 @@ class ReferenceRule {
     const own = entries[this.#index] as SequenceEntry;
     const other = covered.find((one) => {
       const { type } = one.field.site;
-      // Of two checksums that cover each other, only one is reported.
+      // This rule reports only one of two checksums that cover each other, because both have the same cause.
       const isOwnFault = isAround || (type.kind === "check" && type.from === undefined);
       return isOwnFault && coveredBy(entries, entries.indexOf(one)).includes(own);
     });

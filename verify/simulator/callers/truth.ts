@@ -31,7 +31,7 @@ export class CallerTruth implements SessionTruth {
   /** The rows after each entry. The first are those of an empty log. */
   readonly states: Rows[] = [{ boxes: new Map(), locks: new Set(), suspensions: new Set() }];
   /** The callers for whom gateways have made a stamp. */
-  readonly stamps: Map<string, Caller> = new Map();
+  readonly callerContexts: Map<string, Caller> = new Map();
   readonly #world: World;
   readonly #links = new WeakMap<Link, Heard>();
   /** Each request that has brought a command to a member, by the command's serial. */
@@ -93,7 +93,7 @@ export class CallerTruth implements SessionTruth {
     const heard = this.#links.get(link) as Heard;
     for (const message of whole.type === "Batch" ? whole.items : [whole]) {
       if (message.type !== "ClientRequest" && message.type !== "Query" && message.type !== "Watch") continue;
-      const caller = heard.caller ?? (this.stamps.get(message.caller ?? "") as Caller);
+      const caller = heard.caller ?? (this.callerContexts.get(message.caller ?? "") as Caller);
       if (message.type === "ClientRequest") {
         const { serial } = decodeCommandMessage(message.payload).message;
         this.#senders.set(serial, [...(this.#senders.get(serial) ?? []), { requestId: message.requestId, caller }]);
@@ -177,7 +177,7 @@ export class CallerTruth implements SessionTruth {
   /** A report that a job has failed never meets the state machine's rules, so only the leader can refuse it. */
   #reported({ workId, caller: callerContext, isGateway }: LogRecord & { readonly type: "FinishWork" }): void {
     const kind = this.replicated.capabilityOf(workId);
-    const caller = isGateway ? this.stamps.get(callerContext ?? "") : undefined;
+    const caller = isGateway ? this.callerContexts.get(callerContext ?? "") : undefined;
     if (kind === undefined || caller === undefined) return;
     check(isAllowed(caller, kind, this.states[0] as Rows), "jobs by role", () => {
       return `the log has a report of ${JSON.stringify(caller)} on a job ${kind}`;

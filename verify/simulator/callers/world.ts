@@ -55,7 +55,7 @@ export class CallerWorld extends World {
       { address: undefined, publicKey: undefined, user: caller.user },
       caller.claims,
     ).caller;
-    this.truth.stamps.set(callerContext, caller);
+    this.truth.callerContexts.set(callerContext, caller);
     return callerContext;
   }
 
