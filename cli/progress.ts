@@ -1,58 +1,38 @@
-import type { BackupInfo } from "../runtime/server/backup/backup-file.ts";
-import { CommandError, type CommandOutput } from "./command.ts";
-import { escaped } from "./store/log-lines.ts";
+import type { CommandOutput } from "./command.ts";
+import { sizeOf } from "./describe.ts";
 
-/** Shows the progress of a step: one line on standard error every two seconds, so a short step prints nothing. */
-export class Progress {
-  #doneBytes = 0;
-  readonly #timer: NodeJS.Timeout;
-
-  constructor(step: string, output: CommandOutput, totalBytes?: number) {
-    const total = totalBytes === undefined ? "" : ` of ${sizeOf(totalBytes)}`;
-    let seconds = 0;
-    this.#timer = setInterval(() => {
-      seconds += 2;
-      output.printError(`${step}: ${sizeOf(this.#doneBytes)}${total} after ${seconds} s`);
-    }, 2_000);
+/** Prints a line on standard error every two seconds until `work` ends, so a short step prints nothing. */
+export async function withProgress<Result>(
+  output: CommandOutput,
+  line: (seconds: number) => string,
+  work: () => Promise<Result>,
+): Promise<Result> {
+  let count = 0;
+  const timer = setInterval(() => output.printError(line(++count * EVERY_SECONDS)), EVERY_SECONDS * 1_000);
+  try {
+    return await work();
+  } finally {
+    clearInterval(timer);
   }
+}
 
-  async *counting(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-    for await (const piece of pieces) {
-      this.#doneBytes += piece.length;
-      yield piece;
+/** Passes `chunks` to `work`, and shows how many bytes it has read. */
+export function withByteProgress<Result>(
+  output: CommandOutput,
+  { step, totalBytes }: { readonly step: string; readonly totalBytes?: number | undefined },
+  chunks: AsyncIterable<Uint8Array>,
+  work: (chunks: AsyncIterable<Uint8Array>) => Promise<Result>,
+): Promise<Result> {
+  const total = totalBytes === undefined ? "" : ` of ${sizeOf(totalBytes)}`;
+  let doneBytes = 0;
+  async function* counted(): AsyncGenerator<Uint8Array> {
+    for await (const chunk of chunks) {
+      doneBytes += chunk.length;
+      yield chunk;
     }
   }
-
-  end(): void {
-    clearInterval(this.#timer);
-  }
+  const line = (seconds: number) => `${step}: ${sizeOf(doneBytes)}${total} after ${seconds} s`;
+  return withProgress(output, line, () => work(counted()));
 }
 
-/** One line that says what a backup contains. */
-export function describeBackup(info: BackupInfo): string {
-  const { index, takenAtUnixMs, version, isFinal, sessionCount, workCount, byteLength, identity } = info;
-  const what = `${isFinal ? "final backup" : "backup"} of entry ${index}, taken at ${timeOf(takenAtUnixMs)}`;
-  return `${what}; size: ${sizeOf(byteLength)}, version: ${version}, sessions: ${sessionCount}, unfinished jobs: ${workCount}, ${describeStore(identity)}`;
-}
-
-/** The names come from a file or a server, so they are quoted. */
-export function describeStore(
-  identity: { readonly service?: string | null | undefined; readonly storeId?: string | null | undefined } = {},
-): string {
-  const quoted = (name: string | null | undefined) =>
-    typeof name === "string" ? escaped(JSON.stringify(name)) : "unknown";
-  return `service: ${quoted(identity.service)}, store: ${quoted(identity.storeId)}`;
-}
-
-/** Turns an error with a code, whose message is meant for people, into a CommandError. Returns others as they are. */
-export function asCommandError(error: unknown): unknown {
-  return error instanceof Error && "code" in error ? new CommandError(error.message, { cause: error }) : error;
-}
-
-export function sizeOf(bytes: number): string {
-  return bytes < 2 ** 20 ? `${bytes} bytes` : `${(bytes / 2 ** 20).toFixed(1)} MiB`;
-}
-
-export function timeOf(unixMs: number): string {
-  return new Date(unixMs).toJSON();
-}
+const EVERY_SECONDS = 2;

@@ -2,8 +2,9 @@ import { createReadStream } from "node:fs";
 import type { BackupInfo } from "../../runtime/server/backup/backup-file.ts";
 import { findLeader, type Leader, operatorOptions, operatorUsage } from "../cluster/admin-client.ts";
 import { type Command, CommandError, type CommandOutput, parseOptions, usageError } from "../command.ts";
+import { asCommandError, describeBackup, describeStore } from "../describe.ts";
 import { discreet } from "../discreet-command.ts";
-import { asCommandError, describeBackup, describeStore, Progress } from "../progress.ts";
+import { withByteProgress } from "../progress.ts";
 import { type BackupPlace, dropsOutput, intoPlace, type Write } from "./destination.ts";
 
 export const backupCommand: Command = discreet({
@@ -89,12 +90,11 @@ function assertSameService(out: string, former: BackupInfo["identity"], own: Bac
 
 async function download(leader: Leader, write: Write, output: CommandOutput): Promise<BackupInfo> {
   const { verifyBackup } = await import("../../runtime/server/backup/backup-file.ts");
-  const progress = new Progress("receiving", output);
   async function* written(): AsyncGenerator<Uint8Array> {
-    for await (const piece of progress.counting(await leader.read("api/backup"))) {
+    for await (const piece of await leader.read("api/backup")) {
       await write(piece);
       yield piece;
     }
   }
-  return verifyBackup(written()).finally(() => progress.end());
+  return withByteProgress(output, { step: "receiving" }, written(), verifyBackup);
 }

@@ -1,4 +1,5 @@
 /** The part of `hawser restore` that reads the archive of a continuous backup. */
+
 import { Archive } from "../../runtime/server/archive/archive.ts";
 import { ArchiveEndsError } from "../../runtime/server/archive/end-at-time.ts";
 import type { ChainFiles } from "../../runtime/server/archive/names.ts";
@@ -6,7 +7,8 @@ import type { Wanted } from "../../runtime/server/archive/restore-plan.ts";
 import { restoreState } from "../../runtime/server/archive/restore-run.ts";
 import type { RestoreTarget } from "../../runtime/server/backup/fill-store.ts";
 import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
-import { sizeOf, timeOf } from "../progress.ts";
+import { sizeOf, timeOf } from "../describe.ts";
+import { withProgress } from "../progress.ts";
 import { secretOfServer } from "../store/store-options.ts";
 import { verifyArchive } from "./verify-archive.ts";
 
@@ -29,14 +31,12 @@ export async function restoreArchive(
   // The key is read as the server reads it, so that the same variable or file gives the same key.
   const key = secretOfServer("backupKey");
   const archive = new Archive(source, key, (problem) => output.printError(`trying again: ${problem}`));
-  const progress = setInterval(() => output.printError(`read ${sizeOf(archive.readBytes)}`), PROGRESS_MS);
+  const withBytesRead = <Result>(work: () => Promise<Result>) =>
+    withProgress(output, () => `read ${sizeOf(archive.readBytes)}`, work);
   try {
-    if (choices.list) return await listChains(archive, output);
-    if (choices.verify) {
-      clearInterval(progress);
-      return await verifyArchive(archive, output);
-    }
-    const reached = await restoreState(archive, wanted, target, output.print);
+    if (choices.list) return await withBytesRead(() => listChains(archive, output));
+    if (choices.verify) return await verifyArchive(archive, output);
+    const reached = await withBytesRead(() => restoreState(archive, wanted, target, output.print));
     if (reached === undefined) {
       const problem = `${archive.name} has no state of a continuous backup`;
       if (!choices["if-archived"])
@@ -58,7 +58,6 @@ export async function restoreArchive(
     if (!(error instanceof ArchiveEndsError) || (wanted.atUnixMs ?? 0) <= Date.now()) throw error;
     throw new CommandError(`--at is ${timeOf(wanted.atUnixMs ?? 0)}, which is in the future; ${error.message}`);
   } finally {
-    clearInterval(progress);
     archive.close();
   }
 }
@@ -99,5 +98,3 @@ function describeChain({ chain, snapshot, logs }: ChainFiles): string {
   const start = snapshot ? `snapshot of entry ${snapshot.index}, ${timeOf(snapshot.atUnixMs)}` : "no complete snapshot";
   return [chain.name, start, lines.join("\n  a gap\n  ")].filter((line) => line !== "").join("\n  ");
 }
-
-const PROGRESS_MS = 5_000;

@@ -6,7 +6,8 @@ import { roughDuration } from "../../runtime/protocol/shared/rough-duration.ts";
 import { cleaned } from "../../runtime/run/variables.ts";
 import type { BackupInfo } from "../../runtime/server/backup/backup-file.ts";
 import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions, usageError } from "../command.ts";
-import { asCommandError, describeBackup, Progress, sizeOf } from "../progress.ts";
+import { asCommandError, describeBackup, sizeOf } from "../describe.ts";
+import { withByteProgress } from "../progress.ts";
 import { fileOf, type SelectedStore, selectedStore, storeOptions, storeUsage } from "../store/store-options.ts";
 
 export const restoreCommand: Command = {
@@ -143,10 +144,8 @@ async function restoreFile(
   const file = await stat(path);
   // A pipe can be read only once, so damage in its data is found during the restore, which then stays unfinished.
   const checksFirst = file.isFile() || engine === undefined;
-  const read = <Info>(step: string, use: (bytes: AsyncIterable<Uint8Array>) => Promise<Info>) => {
-    const progress = new Progress(step, output, file.isFile() ? file.size : undefined);
-    return use(progress.counting(contentOf(path))).finally(() => progress.end());
-  };
+  const read = <Info>(step: string, use: (bytes: AsyncIterable<Uint8Array>) => Promise<Info>) =>
+    withByteProgress(output, { step, totalBytes: file.isFile() ? file.size : undefined }, contentOf(path), use);
   if (checksFirst) {
     const info = await read("checking", verifyBackup);
     output.print(`${path} is an intact ${describeBackup(info)}`);

@@ -1,4 +1,5 @@
 /** `hawser restore ARCHIVE --verify` */
+
 import { ahead } from "../../runtime/server/archive/ahead.ts";
 import type { Archive } from "../../runtime/server/archive/archive.ts";
 import { checkChain, type Damage } from "../../runtime/server/archive/check-chain.ts";
@@ -6,7 +7,8 @@ import { type ChainFiles, logPath, snapshotPath } from "../../runtime/server/arc
 import { listingOf, restorableSpans, type Span } from "../../runtime/server/archive/restorable-spans.ts";
 import { planRestore } from "../../runtime/server/archive/restore-plan.ts";
 import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
-import { sizeOf, timeOf } from "../progress.ts";
+import { sizeOf, timeOf } from "../describe.ts";
+import { withProgress } from "../progress.ts";
 
 /** Reads every file, and prints the times that can be restored. */
 export async function verifyArchive(archive: Archive, output: CommandOutput): Promise<ExitCode> {
@@ -46,11 +48,8 @@ async function readAll(archive: Archive, output: CommandOutput) {
   );
   const [all, unread, damages]: [ChainFiles[], ChainFiles[], Damage[]] = [[], [], []];
   let fileCount = 0;
-  const progress = setInterval(
-    () => output.printError(`verifying: ${fileCount} of ${total} files, ${sizeOf(archive.readBytes)}`),
-    PROGRESS_MS,
-  );
-  try {
+  const progress = () => `verifying: ${fileCount} of ${total} files, ${sizeOf(archive.readBytes)}`;
+  await withProgress(output, progress, async () => {
     // Reads the oldest chains first, before the server removes them.
     for (const files of listed.toReversed()) {
       const check = await checkChain(archive, files, FILES_AHEAD, () => fileCount++);
@@ -69,9 +68,7 @@ async function readAll(archive: Archive, output: CommandOutput) {
       unread.push(files);
       output.print(`not verified: ${check.unreadable}`);
     }
-  } finally {
-    clearInterval(progress);
-  }
+  });
   return { all, damages, unread, fileCount };
 }
 
@@ -86,4 +83,3 @@ function describeSpan({ fromUnixMs, toUnixMs, refusal }: Span): string {
 
 const LISTINGS_AHEAD = 8;
 const FILES_AHEAD = 16;
-const PROGRESS_MS = 2_000;

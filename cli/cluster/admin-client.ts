@@ -2,7 +2,7 @@ import { type IncomingMessage, request as requestHttp } from "node:http";
 import { request as requestHttps } from "node:https";
 import { setTimeout as delay } from "node:timers/promises";
 import { CommandError, usageError } from "../command.ts";
-import { describeStore } from "../progress.ts";
+import { describeStore } from "../describe.ts";
 import { escaped } from "../store/log-lines.ts";
 import { secretIn, secretOfServer } from "../store/store-options.ts";
 

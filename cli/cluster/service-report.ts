@@ -1,7 +1,7 @@
 import type { AdminStatus } from "../../runtime/admin/answers.ts";
 import { roughDuration } from "../../runtime/protocol/shared/rough-duration.ts";
 import type { ServerStatus } from "../../runtime/server/monitoring/server-status.ts";
-import { sizeOf } from "../progress.ts";
+import { sizeOf } from "../describe.ts";
 import { areOtherStores } from "./admin-client.ts";
 
 /** The answer of an endpoint at `/api/status`. Earlier releases leave parts out. */

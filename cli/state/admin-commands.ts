@@ -3,6 +3,7 @@ import { json as readJson } from "node:stream/consumers";
 import type { AdminCommandDone } from "../../runtime/protocol/replicated/system-port.ts";
 import { findLeader, type Leader, Refusal } from "../cluster/admin-client.ts";
 import { type CommandOutput, usageError } from "../command.ts";
+import { withProgress } from "../progress.ts";
 import type { Source, StateValues } from "./source.ts";
 
 /** One line of an admin command. `name` says where it is from, in errors. */
@@ -54,15 +55,8 @@ export class AdminCommands {
     lines: Iterable<AdminCommandLine | readonly AdminCommandLine[]>,
     output: CommandOutput,
   ): Promise<void> {
-    const progress = setInterval(
-      () => output.printError(`${this.doneCount} done, ${this.changedCount} changed`),
-      2_000,
-    );
-    try {
-      await inBatches(lines, (batch) => this.send(path, batch));
-    } finally {
-      clearInterval(progress);
-    }
+    const progress = () => `${this.doneCount} done, ${this.changedCount} changed`;
+    await withProgress(output, progress, () => inBatches(lines, (batch) => this.send(path, batch)));
   }
 
   /** One entry. `path` ends with its parameters, if only with `?`. */

@@ -3,7 +3,7 @@ import type { ListName } from "../../runtime/admin/state-lists.ts";
 import type { TableSummary } from "../../runtime/protocol/replicated/system-port.ts";
 import { findLeader, type Leader, UnknownPath } from "../cluster/admin-client.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
-import { asCommandError } from "../progress.ts";
+import { asCommandError } from "../describe.ts";
 import { escaped } from "../store/log-lines.ts";
 import type { Source, StateValues } from "./source.ts";
 

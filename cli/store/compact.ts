@@ -1,6 +1,6 @@
 import type { Finding } from "../../runtime/engine/compaction/index.ts";
 import { type Command, parseOptions, usageError } from "../command.ts";
-import { asCommandError } from "../progress.ts";
+import { asCommandError } from "../describe.ts";
 import { countText } from "../schema/schema-file.ts";
 import { escaped } from "./log-lines.ts";
 import { selectedStore, storeOptions, storeUsage } from "./store-options.ts";

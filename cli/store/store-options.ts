@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import type { EtcdEngineOptions } from "../../runtime/engine/etcd/options.ts";
 import { secretOf } from "../../runtime/run/settings.ts";
 import { CommandError } from "../command.ts";
-import { asCommandError } from "../progress.ts";
+import { asCommandError } from "../describe.ts";
 
 /** The options of the command line that select a store, for `parseOptions`. */
 export const storeOptions = {
