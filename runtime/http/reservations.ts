@@ -1,5 +1,6 @@
 import type { WorkId } from "../../generated/protocol/messages.ts";
 import type { TakenJob } from "../client/gateway.ts";
+import { Deadlines } from "../protocol/collections/deadlines.ts";
 import { RecentMap } from "../protocol/collections/recent-map.ts";
 import { limits } from "./limits.ts";
 import type { Attempt } from "./routes.ts";
@@ -19,10 +20,14 @@ export interface ReservationHandlers {
  * So a worker may start a reserved job only after this member has agreed. A job that the worker has not asked to start
  * in time has certainly not started, and is handed back. The cluster then hands it out with the same attempt number, so
  * only the reservation's name distinguishes a late worker from the current one.
+ *
+ * Units: instants are monotonic milliseconds.
  */
 export class Reservations {
   readonly #handlers: ReservationHandlers;
   readonly #open = new Map<string, Reservation>();
+  /** When the next job of each open reservation is handed back. */
+  readonly #deadlines = new Deadlines<string>();
   /** The started jobs, remembered for a worker that retries its request. */
   readonly #begun = new RecentMap<WorkId, Begun>(limits.httpBegunJobsMax);
 
@@ -30,24 +35,28 @@ export class Reservations {
     this.#handlers = handlers;
   }
 
+  /** When `expire` must be called next. */
+  get nextDeadline(): number | undefined {
+    return this.#deadlines.next;
+  }
+
   /** `name` must be new, and no job may be there twice. */
-  add(name: string, account: string, jobs: readonly TakenJob[]): void {
+  add(name: string, account: string, jobs: readonly TakenJob[], now: number): void {
     const waiting = new Map(jobs.map((job) => [job.workId, job]));
-    this.#open.set(name, { account, waiting, madeAt: performance.now(), longestMs: limits.httpReservationMs });
-    this.#lapse(name, 0);
+    this.#open.set(name, { account, waiting, madeAt: now, longestMs: limits.httpReservationMs });
+    this.#lapse(name, now);
   }
 
   /**
    * Returns the milliseconds that the attempt has left; `undefined` if the worker must not start the job. The call is
    * idempotent.
    */
-  begin(name: string, workId: WorkId): number | undefined {
-    const now = performance.now();
+  begin(name: string, workId: WorkId, now: number): number | undefined {
     const reservation = this.#open.get(name);
     const job = reservation?.waiting.get(workId);
     if (reservation !== undefined && job !== undefined) {
       const endsAt = reservation.madeAt + (job.timeout ?? 0);
-      // The timer is late if this process has stalled.
+      // `expire` is called late if this process has stalled.
       if (endsAt - now < 1) return undefined;
       this.#begun.set(workId, { name, attempt: job.attempt, endsAt });
       reservation.waiting.delete(workId);
@@ -63,44 +72,44 @@ export class Reservations {
     if (this.#begun.get(workId)?.attempt === attempt) this.#begun.delete(workId);
   }
 
+  /** Hands back the jobs that were not started in time. */
+  expire(now: number): void {
+    for (let name = this.#deadlines.takeDue(now); name !== undefined; name = this.#deadlines.takeDue(now))
+      this.#lapse(name, now);
+  }
+
   /** Hands back all jobs that have not started. */
   stop(): void {
     for (const name of this.#open.keys()) this.#lapse(name, Number.POSITIVE_INFINITY);
   }
 
-  /**
-   * Hands back the jobs that may wait no longer than `ageMs`. Each job has its own deadline, so a short one does not
-   * affect the others.
-   */
-  #lapse(name: string, ageMs: number): void {
-    const reservation = this.#open.get(name) as Reservation;
-    const { account, waiting, madeAt, longestMs } = reservation;
-    clearTimeout(reservation.timer);
+  /** Hands back the jobs that are due at `now`. Each job has its own deadline, so a short one does not affect the others. */
+  #lapse(name: string, now: number): void {
+    const { account, waiting, madeAt, longestMs } = this.#open.get(name) as Reservation;
     const lapsed: TakenJob[] = [];
-    let nextMs = Number.POSITIVE_INFINITY;
+    let nextAt = Number.POSITIVE_INFINITY;
     for (const job of waiting.values()) {
-      const waitMs = Math.min(longestMs, (job.timeout ?? 0) / 2);
-      if (waitMs > ageMs) nextMs = Math.min(nextMs, waitMs);
+      const dueAt = madeAt + Math.min(longestMs, (job.timeout ?? 0) / 2);
+      if (dueAt > now) nextAt = Math.min(nextAt, dueAt);
       else if (waiting.delete(job.workId)) lapsed.push(job);
     }
-    // Newer versions of Node warn of a negative delay.
-    const leftMs = Math.max(0, madeAt + nextMs - performance.now());
-    if (waiting.size === 0) this.#open.delete(name);
-    else reservation.timer = setTimeout(() => this.#lapse(name, nextMs), leftMs).unref();
+    if (waiting.size > 0) this.#deadlines.set(name, nextAt);
+    else {
+      this.#deadlines.delete(name);
+      this.#open.delete(name);
+    }
     if (lapsed.length === 0) return;
     this.#handlers.released(account, lapsed.length);
     this.#handlers.handBack(lapsed);
   }
 }
 
-/** Instants are monotonic milliseconds. */
 interface Reservation {
   readonly account: string;
   /** The jobs that have not started. */
   readonly waiting: Map<WorkId, TakenJob>;
   readonly madeAt: number;
   readonly longestMs: number;
-  timer?: NodeJS.Timeout;
 }
 
 interface Begun {

@@ -7,6 +7,7 @@ import { RecentMap } from "../protocol/collections/recent-map.ts";
 import { isRequestError } from "../protocol/shared/errors.ts";
 import type { FlowDefinition, ServiceDefinition } from "../service/definition.ts";
 import { ServiceMessages } from "../service/service-messages.ts";
+import { Alarm } from "../shell/alarm.ts";
 import { withTimeout } from "../shell/with-timeout.ts";
 import type { ActiveVersion } from "./active-version.ts";
 import type { Allowances } from "./allowances.ts";
@@ -63,6 +64,7 @@ export class WorkerRoutes {
    * polls have named versions.
    */
   readonly #named = new RecentMap<number, number>(limits.httpBegunJobsMax);
+  readonly #alarm = new Alarm((asOf) => this.#expireReservations(asOf));
   /** The names of this API's reservations begin with this text, and no others do. */
   readonly #prefix = `${randomUUID()}.`;
 
@@ -120,7 +122,8 @@ export class WorkerRoutes {
       // Only the worker that gets the name can start the jobs.
       const name = this.#prefix + randomUUID();
       const readable = this.#readable(jobs, format, polling.messages);
-      reservations.add(name, account, [...readable.keys()]);
+      reservations.add(name, account, [...readable.keys()], performance.now());
+      this.#alarm.set(reservations.nextDeadline);
       reservedCount = readable.size;
       return replyWithReservation(
         name,
@@ -158,7 +161,7 @@ export class WorkerRoutes {
     }
     const { reservations } = this.#queueOf(kind);
     return (workId) => {
-      const leftMs = reservations.begin(reservation, workId);
+      const leftMs = reservations.begin(reservation, workId, performance.now());
       if (leftMs !== undefined) return { status: 200, headers: { "work-timeout-ms": `${leftMs}` } };
       const detail = `job ${workId} was not started in time, its attempt is over, or it is not in this reservation; do not start it`;
       throw new Problem(409, "ERR_ATTEMPT_OVER", detail);
@@ -225,6 +228,7 @@ export class WorkerRoutes {
    * take them back.
    */
   async stop(): Promise<void> {
+    this.#alarm.clear();
     const gateway = this.#parts.link.connected;
     if (gateway === undefined) return;
     const stopping = [...this.#queues.values()].map(({ polls, reservations }) => {
@@ -275,6 +279,13 @@ export class WorkerRoutes {
       throw attemptOver();
     this.#queues.get(ask)?.reservations.reported(attempt);
     return NO_CONTENT;
+  }
+
+  #expireReservations(now: number): void {
+    for (const { reservations } of this.#queues.values()) {
+      reservations.expire(now);
+      this.#alarm.set(reservations.nextDeadline);
+    }
   }
 
   #queueOf(kind: string): JobTypeQueue {

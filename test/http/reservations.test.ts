@@ -1,5 +1,5 @@
 import { httpApi } from "hawser/http";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { Reservations } from "../../runtime/http/reservations.ts";
 import { TcpProxy } from "../support/proxy.ts";
 import { bank } from "./bank.ts";
@@ -240,70 +240,49 @@ test("workers that ask for different numbers do each job once", async () => {
 });
 
 describe("by the clock", () => {
-  function start() {
-    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
-    onTestFinished(() => void vi.useRealTimers());
+  /** Reserves jobs 1, 2, … with these time limits, at the instant 0. */
+  function reserved(...timeouts: number[]) {
     const returned: number[] = [];
     const handBack = (jobs: readonly Job[]) => void returned.push(...jobs.map(({ workId }) => workId));
     const reservations = new Reservations({ handBack, released() {} });
     const job = { attempt: 1, capability: "Letter", payload: new Uint8Array(), workKey: undefined, hasNotices: true };
-    const add = (workIds: readonly number[], timeout: number) =>
-      reservations.add(
-        "r",
-        "ann",
-        workIds.map((workId) => ({ ...job, workId, timeout })),
-      );
-    return { reservations, returned, add, job };
+    const jobs = timeouts.map((timeout, at) => ({ ...job, workId: at + 1, timeout }));
+    reservations.add("r", "ann", jobs, 0);
+    const beginAt = (now: number, workId: number) => {
+      reservations.expire(now);
+      return reservations.begin("r", workId, now);
+    };
+    return { reservations, returned, beginAt };
   }
 
   test("a reservation takes at most half of a job's time, and a begun job has the rest", () => {
-    const { reservations, returned, add } = start();
-    add([1, 2], 1_000);
-    vi.advanceTimersByTime(499);
-    expect([reservations.begin("r", 1), returned]).toEqual([501, []]);
-    vi.advanceTimersByTime(1);
-    expect([reservations.begin("r", 1), reservations.begin("r", 2), returned]).toEqual([500, undefined, [2]]);
-    vi.advanceTimersByTime(500);
-    expect(reservations.begin("r", 1)).toBeUndefined();
+    const { returned, beginAt } = reserved(1_000, 1_000);
+    expect([beginAt(499, 1), returned]).toEqual([501, []]);
+    expect([beginAt(500, 1), beginAt(500, 2), returned]).toEqual([500, undefined, [2]]);
+    expect(beginAt(1_000, 1)).toBeUndefined();
   });
 
   test("a job with a short limit takes no other back with it", () => {
-    const { reservations, returned, job } = start();
-    const jobs = [200, 600, 300_000, 300_000].map((timeout, at) => ({ ...job, workId: at + 1, timeout }));
-    reservations.add("r", "ann", jobs);
-    vi.advanceTimersByTime(120);
-    expect([reservations.begin("r", 1), reservations.begin("r", 3), returned]).toEqual([undefined, 299_880, [1]]);
-    vi.advanceTimersByTime(4_879);
-    expect(returned).toEqual([1, 2]);
-    vi.advanceTimersByTime(1);
-    expect([returned, vi.getTimerCount()]).toEqual([[1, 2, 4], 0]);
+    const { reservations, returned, beginAt } = reserved(200, 600, 300_000, 300_000);
+    expect(reservations.nextDeadline).toBe(100);
+    expect([beginAt(120, 1), beginAt(120, 3), returned]).toEqual([undefined, 299_880, [1]]);
+    reservations.expire(4_999);
+    expect([returned, reservations.nextDeadline]).toEqual([[1, 2], 5_000]);
+    reservations.expire(5_000);
+    expect([returned, reservations.nextDeadline]).toEqual([[1, 2, 4], undefined]);
   });
 
   test("only the newest begun jobs are remembered", () => {
     withLimits({ httpBegunJobsMax: 4 });
-    const { reservations, add } = start();
-    add(idsFrom(1, 5), 1_000);
-    for (const workId of idsFrom(1, 5)) reservations.begin("r", workId);
-    expect(idsFrom(1, 5).map((workId) => reservations.begin("r", workId))).toEqual([
-      undefined,
-      undefined,
-      1_000,
-      1_000,
-      1_000,
-    ]);
+    const { beginAt } = reserved(...Array(5).fill(1_000));
+    for (const workId of idsFrom(1, 5)) beginAt(0, workId);
+    expect(idsFrom(1, 5).map((workId) => beginAt(0, workId))).toEqual([undefined, undefined, 1_000, 1_000, 1_000]);
   });
-});
 
-test("a job whose time limit has passed during a stall is not begun, and goes back to the cluster", () => {
-  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
-  const clock = vi.spyOn(performance, "now").mockReturnValue(0);
-  onTestFinished(() => void [clock.mockRestore(), vi.useRealTimers()]);
-  const handBack = vi.fn();
-  const reservations = new Reservations({ handBack, released() {} });
-  const job = { workId: 1, attempt: 1, timeout: 1_000 };
-  reservations.add("r", "ann", [job as never]);
-  clock.mockReturnValue(1_000);
-  expect(reservations.begin("r", 1)).toBeUndefined();
-  vi.runAllTimers();
-  expect(handBack.mock.calls).toEqual([[[job]]]);
+  test("a job whose time limit has passed during a stall is not begun, and goes back to the cluster", () => {
+    const { reservations, returned } = reserved(1_000);
+    expect(reservations.begin("r", 1, 1_000)).toBeUndefined();
+    reservations.expire(1_000);
+    expect(returned).toEqual([1]);
+  });
 });

@@ -1,3 +1,4 @@
+import { WatchPacing } from "../../protocol/server/watches/watch-pacing.ts";
 import { Alarm } from "../../shell/alarm.ts";
 import { atEndOfTurn, inNextTurn } from "../../shell/next-turn.ts";
 import { limits } from "../limits.ts";
@@ -13,18 +14,15 @@ export interface WatchedServer {
 }
 
 /**
- * Gives watches their fraction of the event loop's time. They are served in short time slices ("turns"), between which
- * sockets and disks are read. While entries keep coming, each slice is followed by a pause, so commands keep most of
- * the time and watchers skip more results. After the last entry the slices follow each other at once.
+ * Serves watches in short time slices, between which sockets and disks are read. `WatchPacing` decides when a slice may
+ * start.
  */
 export class WatchScheduler {
   readonly #server: WatchedServer;
   readonly #alarm = new Alarm(() => this.#takeOrRest(performance.now()));
+  readonly #pacing = new WatchPacing(limits);
   #isScheduled = false;
   #isStopped = false;
-  /** Watches pause until this instant, to make up for the time that they used beyond `limits.watchShare`. */
-  #restsUntil = Number.NEGATIVE_INFINITY;
-  #busyUntil = Number.NEGATIVE_INFINITY;
 
   constructor(server: WatchedServer) {
     this.#server = server;
@@ -32,15 +30,16 @@ export class WatchScheduler {
 
   /** Notes that an entry has called the state machine. `now`: monotonic milliseconds. */
   applied(now: number): void {
-    this.#busyUntil = now + limits.watchBusyMs;
+    this.#pacing.applied(now);
   }
 
-  /** Schedules a turn. Call this whenever the endpoint has watches to serve. */
+  /** Schedules a time slice. Call this whenever the endpoint has watches to serve. */
   schedule(now: number): void {
     if (this.#isScheduled || this.#isStopped) return;
     this.#isScheduled = true;
-    if (this.#mustRest(now)) this.#takeOrRest(now);
-    else inNextTurn(() => this.#take());
+    const pausedUntil = this.#pacing.pausedUntil(now);
+    if (pausedUntil === undefined) inNextTurn(() => this.#take());
+    else this.#alarm.set(pausedUntil);
   }
 
   stop(): void {
@@ -48,14 +47,10 @@ export class WatchScheduler {
     this.#alarm.clear();
   }
 
-  /** A shorter pause would cost more in timers than it gives, so it is added to the next one. */
-  #mustRest(now: number): boolean {
-    return now + REST_MIN_MS < this.#restsUntil && now < this.#busyUntil;
-  }
-
   #takeOrRest(now: number): void {
-    if (this.#mustRest(now)) this.#alarm.set(Math.min(this.#restsUntil, this.#busyUntil));
-    else this.#take();
+    const pausedUntil = this.#pacing.pausedUntil(now);
+    if (pausedUntil === undefined) this.#take();
+    else this.#alarm.set(pausedUntil);
   }
 
   #take(): void {
@@ -69,15 +64,9 @@ export class WatchScheduler {
     // Transports write at the end of the turn, and that takes most of the time.
     atEndOfTurn(() => {
       const now = performance.now();
-      const isBusy = began < this.#busyUntil;
-      const owedUntil = Math.max(this.#restsUntil, began) + (now - began) / limits.watchShare;
-      this.#restsUntil = isBusy ? Math.min(owedUntil, now + limits.watchRestMaxMs) : Number.NEGATIVE_INFINITY;
-      // No entry could come during the time slice, so the length of the slice does not show that the server is idle.
-      if (isBusy) this.#busyUntil += now - began;
+      this.#pacing.served(began, now);
       this.#isScheduled = false;
       if (server.isDue()) this.schedule(now);
     });
   }
 }
-
-const REST_MIN_MS = 2;
