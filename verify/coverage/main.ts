@@ -1,4 +1,5 @@
 /** `npm run verify -- coverage` lists the lines of the product that no test and no simulator runs. See verify/README.md. */
+import { gatePlan } from "../runs/gate-plan.ts";
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -22,10 +23,7 @@ Runs the tests and simulators of the gate, and lists the lines in runtime, cli a
 const root = join(import.meta.dirname, "../..");
 const savedPath = join(import.meta.dirname, ".measurement");
 const product = ["runtime", "cli", "codegen"];
-const gate: Plan = {
-  alone: ["npm test", "npx vitest run --project gate"],
-  together: ["npm run verify -- simulate --seed 1 --seeds 30", "npm run verify -- simulate-etcd --seed 1 --seeds 100"],
-};
+const gate: Plan = { ...gatePlan, together: gatePlan.together.filter((step) => /-- simulate/.test(step)) };
 
 const options = await readOptions(usage, () => {
   const { values, positionals } = parseArgs({

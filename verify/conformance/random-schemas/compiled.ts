@@ -123,12 +123,9 @@ async function kaitaiFaults(examined: Examined): Promise<readonly string[]> {
   return faults;
 }
 
-/** Kaitai's runtime for JavaScript reads at most 32 bits at once, and leaves the terminator in a text of UTF-16, which may decide. */
+/** Kaitai's runtime for JavaScript leaves the terminator in a text of UTF-16, which may decide. */
 function isMisreadInJavaScript(ksy: string): boolean {
-  return (
-    /type: b(3[3-9]|[4-6]\d)/.test(ksy) ||
-    (/type: strz\s+encoding: UTF-16/.test(ksy) && /== "|switch-on/.test(ksy.replaceAll("switch-on: tag", "")))
-  );
+  return /type: strz\s+encoding: UTF-16/.test(ksy) && /== "|switch-on/.test(ksy.replaceAll("switch-on: tag", ""));
 }
 
 /** The dissector takes every valid vector, and says of an invalid one what the decoder says. It checks no patterns and checksums. */
