@@ -27,7 +27,7 @@ export function manyMessages(): Model {
 }
 
 /** A business object, with its own types. */
-interface Thing {
+interface BusinessObject {
   readonly name: string;
   readonly id: Alias;
   readonly state: Enumeration;
@@ -40,7 +40,7 @@ class Choices {
   /** Types that all objects share. */
   readonly #shared: readonly NamedType[] = [...aliases, ...sharedStructures()];
 
-  thing(name: string): Thing {
+  thing(name: string): BusinessObject {
     const id = this.#pick([
       { base: "u53", more: `range: 1.., example: ${this.#integer(1, 90_000)}` },
       { base: "uuid", more: "example: 6f1c1f0a-92a4-4a7e-8a39-0c53c0e1b7d5" },
@@ -63,17 +63,17 @@ class Choices {
   }
 
   /** Five of the possible messages of an object. */
-  messages(thing: Thing, verbs: readonly string[], nameOf: (verb: string) => string): readonly Message[] {
+  messages(thing: BusinessObject, verbs: readonly string[], nameOf: (verb: string) => string): readonly Message[] {
     return this.#some(verbs, 5).map((verb) => {
       const fields = distinct([...this.#head(thing, verb), ...this.#fields(this.#integer(0, 4))]);
-      const isNew = this.#chance(0.08);
+      const isNew = this.#happens(0.08);
       // The fields of a new message are not marked as newer.
       return { name: nameOf(verb), isNew, fields: isNew ? fields.map((each) => ({ ...each, isNew: false })) : fields };
     });
   }
 
   /** The fields that the name of a message requires. */
-  #head(thing: Thing, verb: string): readonly Field[] {
+  #head(thing: BusinessObject, verb: string): readonly Field[] {
     const request = plainField("requestId", requestId);
     const id = plainField(`${thing.name.toLowerCase()}Id`, thing.id);
     switch (verb) {
@@ -107,15 +107,15 @@ class Choices {
     return {
       kind: "enum",
       name,
-      values: values.map((value, index) => ({ name: value, isNew: index > 2 && this.#chance(0.3) })),
-      isOpen: this.#chance(0.3),
+      values: values.map((value, index) => ({ name: value, isNew: index > 2 && this.#happens(0.3) })),
+      isOpen: this.#happens(0.3),
     };
   }
 
   #problem(name: string): Union {
     const cases = this.#some(problems, this.#integer(2, 5)).map((problem, index) => ({
       name: problem,
-      isNew: index > 0 && this.#chance(0.2),
+      isNew: index > 0 && this.#happens(0.2),
       fields: this.#fields(this.#integer(0, 2)).filter(({ isNew }) => !isNew),
     }));
     return { kind: "union", name, cases };
@@ -124,19 +124,19 @@ class Choices {
   /** Fields of shared types. The fields of version 2 come last. */
   #fields(count: number): readonly Field[] {
     const fields = Array.from({ length: count }, () => {
-      const isNew = this.#chance(0.1);
+      const isNew = this.#happens(0.1);
       return { ...this.#field(), ...(isNew ? { isNew, isOptional: true } : {}) };
     });
     return distinct(fields.toSorted((a, b) => Number(a.isNew) - Number(b.isNew)));
   }
 
   #field(): Field {
-    if (this.#chance(0.15)) return field(this.#pick(flags), { kind: "bool" });
+    if (this.#happens(0.15)) return field(this.#pick(flags), { kind: "bool" });
     const type = this.#pick(this.#shared);
     const name = this.#pick(fieldNames[type.name] ?? []);
-    if (this.#chance(0.12)) return field(`${name}List`, { kind: "list", element: type });
-    if (this.#chance(0.06)) return field(`${name}ByName`, { kind: "map", key: title, value: type });
-    return { ...plainField(name, type), isOptional: this.#chance(0.2) };
+    if (this.#happens(0.12)) return field(`${name}List`, { kind: "list", element: type });
+    if (this.#happens(0.06)) return field(`${name}ByName`, { kind: "map", key: title, value: type });
+    return { ...plainField(name, type), isOptional: this.#happens(0.2) };
   }
 
   #some<Item>(items: readonly Item[], count: number): readonly Item[] {
@@ -153,7 +153,7 @@ class Choices {
     return min + Math.floor(this.#random() * (max - min + 1));
   }
 
-  #chance(probability: number): boolean {
+  #happens(probability: number): boolean {
     return this.#random() < probability;
   }
 }

@@ -5,7 +5,7 @@ import { startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { expect, test } from "vitest";
 import { encodeCursorMessage } from "../../generated/page-cursor/codec.ts";
-import { Chance } from "../../verify/shared/chance.ts";
+import { Random } from "../../verify/shared/random.ts";
 import { post } from "../support/post.ts";
 import { anySeed } from "../support/seed.ts";
 import { board, boardHandlers, type Card, card, startBoard } from "./board.ts";
@@ -77,7 +77,7 @@ test.each([{ limit: 3 }, { limit: 4, reverse: true }, { limit: 2, every: 5, scan
   async (args) => {
     const { connect, deployment } = await startBoard();
     const [client, other] = [await connect(), await connect()];
-    const chance = new Chance(anySeed());
+    const random = new Random(anySeed());
     const { every = 1, reverse = false } = args as { every?: number; reverse?: boolean };
     const whole = client.list.subscribe({ lane: "a", every, reverse, limit: 1_000 }, () => check());
     const list = client.list.pages({ lane: "a", ...args }, () => check());
@@ -91,14 +91,14 @@ test.each([{ limit: 3 }, { limit: 4, reverse: true }, { limit: 2, every: 5, scan
       if (JSON.stringify(rows) !== JSON.stringify(right)) wrong.push({ rows, right });
     }
     const change = () => {
-      const ids = Array.from({ length: chance.oneOf(1, 1, 2, 30) }, () => 1 + chance.below(150));
-      const put = ids.map((id) => card(id, chance.below(chance.oneOf(5, 100)), chance.oneOf("a", "a", "a", "b")));
-      return chance.happens(0.6) ? { put } : { remove: ids };
+      const ids = Array.from({ length: random.oneOf(1, 1, 2, 30) }, () => 1 + random.below(150));
+      const put = ids.map((id) => card(id, random.below(random.oneOf(5, 100)), random.oneOf("a", "a", "a", "b")));
+      return random.happens(0.6) ? { put } : { remove: ids };
     };
     for (let step = 0; step < 300; step++) {
       await Promise.all([other.apply(change()), client.apply(change())]);
       check();
-      if (chance.happens(0.1)) list.more();
+      if (random.happens(0.1)) list.more();
     }
     while (list.state.hasMore) {
       list.more();

@@ -26,7 +26,7 @@ class Scene {
   /** Returns why a holder does not confirm its snapshot. */
   probe: (effect: EtcdEffect & { readonly type: "probe" }) => string | undefined = () => undefined;
 
-  constructor(memberId = "alice", chance = 0.5, snapshots?: MemberSnapshots) {
+  constructor(memberId = "alice", randomValue = 0.5, snapshots?: MemberSnapshots) {
     this.member = new EtcdCore({
       memberId,
       hosts: () => this.hosts,
@@ -34,7 +34,7 @@ class Scene {
       electionTimeoutMs: 1_000,
       barrier: "write",
       newStoreId: () => "00000000-0000-4000-8000-000000000001",
-      random: () => chance,
+      random: () => randomValue,
       snapshots,
     });
   }

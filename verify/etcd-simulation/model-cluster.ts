@@ -6,8 +6,8 @@ import type {
   TransactionResult,
 } from "../../runtime/engine/etcd/client/etcd-api.ts";
 import { requestErrorOf } from "../../runtime/engine/etcd/client/etcd-failure.ts";
-import type { Chance } from "../shared/chance.ts";
 import type { EventQueue } from "../shared/event-queue.ts";
+import type { Random } from "../shared/random.ts";
 import { ModelStore } from "./model-store.ts";
 
 /** One member of etcd, and its current faults. */
@@ -69,7 +69,7 @@ export class ModelCluster {
   store: ModelStore;
   readonly #version: ModelClusterOptions["version"];
   readonly #queue: EventQueue;
-  readonly #chance: Chance;
+  readonly #random: Random;
   readonly #nowMs: () => number;
   readonly #streams = new Set<ModelStream>();
   readonly #requests = new Set<{ readonly link: Link; fail(failure: RequestFailure): void }>();
@@ -78,7 +78,7 @@ export class ModelCluster {
   beforeWatch: (() => void) | undefined;
 
   constructor(
-    world: { readonly queue: EventQueue; readonly chance: Chance; readonly nowMs: () => number },
+    world: { readonly queue: EventQueue; readonly random: Random; readonly nowMs: () => number },
     { version, hasLearner, roughness }: ModelClusterOptions,
     put: (keyValue: KeyValue) => void,
   ) {
@@ -88,7 +88,7 @@ export class ModelCluster {
     }));
     this.#version = version;
     this.#queue = world.queue;
-    this.#chance = world.chance;
+    this.#random = world.random;
     this.#nowMs = world.nowMs;
     this.roughness = roughness;
     this.store = this.newStore(put);
@@ -133,7 +133,7 @@ export class ModelCluster {
     }
     const { store } = this;
     this.#after(this.#delay(), () => {
-      if (link.isBlackholed || this.#chance.happens(this.roughness.loss)) return;
+      if (link.isBlackholed || this.#random.happens(this.roughness.loss)) return;
       if (endpoint.isLearner) {
         this.#after(this.#delay(), () => request.fail(this.#refusalOfLearner));
         return;
@@ -142,7 +142,7 @@ export class ModelCluster {
         if (this.store !== store) return;
         const result = store.transact(transaction);
         this.#after(this.#delay(), () => {
-          if (link.isBlackholed || link.losesAnswers || this.#chance.happens(this.roughness.loss)) return;
+          if (link.isBlackholed || link.losesAnswers || this.#random.happens(this.roughness.loss)) return;
           if (result === "noSpace") {
             request.fail(failureOf(status.RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded"));
           } else {
@@ -191,7 +191,7 @@ export class ModelCluster {
   /** Disconnects a member from the others. After a while it ends the watches that require a leader. */
   isolate(endpoint: Endpoint): void {
     endpoint.isIsolated = true;
-    this.#after(this.#chance.between(500, 3_000), () => {
+    this.#after(this.#random.between(500, 3_000), () => {
       if (!endpoint.isIsolated) return;
       for (const stream of [...this.#streams]) if (stream.endpoint === endpoint) stream.end(lost("no leader"));
     });
@@ -218,12 +218,12 @@ export class ModelCluster {
   }
 
   breaks(): boolean {
-    return this.#chance.happens(this.roughness.breaking);
+    return this.#random.happens(this.roughness.breaking);
   }
 
   /** The number of events to show at once. */
   portion(count: number): number {
-    return 1 + this.#chance.below(count);
+    return 1 + this.#random.below(count);
   }
 
   forget(stream: ModelStream): void {
@@ -249,12 +249,12 @@ export class ModelCluster {
   /** Runs a function as soon as this endpoint has contact with a majority; never if that takes too long. */
   #whenServed(endpoint: Endpoint, waitedMs: number, run: () => void): void {
     const isServed = this.#hasQuorum && !endpoint.isDown && !endpoint.isIsolated;
-    if (isServed && this.#chance.happens(waitedMs === 0 ? this.roughness.lateness : 0)) {
-      this.#after(this.#chance.between(100, LATEST_MS), () => this.#whenServed(endpoint, 1, run));
+    if (isServed && this.#random.happens(waitedMs === 0 ? this.roughness.lateness : 0)) {
+      this.#after(this.#random.between(100, LATEST_MS), () => this.#whenServed(endpoint, 1, run));
     } else if (isServed) {
       run();
-    } else if (!endpoint.isDown && waitedMs < LATEST_MS && this.#chance.happens(0.9)) {
-      const pauseMs = this.#chance.between(50, 1_000);
+    } else if (!endpoint.isDown && waitedMs < LATEST_MS && this.#random.happens(0.9)) {
+      const pauseMs = this.#random.between(50, 1_000);
       this.#after(pauseMs, () => this.#whenServed(endpoint, waitedMs + pauseMs, run));
     }
   }
@@ -265,7 +265,7 @@ export class ModelCluster {
 
   #delay(): number {
     const { delayMs, straggling } = this.roughness;
-    return 0.1 + this.#chance.around(this.#chance.happens(straggling) ? 50 * delayMs : delayMs);
+    return 0.1 + this.#random.around(this.#random.happens(straggling) ? 50 * delayMs : delayMs);
   }
 
   #after(delayMs: number, run: () => void): void {

@@ -1,5 +1,5 @@
-import type { Chance } from "../shared/chance.ts";
 import type { EventQueue } from "../shared/event-queue.ts";
+import type { Random } from "../shared/random.ts";
 import type { MemberDisks } from "./member-disks.ts";
 import type { ModelCluster } from "./model-cluster.ts";
 import type { ModelDisk } from "./model-disk.ts";
@@ -8,7 +8,7 @@ import type { Truth } from "./truth.ts";
 /** The parts of the world that a simulated server uses. */
 export interface ServerWorld {
   readonly queue: EventQueue;
-  readonly chance: Chance;
+  readonly random: Random;
   readonly nowMs: () => number;
   readonly cluster: ModelCluster;
   /** The recorded history of the store with this identity. */

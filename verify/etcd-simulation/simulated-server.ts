@@ -66,10 +66,10 @@ export class SimulatedServer {
     this.memberId = memberId;
     this.processId = processId;
     this.links = links;
-    const { chance, settings } = world;
-    this.#clockOffsetMs = chance.between(0, 1e6);
-    this.#callEndpoint = chance.below(links.length);
-    this.#watchEndpoint = chance.below(links.length);
+    const { random, settings } = world;
+    this.#clockOffsetMs = random.between(0, 1e6);
+    this.#callEndpoint = random.below(links.length);
+    this.#watchEndpoint = random.below(links.length);
     this.#core = new EtcdCore({
       memberId,
       hosts: () => HOSTS,
@@ -77,10 +77,10 @@ export class SimulatedServer {
       electionTimeoutMs: settings.electionTimeoutMs,
       barrier: settings.barrier,
       newStoreId: () =>
-        `00000000-0000-4000-8000-${Math.floor(chance.next() * 1e12)
+        `00000000-0000-4000-8000-${Math.floor(random.next() * 1e12)
           .toString()
           .padStart(12, "0")}`,
-      random: chance.next,
+      random: random.next,
       refusedIndex: snapshots?.refusedIndex,
       snapshots: snapshots && {
         place: { address: memberId, certificate: undefined, secret: new Uint8Array(32) },
@@ -124,7 +124,7 @@ export class SimulatedServer {
   propose(): void {
     this.#proposals += 1;
     const id = `${this.processId}#${this.#proposals}`;
-    const isUnique = this.#world.chance.happens(0.8);
+    const isUnique = this.#world.random.happens(0.8);
     const payload = isUnique ? id : "same";
     const { storeId } = this;
     if (storeId === undefined || this.#state !== "running") return;
@@ -143,7 +143,7 @@ export class SimulatedServer {
   pause(): void {
     if (this.#state !== "running") return;
     this.#state = "paused";
-    if (!this.#world.chance.happens(0.5)) return;
+    if (!this.#world.random.happens(0.5)) return;
     // The paused process reads nothing, so etcd or the network closes the connection of the watch.
     for (const stream of this.#streams.values()) {
       stream.end({ outcome: "unknown", reason: "unavailable", message: "the connection was closed" });
@@ -154,7 +154,7 @@ export class SimulatedServer {
     if (this.#state !== "paused") return;
     this.#state = "running";
     // After the pause, client requests may be read before etcd's answers.
-    if (this.#world.chance.happens(0.5)) this.readBarrier();
+    if (this.#world.random.happens(0.5)) this.readBarrier();
     for (const run of this.#missed.splice(0)) this.#whenRunning(run);
     this.#step({ type: "deadline" });
   }
@@ -210,17 +210,17 @@ export class SimulatedServer {
     handOver.isOver = true;
     const isTrue = successor === undefined || (successor !== this.memberId && this.#leadership.role === "follower");
     check(isTrue, "hand-over", () => `${this.memberId} names ${successor} before it has given way`);
-    this.#after(this.#world.chance.around(100), () => this.stop());
+    this.#after(this.#world.random.around(100), () => this.stop());
   }
 
   /** Writes a snapshot to the member's own disk, if it has one for that, and to etcd if it leads. */
   saveSnapshot(): void {
-    const { chance } = this.#world;
+    const { random } = this.#world;
     const index = this.appliedIndex;
     if (this.#snapshots !== undefined && this.#state === "running" && index > 0) {
       const { disk } = this.#snapshots;
       const payloads = [...this.#payloads];
-      this.#after(chance.around(chance.oneOf(1, 50, 3_000)), () => {
+      this.#after(random.around(random.oneOf(1, 50, 3_000)), () => {
         if (disk.isFull) return;
         const { needsEntry } = this.#world.settings;
         this.#step({ type: "snapshotWritten", file: disk.write(this.storeId ?? "", payloads), needsEntry });
@@ -386,7 +386,7 @@ export class SimulatedServer {
   }
 
   #manage(effect: EtcdEffect & { readonly type: "fetch" | "probe" | "keepFiles" | "snapshotWanted" }): void {
-    const { chance, disks } = this.#world;
+    const { random, disks } = this.#world;
     switch (effect.type) {
       case "fetch":
         this.#fetch(effect.copy);
@@ -395,7 +395,7 @@ export class SimulatedServer {
         const { probeId, copy, isThorough } = effect;
         this.#askedAtMs = this.#world.nowMs();
         this.#probed.add(`${copy.place.address} ${copy.digest}`);
-        this.#after(chance.around(isThorough ? chance.oneOf(2, 200) : 2), () => {
+        this.#after(random.around(isThorough ? random.oneOf(2, 200) : 2), () => {
           const isHeld = disks.reached(copy.place.address)?.holds(copy.digest, isThorough) === true;
           this.#step({ type: "probed", probeId, failure: isHeld ? undefined : "it does not confirm its snapshot" });
         });
@@ -406,7 +406,7 @@ export class SimulatedServer {
         disks.check();
         return;
       case "snapshotWanted":
-        this.#after(chance.around(100), () => {
+        this.#after(random.around(100), () => {
           if (this.#hasStarted) this.saveSnapshot();
         });
     }
@@ -490,8 +490,8 @@ export class SimulatedServer {
     const entry = this.#waiting.shift();
     this.#isApplying = entry !== undefined;
     if (entry === undefined) return;
-    const { chance, settings } = this.#world;
-    this.#after(chance.around(settings.applyMs), () => {
+    const { random, settings } = this.#world;
+    this.#after(random.around(settings.applyMs), () => {
       this.#truth.applied(this.memberId, entry, this.appliedIndex, this.#leadership);
       this.#payloads.push(text(entry.payload));
       this.#isApplying = this.#waiting.length > 0;
@@ -503,7 +503,7 @@ export class SimulatedServer {
   #restoreFile(file: SnapshotFile): void {
     check(!this.#isApplying && this.#waiting.length === 0, "shell", () => "a snapshot came before entries were taken");
     this.#isRestoring = true;
-    this.#after(this.#world.chance.around(20), () => {
+    this.#after(this.#world.random.around(20), () => {
       this.#isRestoring = false;
       const stored = this.#snapshots?.disk.files.get(file.digest);
       if (stored === undefined && this.lostFiles.has(file.digest)) {
@@ -519,10 +519,10 @@ export class SimulatedServer {
         () => `no entry follows the snapshot of entry ${file.index}, so its time is unknown`,
       );
       const isRotten = this.#snapshots?.disk.rottenAtMs.has(file.digest) === true;
-      if (isRotten || (this.#world.disks.mayLoseOne && this.#world.chance.happens(DAMAGE))) {
+      if (isRotten || (this.#world.disks.mayLoseOne && this.#world.random.happens(DAMAGE))) {
         this.#lose(file.digest);
         this.#step({ type: "readFailed", failure: "the file is damaged", isOwnDisk: false });
-      } else if (this.#world.chance.happens(SHORTAGE)) {
+      } else if (this.#world.random.happens(SHORTAGE)) {
         this.#step({ type: "readFailed", failure: "EMFILE", isOwnDisk: true });
       } else {
         this.#restored(stored.payloads, file.index);
@@ -532,11 +532,11 @@ export class SimulatedServer {
 
   /** Copies a file from another member's disk, which can fail at any time. */
   #fetch({ place, digest, index }: SnapshotCopy): void {
-    const { chance, disks } = this.#world;
-    this.#after(chance.around(chance.oneOf(5, 500, 2_000)), () => {
+    const { random, disks } = this.#world;
+    this.#after(random.around(random.oneOf(5, 500, 2_000)), () => {
       const file = disks.reached(place.address)?.holds(digest, true) && disks.of(place.address).files.get(digest);
       const disk = disks.of(this.memberId);
-      if (!file || chance.happens(0.2)) {
+      if (!file || random.happens(0.2)) {
         this.#healsTo = 0;
         this.#step({ type: "fetchFailed", failure: `${place.address} does not answer`, isOwnDisk: false });
       } else if (disk.isFull) {

@@ -3,8 +3,8 @@ import { StoreTransactions, snapshotOf } from "../../runtime/engine/etcd/store/s
 import { decodeIdentity, encodeEntry } from "../../runtime/engine/stored-records.ts";
 import type { Limits } from "../../runtime/limits.ts";
 import { limits } from "../../runtime/limits.ts";
-import { Chance } from "../shared/chance.ts";
 import { EventQueue } from "../shared/event-queue.ts";
+import { Random } from "../shared/random.ts";
 import { MemberDisks } from "./member-disks.ts";
 import { type Endpoint, type Link, ModelCluster, type ModelClusterOptions, type Roughness } from "./model-cluster.ts";
 import type { ModelDisk } from "./model-disk.ts";
@@ -45,7 +45,7 @@ export function runWorld(seed: number, trace?: (line: string) => void): WorldRes
 
 class World implements ServerWorld {
   readonly queue: EventQueue = new EventQueue();
-  readonly chance: Chance;
+  readonly random: Random;
   readonly cluster: ModelCluster;
   readonly settings: ServerWorld["settings"];
   readonly limits: Partial<Limits>;
@@ -72,37 +72,37 @@ class World implements ServerWorld {
   readonly #faultCounts: Record<string, number> = {};
 
   constructor(seed: number, trace: ((line: string) => void) | undefined) {
-    this.chance = new Chance(seed);
+    this.random = new Random(seed);
     this.trace = trace;
     this.#usesFollowers = seed % 4 === 3;
-    const { chance } = this;
+    const { random } = this;
     this.settings = {
-      electionTimeoutMs: chance.oneOf(400, 1_000),
-      barrier: chance.oneOf("write", "read"),
-      applyMs: chance.oneOf(0, 0.5, 5, 30),
+      electionTimeoutMs: random.oneOf(400, 1_000),
+      barrier: random.oneOf("write", "read"),
+      applyMs: random.oneOf(0, 0.5, 5, 30),
       needsEntry: seed % 3 > 0,
     };
     this.limits = {
-      etcdPageEntriesMax: chance.oneOf(2, 16, 1_024),
-      proposalBytesMax: chance.oneOf(1_000, 5_000, limits.proposalBytesMax),
+      etcdPageEntriesMax: random.oneOf(2, 16, 1_024),
+      proposalBytesMax: random.oneOf(1_000, 5_000, limits.proposalBytesMax),
       etcdStartTimeoutMs: 2_000,
       // The time for which the simulated shell waits for a chunk of a snapshot.
       etcdPatienceMs: 1_000,
-      etcdCutIntervalMs: chance.oneOf(20, 300),
+      etcdCutIntervalMs: random.oneOf(20, 300),
       etcdCopyRetryMs: 100,
       etcdFetchPatienceMs: 2_000,
     };
-    this.#keeping = chance.oneOf("etcd", "etcd", "members", "migration");
+    this.#keeping = random.oneOf("etcd", "etcd", "members", "migration");
     const etcd: ModelClusterOptions = {
-      version: chance.oneOf("3.4", "3.6"),
-      hasLearner: chance.happens(0.2),
-      roughness: roughnessOf(chance),
+      version: random.oneOf("3.4", "3.6"),
+      hasLearner: random.happens(0.2),
+      roughness: roughnessOf(random),
     };
     this.cluster = new ModelCluster(this, etcd, (keyValue) => this.#put(keyValue));
     this.#links = [0, 1, 2].map(() => this.cluster.endpoints.map(() => ({ isBlackholed: false, losesAnswers: false })));
-    const variety = chance.oneOf(0.2, 0.6);
-    this.#faults = faults.filter(({ rarity = 1 }) => chance.happens(variety / rarity));
-    this.#snapshotting = chance.oneOf(0.01, 0.1);
+    const variety = random.oneOf(0.2, 0.6);
+    this.#faults = faults.filter(({ rarity = 1 }) => random.happens(variety / rarity));
+    this.#snapshotting = random.oneOf(0.01, 0.1);
   }
 
   readonly nowMs = (): number => this.#nowMs;
@@ -123,10 +123,10 @@ class World implements ServerWorld {
   };
 
   run(): void {
-    for (const member of [0, 1, 2]) this.#after(this.chance.between(0, 500), () => this.#start(member));
+    for (const member of [0, 1, 2]) this.#after(this.random.between(0, 500), () => this.#start(member));
     this.#operate();
     this.#disturb();
-    this.#runUntil(this.chance.between(4_000, 12_000));
+    this.#runUntil(this.random.between(4_000, 12_000));
     this.#heal();
     this.#runUntil(this.#nowMs + HEALING_MS);
     const { lastIndex } = this.truthOf(this.#storeId);
@@ -151,7 +151,7 @@ class World implements ServerWorld {
   /** Without faults the invited member leads next, and the former leader after it. A withdrawn invitation changes nothing. */
   #checkMoves(): void {
     const first = this.#leader as SimulatedServer;
-    const second = this.chance.pick(this.#servers.filter((server) => server !== first));
+    const second = this.random.pick(this.#servers.filter((server) => server !== first));
     const expectLeader = (expected: SimulatedServer) => {
       this.#runUntil(this.#nowMs + 1_000);
       check(!this.#servers.some(({ isInviting }) => isInviting), "hand-over", () => "an invitation does not end");
@@ -194,30 +194,30 @@ class World implements ServerWorld {
   /** Makes calls of clients in bursts, mostly to the leader and sometimes to others. */
   #operate(): void {
     if (this.#isQuiet) return;
-    const { chance } = this;
+    const { random } = this;
     const leader = this.#leader;
-    const server = chance.happens(0.2) ? chance.pickIfAny(this.#servers) : leader;
-    const count = chance.happens(0.1) ? 1 + chance.below(12) : 1;
+    const server = random.happens(0.2) ? random.pickIfAny(this.#servers) : leader;
+    const count = random.happens(0.1) ? 1 + random.below(12) : 1;
     for (let call = 0; call < count; call++) {
-      if (chance.happens(0.6)) server?.propose();
+      if (random.happens(0.6)) server?.propose();
       else server?.readBarrier();
     }
     if (this.#usesFollowers) {
-      chance.pickIfAny(this.#servers)?.readBarrier(true);
-      if (!this.#isHealing && chance.happens(0.02)) leader?.invite(`m${chance.below(3)}`, chance.oneOf(10, 1_000));
+      random.pickIfAny(this.#servers)?.readBarrier(true);
+      if (!this.#isHealing && random.happens(0.02)) leader?.invite(`m${random.below(3)}`, random.oneOf(10, 1_000));
     }
-    if (chance.happens(this.#snapshotting)) leader?.saveSnapshot();
-    if (this.#keeping !== "etcd" && chance.happens(this.#snapshotting)) chance.pickIfAny(this.#servers)?.saveSnapshot();
-    this.#after(chance.around(this.#isHealing ? 100 : 15), () => this.#operate());
+    if (random.happens(this.#snapshotting)) leader?.saveSnapshot();
+    if (this.#keeping !== "etcd" && random.happens(this.#snapshotting)) random.pickIfAny(this.#servers)?.saveSnapshot();
+    this.#after(random.around(this.#isHealing ? 100 : 15), () => this.#operate());
   }
 
   #disturb(): void {
-    const fault = this.chance.pickIfAny(this.#faults);
+    const fault = this.random.pickIfAny(this.#faults);
     if (this.#isQuiet || fault === undefined) return;
     this.#count(fault.name);
     this.trace?.(`${this.#nowMs.toFixed(1)} ${fault.name}`);
     fault.strike(this.#target());
-    this.#after(this.chance.around(400), () => {
+    this.#after(this.random.around(400), () => {
       if (!this.#isHealing) this.#disturb();
     });
   }
@@ -225,15 +225,15 @@ class World implements ServerWorld {
   #isHealing = false;
 
   #target(): FaultTarget {
-    const { chance, cluster } = this;
-    const member = chance.below(3);
+    const { random, cluster } = this;
+    const member = random.below(3);
     const leading = this.#servers.find(({ leadership }) => leadership.role === "leader");
     return {
-      chance,
+      random,
       cluster,
-      server: (chance.happens(0.5) ? leading : undefined) ?? this.#serverOf.get(member),
-      endpoint: chance.pickIfAny(cluster.endpoints) as Endpoint,
-      link: this.#links[member]?.[chance.below(cluster.endpoints.length)] ?? {
+      server: (random.happens(0.5) ? leading : undefined) ?? this.#serverOf.get(member),
+      endpoint: random.pickIfAny(cluster.endpoints) as Endpoint,
+      link: this.#links[member]?.[random.below(cluster.endpoints.length)] ?? {
         isBlackholed: false,
         losesAnswers: false,
       },
@@ -276,7 +276,7 @@ class World implements ServerWorld {
       const waitedMs = this.#nowMs - Math.max(waitsSinceMs, server.answeredAtMs);
       check(waitedMs < START_MAX_MS, "start ends", () => `${memberId} waits for etcd, and neither serves nor ends`);
       if (server.isAlive) this.#after(200, restart);
-      else this.#after(this.#isHealing ? 50 : this.chance.around(500), () => this.#start(member));
+      else this.#after(this.#isHealing ? 50 : this.random.around(500), () => this.#start(member));
     };
     restart();
   }
@@ -294,7 +294,7 @@ class World implements ServerWorld {
     if (this.#keeping === "members") return { disk, inEtcd: false, ...this.#refusalOf(member) };
     const hasCut = snapshotOf(this.cluster.store.get(keys.snapshot)).cut !== undefined;
     if (!hasCut && this.#nowMs < 1_500) return undefined;
-    return { disk, inEtcd: this.#nowMs < 3_000 ? undefined : this.chance.oneOf(undefined, false, false, true) };
+    return { disk, inEtcd: this.#nowMs < 3_000 ? undefined : this.random.oneOf(undefined, false, false, true) };
   }
 
   /** Every second process that has ended counts as one that could not apply its next entry. */
@@ -307,17 +307,17 @@ class World implements ServerWorld {
 
   /** Empties etcd. The next store may be longer, and have later revisions, than the old one. */
   #replaceStore(): void {
-    const { chance, cluster } = this;
+    const { random, cluster } = this;
     const { revision } = cluster.store;
     const { lastIndex } = this.truthOf(this.#storeId);
     this.#storeId = "";
     const store = cluster.newStore((keyValue) => this.#put(keyValue));
-    if (chance.happens(0.7)) {
-      const storeId = `99999999-0000-4000-8000-${Math.floor(chance.next() * 1e12)
+    if (random.happens(0.7)) {
+      const storeId = `99999999-0000-4000-8000-${Math.floor(random.next() * 1e12)
         .toString()
         .padStart(12, "0")}`;
       store.transact(transactions.create(storeId));
-      store.skipTo(revision + chance.below(3) - 1);
+      store.skipTo(revision + random.below(3) - 1);
       const grounds = { storeId, term: 0, heartbeatRevision: 0, head: 0 };
       const term = store.transact(transactions.claim(grounds, { memberId: "stranger", claim: 1 }));
       if (term === "noSpace") return;
@@ -367,7 +367,7 @@ class World implements ServerWorld {
 
 /** The objects that a fault affects. */
 interface FaultTarget {
-  readonly chance: Chance;
+  readonly random: Random;
   readonly cluster: ModelCluster;
   readonly server: SimulatedServer | undefined;
   readonly endpoint: ModelCluster["endpoints"][number];
@@ -389,18 +389,18 @@ interface Fault {
 const faults: readonly Fault[] = [
   {
     name: "pause",
-    strike: ({ server, chance, after }) => {
+    strike: ({ server, random, after }) => {
       server?.pause();
-      after(chance.around(chance.oneOf(100, 1_500, 4_000)), () => server?.resume());
+      after(random.around(random.oneOf(100, 1_500, 4_000)), () => server?.resume());
     },
   },
   { name: "crash", strike: ({ server }) => server?.crash() },
-  { name: "stop", strike: ({ server, chance }) => (chance.happens(0.5) ? server?.stop() : server?.handOver()) },
+  { name: "stop", strike: ({ server, random }) => (random.happens(0.5) ? server?.stop() : server?.handOver()) },
   {
     name: "etcd member dies",
-    strike: ({ endpoint, cluster, chance, after }) => {
+    strike: ({ endpoint, cluster, random, after }) => {
       cluster.kill(endpoint);
-      after(chance.around(800), () => {
+      after(random.around(800), () => {
         endpoint.isDown = false;
         cluster.show(endpoint);
       });
@@ -409,16 +409,16 @@ const faults: readonly Fault[] = [
   {
     name: "etcd is away",
     rarity: 3,
-    strike: ({ cluster, chance, after }) => {
+    strike: ({ cluster, random, after }) => {
       for (const endpoint of cluster.endpoints) cluster.kill(endpoint);
-      after(chance.around(2_000), () => cluster.heal());
+      after(random.around(2_000), () => cluster.heal());
     },
   },
   {
     name: "etcd member is isolated",
-    strike: ({ endpoint, cluster, chance, after }) => {
+    strike: ({ endpoint, cluster, random, after }) => {
       cluster.isolate(endpoint);
-      after(chance.around(chance.oneOf(1_000, 5_000)), () => {
+      after(random.around(random.oneOf(1_000, 5_000)), () => {
         endpoint.isIsolated = false;
         cluster.show(endpoint);
       });
@@ -426,18 +426,18 @@ const faults: readonly Fault[] = [
   },
   {
     name: "blackhole",
-    strike: ({ link, chance, after }) => {
+    strike: ({ link, random, after }) => {
       link.isBlackholed = true;
-      after(chance.around(1_500), () => {
+      after(random.around(1_500), () => {
         link.isBlackholed = false;
       });
     },
   },
   {
     name: "answers are lost",
-    strike: ({ link, chance, after }) => {
+    strike: ({ link, random, after }) => {
       link.losesAnswers = true;
-      after(chance.around(1_500), () => {
+      after(random.around(1_500), () => {
         link.losesAnswers = false;
       });
     },
@@ -446,13 +446,13 @@ const faults: readonly Fault[] = [
   {
     name: "no space",
     rarity: 3,
-    strike: ({ cluster, chance, after }) => {
+    strike: ({ cluster, random, after }) => {
       const { store } = cluster;
       store.space = "crossing";
-      after(chance.around(5), () => {
+      after(random.around(5), () => {
         if (store.space === "crossing") store.space = "full";
       });
-      after(chance.around(1_000), () => {
+      after(random.around(1_000), () => {
         store.space = "free";
       });
     },
@@ -461,11 +461,11 @@ const faults: readonly Fault[] = [
   { name: "a file is damaged", strike: ({ damageFile }) => damageFile() },
   {
     name: "a disk is full",
-    strike: ({ disk, loseDisk, chance, after }) => {
+    strike: ({ disk, loseDisk, random, after }) => {
       if (disk.isFull) return;
       disk.isFull = true;
       loseDisk();
-      after(chance.around(8_000), () => {
+      after(random.around(8_000), () => {
         disk.isFull = false;
       });
     },
@@ -480,13 +480,13 @@ const faults: readonly Fault[] = [
   },
 ];
 
-function roughnessOf(chance: Chance): Roughness {
+function roughnessOf(random: Random): Roughness {
   return {
-    delayMs: chance.oneOf(0.5, 2, 10),
-    straggling: chance.oneOf(0, 0.01, 0.05),
-    loss: chance.oneOf(0, 0.01, 0.05),
-    lateness: chance.oneOf(0, 0.01, 0.05),
-    breaking: chance.oneOf(0, 0.02, 0.1),
+    delayMs: random.oneOf(0.5, 2, 10),
+    straggling: random.oneOf(0, 0.01, 0.05),
+    loss: random.oneOf(0, 0.01, 0.05),
+    lateness: random.oneOf(0, 0.01, 0.05),
+    breaking: random.oneOf(0, 0.02, 0.1),
   };
 }
 

@@ -1,4 +1,4 @@
-import type { Chance } from "../shared/chance.ts";
+import type { Random } from "../shared/random.ts";
 
 /** The inputs of a target that are worth changing. */
 export class Corpus {
@@ -17,15 +17,15 @@ export class Corpus {
   }
 
   /** Chooses two entries, and returns the one that was used less often, so that new entries get their turn. */
-  choose(chance: Chance): Uint8Array {
-    const one = chance.pick(this.#entries);
-    const other = chance.pick(this.#entries);
+  choose(random: Random): Uint8Array {
+    const one = random.pick(this.#entries);
+    const other = random.pick(this.#entries);
     const chosen = other.chosen < one.chosen ? other : one;
     chosen.chosen += 1;
     return chosen.input;
   }
 
-  any(chance: Chance): Uint8Array {
-    return chance.pick(this.#entries).input;
+  any(random: Random): Uint8Array {
+    return random.pick(this.#entries).input;
   }
 }

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Child } from "../../test/support/child-process.ts";
-import { Chance } from "../shared/chance.ts";
+import { Random } from "../shared/random.ts";
 import { Work } from "./coverage.ts";
 import { Fuzzer } from "./fuzzer.ts";
 import { hex } from "./hex.ts";
@@ -128,11 +128,11 @@ describe("the fuzzer finds", () => {
 });
 
 test("no input grows without bound", () => {
-  const chance = new Chance(1);
+  const random = new Random(1);
   const sources = { dictionary: [Uint8Array.of(1, 2)], other: () => new Uint8Array(6_000) };
   let input: Uint8Array = new Uint8Array(6_000);
   for (let count = 0; count < 500; count++) {
-    input = mutated(input, sources, chance);
+    input = mutated(input, sources, random);
     expect(input.length).toBeLessThanOrEqual(INPUT_BYTES_MAX);
   }
 });

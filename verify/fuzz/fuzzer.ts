@@ -1,4 +1,4 @@
-import { Chance, seedFor } from "../shared/chance.ts";
+import { Random, seedFor } from "../shared/random.ts";
 import { Corpus } from "./corpus.ts";
 import { anyCount, Coverage } from "./coverage.ts";
 import { type Attack, chooseAttack, examineAttack } from "./hostile.ts";
@@ -29,7 +29,7 @@ export class Fuzzer {
   readonly corpus: Corpus = new Corpus();
   readonly findings: Finding[] = [];
   executions = 0;
-  readonly #chance: Chance;
+  readonly #random: Random;
   readonly #known = new Set<string>();
 
   /** `kept` has the stored inputs of earlier runs. */
@@ -37,7 +37,7 @@ export class Fuzzer {
     this.target = target;
     this.coverage = new Coverage(target.modules);
     this.attackCoverage = new Coverage(target.modules);
-    this.#chance = new Chance(seedFor(seed, target.name));
+    this.#random = new Random(seedFor(seed, target.name));
     // These inputs stay as they are, because trimming them would take about as long as a short run.
     for (const input of [...target.seeds, ...kept]) this.#try(input, false);
     if (this.corpus.size === 0) this.corpus.add(new Uint8Array());
@@ -48,8 +48,8 @@ export class Fuzzer {
    * takes many executions, so it pays only in a long run.
    */
   step(trims = true): void {
-    const sources = { dictionary: this.target.dictionary, other: () => this.corpus.any(this.#chance) };
-    const decoded = this.#try(mutated(this.corpus.choose(this.#chance), sources, this.#chance), trims);
+    const sources = { dictionary: this.target.dictionary, other: () => this.corpus.any(this.#random) };
+    const decoded = this.#try(mutated(this.corpus.choose(this.#random), sources, this.#random), trims);
     if (decoded !== undefined) this.#attack(decoded.frame, decoded.decoded);
   }
 
@@ -90,7 +90,7 @@ export class Fuzzer {
   #attack(frame: Uint8Array, decoded: Decoded): void {
     if ("examine" in this.target) return;
     this.executions += 1;
-    const attack = chooseAttack(decoded.message, this.#chance);
+    const attack = chooseAttack(decoded.message, this.#random);
     this.attackCoverage.clear();
     try {
       examineAttack(this.target, decoded, attack);

@@ -1,4 +1,4 @@
-import type { Chance } from "../shared/chance.ts";
+import type { Random } from "../shared/random.ts";
 import {
   attempt,
   isSameError,
@@ -93,16 +93,16 @@ export function isHostileName(name: string): boolean {
 }
 
 /** Chooses a value at any depth of the message, and its hostile replacement. */
-export function chooseAttack(message: unknown, chance: Chance): Attack {
+export function chooseAttack(message: unknown, random: Random): Attack {
   const at: (string | number)[] = [];
-  for (let value = message; isContainer(value) && !chance.oneIn(6); ) {
+  for (let value = message; isContainer(value) && !random.oneIn(6); ) {
     const keys = Object.keys(value);
     if (keys.length === 0) break;
-    const key = chance.pick(keys);
+    const key = random.pick(keys);
     at.push(Array.isArray(value) ? Number(key) : key);
     value = Reflect.get(value, key);
   }
-  return { at, value: chance.pick(hostileNames) };
+  return { at, value: random.pick(hostileNames) };
 }
 
 /**

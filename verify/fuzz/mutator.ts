@@ -1,4 +1,4 @@
-import type { Chance } from "../shared/chance.ts";
+import type { Random } from "../shared/random.ts";
 
 /** The sources for changes, besides random numbers. */
 export interface MutationSources {
@@ -13,16 +13,16 @@ export interface MutationSources {
 export const INPUT_BYTES_MAX = 8_192;
 
 /** Returns a copy of `input` with one to sixteen changes. */
-export function mutated(input: Uint8Array, sources: MutationSources, chance: Chance): Uint8Array {
+export function mutated(input: Uint8Array, sources: MutationSources, random: Random): Uint8Array {
   let result: Uint8Array = input.slice();
-  for (let count = 1 << chance.below(5); count > 0; count--) {
-    result = chance.pick(mutations)(result, sources, chance);
+  for (let count = 1 << random.below(5); count > 0; count--) {
+    result = random.pick(mutations)(result, sources, random);
     if (result.length > INPUT_BYTES_MAX) result = result.slice(0, INPUT_BYTES_MAX);
   }
   return result;
 }
 
-type Mutation = (input: Uint8Array, sources: MutationSources, chance: Chance) => Uint8Array;
+type Mutation = (input: Uint8Array, sources: MutationSources, random: Random) => Uint8Array;
 
 /** Some mutations are listed twice because they are the most effective. */
 const mutations: readonly Mutation[] = [
@@ -45,60 +45,60 @@ const mutations: readonly Mutation[] = [
   overwritePiece,
 ];
 
-function flipBit(input: Uint8Array, _: MutationSources, chance: Chance): Uint8Array {
-  const at = chance.below(input.length);
-  if (at < input.length) input[at] = (input[at] as number) ^ (1 << chance.below(8));
+function flipBit(input: Uint8Array, _: MutationSources, random: Random): Uint8Array {
+  const at = random.below(input.length);
+  if (at < input.length) input[at] = (input[at] as number) ^ (1 << random.below(8));
   return input;
 }
 
-function setByte(input: Uint8Array, _: MutationSources, chance: Chance): Uint8Array {
-  const at = chance.below(input.length);
-  if (at < input.length) input[at] = chance.oneIn(2) ? chance.below(256) : chance.pick(notableBytes);
+function setByte(input: Uint8Array, _: MutationSources, random: Random): Uint8Array {
+  const at = random.below(input.length);
+  if (at < input.length) input[at] = random.oneIn(2) ? random.below(256) : random.pick(notableBytes);
   return input;
 }
 
-function addToByte(input: Uint8Array, _: MutationSources, chance: Chance): Uint8Array {
-  const at = chance.below(input.length);
-  if (at < input.length) input[at] = (input[at] as number) + chance.wholeBetween(-16, 16);
+function addToByte(input: Uint8Array, _: MutationSources, random: Random): Uint8Array {
+  const at = random.below(input.length);
+  if (at < input.length) input[at] = (input[at] as number) + random.wholeBetween(-16, 16);
   return input;
 }
 
 /** Writes a number at the edge of a range, or near the number of remaining bytes. */
-function setInteger(input: Uint8Array, _: MutationSources, chance: Chance): Uint8Array {
-  const width = chance.pick(widths);
-  const at = chance.below(input.length - width + 1);
+function setInteger(input: Uint8Array, _: MutationSources, random: Random): Uint8Array {
+  const width = random.pick(widths);
+  const at = random.below(input.length - width + 1);
   if (at + width > input.length) return input;
-  const left = BigInt(input.length - at - width + chance.wholeBetween(-2, 2));
-  putInteger(input, at, width, chance.oneIn(3) ? left : chance.pick(notableIntegers), chance.oneIn(2));
+  const left = BigInt(input.length - at - width + random.wholeBetween(-2, 2));
+  putInteger(input, at, width, random.oneIn(3) ? left : random.pick(notableIntegers), random.oneIn(2));
   return input;
 }
 
 /** Changes a number slightly, and adds or removes bytes after it, because it may be their length or count. */
-function changeLength(input: Uint8Array, { dictionary }: MutationSources, chance: Chance): Uint8Array {
-  const width = chance.pick(widths);
-  const at = chance.below(input.length - width + 1);
+function changeLength(input: Uint8Array, { dictionary }: MutationSources, random: Random): Uint8Array {
+  const width = random.pick(widths);
+  const at = random.below(input.length - width + 1);
   if (at + width > input.length) return input;
-  const isLittle = chance.oneIn(2);
-  const delta = chance.oneIn(8) ? chance.wholeBetween(1, 400) : chance.wholeBetween(-8, 8);
+  const isLittle = random.oneIn(2);
+  const delta = random.oneIn(8) ? random.wholeBetween(1, 400) : random.wholeBetween(-8, 8);
   putInteger(input, at, width, getInteger(input, at, width, isLittle) + BigInt(delta), isLittle);
-  const from = chance.oneIn(2) ? at + width : chance.wholeBetween(at + width, input.length);
+  const from = random.oneIn(2) ? at + width : random.wholeBetween(at + width, input.length);
   if (delta < 0) return joined(input.subarray(0, from), input.subarray(Math.min(input.length, from - delta)));
-  const piece = chance.pick([
-    chance.bytes(delta),
-    Uint8Array.of(chance.wholeBetween(0x20, 0x7e)),
-    chance.pick(dictionary),
+  const piece = random.pick([
+    random.bytes(delta),
+    Uint8Array.of(random.wholeBetween(0x20, 0x7e)),
+    random.pick(dictionary),
   ]);
   return joined(input.subarray(0, from), repeated(piece, delta), input.subarray(from));
 }
 
-function removeBlock(input: Uint8Array, _: MutationSources, chance: Chance): Uint8Array {
-  const [start, end] = block(input, chance);
+function removeBlock(input: Uint8Array, _: MutationSources, random: Random): Uint8Array {
+  const [start, end] = block(input, random);
   return joined(input.subarray(0, start), input.subarray(end));
 }
 
-function repeatBlock(input: Uint8Array, _: MutationSources, chance: Chance): Uint8Array {
-  const [start, end] = block(input, chance);
-  const times = chance.oneIn(16) ? chance.wholeBetween(2, 130) : 1;
+function repeatBlock(input: Uint8Array, _: MutationSources, random: Random): Uint8Array {
+  const [start, end] = block(input, random);
+  const times = random.oneIn(16) ? random.wholeBetween(2, 130) : 1;
   return joined(
     input.subarray(0, end),
     repeated(input.subarray(start, end), times * (end - start)),
@@ -106,54 +106,54 @@ function repeatBlock(input: Uint8Array, _: MutationSources, chance: Chance): Uin
   );
 }
 
-function insertBytes(input: Uint8Array, _: MutationSources, chance: Chance): Uint8Array {
-  const at = chance.wholeBetween(0, input.length);
-  const inserted = chance.oneIn(2)
-    ? chance.bytes(chance.wholeBetween(1, 8))
-    : new Uint8Array(chance.wholeBetween(1, 40)).fill(chance.below(256));
+function insertBytes(input: Uint8Array, _: MutationSources, random: Random): Uint8Array {
+  const at = random.wholeBetween(0, input.length);
+  const inserted = random.oneIn(2)
+    ? random.bytes(random.wholeBetween(1, 8))
+    : new Uint8Array(random.wholeBetween(1, 40)).fill(random.below(256));
   return joined(input.subarray(0, at), inserted, input.subarray(at));
 }
 
-function copyBlock(input: Uint8Array, _: MutationSources, chance: Chance): Uint8Array {
-  const [start, end] = block(input, chance);
-  input.copyWithin(chance.below(input.length), start, end);
+function copyBlock(input: Uint8Array, _: MutationSources, random: Random): Uint8Array {
+  const [start, end] = block(input, random);
+  input.copyWithin(random.below(input.length), start, end);
   return input;
 }
 
 /** Inserts a block of another input. */
-function splice(input: Uint8Array, { other }: MutationSources, chance: Chance): Uint8Array {
+function splice(input: Uint8Array, { other }: MutationSources, random: Random): Uint8Array {
   const source = other();
-  const [start, end] = block(source, chance);
-  const at = chance.wholeBetween(0, input.length);
+  const [start, end] = block(source, random);
+  const at = random.wholeBetween(0, input.length);
   return joined(input.subarray(0, at), source.subarray(start, end), input.subarray(at));
 }
 
 /** Combines the beginning of this input and the end of another one. */
-function crossOver(input: Uint8Array, { other }: MutationSources, chance: Chance): Uint8Array {
+function crossOver(input: Uint8Array, { other }: MutationSources, random: Random): Uint8Array {
   const source = other();
   return joined(
-    input.subarray(0, chance.wholeBetween(0, input.length)),
-    source.subarray(chance.wholeBetween(0, source.length)),
+    input.subarray(0, random.wholeBetween(0, input.length)),
+    source.subarray(random.wholeBetween(0, source.length)),
   );
 }
 
-function insertPiece(input: Uint8Array, { dictionary }: MutationSources, chance: Chance): Uint8Array {
-  const at = chance.wholeBetween(0, input.length);
-  return joined(input.subarray(0, at), chance.pick(dictionary), input.subarray(at));
+function insertPiece(input: Uint8Array, { dictionary }: MutationSources, random: Random): Uint8Array {
+  const at = random.wholeBetween(0, input.length);
+  return joined(input.subarray(0, at), random.pick(dictionary), input.subarray(at));
 }
 
 /** Half of the time the piece goes to the start, where most pieces of a dictionary belong. */
-function overwritePiece(input: Uint8Array, { dictionary }: MutationSources, chance: Chance): Uint8Array {
-  const piece = chance.pick(dictionary);
-  const at = chance.oneIn(2) ? 0 : chance.wholeBetween(0, input.length);
+function overwritePiece(input: Uint8Array, { dictionary }: MutationSources, random: Random): Uint8Array {
+  const piece = random.pick(dictionary);
+  const at = random.oneIn(2) ? 0 : random.wholeBetween(0, input.length);
   return joined(input.subarray(0, at), piece, input.subarray(Math.min(input.length, at + piece.length)));
 }
 
 /** The start and end of a block, which is usually short. */
-function block(input: Uint8Array, chance: Chance): readonly [number, number] {
-  const start = chance.below(input.length);
+function block(input: Uint8Array, random: Random): readonly [number, number] {
+  const start = random.below(input.length);
   const most = input.length - start;
-  return [start, start + Math.min(most, chance.wholeBetween(1, chance.oneIn(3) ? Math.max(1, most) : 12))];
+  return [start, start + Math.min(most, random.wholeBetween(1, random.oneIn(3) ? Math.max(1, most) : 12))];
 }
 
 function joined(...parts: readonly Uint8Array[]): Uint8Array {

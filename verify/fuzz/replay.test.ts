@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, test } from "vitest";
 import { anySeed } from "../../test/support/seed.ts";
-import { Chance } from "../shared/chance.ts";
+import { Random } from "../shared/random.ts";
 import { Work } from "./coverage.ts";
 import { findingFiles, readCorpus, readFinding } from "./files.ts";
 import { examined, Fuzzer } from "./fuzzer.ts";
@@ -30,10 +30,10 @@ describe.each(targets)("$name", (target) => {
   });
 
   test("keeps them when a value of a message is replaced", () => {
-    const chance = new Chance(inputs.length);
+    const random = new Random(inputs.length);
     const broken = inputs.flatMap((input) => {
       const decoded = decodedOrRefused(() => target.decode(input));
-      const attack = chooseAttack(decoded?.message, chance);
+      const attack = chooseAttack(decoded?.message, random);
       const error = decoded && examined(target, input, attack);
       return error === undefined ? [] : [`${hex(input)}, ${attack.value}: ${error.message}`];
     });

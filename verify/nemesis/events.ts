@@ -1,6 +1,6 @@
 import type { EtcdProcess } from "../../examples/cluster/etcd-process.ts";
 import type { TcpProxy } from "../../test/support/proxy.ts";
-import type { Chance } from "../shared/chance.ts";
+import type { Random } from "../shared/random.ts";
 import type { Arena } from "./arena.ts";
 import type { EtcdCluster } from "./etcd-cluster.ts";
 import type { EventKind } from "./history.ts";
@@ -23,7 +23,7 @@ export interface Event {
 export interface EventContext {
   readonly world: World;
   readonly arena: Arena;
-  readonly chance: Chance;
+  readonly random: Random;
   /** Waits for a random time between two limits. */
   last(minMs: number, maxMs: number): Promise<void>;
   /** Marks the moment from which the event's effect on clients is measured, and logs what it has hit. */
@@ -37,16 +37,16 @@ type Choice<Victim> = (context: EventContext) => Promise<readonly Victim[]>;
 
 const leader: Choice<Server> = async ({ arena }) => [await arena.leader()];
 const everyServer: Choice<Server> = async ({ arena }) => arena.servers;
-const follower: Choice<Server> = async ({ arena, chance }) => {
+const follower: Choice<Server> = async ({ arena, random }) => {
   const leading = await arena.leader();
-  return [chance.pick(arena.servers.filter((server) => server !== leading))];
+  return [random.pick(arena.servers.filter((server) => server !== leading))];
 };
 const etcdLeader: Choice<EtcdProcess> = async ({ arena }) => [
   await arena.until("a member of etcd leads", () => etcdOf(arena).leader()),
 ];
 const etcdFollower: Choice<EtcdProcess> = async (context) => {
   const [leading] = await etcdLeader(context);
-  return [context.chance.pick(etcdOf(context.arena).members.filter((member) => member !== leading))];
+  return [context.random.pick(etcdOf(context.arena).members.filter((member) => member !== leading))];
 };
 const etcdMajority: Choice<EtcdProcess> = async (context) => {
   const [spared] = await etcdFollower(context);
@@ -119,9 +119,9 @@ function pause(choice: Choice<Server | EtcdProcess>): Run {
 /** The old leader keeps some of its callers, and then acts without knowing of its successor. */
 function twoLeaders(isPaused: boolean): Run {
   return async (context) => {
-    const { arena, chance, last } = context;
+    const { arena, random, last } = context;
     const [old] = (await struck(context, leader)) as [Server];
-    const refused = [old.links.members, chance.pick(old.links.clients)];
+    const refused = [old.links.members, random.pick(old.links.clients)];
     if (isPaused) old.pause();
     else for (const link of old.links.etcd) link.set("blackhole");
     for (const link of refused) link.set("refuse");
@@ -149,9 +149,9 @@ async function moveLeadership(context: EventContext): Promise<void> {
 }
 
 /** The service follows a step of seconds, and must not follow one of an hour. */
-async function stepClock({ arena, chance, last, strikes }: EventContext): Promise<void> {
-  const offsetMs = chance.oneOf(1, -1) * chance.oneOf(chance.wholeBetween(1_000, 8_000), 3_600_000);
-  const servers = chance.oneIn(2) ? arena.servers : [await arena.leader()];
+async function stepClock({ arena, random, last, strikes }: EventContext): Promise<void> {
+  const offsetMs = random.oneOf(1, -1) * random.oneOf(random.wholeBetween(1_000, 8_000), 3_600_000);
+  const servers = random.oneIn(2) ? arena.servers : [await arena.leader()];
   strikes(`${namesOf(servers)} by ${offsetMs} ms`);
   for (const server of servers) server.order({ type: "setClock", offsetMs });
   await last(1_000, 5_000);
@@ -171,7 +171,7 @@ function isolateEtcd(choice: Choice<EtcdProcess>): Run {
   return async (context) => {
     for (const { name } of await struck(context, choice)) etcdOf(context.arena).isolate(name);
     await context.last(1_000, 5_000);
-    etcdOf(context.arena).heal(context.chance.oneIn(2));
+    etcdOf(context.arena).heal(context.random.oneIn(2));
   };
 }
 
@@ -183,17 +183,17 @@ function breakLinks(
   share = 1,
 ): Run {
   return async (context) => {
-    const links = (await struck(context, choice)).flatMap(linksOf).filter(() => context.chance.happens(share));
+    const links = (await struck(context, choice)).flatMap(linksOf).filter(() => context.random.happens(share));
     for (const link of links) link.set(mode);
     await context.last(500, 5_000);
-    if (mode === "hold responses" || context.chance.oneIn(2)) for (const link of links) link.cut();
+    if (mode === "hold responses" || context.random.oneIn(2)) for (const link of links) link.cut();
     for (const link of links) link.set("pass");
   };
 }
 
 function cut(linksOf: (server: Server) => readonly TcpProxy[]): Run {
-  return async ({ arena, chance, last }) => {
-    for (let times = chance.wholeBetween(1, 4); times > 0; times--) {
+  return async ({ arena, random, last }) => {
+    for (let times = random.wholeBetween(1, 4); times > 0; times--) {
       for (const link of arena.servers.flatMap(linksOf)) link.cut();
       await last(20, 300);
     }

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { Chance } from "../shared/chance.ts";
+import { Random } from "../shared/random.ts";
 import type { Event } from "./events.ts";
 import { now } from "./history.ts";
 import type { World } from "./world.ts";
@@ -8,7 +8,7 @@ import type { World } from "./world.ts";
 export class Nemesis {
   readonly #world: World;
   readonly #events: readonly Event[];
-  readonly #chance: Chance;
+  readonly #random: Random;
   readonly #say: (line: string) => void;
   /** The events that this round still lacks. */
   #round: Event[] = [];
@@ -16,7 +16,7 @@ export class Nemesis {
   constructor(world: World, events: readonly Event[], seed: number, say: (line: string) => void) {
     this.#world = world;
     this.#events = events.flatMap((event) => Array.from({ length: event.times ?? 1 }, () => event));
-    this.#chance = new Chance(seed);
+    this.#random = new Random(seed);
     this.#say = say;
   }
 
@@ -29,9 +29,9 @@ export class Nemesis {
       const sparesServers = this.#world.profile.isSoak && now() > start + (seconds ?? 0) * 250;
       const fits = (event: Event) => !sparesServers || event.keepsServers === true;
       if (!this.#round.some(fits)) this.#round = [...this.#events];
-      await delay(this.#chance.wholeBetween(600, sparesServers ? 10_000 : 2_000));
+      await delay(this.#random.wholeBetween(600, sparesServers ? 10_000 : 2_000));
       const first = this.#take(fits);
-      const isDouble = first?.kind === "fault" && this.#chance.oneIn(5);
+      const isDouble = first?.kind === "fault" && this.#random.oneIn(5);
       const second = isDouble ? this.#take((event) => fits(event) && event.kind === "fault") : undefined;
       const events = [first, second].filter((event) => event !== undefined);
       await Promise.all(events.map((event) => this.#strike(event, second === undefined)));
@@ -41,7 +41,7 @@ export class Nemesis {
   }
 
   #take(fits: (event: Event) => boolean): Event | undefined {
-    const event = this.#chance.pickIfAny(this.#round.filter(fits));
+    const event = this.#random.pickIfAny(this.#round.filter(fits));
     if (event !== undefined) this.#round.splice(this.#round.indexOf(event), 1);
     return event;
   }
@@ -50,21 +50,21 @@ export class Nemesis {
     const world = this.#world;
     const { name, kind } = event;
     // An event draws as often as its timing demands, which must not change the order of later events.
-    const chance = new Chance(this.#chance.below(2 ** 30));
+    const random = new Random(this.#random.below(2 ** 30));
     const span = { name, kind, from: now(), to: Number.POSITIVE_INFINITY, isAlone };
     world.history.events.push(span);
     this.#say(isAlone ? name : `+ ${name}`);
     await event.run({
       world,
       arena: world.arena,
-      chance,
-      last: (minMs, maxMs) => delay(chance.wholeBetween(minMs, maxMs)),
+      random,
+      last: (minMs, maxMs) => delay(random.wholeBetween(minMs, maxMs)),
       strikes: (what) => {
         span.from = now();
         this.#say(`    ${what}`);
       },
       another: async (...kinds) => {
-        const other = this.#chance.pickIfAny(this.#events.filter((candidate) => kinds.includes(candidate.kind)));
+        const other = this.#random.pickIfAny(this.#events.filter((candidate) => kinds.includes(candidate.kind)));
         if (other === undefined) return;
         span.isAlone = false;
         await this.#strike(other, false);

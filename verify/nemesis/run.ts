@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Chance } from "../shared/chance.ts";
+import { Random } from "../shared/random.ts";
 import { Arena } from "./arena.ts";
 import { chooseCode } from "./code-under-test.ts";
 import { EtcdCluster } from "./etcd-cluster.ts";
@@ -44,7 +44,7 @@ export async function run(engine: "lmdb" | "etcd", directory: string, options: R
     await using etcd =
       engine === "etcd" ? await EtcdCluster.start(["a", "b", "c"], join(directory, "etcd")) : undefined;
     await using arena = await Arena.start({ directory, etcd, keepsSnapshots: seed % 2 === 0, patienceMs, trouble });
-    const world = new World(arena, history, options, new Chance(seed + 1));
+    const world = new World(arena, history, options, new Random(seed + 1));
     try {
       await arena.recover();
       for (const { feature, seen } of parts) await feature.start(world, seen);

@@ -1,7 +1,7 @@
 /** Clients that come and go, and use their sessions up to the limits and beyond: `visitors.child.ts SETTINGS`. */
 import { setTimeout as delay } from "node:timers/promises";
 import { type CallOptions, connect, limits } from "hawser/client";
-import { Chance } from "../shared/chance.ts";
+import { Random } from "../shared/random.ts";
 import type { VisitorMessage, VisitorOrder, VisitorSettings } from "./features/sessions.ts";
 import { clientCodec } from "./generated/new/codec.ts";
 import { now } from "./history.ts";
@@ -9,7 +9,7 @@ import { memoryUse } from "./memory-use.ts";
 import { failureOf, type WorldClient } from "./world.ts";
 
 const { members, seed, slots, isSoak, leaseMs, patienceMs }: VisitorSettings = JSON.parse(process.argv[2] ?? "");
-const chance = new Chance(seed);
+const random = new Random(seed);
 /** The age of each open call, in seconds in which this process has run. */
 const openCalls = new Set<{ seconds: number }>();
 let isStopped = false;
@@ -80,7 +80,7 @@ class Visit {
 
   /** Compares the service's tally with the answers, waits for all notices, and tells the nemesis. */
   async report(act: string): Promise<void> {
-    const fillingBytes = isSoak && chance.oneIn(50) ? chance.below(limits.payloadBytesMax - 64) : 0;
+    const fillingBytes = isSoak && random.oneIn(50) ? random.below(limits.payloadBytesMax - 64) : 0;
     const tally = await watched(this.client.query({ type: "OwnTally", fillingBytes })).catch(
       (error) => void this.failed(error),
     );
@@ -127,11 +127,11 @@ interface Act {
 }
 
 const acts: Readonly<Record<string, Act>> = {
-  idle: { weights: [30, 90], run: () => delay(chance.wholeBetween(500, 4_000)) },
-  few: { weights: [10, 90], run: (visit) => several(5, () => visit.count(chance.below(200))) },
+  idle: { weights: [30, 90], run: () => delay(random.wholeBetween(500, 4_000)) },
+  few: { weights: [10, 90], run: (visit) => several(5, () => visit.count(random.below(200))) },
   burst: { weights: [1, 36], run: (visit) => several(isSoak ? 1_000 : 100, () => visit.count(32)) },
-  notices: { weights: [6, 36], run: (visit) => visit.count(0, chance.wholeBetween(1, isSoak ? 300 : 20)) },
-  long: { weights: [0, 3], run: (visit) => visit.count(chance.wholeBetween(50_000, limits.payloadBytesMax - 64)) },
+  notices: { weights: [6, 36], run: (visit) => visit.count(0, random.wholeBetween(1, isSoak ? 300 : 20)) },
+  long: { weights: [0, 3], run: (visit) => visit.count(random.wholeBetween(50_000, limits.payloadBytesMax - 64)) },
   oversize: { weights: [1, 6], run: (visit) => visit.count(limits.payloadBytesMax, 0, {}, "ERR_PAYLOAD_TOO_LARGE") },
   throwing: { weights: [2, 18], run: (visit) => visit.count(0, THROWING_NOTICES, {}, "ERR_INVALID_REQUEST") },
   overfill: {
@@ -156,17 +156,17 @@ const acts: Readonly<Record<string, Act>> = {
     weights: [4, 24],
     run: (visit) =>
       several(isSoak ? 60 : 5, () => {
-        const ms = chance.wholeBetween(1, 40);
-        const options = chance.oneIn(2) ? { timeoutMs: ms } : { signal: AbortSignal.timeout(ms) };
-        return visit.count(chance.below(2_000), 0, options, "ERR_ABORTED");
+        const ms = random.wholeBetween(1, 40);
+        const options = random.oneIn(2) ? { timeoutMs: ms } : { signal: AbortSignal.timeout(ms) };
+        return visit.count(random.below(2_000), 0, options, "ERR_ABORTED");
       }),
   },
   slowReader: {
     weights: [0, 9],
     async run(visit) {
       visit.isReading = false;
-      await visit.count(0, limits.serverRequestsBufferedMax + chance.below(1_000));
-      await delay(chance.wholeBetween(500, 5_000));
+      await visit.count(0, limits.serverRequestsBufferedMax + random.below(1_000));
+      await delay(random.wholeBetween(500, 5_000));
       visit.isReading = true;
     },
   },
@@ -175,9 +175,9 @@ const acts: Readonly<Record<string, Act>> = {
     weights: [4, 24],
     async run(visit) {
       const calls = several(5, () => visit.count(100, 0, {}, "ERR_DISCONNECTED"));
-      await delay(chance.below(10));
+      await delay(random.below(10));
       await visit.client.disconnect();
-      await Promise.all([calls, delay(chance.below(chance.oneIn(4) ? 2 * leaseMs : leaseMs / 4))]);
+      await Promise.all([calls, delay(random.below(random.oneIn(4) ? 2 * leaseMs : leaseMs / 4))]);
       await watched(visit.client.connect());
     },
   },
@@ -197,8 +197,8 @@ const weighted = Object.entries(acts).flatMap((entry) =>
 async function live(): Promise<void> {
   const visit = new Visit();
   await visit.connect();
-  for (let left = chance.wholeBetween(1, 30); left > 0 && !visit.isOver && !isStopped; left--) {
-    const [name, act] = chance.pick(weighted);
+  for (let left = random.wholeBetween(1, 30); left > 0 && !visit.isOver && !isStopped; left--) {
+    const [name, act] = random.pick(weighted);
     await act.run(visit).catch((error) => visit.failed(error));
     await visit.report(name);
   }
@@ -207,7 +207,7 @@ async function live(): Promise<void> {
 }
 
 function several(countMax: number, call: () => Promise<void>): Promise<unknown> {
-  return Promise.all(Array.from({ length: chance.wholeBetween(1, countMax) }, call));
+  return Promise.all(Array.from({ length: random.wholeBetween(1, countMax) }, call));
 }
 
 function watched<Result>(call: Promise<Result>): Promise<Result> {

@@ -53,8 +53,8 @@ async function workNatively(world: World, runs: Run[]): Promise<void> {
     work: { Task: work, Export: work },
     sessionTimeoutMs: 60_000,
   });
-  await delay(world.chance.wholeBetween(5_000, 30_000), undefined, { signal: world.signal }).catch(() => {});
-  if (world.chance.oneIn(2)) return worker.drain();
+  await delay(world.random.wholeBetween(5_000, 30_000), undefined, { signal: world.signal }).catch(() => {});
+  if (world.random.oneIn(2)) return worker.drain();
   const closing = worker.close();
   for (const run of open) run.isAbandoned = run.endedAt === undefined;
   await closing;
@@ -80,7 +80,7 @@ async function reserve(world: World, runs: Run[], type: string): Promise<void> {
     POLL,
   );
   // A reservation that lapses makes the server hand its jobs back.
-  if (status !== 200 || world.chance.oneIn(type === "Export" ? 30 : 5)) return delay(100);
+  if (status !== 200 || world.random.oneIn(type === "Export" ? 30 : 5)) return delay(100);
   const request = { reservation: body.reservation, workIds: body.jobs.map(({ workId }) => workId) };
   const begun = await insist(world, () => world.post<Outcomes>(server, "web", `/work/${type}/begin`, request, QUICK));
   for (const [at, { job, ...attempt }] of body.jobs.entries()) {
@@ -105,7 +105,7 @@ async function workOverHttp(world: World, runs: Run[], job: WorkMessage, ids: At
   const problem = await perform(world, run, (ms) => post(`${workId}/${attempt}/extend?timeoutMs=${ms}`));
   if ("plan" in job && job.plan === "is silent once" && attempt === 1) return;
   const result = { run: number };
-  const isAccepted = world.chance.oneIn(2)
+  const isAccepted = world.random.oneIn(2)
     ? await post("report", { reports: [{ workId, attempt, ...(problem === undefined ? { result } : { problem }) }] })
     : await post(`${workId}/${attempt}/${problem === undefined ? "done" : "failed"}`, problem ? { problem } : result);
   if (isAccepted) run.acceptedAt = now();
@@ -126,7 +126,7 @@ async function perform(world: World, run: Run, extend: (ms: number) => Promise<b
     await extend(1);
     await delay(1.3 * TIMEOUT_MS);
   }
-  await delay(world.chance.below(100));
+  await delay(world.random.below(100));
   run.endedAt = now();
   run.isOk = plan !== "fails" && plan !== "misleading" && !(plan === "fails once" && run.attempt === 1);
   if (run.isOk) return undefined;

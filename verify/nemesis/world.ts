@@ -8,7 +8,7 @@ import {
   isSessionError,
   type WorkerOptions,
 } from "hawser/client";
-import type { Chance } from "../shared/chance.ts";
+import type { Random } from "../shared/random.ts";
 import { type Arena, local, ROLES, tokenOf, type User } from "./arena.ts";
 import { isRelease020 } from "./code-under-test.ts";
 import { clientCodec } from "./generated/new/codec.ts";
@@ -42,7 +42,7 @@ export class World {
   readonly history: History;
   readonly profile: Profile;
   /** For the callers. Events have their own, so that a seed repeats their order. */
-  readonly chance: Chance;
+  readonly random: Random;
   /** Each feature adds the commands that it wants to be sent, by every way that the service has. */
   readonly workload: (() => NewCommand)[] = [];
   /** The newest entry of the journal that any caller has seen since the last restore. */
@@ -55,11 +55,11 @@ export class World {
   #callers = 0;
   #clients = 0;
 
-  constructor(arena: Arena, history: History, profile: Profile, chance: Chance) {
+  constructor(arena: Arena, history: History, profile: Profile, random: Random) {
     this.arena = arena;
     this.history = history;
     this.profile = profile;
-    this.chance = chance;
+    this.random = random;
     setMaxListeners(0, this.#callersEnd.signal, this.#end.signal);
   }
 
@@ -124,7 +124,7 @@ export class World {
   }
 
   anyServer(): Server {
-    return this.chance.pick(this.arena.servers);
+    return this.random.pick(this.arena.servers);
   }
 
   async post<Body>(
@@ -149,7 +149,7 @@ export class World {
   }
 
   /** Adds a command to the history, which the caller then sends. */
-  newCall(user: User | undefined, fields: NewCommand = this.chance.pick(this.workload)()): Call {
+  newCall(user: User | undefined, fields: NewCommand = this.random.pick(this.workload)()): Call {
     const command = { ...fields, op: this.history.calls.length } as Command;
     const by = user === undefined ? "/native" : `${user}/${ROLES[user]}`;
     const call = { command, by, sentAt: now(), answers: [], failures: [] };
@@ -190,7 +190,7 @@ export class World {
   async #loop(signal: AbortSignal, pauseMsMax: number, step: () => Promise<unknown>): Promise<void> {
     while (!signal.aborted) {
       await step().catch(this.unexpected);
-      await delay(1 + this.chance.below(pauseMsMax * this.profile.pace), undefined, { signal }).catch(() => {});
+      await delay(1 + this.random.below(pauseMsMax * this.profile.pace), undefined, { signal }).catch(() => {});
     }
   }
 }

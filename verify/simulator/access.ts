@@ -3,7 +3,7 @@ import type { ClientIdentity } from "../../runtime/protocol/server/client-identi
 import { type Admission, allowancesOf, type RateName, type Rates } from "../../runtime/protocol/server/rates.ts";
 import type { ServerReport } from "../../runtime/protocol/server/server-events.ts";
 import type { Allowance } from "../../runtime/protocol/server/token-bucket.ts";
-import type { Chance } from "../shared/chance.ts";
+import type { Random } from "../shared/random.ts";
 import { check } from "./violation.ts";
 
 /** The permissions and rates of clients in a world. */
@@ -24,35 +24,35 @@ export interface Access {
 }
 
 /** Chooses permissions with separate random numbers, so that other worlds do not change. */
-export function drawAccess(chance: Chance, clientCount: number, frameRequestsMax = 256): Access | undefined {
-  if (chance.happens(0.6)) return undefined;
-  const authorizes = chance.happens(0.5);
-  const requestsPerSecond = chance.oneOf(undefined, 30, 200);
+export function drawAccess(random: Random, clientCount: number, frameRequestsMax = 256): Access | undefined {
+  if (random.happens(0.6)) return undefined;
+  const authorizes = random.happens(0.5);
+  const requestsPerSecond = random.oneOf(undefined, 30, 200);
   const perClient = {
-    connectionsPerSecond: chance.oneOf(undefined, undefined, 3),
-    sessionsPerSecond: chance.oneOf(undefined, 2),
+    connectionsPerSecond: random.oneOf(undefined, undefined, 3),
+    sessionsPerSecond: random.oneOf(undefined, 2),
     requestsPerSecond,
-    bytesPerSecond: chance.oneOf(undefined, undefined, 5_000),
-    burstSeconds: chance.oneOf(0.5, 1, 3),
+    bytesPerSecond: random.oneOf(undefined, undefined, 5_000),
+    burstSeconds: random.oneOf(0.5, 1, 3),
   };
-  const decidedLimits = chance.happens(0.5) ? { requestsPerSecond: chance.oneOf(20, 100) } : undefined;
-  const isTotalAmple = chance.happens(0.5);
+  const decidedLimits = random.happens(0.5) ? { requestsPerSecond: random.oneOf(20, 100) } : undefined;
+  const isTotalAmple = random.happens(0.5);
   const most = Math.max(requestsPerSecond ?? 0, decidedLimits?.requestsPerSecond ?? 0);
   // Each client may use its burst, and one more frame.
   const ample = { requestsPerSecond: most, burstSeconds: perClient.burstSeconds + frameRequestsMax / most };
   const share = clientCount + INTRUDERS;
   const total = {
     ample: { ...ample, requestsPerSecond: most * share },
-    scarce: { requestsPerSecond: chance.oneOf(50, 300), sessionsPerSecond: chance.oneOf(undefined, 5) },
+    scarce: { requestsPerSecond: random.oneOf(50, 300), sessionsPerSecond: random.oneOf(undefined, 5) },
   };
-  const isLimited = chance.happens(0.7);
+  const isLimited = random.happens(0.7);
   return {
-    hasKeys: chance.happens(0.7),
+    hasKeys: random.happens(0.7),
     authorizes,
-    refuses: chance.oneOf(0, 0.05, 0.2),
-    fails: chance.oneOf(0, 0.1),
-    silent: chance.oneOf(0, 0.05),
-    decideMs: chance.oneOf(0.1, 10, 300),
+    refuses: random.oneOf(0, 0.05, 0.2),
+    fails: random.oneOf(0, 0.1),
+    silent: random.oneOf(0, 0.05),
+    decideMs: random.oneOf(0.1, 10, 300),
     decidedLimits,
     admission: isLimited
       ? {
@@ -61,7 +61,7 @@ export function drawAccess(chance: Chance, clientCount: number, frameRequestsMax
         }
       : undefined,
     isTotalAmple,
-    intruderEveryMs: chance.oneOf(undefined, 300, 2_000),
+    intruderEveryMs: random.oneOf(undefined, 300, 2_000),
   };
 }
 

@@ -72,8 +72,8 @@ export class ClientProcess extends SessionProcess {
   ) {
     super(world, name, versionMax, identity, clock);
     this.#patience = new Patience(name);
-    this.#savesSession = world.chance.happens(0.4);
-    this.#renewsSession = world.chance.happens(0.4);
+    this.#savesSession = world.random.happens(0.4);
+    this.#renewsSession = world.random.happens(0.4);
     this.#boot(undefined);
   }
 
@@ -102,7 +102,7 @@ export class ClientProcess extends SessionProcess {
     // A program may also make a second client with a token that the first one has replaced. Like every caller of the real
     // `connect`, it makes no call before it has the session.
     const isOfSession = this.#saved !== undefined && this.#savedBefore?.sessionId === this.#saved.sessionId;
-    this.#awaitsSession = isOfSession && this.world.chance.happens(0.5);
+    this.#awaitsSession = isOfSession && this.world.random.happens(0.5);
     if (this.#awaitsSession) this.world.count("old token");
     this.#boot(this.#awaitsSession ? this.#savedBefore : this.#saved);
   }
@@ -117,7 +117,7 @@ export class ClientProcess extends SessionProcess {
   pauseConnection(): void {
     if (this.core.state === "over" || this.core.state === "closing") return;
     this.step({ type: "disconnect" });
-    this.after(this.world.chance.around(1_000), () => {
+    this.after(this.world.random.around(1_000), () => {
       this.#patience.begin();
       this.step({ type: "connect" });
     });
@@ -125,7 +125,7 @@ export class ClientProcess extends SessionProcess {
 
   abortOne(): boolean {
     if (this.open.size === 0) return false;
-    this.step({ type: "abort", call: this.world.chance.pick([...this.open.values()]).asked, cause: undefined });
+    this.step({ type: "abort", call: this.world.random.pick([...this.open.values()]).asked, cause: undefined });
     return true;
   }
 
@@ -138,11 +138,11 @@ export class ClientProcess extends SessionProcess {
   }
 
   #boot(resumed: SavedSession | undefined): void {
-    const { profile, chance } = this.world;
+    const { profile, random } = this.world;
     const isOldAround = this.versionMax === 1 || profile.memberVersions.includes(1);
     this.world.note(() => `${this.name} starts${resumed === undefined ? "" : ` with ${resumed.sessionId}`}`);
     // A client of version 2 learns the other members, unless it requests a session that no member knows any more.
-    const knowsAll = isOldAround || this.#savesSession || chance.happens(0.5);
+    const knowsAll = isOldAround || this.#savesSession || random.happens(0.5);
     const members = knowsAll ? this.world.addresses : this.world.addresses.slice(0, 1);
     this.#sentIn.clear();
     this.#promptness = new Promptness(this.name, members.length > 1);
@@ -156,7 +156,7 @@ export class ClientProcess extends SessionProcess {
       connectionTimeoutMs: profile.connectionTimeoutMs,
       resendAfterMs: profile.resendAfterMs,
       epochOffsetMs: 0,
-      random: chance.next,
+      random: random.next,
       newNonce: () => BigInt(this.world.newId()),
       isAddress: () => true,
       resumed,
@@ -167,7 +167,7 @@ export class ClientProcess extends SessionProcess {
     });
     this.#patience.begin();
     this.#beginSession(resumed);
-    this.after(chance.around(20), () => {
+    this.after(random.around(20), () => {
       this.step({ type: "connect" });
       if (!this.#awaitsSession) this.#act();
     });
@@ -185,26 +185,26 @@ export class ClientProcess extends SessionProcess {
 
   /** Makes some calls, and repeats this after a while. */
   #act(): void {
-    const { chance, profile } = this.world;
+    const { random, profile } = this.world;
     if (this.#lastCalls !== undefined) {
       this.#nextLastCall();
       return;
     }
-    const burst = 1 + chance.below(profile.burstMax);
+    const burst = 1 + random.below(profile.burstMax);
     for (let count = 0; count < burst; count++)
-      this.#call(this.#drawCall(), chance.between(50, profile.requestTimeoutMaxMs));
-    this.after(chance.around(profile.thinkMs), () => this.#act());
+      this.#call(this.#drawCall(), random.between(50, profile.requestTimeoutMaxMs));
+    this.after(random.around(profile.thinkMs), () => this.#act());
   }
 
   #drawCall(): Pick<RegisterCommand, "verb" | "key"> {
-    const { chance, profile } = this.world;
-    const key = chance.below(profile.keys);
-    if (!this.#isWatching && chance.happens(0.3)) {
+    const { random, profile } = this.world;
+    const key = random.below(profile.keys);
+    if (!this.#isWatching && random.happens(0.3)) {
       this.#isWatching = true;
       return { verb: "watch", key };
     }
-    if (chance.happens(profile.refusedShare)) return { verb: "refuse", key };
-    return { verb: chance.happens(profile.readShare) ? "read" : "swap", key };
+    if (random.happens(profile.refusedShare)) return { verb: "refuse", key };
+    return { verb: random.happens(profile.readShare) ? "read" : "swap", key };
   }
 
   #nextLastCall(): void {
@@ -220,7 +220,7 @@ export class ClientProcess extends SessionProcess {
     const calledAt = this.world.newOrder();
     this.world.operations += 1;
     this.world.note(() => `${this.name} calls ${verb} ${key}, number ${callId}`);
-    const type = verb === "read" || (verb === "refuse" && this.world.chance.happens(0.3)) ? "query" : "submit";
+    const type = verb === "read" || (verb === "refuse" && this.world.random.happens(0.3)) ? "query" : "submit";
     // The application reuses one buffer for all of its calls. Like the real shell, this one makes a copy.
     writeCommand(command, this.#buffer);
     const asked = new Call(type, callId, copyIn(this.#buffer), timeoutMs);
@@ -285,7 +285,7 @@ export class ClientProcess extends SessionProcess {
     check(this.#untaken.length <= limits.serverRequestsBufferedMax, "bounded memory", () => {
       return `${this.name} has ${this.#untaken.length} server requests waiting, the limit is ${limits.serverRequestsBufferedMax}`;
     });
-    this.after(this.world.chance.around(this.world.profile.acknowledgesLate ? 30 : 2), () => this.#takeOne());
+    this.after(this.world.random.around(this.world.profile.acknowledgesLate ? 30 : 2), () => this.#takeOne());
   }
 
   #takeOne(): void {
@@ -293,7 +293,7 @@ export class ClientProcess extends SessionProcess {
     if (requestId === undefined) return;
     this.step({ type: "taken" });
     this.#unacknowledged.push(requestId);
-    const isLate = this.world.profile.acknowledgesLate && this.world.chance.happens(0.7);
+    const isLate = this.world.profile.acknowledgesLate && this.world.random.happens(0.7);
     if (!isLate || this.#untaken.length === 0) this.#acknowledge();
   }
 
@@ -345,7 +345,7 @@ export class ClientProcess extends SessionProcess {
     );
     this.isUp = false;
     this.#saved = undefined;
-    this.world.after(this.world.chance.around(100), () => this.world.revive(this));
+    this.world.after(this.world.random.around(100), () => this.world.revive(this));
   }
 
   #perform(effect: ClientEffect): void {
@@ -394,9 +394,9 @@ export class ClientProcess extends SessionProcess {
   }
 
   #save(session: SavedSession): void {
-    const { chance, isCalm } = this.world;
-    this.after(chance.around(5), () => {
-      if (!isCalm && chance.happens(0.1)) {
+    const { random, isCalm } = this.world;
+    this.after(random.around(5), () => {
+      if (!isCalm && random.happens(0.1)) {
         this.step({ type: "saveFailed", reason: "the disk is full" });
         return;
       }

@@ -12,7 +12,7 @@ export class ClusterWorld extends RegisterWorld {
   }
 
   #repeat(meanMs: number, act: () => void): void {
-    this.after(this.chance.around(meanMs), () => {
+    this.after(this.random.around(meanMs), () => {
       if (this.isCalm) return;
       act();
       this.#repeat(meanMs, act);
@@ -21,8 +21,8 @@ export class ClusterWorld extends RegisterWorld {
 
   /** The state after each entry is checked elsewhere, so an answer is right if its entry is new enough. */
   #query(): void {
-    const member = this.chance.pick(this.members);
-    const sessionId = this.chance.pickIfAny([...this.truth.sessions.keys()]);
+    const member = this.random.pick(this.members);
+    const sessionId = this.random.pickIfAny([...this.truth.sessions.keys()]);
     if (!member.isUp || sessionId === undefined) return;
     const { memberId, nowMs: askedAtMs } = member;
     const { committedIndex } = this.consensus;
@@ -42,7 +42,7 @@ export class ClusterWorld extends RegisterWorld {
 
   #move(): void {
     const { leader } = this.consensus;
-    const to = this.chance.oneOf(undefined, this.chance.pick(this.members).memberId);
+    const to = this.random.oneOf(undefined, this.random.pick(this.members).memberId);
     leader?.call({ type: "moveLeadership", from: leader.memberId, to, timeoutMs: 3_000 }, (outcome) => {
       if ("error" in outcome || to === leader.memberId) return;
       this.count("leadership moved");

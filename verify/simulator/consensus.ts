@@ -83,12 +83,12 @@ export class Consensus<Member extends Voter> {
   }
 
   propose(proposal: Proposal<Member>): void {
-    const { chance, profile } = this.#world;
+    const { random, profile } = this.#world;
     if (proposal.term < this.term) {
       // The proposal comes from a former leader, so its quorum refuses it.
       proposal.state = "settled";
       const failure = this.#failureOfLost();
-      this.#world.after(chance.around(profile.commitMs * 4), () => proposal.ended({ error: failure }));
+      this.#world.after(random.around(profile.commitMs * 4), () => proposal.ended({ error: failure }));
       return;
     }
     this.#open.push(proposal);
@@ -105,7 +105,7 @@ export class Consensus<Member extends Voter> {
   electSoon(): void {
     if (this.#electionDue) return;
     this.#electionDue = true;
-    this.#world.after(50 + this.#world.chance.around(400), () => {
+    this.#world.after(50 + this.#world.random.around(400), () => {
       this.#electionDue = false;
       if (this.leader === undefined) this.elect({ isFormerToldLate: false });
     });
@@ -113,9 +113,9 @@ export class Consensus<Member extends Voter> {
 
   /** Makes another member the leader, or any member if there is none. */
   elect({ isFormerToldLate }: { readonly isFormerToldLate: boolean }, invited?: Member): boolean {
-    const { members, chance } = this.#world;
+    const { members, random } = this.#world;
     const able = members.filter(({ isUp }) => isUp);
-    const next = invited ?? chance.pickIfAny(able.filter((member) => member !== this.leader));
+    const next = invited ?? random.pickIfAny(able.filter((member) => member !== this.leader));
     if (next === undefined || able.length * 2 <= members.length) {
       if (this.leader === undefined) this.electSoon();
       return false;
@@ -130,8 +130,8 @@ export class Consensus<Member extends Voter> {
     next.elected(term, committedIndex);
     for (const member of members) {
       if (member === next) continue;
-      const delayMs = member === former && isFormerToldLate ? chance.between(500, 20_000) : chance.around(50);
-      this.#world.after(delayMs, () => member.follow(term, chance.happens(0.9) ? next.memberId : undefined));
+      const delayMs = member === former && isFormerToldLate ? random.between(500, 20_000) : random.around(50);
+      this.#world.after(delayMs, () => member.follow(term, random.happens(0.9) ? next.memberId : undefined));
     }
     return true;
   }
@@ -147,13 +147,13 @@ export class Consensus<Member extends Voter> {
     const { term, leader } = this;
     for (const member of leader === undefined ? [] : this.#world.members) {
       if (member !== leader)
-        this.#world.after(this.#world.chance.around(50), () => member.follow(term, leader?.memberId));
+        this.#world.after(this.#world.random.around(50), () => member.follow(term, leader?.memberId));
     }
   }
 
   #decideLater(proposal: Proposal<Member>): void {
-    const { chance, profile } = this.#world;
-    this.#world.after(chance.around(profile.commitMs), () => this.#decide(proposal));
+    const { random, profile } = this.#world;
+    this.#world.after(random.around(profile.commitMs), () => this.#decide(proposal));
   }
 
   #decide(proposal: Proposal<Member>): void {
@@ -164,15 +164,15 @@ export class Consensus<Member extends Voter> {
       this.#world.after(5, () => this.#decide(proposal));
       return;
     }
-    const { chance, profile, isCalm } = this.#world;
-    if (!isCalm && chance.happens(profile.unavailable)) {
+    const { random, profile, isCalm } = this.#world;
+    if (!isCalm && random.happens(profile.unavailable)) {
       this.#world.count("proposal unavailable");
       this.#settle(proposal);
       proposal.ended({ error: new UnavailableError() });
-    } else if (!isCalm && chance.happens(profile.ambiguous)) {
+    } else if (!isCalm && random.happens(profile.ambiguous)) {
       proposal.state = "limbo";
       proposal.ended({ error: new AmbiguousCommitError(0) });
-      this.#world.after(chance.around(chance.oneOf(5, 2_000)), () => this.#settleLimbo(proposal));
+      this.#world.after(random.around(random.oneOf(5, 2_000)), () => this.#settleLimbo(proposal));
     } else {
       this.#commit(proposal);
       proposal.ended({ value: { index: this.committedIndex } });
@@ -181,7 +181,7 @@ export class Consensus<Member extends Voter> {
 
   #settleLimbo(proposal: Proposal<Member>): void {
     if (proposal.state !== "limbo") return;
-    const isCommitted = this.leader === proposal.member && this.#world.chance.happens(0.5);
+    const isCommitted = this.leader === proposal.member && this.#world.random.happens(0.5);
     this.#world.count(isCommitted ? "ambiguous, committed" : "ambiguous, lost");
     if (isCommitted) this.#commit(proposal);
     else this.#settle(proposal);
@@ -190,20 +190,20 @@ export class Consensus<Member extends Voter> {
   /** Decides whether a new leader finds a proposal of its predecessor in enough logs. */
   #inherit(proposal: Proposal<Member>): void {
     const { state } = proposal;
-    const { chance } = this.#world;
-    const isCommitted = chance.happens(0.5);
+    const { random } = this.#world;
+    const isCommitted = random.happens(0.5);
     this.#world.count(isCommitted ? "ambiguous, committed" : "ambiguous, lost");
     if (isCommitted) this.#commit(proposal);
     else proposal.state = "settled";
     if (state === "limbo") return;
     const failure = isCommitted ? new AmbiguousCommitError(0) : this.#failureOfLost();
-    this.#world.after(chance.around(chance.oneOf(5, 1_000)), () => proposal.ended({ error: failure }));
+    this.#world.after(random.around(random.oneOf(5, 1_000)), () => proposal.ended({ error: failure }));
   }
 
   #failureOfLost(): Error {
-    const { chance, members } = this.#world;
-    const leader = chance.pickIfAny([undefined, ...members.map(({ memberId }) => memberId)]);
-    return chance.oneOf<Error>(new AmbiguousCommitError(0), new UnavailableError(), new NotLeaderError(leader));
+    const { random, members } = this.#world;
+    const leader = random.pickIfAny([undefined, ...members.map(({ memberId }) => memberId)]);
+    return random.oneOf<Error>(new AmbiguousCommitError(0), new UnavailableError(), new NotLeaderError(leader));
   }
 
   #commit(proposal: Proposal<Member>): void {
@@ -217,7 +217,7 @@ export class Consensus<Member extends Voter> {
     this.log.push({ index, proposedAfter, bytes: encodeEntry(entry, format) });
     this.#world.committed(index, proposal);
     for (const each of this.#world.members) {
-      const delayMs = each === member ? 0 : this.#world.chance.around(this.#world.profile.followerDelayMs);
+      const delayMs = each === member ? 0 : this.#world.random.around(this.#world.profile.followerDelayMs);
       each.after(delayMs, () => each.learn(index));
     }
   }

@@ -18,19 +18,19 @@ export function decide(
   request: AuthorizationRequest,
   answer: (answer: Answer) => void,
 ): void {
-  const { chance, profile } = member.world;
+  const { random, profile } = member.world;
   const { access } = profile;
   const { address, publicKey } = link.client.identity;
   check(request.address === address && request.publicKey === publicKey, "authorized", () => {
     return `${member.memberId} asks about ${request.publicKey} at ${request.address}, it is ${publicKey} at ${address}`;
   });
-  if (access === undefined || (!member.world.isCalm && chance.happens(access.silent))) return;
-  member.after(chance.around(access.decideMs), () => {
-    if (!member.world.isCalm && chance.happens(access.fails)) {
+  if (access === undefined || (!member.world.isCalm && random.happens(access.silent))) return;
+  member.after(random.around(access.decideMs), () => {
+    if (!member.world.isCalm && random.happens(access.fails)) {
       answer({ type: "authorizationFailed", error: new Error("the directory is down") });
       return;
     }
-    link.isAllowed = member.world.isCalm || !chance.happens(access.refuses);
+    link.isAllowed = member.world.isCalm || !random.happens(access.refuses);
     const yes = access.decidedLimits === undefined ? true : { allow: true, limits: access.decidedLimits };
     answer({ type: "authorized", decision: link.isAllowed ? yes : false });
   });

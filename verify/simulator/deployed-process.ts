@@ -39,7 +39,7 @@ export class DeployedProcess extends SimulatedProcess implements ConnectionEnd {
       kind,
       world.addresses.map(({ memberId }) => memberId),
     );
-    this.after(world.chance.around(20), () => {
+    this.after(world.random.around(20), () => {
       this.#step({ type: "start" });
       this.#act();
       this.#showLife();
@@ -98,12 +98,12 @@ export class DeployedProcess extends SimulatedProcess implements ConnectionEnd {
   #act(): void {
     if (this.#isDone || this.#core.hasEnded) return;
     if (this.#open.size === 0 && !this.#core.refusesCommands) this.#submit();
-    this.after(this.world.chance.around(this.world.profile.thinkMs), () => this.#act());
+    this.after(this.world.random.around(this.world.profile.thinkMs), () => this.#act());
   }
 
   #submit(): void {
-    const { chance, profile } = this.world;
-    const command: RegisterCommand = { verb: "swap", key: chance.below(profile.keys), number: this.world.newId() };
+    const { random, profile } = this.world;
+    const command: RegisterCommand = { verb: "swap", key: random.below(profile.keys), number: this.world.newId() };
     const payload = new Uint8Array(6);
     writeCommand(command, payload);
     this.#lastRequestId += 1;

@@ -13,17 +13,17 @@ export function scheduleFaults(world: World): void {
         world.count(kind);
         world.note(() => `fault: ${kind}`);
       }
-      world.after(world.chance.around(meanMs), happen);
+      world.after(world.random.around(meanMs), happen);
     };
-    world.after(world.chance.around(meanMs), happen);
+    world.after(world.random.around(meanMs), happen);
   }
 }
 
 /** Causes a fault. Returns false if there is nothing that it could affect. */
 function inject(world: World, kind: FaultKind): boolean {
-  const { chance } = world;
-  const client = chance.pickIfAny(world.clients);
-  const member = chance.pickIfAny(world.members);
+  const { random } = world;
+  const client = random.pickIfAny(world.clients);
+  const member = random.pickIfAny(world.members);
   if (client === undefined || member === undefined) return false;
   const link = client.isUp ? client.link : undefined;
   switch (kind) {
@@ -34,35 +34,35 @@ function inject(world: World, kind: FaultKind): boolean {
       link?.silence();
       return link !== undefined;
     case "slow link":
-      if (link !== undefined) client.crawl(link, chance.around(chance.oneOf(500, 4_000)));
+      if (link !== undefined) client.crawl(link, random.around(random.oneOf(500, 4_000)));
       return link !== undefined;
     case "garbage frame":
       link?.garble();
       return link !== undefined;
     case "partition":
-      return world.partition(client, member, chance.oneOf(200, 2_000, 45_000));
+      return world.partition(client, member, random.oneOf(200, 2_000, 45_000));
     case "member crash":
       if (!member.isUp) return false;
       member.crash();
-      world.after(chance.around(chance.oneOf(100, 3_000)), () => world.revive(member));
+      world.after(random.around(random.oneOf(100, 3_000)), () => world.revive(member));
       return true;
     case "member stop":
       if (member.isUp) member.stop();
       return member.isUp;
     case "member pause":
-      member.pause(chance.around(chance.oneOf(50, 3_000, 40_000)));
+      member.pause(random.around(random.oneOf(50, 3_000, 40_000)));
       return true;
     case "client pause":
-      client.pause(chance.around(chance.oneOf(50, 3_000)));
+      client.pause(random.around(random.oneOf(50, 3_000)));
       return true;
     case "client crash":
       if (!client.isUp) return false;
       client.crash();
-      world.after(chance.around(chance.oneOf(100, 3_000)), () => world.revive(client));
+      world.after(random.around(random.oneOf(100, 3_000)), () => world.revive(client));
       return true;
     case "client closed":
       if (!client.isUp) return false;
-      if (chance.happens(0.5)) client.close();
+      if (random.happens(0.5)) client.close();
       else client.pauseConnection();
       return true;
     case "call aborted":
@@ -71,13 +71,13 @@ function inject(world: World, kind: FaultKind): boolean {
       return world.consensus.elect({ isFormerToldLate: false });
     case "leader deposed unawares":
       if (world.consensus.leader === undefined || !world.consensus.elect({ isFormerToldLate: true })) return false;
-      if (chance.happens(0.7)) leadBack(world, client);
+      if (random.happens(0.7)) leadBack(world, client);
       return true;
     case "wall clock set":
-      member.wallClock.step(chance.between(-60_000, 60_000));
+      member.wallClock.step(random.between(-60_000, 60_000));
       return true;
     case "snapshot installed": {
-      const snapshot = chance.pickIfAny(world.members)?.stored;
+      const snapshot = random.pickIfAny(world.members)?.stored;
       return snapshot !== undefined && member.isUp && member.install(snapshot);
     }
     case "intruder":
@@ -93,12 +93,12 @@ function inject(world: World, kind: FaultKind): boolean {
  * its successor yet.
  */
 function leadBack(world: World, client: SessionProcess): void {
-  const { chance, consensus } = world;
-  if (client.isUp && chance.happens(0.5)) {
+  const { random, consensus } = world;
+  if (client.isUp && random.happens(0.5)) {
     client.crash();
-    world.after(chance.around(50), () => world.revive(client));
+    world.after(random.around(50), () => world.revive(client));
   }
-  world.after(chance.around(1_000), () => {
+  world.after(random.around(1_000), () => {
     if (world.isCalm || consensus.leader === undefined) return;
     world.partition(client, consensus.leader, 5_000);
     if (client.isUp && client.link?.member === consensus.leader) client.link.cut();

@@ -18,10 +18,10 @@ export class Intruder implements ConnectionEnd {
   readonly #victim: ClientIdentity;
 
   constructor(world: RegisterClientWorld, victim: ClientProcess) {
-    const { chance } = world;
+    const { random } = world;
     this.#world = world;
     this.#victim = victim.identity;
-    const isKeyless = victim.identity.publicKey !== undefined && chance.happens(0.5);
+    const isKeyless = victim.identity.publicKey !== undefined && random.happens(0.5);
     this.identity = { address: "10.9.9.9", publicKey: isKeyless ? undefined : "intruder" };
   }
 
@@ -54,7 +54,7 @@ export class Intruder implements ConnectionEnd {
   }
 
   #handshakeOf({ creation, sessionId }: ClientProcess): CreateSession | ContinueSession | undefined {
-    if (creation !== undefined && (sessionId === undefined || this.#world.chance.happens(0.5))) return creation;
+    if (creation !== undefined && (sessionId === undefined || this.#world.random.happens(0.5))) return creation;
     if (sessionId === undefined) return undefined;
     return { type: "ContinueSession", sessionId, nonce: BigInt(this.#world.newId()) };
   }

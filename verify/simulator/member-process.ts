@@ -172,10 +172,10 @@ export class MemberProcess extends SimulatedProcess {
   crash(): void {
     this.isUp = false;
     this.world.note(() => `${this.memberId} crashes`);
-    const { chance } = this.world;
+    const { random } = this.world;
     for (const link of this.links.values()) {
       link.isOpenAtServer = false;
-      if (chance.happens(0.5)) link.silence();
+      if (random.happens(0.5)) link.silence();
       else link.cut();
     }
     this.links.clear();
@@ -203,7 +203,7 @@ export class MemberProcess extends SimulatedProcess {
     this.reborn();
     this.world.note(() => `${this.memberId} restarts from ${this.stored?.index ?? 0}`);
     this.#boot();
-    this.world.after(this.world.chance.around(100), () => this.learn(this.world.consensus.committedIndex));
+    this.world.after(this.world.random.around(100), () => this.learn(this.world.consensus.committedIndex));
     if (this.world.consensus.leader === undefined) this.world.consensus.electSoon();
   }
 
@@ -216,7 +216,7 @@ export class MemberProcess extends SimulatedProcess {
   }
 
   #boot(): void {
-    const { profile, members, consensus, chance } = this.world;
+    const { profile, members, consensus, random } = this.world;
     this.application = this.world.newApplication();
     this.replicated = new ReplicatedState(this.application.machine);
     this.#rates = profile.access === undefined ? undefined : new RateWatch(profile.access);
@@ -259,7 +259,7 @@ export class MemberProcess extends SimulatedProcess {
         authorizes: profile.access?.authorizes ?? this.#endpoint !== undefined,
         unixMs: () => this.wallClock.unixMs,
         idempotencyKeptMs: profile.idempotencyKeptMs,
-        isSending: () => !this.world.isCalm && chance.happens(profile.sendingShare ?? 0),
+        isSending: () => !this.world.isCalm && random.happens(profile.sendingShare ?? 0),
         isGateway: (_, capabilities) => "gateway" in capabilities,
         newSessionId: () => `s${this.world.newId()}`,
       },
@@ -280,15 +280,15 @@ export class MemberProcess extends SimulatedProcess {
   // ---------------------------------------------------------------- connections
 
   protected get readsBeforeTimers(): boolean {
-    return this.world.chance.happens(0.5);
+    return this.world.random.happens(0.5);
   }
 
   /** Sometimes longer than the leases of its sessions, as when a thousand clients must reconnect first. */
   protected get catchUpMs(): number {
-    const { chance, profile } = this.world;
-    if (!chance.happens(0.3)) return 0;
+    const { random, profile } = this.world;
+    if (!random.happens(0.3)) return 0;
     this.world.count("member behind");
-    return chance.around(2 * profile.serverSessionTimeoutMs);
+    return random.around(2 * profile.serverSessionTimeoutMs);
   }
 
   received(link: Link, frame: Uint8Array): void {
@@ -385,16 +385,16 @@ export class MemberProcess extends SimulatedProcess {
   }
 
   #applyNext(): void {
-    const { consensus, chance, profile, isCalm } = this.world;
+    const { consensus, random, profile, isCalm } = this.world;
     while (
       this.isUp &&
       !this.#isApplying &&
       this.replicated.appliedIndex < Math.min(this.#knownIndex, this.#fenceIndex)
     ) {
-      if (!isCalm && chance.happens(profile.applySlow)) {
+      if (!isCalm && random.happens(profile.applySlow)) {
         this.world.count("slow apply");
         this.#isApplying = true;
-        this.after(chance.around(chance.oneOf(10, 500)), () => {
+        this.after(random.around(random.oneOf(10, 500)), () => {
           this.#isApplying = false;
           this.#apply();
           this.#applyNext();
@@ -495,7 +495,7 @@ export class MemberProcess extends SimulatedProcess {
     this.arm();
     if (this.#hasWatchTurn || !this.core.endpoint?.hasWatchesToServe) return;
     this.#hasWatchTurn = true;
-    this.after(this.world.chance.around(this.world.profile.commitMs), () => {
+    this.after(this.world.random.around(this.world.profile.commitMs), () => {
       this.#hasWatchTurn = false;
       this.step({ type: "watchTurn" });
     });
@@ -535,7 +535,7 @@ export class MemberProcess extends SimulatedProcess {
         return;
       case "stopped":
         this.crash();
-        this.world.after(this.world.chance.around(100), () => this.world.revive(this));
+        this.world.after(this.world.random.around(100), () => this.world.revive(this));
         return;
       case "drop": {
         const link = this.links.get(effect.connectionId);
@@ -597,10 +597,10 @@ export class MemberProcess extends SimulatedProcess {
   }
 
   #request(request: MemberRequest, settle: Settle): void {
-    const { consensus, chance, profile, isCalm } = this.world;
+    const { consensus, random, profile, isCalm } = this.world;
     const migrator = migratorOf(this.application.machine) as Migrator;
     const later = (act: () => unknown, ms = profile.commitMs) =>
-      this.after(chance.around(ms), () => settle({ value: act() }));
+      this.after(random.around(ms), () => settle({ value: act() }));
     const awaited = (promise: Promise<unknown>) => this.world.afterPromise(promise, (value) => later(() => value));
     if (request.type === "append") this.#append(request, settle);
     else if (request.type === "readBarrier") this.#read(settle);
@@ -609,7 +609,7 @@ export class MemberProcess extends SimulatedProcess {
     else if (request.type === "saveSnapshot") this.#save(settle);
     else if (request.type === "readNotes") later(() => new Map(consensus.notes));
     else if (request.type === "postNote")
-      later(() => consensus.notes.set(this.memberId, request.note), isCalm ? 1 : chance.oneOf(1, 1, 2_000));
+      later(() => consensus.notes.set(this.memberId, request.note), isCalm ? 1 : random.oneOf(1, 1, 2_000));
     else if (request.type === "startDryRun") awaited(migrator.startDryRun(request.change));
     else if (request.type === "remainingProblems") awaited(migrator.remainingProblems(request.version));
     else if (request.type === "handOver") later(() => consensus.handOver(this));
@@ -618,11 +618,11 @@ export class MemberProcess extends SimulatedProcess {
 
   /** The invited member takes over if it has applied the whole log. */
   #invite({ memberId, timeoutMs }: MemberRequest & { type: "invite" }, settle: Settle): void {
-    const { consensus, members, chance } = this.world;
+    const { consensus, members, random } = this.world;
     const isChecked = this.replicated.service.checks.unchecked.length === 0;
     check(isChecked, "quiet move", () => `${this.memberId} invites before its last outcomes are in the log`);
     this.#isInviting = true;
-    this.after(chance.between(0, timeoutMs), () => {
+    this.after(random.between(0, timeoutMs), () => {
       const invited = members.find((member) => member.memberId === memberId && member.isUp);
       const isReady = consensus.leader === this && invited?.replicated.appliedIndex === consensus.committedIndex;
       if (isReady && consensus.elect({ isFormerToldLate: false }, invited)) this.follow(consensus.term, memberId);
@@ -632,11 +632,11 @@ export class MemberProcess extends SimulatedProcess {
   }
 
   #readAsFollower(settle: Settle): void {
-    const { consensus, chance, profile } = this.world;
+    const { consensus, random, profile } = this.world;
     const { committedIndex } = consensus;
     const look = () => (this.replicated.appliedIndex >= committedIndex ? settle(DONE) : this.after(20, look));
     const fail = () => settle({ error: new UnavailableError() });
-    this.after(chance.around(profile.commitMs), chance.happens(profile.readFails) ? fail : look);
+    this.after(random.around(profile.commitMs), random.happens(profile.readFails) ? fail : look);
   }
 
   #closeListener(): void {
@@ -672,14 +672,14 @@ export class MemberProcess extends SimulatedProcess {
    * time.
    */
   #read(settle: Settle): void {
-    const { consensus, chance, profile, isCalm } = this.world;
+    const { consensus, random, profile, isCalm } = this.world;
     const isGranted = this.#role.role === "leader" && consensus.isLed(this, this.#role.term);
     const index = consensus.committedIndex;
-    const isFailed = !isCalm && chance.happens(profile.readFails);
-    const isSlow = !isCalm && chance.happens(profile.readSlow);
+    const isFailed = !isCalm && random.happens(profile.readFails);
+    const isSlow = !isCalm && random.happens(profile.readSlow);
     if (isFailed) this.world.count("read barrier failed");
     if (isSlow) this.world.count("read barrier slow");
-    this.after(chance.around(isSlow ? 1_500 : profile.commitMs), () => {
+    this.after(random.around(isSlow ? 1_500 : profile.commitMs), () => {
       if (!isGranted || isFailed) settle({ error: new UnavailableError() });
       else if (this.replicated.appliedIndex >= index) settle(DONE);
       else this.#barriers.push({ index, settle });

@@ -101,10 +101,10 @@ export class Link {
 
   /** The connection ends at once. Each side learns this after some time. */
   cut(): void {
-    const { chance } = this.#world;
+    const { random } = this.#world;
     this.isSilent = true;
-    this.#world.after(chance.around(20), () => this.loseAtClient());
-    this.#world.after(chance.around(chance.oneOf(20, 3_000)), () => this.loseAtServer());
+    this.#world.after(random.around(20), () => this.loseAtClient());
+    this.#world.after(random.around(random.oneOf(20, 3_000)), () => this.loseAtServer());
   }
 
   /** Frames no longer arrive. The transports notice this after a while. */
@@ -149,7 +149,7 @@ export class Link {
 
   #travel(stream: Stream, arrive: () => void): void {
     const world = this.#world;
-    const delayMs = world.chance.around(world.profile.frameDelayMs);
+    const delayMs = world.random.around(world.profile.frameDelayMs);
     stream.lastAtMs = Math.max(stream.lastAtMs, world.nowMs + delayMs);
     stream.flying.push(arrive);
     world.at(stream.lastAtMs, () => this.#arrived(stream));

@@ -1,7 +1,7 @@
 import type { ProtocolVersion } from "../../generated/protocol/codec.ts";
 import type { Limits } from "../../runtime/limits.ts";
 import type { ClientKind } from "../../test/support/deployed-client.ts";
-import type { Chance } from "../shared/chance.ts";
+import type { Random } from "../shared/random.ts";
 import { type Access, drawAccess } from "./access.ts";
 
 /** The kinds of faults. Each occurrence is counted. */
@@ -89,62 +89,57 @@ export interface Profile {
  *
  * Source: Groce et al., "Swarm testing", 2012.
  */
-export function drawProfile(
-  chance: Chance,
-  chanceOfAccess: Chance,
-  chanceOfDeployed: Chance,
-  chanceOfAge: Chance,
-): Profile {
-  const members = chance.oneOf(1, 2, 3, 3, 3, 5);
-  const sessionTimeoutMs = chance.oneOf(1_500, 4_000, 10_000, 30_000);
-  const isFaulty = chance.happens(0.95);
-  const probability = (max: number) => (isFaulty && chance.happens(0.5) ? chance.between(0, max) : 0);
-  const lowered = drawLimits(chance);
-  const clientVersions = Array.from({ length: 1 + chance.below(5) }, () => chance.oneOf<ProtocolVersion>(1, 2, 2, 2));
-  const access = drawAccess(chanceOfAccess, clientVersions.length, lowered.frameMessagesMax);
-  const hasDeployedClients = access === undefined && chanceOfDeployed.happens(0.4);
-  const deployedClients = hasDeployedClients ? [chanceOfDeployed.oneOf<ClientKind>("scala", "typescript")] : [];
-  const hasDeployedMembers = access === undefined && !hasDeployedClients && chanceOfDeployed.happens(0.2);
+export function drawProfile(random: Random, accessRandom: Random, deployedRandom: Random, ageRandom: Random): Profile {
+  const members = random.oneOf(1, 2, 3, 3, 3, 5);
+  const sessionTimeoutMs = random.oneOf(1_500, 4_000, 10_000, 30_000);
+  const isFaulty = random.happens(0.95);
+  const probability = (max: number) => (isFaulty && random.happens(0.5) ? random.between(0, max) : 0);
+  const lowered = drawLimits(random);
+  const clientVersions = Array.from({ length: 1 + random.below(5) }, () => random.oneOf<ProtocolVersion>(1, 2, 2, 2));
+  const access = drawAccess(accessRandom, clientVersions.length, lowered.frameMessagesMax);
+  const hasDeployedClients = access === undefined && deployedRandom.happens(0.4);
+  const deployedClients = hasDeployedClients ? [deployedRandom.oneOf<ClientKind>("scala", "typescript")] : [];
+  const hasDeployedMembers = access === undefined && !hasDeployedClients && deployedRandom.happens(0.2);
   // A lower limit would exclude some client for good. A deployed client that loses an answer begins an additional
   // session.
-  if (chance.happens(0.1) && !hasDeployedClients) lowered.sessionsMax = clientVersions.length + 1;
-  const newest = chanceOfAge.oneOf(0, 0.5, 1);
-  const renewed = (version: ProtocolVersion) => (version === 2 && chanceOfAge.happens(newest) ? 3 : version);
+  if (random.happens(0.1) && !hasDeployedClients) lowered.sessionsMax = clientVersions.length + 1;
+  const newest = ageRandom.oneOf(0, 0.5, 1);
+  const renewed = (version: ProtocolVersion) => (version === 2 && ageRandom.happens(newest) ? 3 : version);
   return {
-    logFormatMax: chanceOfAge.oneOf(1, 2, 2, 2),
-    hasNotes: chanceOfAge.happens(0.5),
-    memberVersions: Array.from({ length: members }, () => chance.oneOf<ProtocolVersion>(1, 2, 2, 2)).map((version) =>
+    logFormatMax: ageRandom.oneOf(1, 2, 2, 2),
+    hasNotes: ageRandom.happens(0.5),
+    memberVersions: Array.from({ length: members }, () => random.oneOf<ProtocolVersion>(1, 2, 2, 2)).map((version) =>
       hasDeployedMembers ? 1 : renewed(version),
     ),
     clientVersions: clientVersions.map(renewed),
     deployedClients,
     hasDeployedMembers,
-    keys: 1 + chance.below(3),
-    durationMs: chance.oneOf(5_000, 15_000, 40_000),
+    keys: 1 + random.below(3),
+    durationMs: random.oneOf(5_000, 15_000, 40_000),
     operationsMax: 400,
-    thinkMs: chance.oneOf(20, 100, 400),
-    burstMax: chance.oneOf(1, 4, 20),
-    readShare: chance.oneOf(0.1, 0.4, 0.7),
-    refusedShare: chance.oneOf(0, 0, 0.03),
-    frameDelayMs: chance.oneOf(0.5, 3, 40),
-    commitMs: chance.oneOf(1, 8, 60),
-    followerDelayMs: chance.oneOf(1, 10, 200),
+    thinkMs: random.oneOf(20, 100, 400),
+    burstMax: random.oneOf(1, 4, 20),
+    readShare: random.oneOf(0.1, 0.4, 0.7),
+    refusedShare: random.oneOf(0, 0, 0.03),
+    frameDelayMs: random.oneOf(0.5, 3, 40),
+    commitMs: random.oneOf(1, 8, 60),
+    followerDelayMs: random.oneOf(1, 10, 200),
     serverSessionTimeoutMs: sessionTimeoutMs,
-    askedSessionTimeoutMs: chance.oneOf(undefined, undefined, sessionTimeoutMs * 2),
+    askedSessionTimeoutMs: random.oneOf(undefined, undefined, sessionTimeoutMs * 2),
     // Server requests that do not fit the client's buffer come again after this time, in the worst case one at a time.
-    resendAfterMs: lowered.serverRequestsBufferedMax === undefined ? chance.oneOf(300, 1_500, 10_000) : 300,
-    connectionTimeoutMs: chance.oneOf(400, 1_500, 5_000),
-    requestTimeoutMaxMs: chance.oneOf(2_000, 20_000, 100_000),
-    clockSkew: isFaulty ? chance.oneOf(0, 0.001, 0.03) : 0,
-    snapshotEntries: chance.oneOf(3, 10, 40, 1_000),
-    acknowledgesLate: chance.happens(0.5),
+    resendAfterMs: lowered.serverRequestsBufferedMax === undefined ? random.oneOf(300, 1_500, 10_000) : 300,
+    connectionTimeoutMs: random.oneOf(400, 1_500, 5_000),
+    requestTimeoutMaxMs: random.oneOf(2_000, 20_000, 100_000),
+    clockSkew: isFaulty ? random.oneOf(0, 0.001, 0.03) : 0,
+    snapshotEntries: random.oneOf(3, 10, 40, 1_000),
+    acknowledgesLate: random.happens(0.5),
     unavailable: probability(0.1),
-    ambiguous: probability(chance.oneOf(0.15, 0.6)),
+    ambiguous: probability(random.oneOf(0.15, 0.6)),
     readFails: probability(0.2),
     readSlow: probability(0.7),
     applySlow: probability(0.1),
     faultEveryMs: new Map([
-      ...(isFaulty ? drawFaults(chance) : []),
+      ...(isFaulty ? drawFaults(random) : []),
       ...(access?.intruderEveryMs === undefined ? [] : [["intruder", access.intruderEveryMs] as const]),
     ]),
     access,
@@ -152,28 +147,28 @@ export function drawProfile(
   };
 }
 
-function drawFaults(chance: Chance): readonly (readonly [FaultKind, number])[] {
+function drawFaults(random: Random): readonly (readonly [FaultKind, number])[] {
   return TIMED_FAULTS.flatMap(([kind, meanMs]) => {
-    if (!chance.happens(0.5)) return [];
-    return [[kind, meanMs * chance.oneOf(0.3, 1, 4)] as const];
+    if (!random.happens(0.5)) return [];
+    return [[kind, meanMs * random.oneOf(0.3, 1, 4)] as const];
   });
 }
 
-function drawLimits(chance: Chance): LoweredLimits {
+function drawLimits(random: Random): LoweredLimits {
   const limits: LoweredLimits = { requestIdsReserved: 20, saveRetryMs: 100 };
-  if (chance.happens(0.3)) limits.cachedResponseBytesMax = chance.oneOf(0, 20, 100);
-  if (chance.happens(0.3)) limits.serverRequestsInFlightMax = chance.oneOf(1, 3);
-  if (chance.happens(0.3)) limits.serverRequestBytesInFlightMax = chance.oneOf(1, 9);
-  if (chance.happens(0.3)) limits.serverRequestsPendingMax = chance.oneOf(2, 8);
-  if (chance.happens(0.3)) limits.serverRequestsBufferedMax = chance.oneOf(1, 3);
-  if (chance.happens(0.3)) limits.requestsInFlightMax = chance.oneOf(1, 5, 20);
-  if (chance.happens(0.2)) limits.sessionProposalsMax = chance.oneOf(1, 4);
-  if (chance.happens(0.2)) limits.queriesPendingMax = chance.oneOf(1, 4);
-  if (chance.happens(0.2)) limits.frameMessagesMax = chance.oneOf(1, 2, 5);
-  if (chance.happens(0.2)) limits.backoffMaxMs = 1_000;
-  if (chance.happens(0.2)) limits.batchRecordsMax = chance.oneOf(1, 4);
+  if (random.happens(0.3)) limits.cachedResponseBytesMax = random.oneOf(0, 20, 100);
+  if (random.happens(0.3)) limits.serverRequestsInFlightMax = random.oneOf(1, 3);
+  if (random.happens(0.3)) limits.serverRequestBytesInFlightMax = random.oneOf(1, 9);
+  if (random.happens(0.3)) limits.serverRequestsPendingMax = random.oneOf(2, 8);
+  if (random.happens(0.3)) limits.serverRequestsBufferedMax = random.oneOf(1, 3);
+  if (random.happens(0.3)) limits.requestsInFlightMax = random.oneOf(1, 5, 20);
+  if (random.happens(0.2)) limits.sessionProposalsMax = random.oneOf(1, 4);
+  if (random.happens(0.2)) limits.queriesPendingMax = random.oneOf(1, 4);
+  if (random.happens(0.2)) limits.frameMessagesMax = random.oneOf(1, 2, 5);
+  if (random.happens(0.2)) limits.backoffMaxMs = 1_000;
+  if (random.happens(0.2)) limits.batchRecordsMax = random.oneOf(1, 4);
   // As with the defaults, the queue has room for all expiries at once. One that fails costs another lease.
-  if (chance.happens(0.1)) Object.assign(limits, { proposalQueueBytesMax: 1_000, expiriesInFlightMax: 4 });
+  if (random.happens(0.1)) Object.assign(limits, { proposalQueueBytesMax: 1_000, expiriesInFlightMax: 4 });
   return limits;
 }
 

@@ -1,4 +1,4 @@
-import { Chance } from "../shared/chance.ts";
+import { Random } from "../shared/random.ts";
 import { Registers } from "./application.ts";
 import { Checks } from "./checks.ts";
 import { ClientProcess } from "./client-process.ts";
@@ -16,10 +16,10 @@ export class RegisterWorld extends World {
   readonly #acknowledged = new Map<string, number>();
 
   constructor(seed: number, trace?: (line: string) => void) {
-    const chance = new Chance(seed);
+    const random = new Random(seed);
     super(
-      chance,
-      drawProfile(chance, new Chance(seed ^ ACCESS), new Chance(seed ^ DEPLOYED), new Chance(~seed)),
+      random,
+      drawProfile(random, new Random(seed ^ ACCESS), new Random(seed ^ DEPLOYED), new Random(~seed)),
       trace,
     );
   }

@@ -1,5 +1,5 @@
 import { type Limits, limits } from "../../runtime/limits.ts";
-import { Chance } from "../shared/chance.ts";
+import { Random } from "../shared/random.ts";
 import { CallerWorld } from "./callers/world.ts";
 import { ClusterWorld } from "./cluster-world.ts";
 import { scheduleFaults } from "./faults.ts";
@@ -41,8 +41,8 @@ export async function runWorld(seed: number, trace?: Trace): Promise<WorldResult
   const world = new RegisterWorld(seed, trace);
   const first = await run(seed, world, trace, () => {
     const observer = observerOf(world);
-    new ReleaseWorld(new Chance(seed ^ RELEASES), observer).run();
-    new CopiedStoreWorld(new Chance(seed ^ RELEASES), observer).run();
+    new ReleaseWorld(new Random(seed ^ RELEASES), observer).run();
+    new CopiedStoreWorld(new Random(seed ^ RELEASES), observer).run();
   });
   if (first.violation !== undefined) return first;
   const both = joined(first, await singleWorlds[seed % 2 === 0 ? "jobs" : "service"](seed, trace));
@@ -80,14 +80,14 @@ export const singleWorlds: Readonly<
 function runClusterWorlds(seed: number, trace?: Trace): Promise<WorldResult> {
   const world = new ClusterWorld(seed, trace);
   return run(seed, world, trace, () =>
-    new ReleaseWorld(new Chance(seed ^ RELEASES), observerOf(world), "followers").run(),
+    new ReleaseWorld(new Random(seed ^ RELEASES), observerOf(world), "followers").run(),
   );
 }
 
 function runJobWorlds(seed: number, trace?: Trace): Promise<WorldResult> {
   const world = new JobWorld(seed, trace);
   return run(seed, world, trace, () =>
-    new ReleaseWorld(new Chance(seed ^ RELEASES), observerOf(world), "format 3").run(),
+    new ReleaseWorld(new Random(seed ^ RELEASES), observerOf(world), "format 3").run(),
   );
 }
 

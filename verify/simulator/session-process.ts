@@ -55,7 +55,7 @@ export abstract class SessionProcess extends SimulatedProcess implements Connect
     this.isUp = false;
     if (this.link !== undefined) {
       this.link.isOpenAtClient = false;
-      if (this.world.chance.happens(0.5)) this.link.silence();
+      if (this.world.random.happens(0.5)) this.link.silence();
       else this.link.cut();
     }
     this.link = undefined;

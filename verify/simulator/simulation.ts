@@ -1,6 +1,6 @@
 import type { LogRecord } from "../../generated/log/messages.ts";
-import type { Chance } from "../shared/chance.ts";
 import { EventQueue } from "../shared/event-queue.ts";
+import type { Random } from "../shared/random.ts";
 import { SkewedClock } from "./clock.ts";
 import type { Profile } from "./profile.ts";
 import { check } from "./violation.ts";
@@ -15,7 +15,7 @@ export interface SessionTruth {
 
 /** What all parts of a world share: simulated time, the seed's random numbers, counters and the trace. */
 export class Simulation {
-  readonly chance: Chance;
+  readonly random: Random;
   readonly profile: Profile;
   readonly counts: Map<string, number> = new Map();
   nowMs = 0;
@@ -33,8 +33,8 @@ export class Simulation {
   #lastId = 0;
   #lastOrder = 0;
 
-  constructor(chance: Chance, profile: Profile, trace: ((line: string) => void) | undefined) {
-    this.chance = chance;
+  constructor(random: Random, profile: Profile, trace: ((line: string) => void) | undefined) {
+    this.random = random;
     this.profile = profile;
     this.#trace = trace;
   }
@@ -86,8 +86,8 @@ export class Simulation {
   }
 
   protected newClock(): SkewedClock {
-    const { chance, profile } = this;
-    return new SkewedClock(chance.between(0, 1_000_000), 1 + chance.between(-profile.clockSkew, profile.clockSkew));
+    const { random, profile } = this;
+    return new SkewedClock(random.between(0, 1_000_000), 1 + random.between(-profile.clockSkew, profile.clockSkew));
   }
 }
 

@@ -1,5 +1,5 @@
 import type { Member } from "../../generated/protocol/messages.ts";
-import type { Chance } from "../shared/chance.ts";
+import type { Random } from "../shared/random.ts";
 import { Consensus, type Proposal } from "./consensus.ts";
 import {
   type MemberChecks,
@@ -35,8 +35,8 @@ export abstract class World extends Simulation implements MemberWorld, ClientWor
   readonly #partitions = new Map<string, number>();
   readonly #links = new Set<Link>();
 
-  constructor(chance: Chance, profile: Profile, trace: ((line: string) => void) | undefined) {
-    super(chance, profile, trace);
+  constructor(random: Random, profile: Profile, trace: ((line: string) => void) | undefined) {
+    super(random, profile, trace);
     this.consensus = new Consensus<MemberProcess>(this);
     this.addresses = this.profile.memberVersions.map((_, at) => ({
       memberId: `m${at + 1}`,
@@ -100,7 +100,7 @@ export abstract class World extends Simulation implements MemberWorld, ClientWor
     for (const link of this.#links) link.heal();
     const processes = [...this.members, ...this.clients];
     for (const process of processes) {
-      if (!process.isUp) this.after(this.chance.around(10), () => this.revive(process));
+      if (!process.isUp) this.after(this.random.around(10), () => this.revive(process));
     }
     this.consensus.settleAll();
     for (const client of this.settling) client.finish();

@@ -97,15 +97,15 @@ export const accounts: Feature<Seen> = {
     isSpared: false,
   }),
 
-  async start({ arena, chance, workload }, seen) {
+  async start({ arena, random, workload }, seen) {
     await arena.insist(["rows", arena.urls, "accounts", "--put"], toLines(firstAccounts()));
     const transfer = () => {
-      const payer = chance.pick(BUSY);
-      const payee = chance.pick(BUSY.filter((id) => id !== payer));
-      return { type: "Transfer", payer, payee, units: chance.wholeBetween(1, 400) } as const;
+      const payer = random.pick(BUSY);
+      const payee = random.pick(BUSY.filter((id) => id !== payer));
+      return { type: "Transfer", payer, payee, units: random.wholeBetween(1, 400) } as const;
     };
-    const rename = () => ({ type: "Rename", account: chance.pick(BUSY), mail: `mail ${chance.below(12)}` }) as const;
-    const remember = () => ({ type: "Remember", slot: chance.below(200) }) as const;
+    const rename = () => ({ type: "Rename", account: random.pick(BUSY), mail: `mail ${random.below(12)}` }) as const;
+    const remember = () => ({ type: "Remember", slot: random.below(200) }) as const;
     for (const make of [transfer, transfer, rename, remember])
       workload.push(() => (seen.isSpared ? { type: "Note" } : make()));
   },
@@ -247,9 +247,9 @@ function convert(row: Account, version: number, { tables, atUnixMs }: Context): 
 
 /** Deploys the new code, and upgrades or rolls back. Another event comes during the dry run or the migration. */
 async function changeVersion(context: EventContext, seen: Seen, stalls: boolean): Promise<void> {
-  const { world, arena, chance } = context;
-  const [isInDryRun, callsOff, deploysOldCode] = [!stalls && chance.oneIn(4), chance.oneIn(2), chance.oneIn(2)];
-  const kinds = chance.oneIn(stalls ? 4 : 2) ? (["fault", "gentle"] as const) : (["operation"] as const);
+  const { world, arena, random } = context;
+  const [isInDryRun, callsOff, deploysOldCode] = [!stalls && random.oneIn(4), random.oneIn(2), random.oneIn(2)];
+  const kinds = random.oneIn(stalls ? 4 : 2) ? (["fault", "gentle"] as const) : (["operation"] as const);
   await deploy(context, "new");
   let target = 3 - (await arena.version());
   const upgrade = async () => {
@@ -320,8 +320,8 @@ async function deploy({ arena }: EventContext, release: "old" | "new"): Promise<
  * Puts idle accounts all over the table again. The rows are of the active version, or they say theirs, as those of an old
  * export do. The import may be refused.
  */
-async function importRows({ arena, chance }: EventContext, { imports }: Seen): Promise<void> {
-  const [offset, $version] = [chance.wholeBetween(10, 290), chance.oneOf(undefined, undefined, 1, 2)];
+async function importRows({ arena, random }: EventContext, { imports }: Seen): Promise<void> {
+  const [offset, $version] = [random.wholeBetween(10, 290), random.oneOf(undefined, undefined, 1, 2)];
   const ids = Array.from({ length: 10 }, (_, at) => (at * ROWS) / 10 + offset);
   const amount = IDLE_UNITS * unitOf($version ?? (await arena.version()));
   const rows = toLines(ids.map((id) => ({ id, mail: `imported ${id}`, amount, $version })));

@@ -32,11 +32,11 @@ export const commands: Feature<Seen> = {
   nothingSeen: () => ({ submitted: [], batches: [], reusedKeys: [] }),
 
   async start(world, seen) {
-    const { chance } = world;
+    const { random } = world;
     // Each loop has one command under way, so commands for open tables go on in some while others wait.
     for (const user of ["ann", "ann", "bob", "bob"] as const) {
       world.caller(400, async () => {
-        const [call, hasKey] = [world.newCall(user), !chance.oneIn(4)];
+        const [call, hasKey] = [world.newCall(user), !random.oneIn(4)];
         for (let tries = 0; !(await world.tryOverHttp(call, user, hasKey)) && hasKey && tries < 3; tries++)
           await delay(200);
       });
@@ -47,7 +47,7 @@ export const commands: Feature<Seen> = {
     const submit = async (call: Call) => {
       const { op } = call.command;
       seen.submitted.push(op);
-      await client.submit(call.command, chance.oneIn(2) ? { idempotencyKey: `op-${op}` } : {}).then(
+      await client.submit(call.command, random.oneIn(2) ? { idempotencyKey: `op-${op}` } : {}).then(
         (answer) => world.answered(call, answer),
         (error) => call.failures.push(failureOf(error)),
       );
@@ -165,8 +165,8 @@ export const commands: Feature<Seen> = {
 /** Repeats an answered command at any server, and then sends another one with its key. */
 async function repeatKey(world: World, { reusedKeys }: Seen): Promise<void> {
   const epoch = world.history.restores.length;
-  const call = await world.send(world.chance.pick(world.workload)());
-  await delay(world.chance.below(2_000));
+  const call = await world.send(world.random.pick(world.workload)());
+  await delay(world.random.below(2_000));
   await world.tryOverHttp(call, "ann", true);
   const { op } = call.command;
   const headers = { "idempotency-key": `op-${op}` };

@@ -57,7 +57,7 @@ export const disk: Feature<Seen> = {
 };
 
 /** A library notes each write and flush of the server. After a kill, each sector that was not flushed may be lost. */
-async function cutPower({ arena, chance, last }: EventContext): Promise<void> {
+async function cutPower({ arena, random, last }: EventContext): Promise<void> {
   if (process.platform !== "linux") return;
   const server = await arena.leader();
   const [data, library, notes] = [
@@ -76,17 +76,17 @@ async function cutPower({ arena, chance, last }: EventContext): Promise<void> {
   arena.wipe(server);
   mkdirSync(data);
   const written = new MadeUpDisk(notes);
-  written.write(data, written.length, chance.next, before);
+  written.write(data, written.length, random.next, before);
 }
 
-async function damage({ world, arena, chance }: EventContext, { starts }: Seen, flipsBit: boolean): Promise<void> {
+async function damage({ world, arena, random }: EventContext, { starts }: Seen, flipsBit: boolean): Promise<void> {
   const server = await arena.leader();
   const data = arena.diskOf(server);
   // Its idempotency key marks a command in the log, or in a snapshot. Other bytes of the files may be out of use.
   const { command } = await world.send({ type: "Note" });
   await server.end("SIGKILL");
   const intact = filesOf(data);
-  const lost = chance.oneOf(".ahead", ".mdb");
+  const lost = random.oneOf(".ahead", ".mdb");
   for (const [name, content] of filesOf(data)) {
     const mark = `op-${command.op}`;
     for (let at = content.indexOf(mark); at >= 0; at = content.indexOf(mark)) content[at]! ^= 1;

@@ -99,16 +99,16 @@ export const jobs: Feature<Seen> = {
   nothingSeen: () => ({ runs: [], changes: undefined, concurrency: hasJobOptions() ? CONCURRENCY : undefined }),
 
   async start(world, { runs }) {
-    const { chance, history } = world;
+    const { random, history } = world;
     await world.send({ type: "Bill", isOn: true });
     const add = () => {
-      const line = chance.oneIn(3) ? chance.wholeBetween(1, 12) : 0;
+      const line = random.oneIn(3) ? random.wholeBetween(1, 12) : 0;
       const odd: readonly Plan[] = ["fails once", "fails once", "fails", "outlasts", "is silent once"];
-      const plan = chance.oneIn(4) ? chance.pick(odd) : "succeeds";
-      return { type: "Add", plan, line, isCharge: chance.oneIn(2), readsAccounts: chance.oneIn(2) } as const;
+      const plan = random.oneIn(4) ? random.pick(odd) : "succeeds";
+      return { type: "Add", plan, line, isCharge: random.oneIn(2), readsAccounts: random.oneIn(2) } as const;
     };
     world.workload.push(add, add, add, () => {
-      const answer = chance.pickIfAny(history.calls.slice(-60).filter((call) => call?.command.type === "Add"))
+      const answer = random.pickIfAny(history.calls.slice(-60).filter((call) => call?.command.type === "Add"))
         ?.answers[0];
       return answer?.type === "Done" ? { type: "Cancel", workId: answer.n } : add();
     });

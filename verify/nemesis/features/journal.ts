@@ -77,7 +77,7 @@ export const journal: Feature<Seen> = {
 };
 
 /** Each page begins with the last entry that is known, which shows whether the service still has the same past. */
-async function readPage({ history, chance }: World, client: WorldClient, seen: Seen): Promise<void> {
+async function readPage({ history, random }: World, client: WorldClient, seen: Seen): Promise<void> {
   const [last, epoch, askedAt] = [history.journal.at(-1), history.restores.length, now()];
   const { entries } = await client.query({ type: "Journal", seq: last?.seq ?? 0 });
   if (epoch !== history.restores.length) return;
@@ -85,7 +85,7 @@ async function readPage({ history, chance }: World, client: WorldClient, seen: S
   for (const entry of entries.slice(last === undefined ? 0 : 1)) history.journal.push({ ...entry, readAt: now() });
   if (entries.length < PAGE) seen.readToTheEndAt = askedAt;
   // An idle service must stay idle.
-  if (last !== undefined && entries.length > 5 && chance.oneIn(5))
+  if (last !== undefined && entries.length > 5 && random.oneIn(5))
     await client.submit({ type: "Trim", seq: last.seq, id: last.id });
 }
 

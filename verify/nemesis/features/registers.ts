@@ -93,9 +93,9 @@ class RegisterCaller {
   }
 
   async call(client: RegistersClient, number: number): Promise<void> {
-    const { chance, history } = this.#world;
+    const { random, history } = this.#world;
     const [invoke, key, epoch, value] = [now(), anyKey(this.#world), history.restores.length, ++this.#lastValue];
-    const [f, expected] = [chance.oneOf<Operation["f"]>("read", "write", "cas"), this.#lastSeen.get(key) ?? 0];
+    const [f, expected] = [random.oneOf<Operation["f"]>("read", "write", "cas"), this.#lastSeen.get(key) ?? 0];
     const inputs = { read: null, write: value, cas: [expected, value] } as const;
     const asked = { client: number, f, key, in: inputs[f], invoke };
     try {
@@ -115,14 +115,14 @@ class RegisterCaller {
 
   /** Some calls are given up early. */
   #options(): CallOptions {
-    const { chance } = this.#world;
-    if (!chance.oneIn(10)) return {};
-    const afterMs = chance.wholeBetween(1, 1_500);
-    return chance.oneIn(2) ? { timeoutMs: afterMs } : { signal: AbortSignal.timeout(afterMs) };
+    const { random } = this.#world;
+    if (!random.oneIn(10)) return {};
+    const afterMs = random.wholeBetween(1, 1_500);
+    return random.oneIn(2) ? { timeoutMs: afterMs } : { signal: AbortSignal.timeout(afterMs) };
   }
 }
 
 /** Registers are replaced after some seconds, so that the history of each stays short, and after each restore. */
-function anyKey({ history, chance }: World): string {
-  return `${history.restores.length}.${Math.floor(performance.now() / 15_000)}.${chance.below(4)}`;
+function anyKey({ history, random }: World): string {
+  return `${history.restores.length}.${Math.floor(performance.now() / 15_000)}.${random.below(4)}`;
 }

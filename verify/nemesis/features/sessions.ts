@@ -222,9 +222,9 @@ export const sessions: Feature<Seen> = {
 };
 
 function startVisitors(world: World, seen: Seen, number: number): NemesisChild<VisitorMessage, VisitorOrder> {
-  const { arena, chance, profile } = world;
+  const { arena, random, profile } = world;
   const { isSoak, patienceMs } = profile;
-  const settings = { members: arena.members(number), seed: chance.below(2 ** 30), slots: isSoak ? 8 : 3, isSoak };
+  const settings = { members: arena.members(number), seed: random.below(2 ** 30), slots: isSoak ? 8 : 3, isSoak };
   const child: NemesisChild<VisitorMessage, VisitorOrder> = new NemesisChild({
     script: "visitors.child.ts",
     settings: { ...settings, leaseMs: LEASE_MS, patienceMs } satisfies VisitorSettings,
@@ -263,7 +263,7 @@ async function overrunWindow({ world, arena }: EventContext, { reasons }: Seen):
       connection.send(encodeClientMessage({ type: "ClientRequest", ...request }, 1));
     },
   });
-  const nonce = BigInt(1 + world.chance.below(2 ** 30));
+  const nonce = BigInt(1 + world.random.below(2 ** 30));
   connection.send(encodeClientMessage({ type: "CreateSession", capabilities: { visitor: "1" }, nonce }, 1));
   await arena.until("the server ends a session that overruns its window", () => isOver);
   await connection.close();
@@ -271,13 +271,13 @@ async function overrunWindow({ world, arena }: EventContext, { reasons }: Seen):
 
 /** Connects to a server, sends nothing, random bytes or half a greeting, never reads, and leaves after a while. */
 function sendStranger(world: World): void {
-  const { chance } = world;
+  const { random } = world;
   const { ports } = world.anyServer();
-  const socket = connect(chance.oneOf(ports.tcp, ports.http), "127.0.0.1").unref();
+  const socket = connect(random.oneOf(ports.tcp, ports.http), "127.0.0.1").unref();
   socket.on("error", () => {});
-  setTimeout(() => socket.destroy(), chance.wholeBetween(100, 20_000)).unref();
+  setTimeout(() => socket.destroy(), random.wholeBetween(100, 20_000)).unref();
   const halfGreeting = Uint8Array.of(0xff, 0, 0, 0, 0, 0, 0, 0, 1, 0x7f, 3, 1);
-  if (!chance.oneIn(3)) socket.write(chance.oneIn(2) ? halfGreeting : chance.bytes(chance.wholeBetween(1, 5_000)));
+  if (!random.oneIn(3)) socket.write(random.oneIn(2) ? halfGreeting : random.bytes(random.wholeBetween(1, 5_000)));
 }
 
 function wrongActs({ acts }: Seen, isWrong: (act: Act) => boolean): readonly Finding[] {

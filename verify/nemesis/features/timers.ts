@@ -35,12 +35,12 @@ export const timers: Feature = {
   nothingSeen: () => undefined,
 
   async start(world) {
-    const { chance, history } = world;
+    const { random, history } = world;
     await world.send({ type: "Repeat", isOn: true });
     const arm = () =>
-      ({ type: "Arm", afterMs: chance.wholeBetween(1, 3_000), readsAccounts: chance.oneIn(2) }) as const;
+      ({ type: "Arm", afterMs: random.wholeBetween(1, 3_000), readsAccounts: random.oneIn(2) }) as const;
     world.workload.push(arm, arm, () => {
-      const command = chance.pickIfAny(
+      const command = random.pickIfAny(
         history.calls.slice(-60).filter((call) => call?.command.type === "Arm"),
       )?.command;
       return command?.type === "Arm"

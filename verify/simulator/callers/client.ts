@@ -85,17 +85,17 @@ export class CallerClient extends SessionProcess {
 
   pauseConnection(): void {
     this.step({ type: "disconnect" });
-    this.after(this.world.chance.around(1_000), () => this.step({ type: "connect" }));
+    this.after(this.world.random.around(1_000), () => this.step({ type: "connect" }));
   }
 
   abortOne(): boolean {
-    const call = this.world.chance.pickIfAny([...this.#open.keys()]);
+    const call = this.world.random.pickIfAny([...this.#open.keys()]);
     if (call !== undefined) this.step({ type: "abort", call, cause: undefined });
     return call !== undefined;
   }
 
   #boot(): void {
-    const { profile, chance, addresses } = this.world;
+    const { profile, random, addresses } = this.world;
     const capability = this.identity.user === undefined ? "gateway" : this.#kind;
     this.core = new ClientSession({
       members: addresses,
@@ -108,12 +108,12 @@ export class CallerClient extends SessionProcess {
       connectionTimeoutMs: profile.connectionTimeoutMs,
       resendAfterMs: profile.resendAfterMs,
       epochOffsetMs: 0,
-      random: chance.next,
+      random: random.next,
       newNonce: () => BigInt(this.world.newId()),
       isAddress: () => true,
       workMax: this.#kind === undefined ? undefined : 2,
     });
-    this.after(chance.around(20), () => {
+    this.after(random.around(20), () => {
       this.step({ type: "connect" });
       this.#act();
     });
@@ -124,39 +124,39 @@ export class CallerClient extends SessionProcess {
   }
 
   #act(): void {
-    const { chance, profile, isCalm } = this.world;
+    const { random, profile, isCalm } = this.world;
     if (isCalm || !this.isUp) return;
     const caller = this.#drawCaller();
     const callerContext = caller && this.world.callerContext(caller);
-    const choice = chance.below(10);
-    if (choice < 6) for (let count = 1 + chance.below(2); count > 0; count--) this.#submit(caller, callerContext);
+    const choice = random.below(10);
+    if (choice < 6) for (let count = 1 + random.below(2); count > 0; count--) this.#submit(caller, callerContext);
     else if (choice < 7) this.#call("query", encodeQueryMessage(this.#drawQuery(), 1), { caller: callerContext });
     else if (this.#watches.size < WATCHES_MAX) this.#watch(caller, callerContext);
-    if (caller !== undefined) this.#request({ type: "TakeWork", capability: chance.pick(KINDS), count: 1 });
-    this.after(chance.around(profile.thinkMs), () => this.#act());
+    if (caller !== undefined) this.#request({ type: "TakeWork", capability: random.pick(KINDS), count: 1 });
+    this.after(random.around(profile.thinkMs), () => this.#act());
   }
 
   /** A gateway's callers have tokens of any age. */
   #drawCaller(): Caller | undefined {
-    const { chance, directory } = this.world;
+    const { random, directory } = this.world;
     if (this.identity.user !== undefined) return undefined;
-    const user = chance.pick(USERS);
-    const any = { role: chance.oneOf("Admin", "Reader", "Payer", "Clerk"), tenant: chance.below(TENANTS) } as const;
-    return { user, claims: (chance.happens(0.5) ? directory.claimsOf(user) : undefined) ?? any };
+    const user = random.pick(USERS);
+    const any = { role: random.oneOf("Admin", "Reader", "Payer", "Clerk"), tenant: random.below(TENANTS) } as const;
+    return { user, claims: (random.happens(0.5) ? directory.claimsOf(user) : undefined) ?? any };
   }
 
   #drawQuery(): QueryMessage {
-    const { chance } = this.world;
-    return chance.happens(0.3) ? { type: "GetOwnBox" } : { type: "GetBox", tenant: chance.oneOf(0, 0, 1) };
+    const { random } = this.world;
+    return random.happens(0.3) ? { type: "GetOwnBox" } : { type: "GetBox", tenant: random.oneOf(0, 0, 1) };
   }
 
   /** Repeats a keyed command of the same user, who may have had other claims and another door then, or makes a new one. */
   #submit(caller: Caller | undefined, callerContext: string | undefined): void {
-    const { chance, truth, keyed } = this.world;
+    const { random, truth, keyed } = this.world;
     const earlier = keyed.get(caller?.user ?? this.identity.user ?? "") ?? [];
-    const repeated = chance.happens(0.3) ? chance.pickIfAny(earlier) : undefined;
+    const repeated = random.happens(0.3) ? random.pickIfAny(earlier) : undefined;
     const command = repeated ?? this.#drawCommand();
-    const hasKey = repeated !== undefined || chance.happens(0.4);
+    const hasKey = repeated !== undefined || random.happens(0.4);
     if (hasKey && repeated === undefined) earlier.push(command);
     this.world.note(() => `${this.name} submits ${JSON.stringify({ ...command, hasKey, caller })}`);
     const extras = { idempotencyKey: hasKey ? `k${command.serial}` : undefined, caller: callerContext };
@@ -166,21 +166,21 @@ export class CallerClient extends SessionProcess {
   }
 
   #drawCommand(): Act {
-    const { chance } = this.world;
-    const action = chance.oneOf<Action>(
+    const { random } = this.world;
+    const action = random.oneOf<Action>(
       { type: "Store" },
       { type: "Store" },
       { type: "AddJobs" },
-      { type: "SetLock", isOn: chance.happens(0.5) },
+      { type: "SetLock", isOn: random.happens(0.5) },
       // Ann is never suspended, so that somebody can let the others in again.
-      { type: "Suspend", user: chance.pick(USERS.slice(1)), isOn: chance.happens(0.3) },
+      { type: "Suspend", user: random.pick(USERS.slice(1)), isOn: random.happens(0.3) },
     );
-    return { type: "Act", serial: this.world.newId(), tenant: chance.oneOf(0, 0, 0, 1), action };
+    return { type: "Act", serial: this.world.newId(), tenant: random.oneOf(0, 0, 0, 1), action };
   }
 
   #call(type: Call["type"], payload: Uint8Array, extras: CallExtras, begins?: (call: Call) => void): void {
-    const { chance, profile } = this.world;
-    const call = new Call(type, this.world.newId(), payload, chance.between(50, profile.requestTimeoutMaxMs));
+    const { random, profile } = this.world;
+    const call = new Call(type, this.world.newId(), payload, random.between(50, profile.requestTimeoutMaxMs));
     if (Object.values(extras).some((value) => value !== undefined)) call.extras = extras;
     this.world.operations += 1;
     begins?.(call);
@@ -211,13 +211,13 @@ export class CallerClient extends SessionProcess {
 
   /** A gateway passes the job to any caller, so most of its reports are forbidden. */
   #work(request: WorkRequest): void {
-    const { chance } = this.world;
+    const { random } = this.world;
     const { workId, attempt } = request;
-    const outcome: WorkOutcome = chance.happens(0.3)
+    const outcome: WorkOutcome = random.happens(0.3)
       ? { type: "Failed", problem: "the worker fails" }
       : { type: "Done", result: encodeWorkResultMessage({ type: "Done" }, 1) };
     this.#running.add(request);
-    this.after(chance.around(100), () => {
+    this.after(random.around(100), () => {
       if (!this.#running.delete(request)) return;
       const caller = this.#drawCaller();
       if (caller === undefined) this.step({ type: "workEnded", request, outcome });
@@ -235,7 +235,7 @@ export class CallerClient extends SessionProcess {
     if (this.core.state !== "over") return;
     this.isUp = false;
     this.#forget();
-    this.world.after(this.world.chance.around(1_000), () => this.world.revive(this));
+    this.world.after(this.world.random.around(1_000), () => this.world.revive(this));
   }
 
   #perform(effect: ClientEffect): void {
@@ -243,7 +243,7 @@ export class CallerClient extends SessionProcess {
     else if (effect.type === "resolve" || effect.type === "reject") this.#settled(effect);
     else if (this.#subscribes && (effect.type === "answerWatch" || effect.type === "endWatch"))
       this.#isRefused.set(effect.watchId, effect.type === "endWatch");
-    else if (effect.type === "answerWatch") this.after(this.world.chance.around(5), () => this.#read(effect.watchId));
+    else if (effect.type === "answerWatch") this.after(this.world.random.around(5), () => this.#read(effect.watchId));
     else if (effect.type === "endWatch") this.#watches.delete(effect.watchId);
     else if (effect.type === "startWork") this.#work(effect.request);
     else if (effect.type === "stopWork") this.#running.delete(effect.request);

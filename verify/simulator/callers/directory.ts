@@ -28,7 +28,7 @@ export class Directory {
 
   changeEvery(meanMs: number): void {
     const world = this.#world;
-    world.after(world.chance.around(meanMs), () => {
+    world.after(world.random.around(meanMs), () => {
       if (world.isCalm) {
         this.isAway = false;
         for (const user of USERS) this.#set(user, this.#claims.get(user) ?? usualClaims(user));
@@ -40,18 +40,18 @@ export class Directory {
   }
 
   #change(): void {
-    const { chance } = this.#world;
-    const user = chance.pick(USERS);
+    const { random } = this.#world;
+    const user = random.pick(USERS);
     const usual = usualClaims(user);
-    const claims = chance.oneOf<Claims>(
+    const claims = random.oneOf<Claims>(
       usual,
-      { ...usual, tenant: chance.below(TENANTS) },
-      { ...usual, role: chance.oneOf("Admin", "Reader", "Payer", "Clerk") },
+      { ...usual, tenant: random.below(TENANTS) },
+      { ...usual, role: random.oneOf("Admin", "Reader", "Payer", "Clerk") },
     );
-    this.#set(user, chance.oneIn(4) ? undefined : claims);
+    this.#set(user, random.oneIn(4) ? undefined : claims);
     this.#world.count("callers: user changed");
     if (this.isAway) for (const other of USERS) this.editions.set(other, this.#world.newOrder());
-    this.isAway = chance.happens(0.1);
+    this.isAway = random.happens(0.1);
     this.#world.note(
       () => `${user} is ${JSON.stringify(this.claimsOf(user))}${this.isAway ? ", and the directory is away" : ""}`,
     );

@@ -99,7 +99,7 @@ export class Endpoint implements MemberEndpoint {
   #lookUp(user: string): Promise<Finding> {
     const world = this.#world;
     return new Promise((resolve) => {
-      this.#member.after(world.chance.between(0, LOOK_UP_MAX_MS), () => {
+      this.#member.after(world.random.between(0, LOOK_UP_MAX_MS), () => {
         const claims = world.directory.claimsOf(user);
         if (world.directory.isAway) resolve({ cause: "undecided" });
         else resolve(claims === undefined ? { cause: "refused" } : { name: user, claims });

@@ -1,5 +1,5 @@
 import type { Gate } from "../../../runtime/access/gate.ts";
-import { Chance } from "../../shared/chance.ts";
+import { Random } from "../../shared/random.ts";
 import type { MemberChecks, MemberProcess, SimulatedApplication } from "../member-process.ts";
 import type { Profile } from "../profile.ts";
 import { ServiceApplication } from "../service/application.ts";
@@ -28,9 +28,9 @@ export class CallerWorld extends World {
   readonly #gate: Gate;
 
   constructor(seed: number, trace?: (line: string) => void) {
-    const chance = new Chance(seed ^ CALLERS);
+    const random = new Random(seed ^ CALLERS);
     const hasTenants = seed % 3 === 0;
-    super(chance, drawCallerProfile(chance, hasTenants), trace);
+    super(random, drawCallerProfile(random, hasTenants), trace);
     this.hasTenants = hasTenants;
     this.hasSubscriptions = hasTenants && seed % 2 === 1;
     this.truth = new CallerTruth(this, this.hasTenants);
@@ -63,7 +63,7 @@ export class CallerWorld extends World {
     // A user with two connections can have two tokens at a time.
     const users = [["ann"], ["ann"], ["bob"], ["eve", "Charge"], ["sam", "Export"], []];
     for (const [user, kind] of users) this.clients.push(new CallerClient(this, user, kind, this.newClock()));
-    this.directory.changeEvery(this.chance.oneOf(500, 2_000, 8_000));
+    this.directory.changeEvery(this.random.oneOf(500, 2_000, 8_000));
   }
 
   protected get settling(): readonly CallerClient[] {
@@ -83,8 +83,8 @@ export class CallerWorld extends World {
 }
 
 /** Keys never end here, so every repetition must find its key. Faults are rare enough for connections to outlive their claims. */
-function drawCallerProfile(chance: Chance, hasTenants: boolean): Profile {
-  const drawn = drawServiceProfile(chance);
+function drawCallerProfile(random: Random, hasTenants: boolean): Profile {
+  const drawn = drawServiceProfile(random);
   const { idempotencyKeysBytesMax: _, ...limits } = drawn.limits;
   return {
     ...drawn,

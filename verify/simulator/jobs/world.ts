@@ -1,6 +1,6 @@
 import type { ServiceRecord } from "../../../generated/log/messages.ts";
 import type { ProtocolVersion } from "../../../generated/protocol/codec.ts";
-import type { Chance } from "../../shared/chance.ts";
+import type { Random } from "../../shared/random.ts";
 import type { Profile } from "../profile.ts";
 import { Depot } from "../service/depot.ts";
 import type { Step } from "../service/generated/messages.ts";
@@ -16,21 +16,21 @@ import { CHORE_PRIORITY, priorityOfJob, type Scheduling, SchedulingChecks } from
  * or an operator changes the format back and forth while jobs run.
  */
 export class JobWorld extends ServiceWorld {
-  override readonly workersSaveSessions: boolean = this.chance.happens(0.5);
+  override readonly workersSaveSessions: boolean = this.random.happens(0.5);
   readonly #scheduling: Scheduling | undefined;
   readonly #decisions = new DecisionChecks(this);
 
   constructor(seed: number, trace?: (line: string) => void) {
     const changesFormat = seed % 3 === 0;
-    super(seed ^ JOBS, trace, (chance) => drawJobProfile(chance, changesFormat));
-    const { chance, truth } = this;
+    super(seed ^ JOBS, trace, (random) => drawJobProfile(random, changesFormat));
+    const { random, truth } = this;
     this.#scheduling = !changesFormat
-      ? { concurrency: chance.oneOf(undefined, 1, 3), attemptsPerSecond: chance.oneOf(undefined, undefined, 2, 60) }
+      ? { concurrency: random.oneOf(undefined, 1, 3), attemptsPerSecond: random.oneOf(undefined, undefined, 2, 60) }
       : undefined;
     const decisions = this.#decisions;
     const scheduling = this.#scheduling && new SchedulingChecks(truth.replicated, this.#scheduling, this);
     const { said } = this.checks;
-    this.requests = new JobRequests(chance, () => truth.present.lastWorkId);
+    this.requests = new JobRequests(random, () => truth.present.lastWorkId);
     this.checks = {
       ...this.checks,
       said(member, link, message) {
@@ -60,7 +60,7 @@ export class JobWorld extends ServiceWorld {
   }
 
   override protocolVersion(): ProtocolVersion {
-    return this.chance.oneOf(3, 4, 4, 4);
+    return this.random.oneOf(3, 4, 4, 4);
   }
 
   protected override firstRecords(): readonly ServiceRecord[] {
@@ -73,9 +73,9 @@ export class JobWorld extends ServiceWorld {
   }
 
   #changeFormat(): void {
-    const { consensus, chance, truth } = this;
+    const { consensus, random, truth } = this;
     if (this.isCalm) return;
-    this.after(chance.around(1_000), () => this.#changeFormat());
+    this.after(random.around(1_000), () => this.#changeFormat());
     const logFormat = truth.replicated.service.format === 3 ? 2 : 3;
     if (consensus.leader?.isUp)
       consensus.leader.call({ type: "upgrade", version: undefined, logFormat, timeoutMs: 5_000, acceptsLoss: false });
@@ -84,19 +84,19 @@ export class JobWorld extends ServiceWorld {
 
 /** Some commands add a backlog of one job type. */
 class JobRequests extends Requests {
-  readonly #chance: Chance;
+  readonly #random: Random;
 
-  constructor(chance: Chance, lastWorkId: () => number) {
-    super(chance, lastWorkId);
-    this.#chance = chance;
+  constructor(random: Random, lastWorkId: () => number) {
+    super(random, lastWorkId);
+    this.#random = random;
   }
 
   protected override steps(): readonly Step[] {
-    const chance = this.#chance;
+    const random = this.#random;
     const steps = super
       .steps()
-      .map((step) => (step.type === "AddJob" ? { ...step, isChore: chance.happens(0.3) } : step));
-    if (!chance.happens(0.02)) return steps;
+      .map((step) => (step.type === "AddJob" ? { ...step, isChore: random.happens(0.3) } : step));
+    if (!random.happens(0.02)) return steps;
     const options = { delayMs: 0, timeoutMs: 3_000, retryAfterMs: 0, attemptsMax: 1 };
     const job = (slot: number) => ({ type: "AddJob", slot, behaviour: "Good", ...options, isChore: slot > 2 }) as const;
     return Array.from({ length: 24 }, (_, at) => job(Math.min(at, 7)));
@@ -104,9 +104,9 @@ class JobRequests extends Requests {
 }
 
 /** A change of the format needs the answers of all members, so those worlds are calmer and last longer. */
-function drawJobProfile(chance: Chance, changesFormat: boolean): Profile {
-  const drawn = drawServiceProfile(chance);
-  const everyMs = changesFormat ? 8 : chance.oneOf(1, 4);
+function drawJobProfile(random: Random, changesFormat: boolean): Profile {
+  const drawn = drawServiceProfile(random);
+  const everyMs = changesFormat ? 8 : random.oneOf(1, 4);
   return {
     ...drawn,
     ...(changesFormat && { thinkMs: 1_000, durationMs: 30_000 }),

@@ -19,7 +19,7 @@ import type { LogFormat } from "../../../runtime/protocol/replicated/service-sta
 import type { StateMachine } from "../../../runtime/protocol/replicated/state-machine.ts";
 import { ServerEndpoint } from "../../../runtime/protocol/server/server-endpoint.ts";
 import type { ServerEffect, ServerEvent } from "../../../runtime/protocol/server/server-events.ts";
-import type { Chance } from "../../shared/chance.ts";
+import type { Random } from "../../shared/random.ts";
 import { check } from "../violation.ts";
 import type { Observer } from "./world.ts";
 
@@ -29,7 +29,7 @@ import type { Observer } from "./world.ts";
  * everything that it was shown. Frames arrive at once, so that this world is short.
  */
 export class CopiedStoreWorld {
-  readonly #chance: Chance;
+  readonly #random: Random;
   readonly #observer: Observer;
   readonly #format: LogFormat;
   readonly #due: (() => void)[] = [];
@@ -46,14 +46,14 @@ export class CopiedStoreWorld {
   #lastId = 0;
   #nowMs = 0;
 
-  constructor(chance: Chance, observer: Observer) {
-    this.#chance = chance;
+  constructor(random: Random, observer: Observer) {
+    this.#random = random;
     this.#observer = observer;
-    this.#format = chance.oneOf<LogFormat>(1, 2, 2, 2);
+    this.#format = random.oneOf<LogFormat>(1, 2, 2, 2);
   }
 
   run(): void {
-    const chance = this.#chance;
+    const random = this.#random;
     this.#startServer();
     this.#startClient();
     const actions = [
@@ -62,14 +62,14 @@ export class CopiedStoreWorld {
       () => this.#writeForOthers(),
       () => this.#startServer(),
       () => this.#replaceStore(),
-      () => chance.happens(0.3) && this.#startClient(),
+      () => random.happens(0.3) && this.#startClient(),
       () => {
         this.#copy = [...this.#log];
       },
     ];
     for (let step = 0; step < STEPS; step++) {
       this.#settle();
-      chance.pick(actions)();
+      random.pick(actions)();
     }
   }
 
@@ -92,7 +92,7 @@ export class CopiedStoreWorld {
     this.#observer.note(() => `the store goes back from entry ${this.#log.length} to ${this.#copy.length}`);
     this.#log = [...this.#copy];
     this.#startServer();
-    for (let count = this.#chance.below(6); count > 0; count--) this.#writeForOthers();
+    for (let count = this.#random.below(6); count > 0; count--) this.#writeForOthers();
   }
 
   #startServer(): void {
@@ -123,7 +123,7 @@ export class CopiedStoreWorld {
   /** Another client's session begins. Some of them make the state machine send to everybody. */
   #writeForOthers(): void {
     const id = ++this.#lastId;
-    const capabilities = this.#chance.happens(0.5) ? { to: this.#client.sessionId ?? "nobody" } : { a: "1" };
+    const capabilities = this.#random.happens(0.5) ? { to: this.#client.sessionId ?? "nobody" } : { a: "1" };
     this.#commit({ type: "CreateSession", sessionId: `other${id}`, nonce: BigInt(id), capabilities });
   }
 
@@ -167,7 +167,7 @@ export class CopiedStoreWorld {
       connectionTimeoutMs: limits.connectionTimeoutMs,
       resendAfterMs: limits.resendAfterMs,
       epochOffsetMs: 0,
-      random: this.#chance.next,
+      random: this.#random.next,
       newNonce: () => BigInt(++this.#lastId),
       isAddress: () => true,
       resumed: this.#saved?.token,

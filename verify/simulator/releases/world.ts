@@ -4,7 +4,7 @@ import { readNotes, wantedIndex } from "../../../runtime/protocol/member/member-
 import { encodeChunk } from "../../../runtime/protocol/replicated/entry-format.ts";
 import { limits, type ReplicatedLimits } from "../../../runtime/protocol/replicated/limits.ts";
 import { restoredHead } from "../../../runtime/server/backup/restored-head.ts";
-import type { Chance } from "../../shared/chance.ts";
+import type { Random } from "../../shared/random.ts";
 import { check } from "../violation.ts";
 import { type Code, flaws, type LedgerCommand, WORKER } from "./ledger.ts";
 import { ReleaseMember, type Surroundings } from "./release-member.ts";
@@ -27,7 +27,7 @@ export class ReleaseWorld implements Surroundings {
   readonly keepsOwnSnapshots: boolean;
   readonly snapshotEntries: number;
   nowMs = 1;
-  readonly #chance: Chance;
+  readonly #random: Random;
   readonly #beginsInFormat1: boolean;
   readonly #declaresVersions: boolean;
   readonly #members: ReleaseMember[];
@@ -48,31 +48,31 @@ export class ReleaseWorld implements Surroundings {
   readonly #moves = new Map<ReleaseMember, { readonly all: ReleaseMember[]; readonly unfit: ReleaseMember[] }>();
 
   /** `extra`: whether followers get queries and invitations to lead, or most releases have format 3. */
-  constructor(chance: Chance, { count, note }: Observer, extra?: "followers" | "format 3") {
+  constructor(random: Random, { count, note }: Observer, extra?: "followers" | "format 3") {
     this.#usesFollowers = extra === "followers";
     this.#hasFormat3 = extra === "format 3";
-    this.#chance = chance;
+    this.#random = random;
     this.count = count;
     this.note = note;
-    this.#beginsInFormat1 = chance.happens(0.33);
-    this.#declaresVersions = chance.happens(0.8);
-    this.keepsOwnSnapshots = chance.happens(0.5);
-    this.snapshotEntries = chance.oneOf(8, 1_000);
-    this.memberIds = chance.oneOf(["r1"], ["r1", "r2", "r3"], ["r1", "r2", "r3"]);
-    this.limits = { ...limits, serverRequestsPendingMax: chance.oneOf(2, 4, 100), workHeldMax: chance.oneOf(1, 16) };
+    this.#beginsInFormat1 = random.happens(0.33);
+    this.#declaresVersions = random.happens(0.8);
+    this.keepsOwnSnapshots = random.happens(0.5);
+    this.snapshotEntries = random.oneOf(8, 1_000);
+    this.memberIds = random.oneOf(["r1"], ["r1", "r2", "r3"], ["r1", "r2", "r3"]);
+    this.limits = { ...limits, serverRequestsPendingMax: random.oneOf(2, 4, 100), workHeldMax: random.oneOf(1, 16) };
     const code: Code = { ...this.#drawCode(1), flaw: undefined, formatMax: this.#beginsInFormat1 ? 1 : 2 };
     this.#members = this.memberIds.map((memberId) => new ReleaseMember(this, memberId, code, undefined));
   }
 
   run(): void {
-    const chance = this.#chance;
+    const random = this.#random;
     // Each world lacks some kinds of actions, because an action can hide some bugs.
-    const kinds = this.#actions().filter(([weight]) => weight > 10 || chance.happens(0.75));
+    const kinds = this.#actions().filter(([weight]) => weight > 10 || random.happens(0.75));
     const actions = kinds.flatMap(([weight, act]) => Array<() => void>(weight).fill(act));
     for (let step = 0; step < STEPS; step++) {
       if (this.#leader?.isUp !== true) this.#elect();
-      chance.pick(actions)();
-      if (this.#usesFollowers && chance.happens(0.2)) this.#moveLeadership();
+      random.pick(actions)();
+      if (this.#usesFollowers && random.happens(0.2)) this.#moveLeadership();
       this.#pass(0.7);
     }
     this.#recover();
@@ -89,10 +89,10 @@ export class ReleaseWorld implements Surroundings {
   #pass(share = 1): void {
     this.nowMs += STEP_MS;
     for (const member of this.#members) {
-      if (this.#usesFollowers && this.#chance.happens(0.3)) member.query();
-      if (this.#chance.happens(share)) member.work();
+      if (this.#usesFollowers && this.#random.happens(0.3)) member.query();
+      if (this.#random.happens(share)) member.work();
       if (member !== this.#leader) continue;
-      if (this.#chance.happens(share)) member.applyUpTo(this.store.lastIndex);
+      if (this.#random.happens(share)) member.applyUpTo(this.store.lastIndex);
       const { lastId, lastWorkId } = member.ledger.state;
       this.#given = {
         lastId: Math.max(this.#given.lastId, lastId),
@@ -103,11 +103,11 @@ export class ReleaseWorld implements Surroundings {
 
   /** Each action with its frequency. */
   #actions(): readonly (readonly [number, () => void])[] {
-    const chance = this.#chance;
-    const anybody = () => chance.pick(this.#members);
+    const random = this.#random;
+    const anybody = () => random.pick(this.#members);
     return [
       [30, () => this.#leader?.isServing === true && this.#serve()],
-      [25, () => this.#advance(anybody(), 1 + chance.below(12))],
+      [25, () => this.#advance(anybody(), 1 + random.below(12))],
       [6, () => anybody().call({ type: "snapshot" })],
       [3, () => this.#elect()],
       [4, () => this.#restart(anybody())],
@@ -115,13 +115,13 @@ export class ReleaseWorld implements Surroundings {
       [4, () => this.#beginUpgrade()],
       [2, () => this.#takeBackup()],
       [1, () => this.#restore()],
-      [1, () => chance.happens(0.5) && this.#move()],
+      [1, () => random.happens(0.5) && this.#move()],
     ];
   }
 
   // ---------------------------------------------------------------- leaders
 
-  #elect(candidate: ReleaseMember = this.#chance.pick(this.#members)): void {
+  #elect(candidate: ReleaseMember = this.#random.pick(this.#members)): void {
     this.#leader?.lead(false);
     this.#leader = undefined;
     const leader = candidate.isUp ? candidate : this.#deploy(candidate);
@@ -132,24 +132,24 @@ export class ReleaseWorld implements Surroundings {
   }
 
   #serve(): void {
-    const chance = this.#chance;
+    const random = this.#random;
     const sessions = [...(this.#leader?.replicated.sessions.values() ?? [])];
-    const session = chance.pickIfAny(sessions);
-    if (session === undefined || (sessions.length < 4 && chance.happens(0.2))) {
+    const session = random.pickIfAny(sessions);
+    if (session === undefined || (sessions.length < 4 && random.happens(0.2))) {
       const number = ++this.#lastNumber;
-      const capabilities: Record<string, string> = chance.happens(0.6) ? { [WORKER]: "1" } : { a: "1" };
+      const capabilities: Record<string, string> = random.happens(0.6) ? { [WORKER]: "1" } : { a: "1" };
       this.#propose([{ type: "CreateSession", sessionId: `s${number}`, nonce: BigInt(number), capabilities }]);
       return;
     }
     const { sessionId, lastServerRequestId: requestId } = session;
-    if (chance.happens(0.04)) {
+    if (random.happens(0.04)) {
       this.#propose([{ type: "CloseSession", sessionId, reason: "Expired" }]);
-    } else if (requestId > 0 && chance.happens(0.3)) {
+    } else if (requestId > 0 && random.happens(0.3)) {
       this.#propose([{ type: "AckServerRequest", sessionId, requestId }]);
     } else {
       const firstRequestId = this.#lastNumber + 1;
-      const payloads = Array.from({ length: 1 + chance.below(3) }, () =>
-        this.#drawCommand(chance.pick(sessions).sessionId),
+      const payloads = Array.from({ length: 1 + random.below(3) }, () =>
+        this.#drawCommand(random.pick(sessions).sessionId),
       );
       this.#propose([
         { type: "Commands", sessionId, firstRequestId, lowestPendingRequestId: firstRequestId, payloads },
@@ -158,11 +158,11 @@ export class ReleaseWorld implements Surroundings {
   }
 
   #drawCommand(recipient: string): Uint8Array {
-    const chance = this.#chance;
-    const steps = Array.from({ length: chance.below(4) }, () =>
-      chance.oneOf<LedgerCommand["steps"][number]>("send", "send", "add", "add", "cancel", "use the last context"),
+    const random = this.#random;
+    const steps = Array.from({ length: random.below(4) }, () =>
+      random.oneOf<LedgerCommand["steps"][number]>("send", "send", "add", "add", "cancel", "use the last context"),
     );
-    const command: LedgerCommand = { number: ++this.#lastNumber, steps, recipient, isRefused: chance.happens(0.2) };
+    const command: LedgerCommand = { number: ++this.#lastNumber, steps, recipient, isRefused: random.happens(0.2) };
     return Buffer.from(JSON.stringify(command));
   }
 
@@ -191,14 +191,14 @@ export class ReleaseWorld implements Surroundings {
   #beginUpgrade(): void {
     const leader = this.#leader;
     if (leader?.isUp !== true) return;
-    const version = this.#chance.wholeBetween(leader.code.oldestVersion, leader.code.version);
+    const version = this.#random.wholeBetween(leader.code.oldestVersion, leader.code.version);
     const { format, version: from } = this.store.facts;
     const able = new Set<string>();
     const upgrade = { version, able };
     this.#upgrade = upgrade;
     if (this.#openUpgrades++ === 0) this.#withFormat3.clear();
     this.#noteAble();
-    const logFormat = this.#hasFormat3 ? this.#chance.oneOf<2 | undefined>(undefined, undefined, 2) : undefined;
+    const logFormat = this.#hasFormat3 ? this.#random.oneOf<2 | undefined>(undefined, undefined, 2) : undefined;
     leader.call({ type: "upgrade", version, timeoutMs: 30 * STEP_MS, acceptsLoss: false, logFormat }, (outcome) => {
       this.#openUpgrades -= 1;
       const kind = format === 1 ? "upgrade to format 2" : version < from ? "upgrade back" : "upgrade";
@@ -234,9 +234,9 @@ export class ReleaseWorld implements Surroundings {
   }
 
   #deploy(member: ReleaseMember): ReleaseMember {
-    if (this.#chance.happens(0.5)) member.stop();
+    if (this.#random.happens(0.5)) member.stop();
     const inForce = this.store.facts.version;
-    return this.#restart(member, this.#drawCode(Math.max(1, inForce + this.#chance.oneOf(-1, 0, 0, 0, 1, 1, 2))));
+    return this.#restart(member, this.#drawCode(Math.max(1, inForce + this.#random.oneOf(-1, 0, 0, 0, 1, 1, 2))));
   }
 
   /** Kills a member and starts it. After trouble it prefers the leader's snapshot, if that has the entry which it refused. */
@@ -258,7 +258,7 @@ export class ReleaseWorld implements Surroundings {
     this.#members[this.#members.indexOf(former)] = member;
     this.#noteAble();
     // A start can take long, and meanwhile the note of the former process stays.
-    if (this.#chance.happens(0.7)) this.#advance(member, this.store.lastIndex);
+    if (this.#random.happens(0.7)) this.#advance(member, this.store.lastIndex);
     return member;
   }
 
@@ -270,19 +270,19 @@ export class ReleaseWorld implements Surroundings {
   }
 
   #drawCode(version: number): Code {
-    const chance = this.#chance;
+    const random = this.#random;
     const isDeclared = this.#declaresVersions;
     const newest = isDeclared ? version : 1;
     const mayBeOld = newest === 1 && this.#beginsInFormat1 && this.store.facts.format === 1;
     return {
       isDeclared,
       version: newest,
-      oldestVersion: Math.max(1, newest - chance.oneOf(0, 1, 1, 2)),
-      flaw: chance.happens(0.3)
-        ? chance.pick(newest === this.store.facts.version ? flaws : MIGRATING_FLAWS)
+      oldestVersion: Math.max(1, newest - random.oneOf(0, 1, 1, 2)),
+      flaw: random.happens(0.3)
+        ? random.pick(newest === this.store.facts.version ? flaws : MIGRATING_FLAWS)
         : undefined,
-      refusal: chance.oneOf("no", "refused"),
-      formatMax: mayBeOld && chance.happens(0.3) ? 1 : this.#hasFormat3 && chance.happens(0.8) ? 3 : 2,
+      refusal: random.oneOf("no", "refused"),
+      formatMax: mayBeOld && random.happens(0.3) ? 1 : this.#hasFormat3 && random.happens(0.8) ? 3 : 2,
     };
   }
 
@@ -375,7 +375,7 @@ export class ReleaseWorld implements Surroundings {
     );
     for (const former of others) {
       // The first of these starts may get wrong code once more, and the second may find a wrong snapshot of its own.
-      const flawed = this.#awaitHealing(this.#restart(former, { ...right, flaw: this.#chance.pick(flaws) }));
+      const flawed = this.#awaitHealing(this.#restart(former, { ...right, flaw: this.#random.pick(flaws) }));
       const member = this.#awaitHealing(this.#restart(this.#awaitHealing(this.#restart(flawed, right)), right));
       const isHealed = member.isUp && member.core.divergedIndex === undefined;
       check(isHealed, "healing", () => `${member.memberId} does not start from the leader's snapshot`);

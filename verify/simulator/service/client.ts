@@ -61,7 +61,7 @@ export class ServiceClient extends SessionProcess {
   constructor(world: ClientWorld, name: string, role: Role, publicKey: string | undefined, clock: SkewedClock) {
     super(world, name, world.protocolVersion(), { address: "10.0.0.1", publicKey }, clock);
     this.role = role;
-    this.#renews = world.chance.happens(0.7);
+    this.#renews = world.random.happens(0.7);
     this.#boot();
   }
 
@@ -78,16 +78,16 @@ export class ServiceClient extends SessionProcess {
   }
 
   close(): void {
-    this.step({ type: this.world.chance.oneOf("close", "drain") });
+    this.step({ type: this.world.random.oneOf("close", "drain") });
   }
 
   pauseConnection(): void {
     this.step({ type: "disconnect" });
-    this.after(this.world.chance.around(1_000), () => this.step({ type: "connect" }));
+    this.after(this.world.random.around(1_000), () => this.step({ type: "connect" }));
   }
 
   abortOne(): boolean {
-    const call = this.world.chance.pickIfAny([...this.#open.keys()]);
+    const call = this.world.random.pickIfAny([...this.#open.keys()]);
     if (call !== undefined) this.step({ type: "abort", call, cause: undefined });
     return call !== undefined;
   }
@@ -107,8 +107,8 @@ export class ServiceClient extends SessionProcess {
   // ---------------------------------------------------------------- the application
 
   #boot(): void {
-    const { profile, chance } = this.world;
-    if (this.#saved === undefined) this.#workMax = this.role === "worker" ? chance.oneOf(1, 2, 8) : undefined;
+    const { profile, random } = this.world;
+    if (this.#saved === undefined) this.#workMax = this.role === "worker" ? random.oneOf(1, 2, 8) : undefined;
     for (const all of [this.watchers, this.#open, this.#running, this.#taken]) all.clear();
     const consistentWatches = this.world.groupsWatches === true && this.role !== "gateway";
     this.#group = consistentWatches ? new GroupChecks(this.world, this.name, this.watchers) : undefined;
@@ -122,7 +122,7 @@ export class ServiceClient extends SessionProcess {
       connectionTimeoutMs: profile.connectionTimeoutMs,
       resendAfterMs: profile.resendAfterMs,
       epochOffsetMs: 0,
-      random: chance.next,
+      random: random.next,
       newNonce: () => BigInt(this.world.newId()),
       isAddress: () => true,
       renewSession: this.#renews,
@@ -133,29 +133,29 @@ export class ServiceClient extends SessionProcess {
       takesNotices: this.role === "gateway",
       gatewayWork: this.role === "gateway" ? (start) => new GatewayJobs(start) : undefined,
     });
-    this.after(chance.around(20), () => {
+    this.after(random.around(20), () => {
       this.step({ type: "connect" });
       this.#act();
     });
   }
 
   #act(): void {
-    const { chance, profile, requests, isCalm } = this.world;
+    const { random, profile, requests, isCalm } = this.world;
     if (isCalm) return;
-    for (let count = 1 + chance.below(profile.burstMax); count > 0; count--) {
-      const timeoutMs = chance.between(50, profile.requestTimeoutMaxMs);
-      if (chance.happens(0.15)) this.#query(timeoutMs);
+    for (let count = 1 + random.below(profile.burstMax); count > 0; count--) {
+      const timeoutMs = random.between(50, profile.requestTimeoutMaxMs);
+      if (random.happens(0.15)) this.#query(timeoutMs);
       else this.submit((owner) => requests.command(owner), timeoutMs);
     }
     if (this.watchers.size < (this.#group ? 2 : 1) * WATCHES_MAX) this.#watch();
-    else if (chance.happens(0.2)) this.#unwatch(chance.pick([...this.watchers.keys()]));
-    if (this.role === "gateway") this.#request({ type: "TakeWork", capability: "Job", count: chance.below(3) });
-    this.after(chance.around(profile.thinkMs), () => this.#act());
+    else if (random.happens(0.2)) this.#unwatch(random.pick([...this.watchers.keys()]));
+    if (this.role === "gateway") this.#request({ type: "TakeWork", capability: "Job", count: random.below(3) });
+    this.after(random.around(profile.thinkMs), () => this.#act());
   }
 
   /** A gateway's callers have the names of other clients' keys, and so share their idempotency keys and rows. */
   #drawAsker(): { readonly caller: string | undefined; readonly owner: string } {
-    const caller = this.role === "gateway" ? this.world.chance.oneOf(undefined, "", "a", "b") : undefined;
+    const caller = this.role === "gateway" ? this.world.random.oneOf(undefined, "", "a", "b") : undefined;
     return { caller, owner: caller ?? this.identity.publicKey ?? "" };
   }
 
@@ -204,7 +204,7 @@ export class ServiceClient extends SessionProcess {
   }
 
   #startWork(request: WorkRequest): void {
-    const { chance, clients } = this.world;
+    const { random, clients } = this.world;
     const { workId, attempt, payload } = request;
     // A gateway also hears of attempts that were over before they were sent.
     if (request.timeout === 0) return;
@@ -218,13 +218,13 @@ export class ServiceClient extends SessionProcess {
     const { behaviour } = decodeWorkMessage(payload).message;
     this.world.note(() => `${this.name} starts attempt ${attempt} at work ${workId}: ${behaviour}`);
     const result = encodeWorkResultMessage({ type: "JobDone", attempt }, 1);
-    const fails = behaviour === "Flaky" && chance.happens(0.6);
+    const fails = behaviour === "Flaky" && random.happens(0.6);
     const outcome: WorkOutcome = fails ? { type: "Failed", problem: "flaky" } : { type: "Done", result };
     const ends = behaviour !== "Hangs" && behaviour !== "Kills";
-    const durationMs = chance.around(chance.oneOf(5, 300));
+    const durationMs = random.around(random.oneOf(5, 300));
     if (this.role === "gateway") {
-      const other = chance.pick(clients.filter(({ role }) => role === "gateway"));
-      const given = chance.happens(0.2) ? ({ type: "Returned" } as const) : outcome;
+      const other = random.pick(clients.filter(({ role }) => role === "gateway"));
+      const given = random.happens(0.2) ? ({ type: "Returned" } as const) : outcome;
       if (!ends || given.type !== "Returned") this.world.started?.(workId);
       if (ends) other.after(durationMs, () => other.#request({ type: "FinishWork", workId, attempt, outcome: given }));
       return;
@@ -262,7 +262,7 @@ export class ServiceClient extends SessionProcess {
     });
     this.isUp = false;
     this.#saved = undefined;
-    this.world.after(this.world.chance.around(100), () => this.world.revive(this));
+    this.world.after(this.world.random.around(100), () => this.world.revive(this));
   }
 
   #perform(effect: ClientEffect): void {
@@ -310,14 +310,14 @@ export class ServiceClient extends SessionProcess {
   }
 
   #answered({ watchId, result }: ClientEffect & { type: "answerWatch" }): void {
-    const { chance, isCalm } = this.world;
+    const { random, isCalm } = this.world;
     this.world.count("watch answered");
     if (this.#group !== undefined) {
       this.watchers.get(watchId)?.shown(result);
       return;
     }
     this.watchers.get(watchId)?.yielded(result);
-    this.after(chance.around(isCalm ? 1 : chance.oneOf(1, 1, 1_000)), () => this.#read(watchId));
+    this.after(random.around(isCalm ? 1 : random.oneOf(1, 1, 1_000)), () => this.#read(watchId));
   }
 
   #acknowledge(requestId: number): void {

@@ -7,14 +7,14 @@ export class GroupWorld extends ServiceWorld {
   override readonly groupsWatches = true;
 
   constructor(seed: number, trace?: (line: string) => void) {
-    super(seed ^ GROUPS, trace, (chance) => {
-      const drawn = drawServiceProfile(chance);
+    super(seed ^ GROUPS, trace, (random) => {
+      const drawn = drawServiceProfile(random);
       const limits = {
         ...drawn.limits,
-        watchRoundRunsPerTurn: chance.oneOf(1, 2, 16),
-        ...(chance.happens(0.2) && { watchRoundBytesMax: 40 }),
+        watchRoundRunsPerTurn: random.oneOf(1, 2, 16),
+        ...(random.happens(0.2) && { watchRoundBytesMax: 40 }),
       };
-      return { ...drawn, memberVersions: drawn.memberVersions.map(() => chance.oneOf(3, 4, 4, 4, 4, 4)), limits };
+      return { ...drawn, memberVersions: drawn.memberVersions.map(() => random.oneOf(3, 4, 4, 4, 4, 4)), limits };
     });
   }
 

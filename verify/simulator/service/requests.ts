@@ -1,64 +1,64 @@
-import type { Chance } from "../../shared/chance.ts";
+import type { Random } from "../../shared/random.ts";
 import type { Behaviour, Change, Ending, QueryMessage, Step } from "./generated/messages.ts";
 import { COLOURS, SLOTS } from "./handlers.ts";
 
 /** Draws the commands and queries of all clients of a world. */
 export class Requests {
-  readonly #chance: Chance;
+  readonly #random: Random;
   readonly #lastWorkId: () => number;
   /** The newest command with each key, so that other sessions and owners can repeat it. */
   readonly #keyed = new Map<string, Change>();
 
-  constructor(chance: Chance, lastWorkId: () => number) {
-    this.#chance = chance;
+  constructor(random: Random, lastWorkId: () => number) {
+    this.#random = random;
     this.#lastWorkId = lastWorkId;
   }
 
   command(owner: string): Change {
-    const chance = this.#chance;
-    const key = chance.happens(0.4) ? `k${chance.below(chance.oneOf(4, 100))}` : "";
+    const random = this.#random;
+    const key = random.happens(0.4) ? `k${random.below(random.oneOf(4, 100))}` : "";
     const known = this.#keyed.get(key);
-    if (known !== undefined && chance.happens(0.7)) return { ...known, owner };
+    if (known !== undefined && random.happens(0.7)) return { ...known, owner };
     const steps = this.steps();
-    const ending = chance.happens(0.75) ? "Keep" : chance.oneOf<Ending>("Refuse", "Refuse", "Throw", "Overflow");
+    const ending = random.happens(0.75) ? "Keep" : random.oneOf<Ending>("Refuse", "Refuse", "Throw", "Overflow");
     const command = { type: "Change", owner, key, steps, ending } as const;
     if (key !== "") this.#keyed.set(key, command);
     return command;
   }
 
   query(): QueryMessage {
-    const chance = this.#chance;
-    if (chance.happens(0.5)) {
-      const colour = chance.oneOf(undefined, chance.below(COLOURS));
-      const limit = chance.oneOf(1, 2, SLOTS);
-      return { type: "GetPage", colour, from: chance.oneOf(0, 3), limit, reverse: chance.happens(0.3) };
+    const random = this.#random;
+    if (random.happens(0.5)) {
+      const colour = random.oneOf(undefined, random.below(COLOURS));
+      const limit = random.oneOf(1, 2, SLOTS);
+      return { type: "GetPage", colour, from: random.oneOf(0, 3), limit, reverse: random.happens(0.3) };
     }
     const mine = { type: "GetMine", slot: 0 } as const;
-    return chance.oneOf<QueryMessage>({ type: "GetItem", slot: chance.below(SLOTS) }, { type: "GetSize" }, mine, mine);
+    return random.oneOf<QueryMessage>({ type: "GetItem", slot: random.below(SLOTS) }, { type: "GetSize" }, mine, mine);
   }
 
   protected steps(): readonly Step[] {
-    return Array.from({ length: 1 + this.#chance.below(3) }, () => this.#step());
+    return Array.from({ length: 1 + this.#random.below(3) }, () => this.#step());
   }
 
   #step(): Step {
-    const chance = this.#chance;
-    const slot = chance.below(SLOTS);
-    const kind = chance.below(20);
-    if (kind < 7) return { type: "Put", slot, colour: chance.below(COLOURS) };
+    const random = this.#random;
+    const slot = random.below(SLOTS);
+    const kind = random.below(20);
+    if (kind < 7) return { type: "Put", slot, colour: random.below(COLOURS) };
     if (kind < 10) return { type: "Delete", slot };
-    if (kind < 14) return { type: "SetTimer", slot, afterMs: chance.oneOf(0, 300, 300, 2_000) };
+    if (kind < 14) return { type: "SetTimer", slot, afterMs: random.oneOf(0, 300, 300, 2_000) };
     if (kind < 15) return { type: "CancelTimer", slot };
     if (kind < 16) return { type: "Tell" };
-    if (kind < 17) return { type: "CancelJob", workId: Math.max(0, this.#lastWorkId() + 1 - chance.below(4)) };
+    if (kind < 17) return { type: "CancelJob", workId: Math.max(0, this.#lastWorkId() + 1 - random.below(4)) };
     return {
       type: "AddJob",
       slot,
-      behaviour: chance.happens(0.05) ? "Kills" : chance.oneOf<Behaviour>("Good", "Good", "Flaky", "Hangs", "Rejected"),
-      delayMs: chance.oneOf(0, 0, 400),
-      timeoutMs: chance.oneOf(100, 600, 600, 3_000, 10_000),
-      retryAfterMs: chance.oneOf(0, 150),
-      attemptsMax: 1 + chance.below(3),
+      behaviour: random.happens(0.05) ? "Kills" : random.oneOf<Behaviour>("Good", "Good", "Flaky", "Hangs", "Rejected"),
+      delayMs: random.oneOf(0, 0, 400),
+      timeoutMs: random.oneOf(100, 600, 600, 3_000, 10_000),
+      retryAfterMs: random.oneOf(0, 150),
+      attemptsMax: 1 + random.below(3),
     };
   }
 }

@@ -1,7 +1,7 @@
 import type { ServiceRecord } from "../../../generated/log/messages.ts";
 import type { ProtocolVersion } from "../../../generated/protocol/codec.ts";
 import { decodeTablesMessage } from "../../../generated/tables/codec.ts";
-import { Chance } from "../../shared/chance.ts";
+import { Random } from "../../shared/random.ts";
 import type { MemberChecks, MemberProcess } from "../member-process.ts";
 import { check } from "../violation.ts";
 import { World } from "../world.ts";
@@ -19,7 +19,7 @@ export class ServiceWorld extends World {
   readonly clients: ServiceClient[] = [];
   readonly truth: ServiceTruth = new ServiceTruth(this);
   readonly calls: CallChecks = new CallChecks(this.truth);
-  requests: Requests = new Requests(this.chance, () => this.truth.present.lastWorkId);
+  requests: Requests = new Requests(this.random, () => this.truth.present.lastWorkId);
   checks: MemberChecks = {
     said: (_member, _link, message) => this.truth.chances.said(message),
     applied: (member, index) => this.#agrees(member, index),
@@ -31,8 +31,8 @@ export class ServiceWorld extends World {
     trace?: (line: string) => void,
     drawProfile: typeof drawServiceProfile = drawServiceProfile,
   ) {
-    const chance = new Chance(seed ^ SERVICE);
-    super(chance, drawProfile(chance), trace);
+    const random = new Random(seed ^ SERVICE);
+    super(random, drawProfile(random), trace);
   }
 
   override run(scheduleFaults: (world: World) => void): Promise<void> {
@@ -67,13 +67,13 @@ export class ServiceWorld extends World {
   kill(worker: ServiceClient): void {
     this.count("worker killed by its job");
     worker.crash();
-    this.after(this.chance.around(100), () => this.revive(worker));
+    this.after(this.random.around(100), () => this.revive(worker));
   }
 
   protected startClients(): void {
-    const others = this.profile.clientVersions.map(() => this.chance.oneOf<Role>("caller", "worker", "gateway"));
+    const others = this.profile.clientVersions.map(() => this.random.oneOf<Role>("caller", "worker", "gateway"));
     for (const [at, role] of (["worker", ...others] as const).entries()) {
-      const publicKey = this.chance.oneOf(undefined, "a", "b");
+      const publicKey = this.random.oneOf(undefined, "a", "b");
       this.clients.push(new ServiceClient(this, `${role}${at + 1}`, role, publicKey, this.newClock()));
     }
     this.#upgrade();
@@ -83,7 +83,7 @@ export class ServiceWorld extends World {
   #upgrade(): void {
     const { consensus, profile } = this;
     if (this.isCalm || this.truth.replicated.service.version === 2) return;
-    this.after(this.chance.around(200), () => this.#upgrade());
+    this.after(this.random.around(200), () => this.#upgrade());
     if (consensus.committedIndex < (profile.version2From ?? Number.POSITIVE_INFINITY) || !consensus.leader?.isUp)
       return;
     consensus.leader.call({ type: "upgrade", version: 2, timeoutMs: 1_000, acceptsLoss: false });
@@ -105,7 +105,7 @@ export class ServiceWorld extends World {
     const isDone = () => truth.replicated.nextDeadlineUnixMs === undefined && truth.present.jobs.size === 0 && isIdle();
     await this.runUntil(isDone, undefined, left);
     await this.#watchesCatchUp();
-    const steps = [{ type: "SetTimer", slot: this.chance.below(SLOTS), afterMs: LAST_TIMER_MS }] as const;
+    const steps = [{ type: "SetTimer", slot: this.random.below(SLOTS), afterMs: LAST_TIMER_MS }] as const;
     clients[0]?.submit((owner) => ({ type: "Change", owner, key: "", steps, ending: "Keep" }), LAST_CALL_TIMEOUT_MS);
     await this.runUntil(isIdle);
     this.consensus.elect({ isFormerToldLate: false });

@@ -6,7 +6,7 @@ import {
   type ServiceContext,
   service,
 } from "../../../runtime/service/index.ts";
-import { Chance, seedFor } from "../../shared/chance.ts";
+import { Random, seedFor } from "../../shared/random.ts";
 import type { Item, User } from "./generated/messages.ts";
 import { definition, type Types } from "./generated/service.ts";
 import { COMBINE_MAX, type Note, type Rule, staysAlone } from "./notes.ts";
@@ -70,9 +70,9 @@ export class Office {
       changed: {
         items: ({ before, after, row }, context) => {
           this.#note(context, { type: "changed", callId: context.id, before, after });
-          const chance = this.#chance(context, `changed ${row.id}`);
-          if (context.version > 1 && chance?.happens(0.1)) this.#add(context, `${context.id}/${row.id}`, "a");
-          if (chance?.happens(this.#plan.throws / 4)) throw new Error("changed throws");
+          const random = this.#random(context, `changed ${row.id}`);
+          if (context.version > 1 && random?.happens(0.1)) this.#add(context, `${context.id}/${row.id}`, "a");
+          if (random?.happens(this.#plan.throws / 4)) throw new Error("changed throws");
         },
       },
       sessionCreated: ({ sessionId }, context) => session(sessionId, "created", context),
@@ -131,43 +131,43 @@ export class Office {
   }
 
   /** Takes some steps, and may throw afterwards. It leaves the job `spared` alone. */
-  #act(context: Context, name: string, stepsMax: number, spared?: number): Chance {
-    const chance = this.#chance(context, name);
-    if (chance === undefined) return CALM;
-    for (let step = chance.wholeBetween(0, stepsMax); step > 0; step--) {
-      const kind = chance.below(10);
-      if (kind < 3) this.#changeTimer(context, chance);
-      else if (kind < 7) this.#changeJob(context, chance, `${context.id}${name}.${step}`, spared);
-      else this.#changeRow(context, chance);
+  #act(context: Context, name: string, stepsMax: number, spared?: number): Random {
+    const random = this.#random(context, name);
+    if (random === undefined) return CALM;
+    for (let step = random.wholeBetween(0, stepsMax); step > 0; step--) {
+      const kind = random.below(10);
+      if (kind < 3) this.#changeTimer(context, random);
+      else if (kind < 7) this.#changeJob(context, random, `${context.id}${name}.${step}`, spared);
+      else this.#changeRow(context, random);
     }
-    if (chance.happens(this.#plan.throws)) throw new Error("the handler throws");
-    return chance;
+    if (random.happens(this.#plan.throws)) throw new Error("the handler throws");
+    return random;
   }
 
-  #changeTimer(context: Context, chance: Chance): void {
+  #changeTimer(context: Context, random: Random): void {
     const { tick } = context.timers;
-    const key = chance.below(TIMER_KEYS);
-    if (chance.happens(0.2)) {
+    const key = random.below(TIMER_KEYS);
+    if (random.happens(0.2)) {
       this.#note(context, { type: "cancelTimer", key, result: tick.cancel(key) });
-    } else if (context.version > 1 && chance.happens(0.4)) {
-      const rule = chance.oneOf<Rule>(1_700, 2_900, "nightly");
+    } else if (context.version > 1 && random.happens(0.4)) {
+      const rule = random.oneOf<Rule>(1_700, 2_900, "nightly");
       tick.repeat(key, rule === "nightly" ? NIGHTLY : { everyMs: rule });
       this.#note(context, { type: "repeat", key, rule });
     } else {
-      const at = context.atUnixMs + 1 + chance.below(2_000);
+      const at = context.atUnixMs + 1 + random.below(2_000);
       tick.set(key, at);
       this.#note(context, { type: "set", key, at });
     }
   }
 
-  #changeJob(context: Context, chance: Chance, letter: string, spared: number | undefined): void {
+  #changeJob(context: Context, random: Random, letter: string, spared: number | undefined): void {
     const hasSwitched = context.version > 1;
-    if (chance.happens(0.7)) {
-      this.#add(context, letter, hasSwitched ? chance.oneOf("a", "a", "b", undefined) : undefined);
+    if (random.happens(0.7)) {
+      this.#add(context, letter, hasSwitched ? random.oneOf("a", "a", "b", undefined) : undefined);
       return;
     }
-    const workId = (context.tables.receipts.get(0)?.lastWorkId ?? 0) - chance.below(8);
-    const type = hasSwitched && chance.happens(0.4) ? "retry" : "cancel";
+    const workId = (context.tables.receipts.get(0)?.lastWorkId ?? 0) - random.below(8);
+    const type = hasSwitched && random.happens(0.4) ? "retry" : "cancel";
     if (workId !== spared) this.#note(context, { type, workId, result: context.work[type](workId) });
   }
 
@@ -178,12 +178,12 @@ export class Office {
     this.#note(context, { type: "add", workId, letter, line, key });
   }
 
-  #changeRow(context: Context, chance: Chance): void {
+  #changeRow(context: Context, random: Random): void {
     const { items, users, people } = context.tables;
-    const item = { ...drawItem(chance), old: context.version < 3 ? 1 : undefined };
+    const item = { ...drawItem(random), old: context.version < 3 ? 1 : undefined };
     const { id, value } = item;
-    const deletes = chance.happens(0.25);
-    if (chance.happens(0.4)) {
+    const deletes = random.happens(0.25);
+    if (random.happens(0.4)) {
       // The names sort the other way round.
       const user: User = { id, name: `n${9 - id}`, value };
       if (!deletes) (context.version < 3 ? users : people).put(user);
@@ -195,7 +195,7 @@ export class Office {
       this.#note(context, { type: "delete", id });
     } else {
       // A second put makes the net change differ from each single one.
-      for (const one of chance.happens(0.3) ? [{ ...drawItem(chance), id }, item] : [item])
+      for (const one of random.happens(0.3) ? [{ ...drawItem(random), id }, item] : [item])
         this.#note(context, { type: "put", item: one, isDuplicate: throwsDuplicate(() => items.put(one)) });
     }
   }
@@ -207,8 +207,8 @@ export class Office {
     tables.receipts.put({ id: 0, index, notes, lastWorkId });
   }
 
-  #chance(context: Context, name: string): Chance | undefined {
-    return this.#isCalm(context) ? undefined : new Chance(seedFor(this.#plan.seed, `${context.id} ${name}`));
+  #random(context: Context, name: string): Random | undefined {
+    return this.#isCalm(context) ? undefined : new Random(seedFor(this.#plan.seed, `${context.id} ${name}`));
   }
 
   #isCalm({ atUnixMs }: Context): boolean {
@@ -216,8 +216,8 @@ export class Office {
   }
 }
 
-export function drawItem(chance: Chance): Item {
-  return { id: chance.below(6), mail: chance.oneOf("a", "ab", "b", undefined), value: chance.below(3), passes: 0 };
+export function drawItem(random: Random): Item {
+  return { id: random.below(6), mail: random.oneOf("a", "ab", "b", undefined), value: random.below(3), passes: 0 };
 }
 
 function throwsDuplicate(put: () => void): boolean {
@@ -233,4 +233,4 @@ function throwsDuplicate(put: () => void): boolean {
 export const TIMER_KEYS = 5;
 
 /** Nothing happens by this chance. */
-const CALM: Chance = Object.assign(new Chance(0), { next: () => 0.99 });
+const CALM: Random = Object.assign(new Random(0), { next: () => 0.99 });

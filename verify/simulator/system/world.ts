@@ -6,7 +6,7 @@ import type { LogFormat } from "../../../runtime/protocol/replicated/service-sta
 import type { AdminCommand } from "../../../runtime/protocol/replicated/system-port.ts";
 import { viewOf } from "../../../runtime/server/snapshots/snapshot.ts";
 import { snapshotOf, type TestSnapshot } from "../../../runtime/testing/test-member.ts";
-import { Chance } from "../../shared/chance.ts";
+import { Random } from "../../shared/random.ts";
 import type { Observer } from "../releases/world.ts";
 import { check } from "../violation.ts";
 import { encodeCommandMessage, encodeWorkResultMessage } from "./generated/codec.ts";
@@ -25,7 +25,7 @@ export class SystemWorld implements Cluster {
   readonly limits: ReplicatedLimits;
   readonly log: Uint8Array[] = [];
   nowMs: number = START;
-  readonly #chance: Chance;
+  readonly #random: Random;
   readonly #observer: Observer;
   readonly #witness: Witness;
   #leader: Member;
@@ -34,22 +34,22 @@ export class SystemWorld implements Cluster {
   #lastNumber = 0;
 
   constructor(seed: number, observer: Observer) {
-    const chance = new Chance(seed);
-    this.#chance = chance;
+    const random = new Random(seed);
+    this.#random = random;
     this.#observer = observer;
     this.plan = {
       seed,
-      hasFailedHandler: chance.happens(0.7),
-      throws: chance.oneOf(0.1, 0.3),
+      hasFailedHandler: random.happens(0.7),
+      throws: random.oneOf(0.1, 0.3),
       isOrdered: seed % 3 !== 0,
       calmAtUnixMs: Number.POSITIVE_INFINITY,
     };
     this.limits = {
       ...limits,
-      workPendingMax: chance.oneOf(1, 3, 100),
-      timersBytesMax: chance.oneOf(450, limits.timersBytesMax),
-      deadlinesPerEntryMax: chance.oneOf(2, 1_000),
-      rowsRewrittenPerEntryMax: chance.oneOf(1, 2, 5),
+      workPendingMax: random.oneOf(1, 3, 100),
+      timersBytesMax: random.oneOf(450, limits.timersBytesMax),
+      deadlinesPerEntryMax: random.oneOf(2, 1_000),
+      rowsRewrittenPerEntryMax: random.oneOf(1, 2, 5),
     };
     this.#witness = new Witness(this.plan, this.limits, observer);
     this.#leader = this.#newMember();
@@ -65,9 +65,9 @@ export class SystemWorld implements Cluster {
     await this.#leader.work();
     const actions = this.#actions().flatMap(([weight, act]) => Array<() => unknown>(weight).fill(act));
     for (let step = 0; step < STEPS; step++) {
-      await this.#chance.pick(actions)();
+      await this.#random.pick(actions)();
       // A request that waits may be lost with its leader, and the next action may come between a trial and its entry.
-      await this.#pass(this.#chance.around(150), this.#chance.oneOf(0, 1, 4, 4, 4));
+      await this.#pass(this.#random.around(150), this.#random.oneOf(0, 1, 4, 4, 4));
     }
     await this.#settle();
   }
@@ -82,14 +82,14 @@ export class SystemWorld implements Cluster {
 
   /** Each action with its frequency. */
   #actions(): readonly (readonly [number, () => unknown])[] {
-    const chance = this.#chance;
+    const random = this.#random;
     return [
       [28, () => this.#command()],
       [28, () => this.#work(0.35)],
       [6, () => this.#beginOrEndSession()],
       [12, () => this.#order(this.#drawOrder())],
       [7, () => this.#changeVersion(this.#witness.state.replicated.service.version === 2 ? 3 : 2)],
-      [3, () => this.#pass(chance.between(0, 30 * HOUR_MS))],
+      [3, () => this.#pass(random.between(0, 30 * HOUR_MS))],
       [3, () => this.#elect()],
       [4, () => this.#restart()],
     ];
@@ -114,11 +114,11 @@ export class SystemWorld implements Cluster {
 
   /** Reports on some of the running attempts, and takes further jobs. */
   #work(failures: number): void {
-    const chance = this.#chance;
+    const random = this.#random;
     const reports = this.#witness.jobs.flatMap(
       ({ workId, state, attempts: attempt, waitsForMigration }): LogRecord[] => {
-        if (state !== "running" || waitsForMigration || chance.happens(failures / 2)) return [];
-        const outcome: WorkOutcome = chance.happens(failures)
+        if (state !== "running" || waitsForMigration || random.happens(failures / 2)) return [];
+        const outcome: WorkOutcome = random.happens(failures)
           ? { type: "Failed", problem: "the worker fails" }
           : { type: "Done", result: encodeWorkResultMessage({ type: "Sent", workId, attempt }, 1) };
         return [{ type: "FinishWork", ...this.#numbers(), workId, attempt, outcome, isGateway: true }];
@@ -140,21 +140,21 @@ export class SystemWorld implements Cluster {
   }
 
   #drawOrder(): AdminCommand {
-    const chance = this.#chance;
-    const action = chance.oneOf("Retry", "Cancel", "Drop");
+    const random = this.#random;
+    const action = random.oneOf("Retry", "Cancel", "Drop");
     const { jobs } = this.#witness;
     const failed = jobs.filter(({ state }) => state === "failed");
-    const workId = chance.pickIfAny(failed.length > 0 && chance.happens(0.7) ? failed : jobs)?.workId ?? 1;
-    const changes = Array.from({ length: chance.wholeBetween(1, 3) }, () =>
-      chance.happens(0.25) ? { delete: [drawItem(chance).id] } : { put: drawItem(chance) },
+    const workId = random.pickIfAny(failed.length > 0 && random.happens(0.7) ? failed : jobs)?.workId ?? 1;
+    const changes = Array.from({ length: random.wholeBetween(1, 3) }, () =>
+      random.happens(0.25) ? { delete: [drawItem(random).id] } : { put: drawItem(random) },
     );
     const combined = failed.find(({ piece }) => (piece as Mail).letters.length > 1);
-    if (combined !== undefined && chance.happens(0.7))
+    if (combined !== undefined && random.happens(0.7))
       return { type: "ChangeJobs", action: "Split", workIds: [combined.workId] };
-    return chance.oneOf<AdminCommand>(
+    return random.oneOf<AdminCommand>(
       { type: "ChangeJobs", action, workIds: [workId] },
-      { type: "ChangeTimers", action, names: [JSON.stringify(["tick", chance.below(TIMER_KEYS)])] },
-      { type: "ChangeRows", table: "items", changes, onlyNew: chance.happens(0.3) },
+      { type: "ChangeTimers", action, names: [JSON.stringify(["tick", random.below(TIMER_KEYS)])] },
+      { type: "ChangeRows", table: "items", changes, onlyNew: random.happens(0.3) },
     );
   }
 
@@ -174,17 +174,17 @@ export class SystemWorld implements Cluster {
 
   /** Kills a member, and starts it with any release of the zones, mostly from a snapshot of this moment. */
   async #restart(): Promise<void> {
-    if (this.#chance.happens(0.8)) this.#snapshot = await snapshotOf(viewOf(this.#leader.state));
-    if (this.#chance.happens(0.5)) this.#elect();
+    if (this.#random.happens(0.8)) this.#snapshot = await snapshotOf(viewOf(this.#leader.state));
+    if (this.#random.happens(0.5)) this.#elect();
     this.#observer.note(() => `a member starts from entry ${this.#snapshot?.index ?? 0}`);
     this.#observer.count("system: restart");
     this.#follower = this.#newMember();
     await this.#follower.start(this.#snapshot);
-    if (this.#chance.happens(0.5)) this.#elect();
+    if (this.#random.happens(0.5)) this.#elect();
   }
 
   #newMember(): Member {
-    return new Member(this, zoneData(this.#chance.below(3)));
+    return new Member(this, zoneData(this.#random.below(3)));
   }
 
   async #settle(): Promise<void> {

@@ -1,7 +1,7 @@
 import { seededRandom } from "../../test/support/seeded-random.ts";
 
 /** The random decisions of a program. The same seed gives the same decisions. */
-export class Chance {
+export class Random {
   /** The next random number from 0 up to 1. */
   readonly next: () => number;
 
