@@ -1,49 +1,49 @@
-import { type BundleFigures, bundle } from "./show/bundle.ts";
-import { type CodecFigures, codec } from "./show/codec.ts";
-import { type CodegenFigures, codegen } from "./show/codegen.ts";
-import { type EditingFigures, editing } from "./show/editing.ts";
-import { type KeysFigures, keys } from "./show/keys.ts";
-import { type LanguagesFigures, languages } from "./show/languages.ts";
-import { type ReadsFigures, reads } from "./show/reads.ts";
-import { type SessionsFigures, sessions } from "./show/sessions.ts";
-import { type SharesFigures, shares } from "./show/shares.ts";
+import { type BundleMeasurements, bundle } from "./show/bundle.ts";
+import { type CodecMeasurements, codec } from "./show/codec.ts";
+import { type CodegenMeasurements, codegen } from "./show/codegen.ts";
+import { type EditingMeasurements, editing } from "./show/editing.ts";
+import { type KeysMeasurements, keys } from "./show/keys.ts";
+import { type LanguagesMeasurements, languages } from "./show/languages.ts";
+import { type ReadsMeasurements, reads } from "./show/reads.ts";
+import { type SessionsMeasurements, sessions } from "./show/sessions.ts";
+import { type QuotaMeasurements, shares } from "./show/shares.ts";
 import type { Show } from "./show/show.ts";
-import { type SnapshotsFigures, snapshots } from "./show/snapshots.ts";
-import { type StartFigures, start } from "./show/start.ts";
-import { type StateFigures, state } from "./show/state.ts";
-import { type SystemFigures, system } from "./show/system.ts";
-import { type TablesFigures, tables } from "./show/tables.ts";
-import { type TelemetryFigures, telemetry } from "./show/telemetry.ts";
-import { type TimersFigures, timers } from "./show/timers.ts";
-import { type TransportFigures, transport } from "./show/transport.ts";
-import { type WatchersFigures, watchers } from "./show/watchers.ts";
-import type { StoresFigures } from "./stores/figures.ts";
+import { type SnapshotsMeasurements, snapshots } from "./show/snapshots.ts";
+import { type StartMeasurements, start } from "./show/start.ts";
+import { type StateMeasurements, state } from "./show/state.ts";
+import { type SystemMeasurements, system } from "./show/system.ts";
+import { type TablesMeasurements, tables } from "./show/tables.ts";
+import { type TelemetryMeasurements, telemetry } from "./show/telemetry.ts";
+import { type TimersMeasurements, timers } from "./show/timers.ts";
+import { type TransportMeasurements, transport } from "./show/transport.ts";
+import { type WatchersMeasurements, watchers } from "./show/watchers.ts";
+import type { StoresMeasurements } from "./stores/measurements.ts";
 import { storesDetails, storesResults } from "./stores/tables.ts";
 
 /** What each benchmark measures. Its program is `bench/NAME.ts`. */
-export interface Figures {
-  readonly stores: StoresFigures;
-  readonly codec: CodecFigures;
-  readonly languages: LanguagesFigures;
-  readonly bundle: BundleFigures;
-  readonly codegen: CodegenFigures;
-  readonly start: StartFigures;
-  readonly editing: EditingFigures;
-  readonly transport: TransportFigures;
-  readonly sessions: SessionsFigures;
-  readonly watchers: WatchersFigures;
-  readonly shares: SharesFigures;
-  readonly reads: ReadsFigures;
-  readonly keys: KeysFigures;
-  readonly tables: TablesFigures;
-  readonly system: SystemFigures;
-  readonly timers: TimersFigures;
-  readonly state: StateFigures;
-  readonly snapshots: SnapshotsFigures;
-  readonly telemetry: TelemetryFigures;
+export interface Measurements {
+  readonly stores: StoresMeasurements;
+  readonly codec: CodecMeasurements;
+  readonly languages: LanguagesMeasurements;
+  readonly bundle: BundleMeasurements;
+  readonly codegen: CodegenMeasurements;
+  readonly start: StartMeasurements;
+  readonly editing: EditingMeasurements;
+  readonly transport: TransportMeasurements;
+  readonly sessions: SessionsMeasurements;
+  readonly watchers: WatchersMeasurements;
+  readonly shares: QuotaMeasurements;
+  readonly reads: ReadsMeasurements;
+  readonly keys: KeysMeasurements;
+  readonly tables: TablesMeasurements;
+  readonly system: SystemMeasurements;
+  readonly timers: TimersMeasurements;
+  readonly state: StateMeasurements;
+  readonly snapshots: SnapshotsMeasurements;
+  readonly telemetry: TelemetryMeasurements;
 }
 
-export type Name = keyof Figures;
+export type Name = keyof Measurements;
 
 export interface Benchmark<Own> {
   readonly show: Show<Own>;
@@ -52,7 +52,7 @@ export interface Benchmark<Own> {
 }
 
 /** In the order of bench/README.md. */
-export const benchmarks: { readonly [Each in Name]: Benchmark<Figures[Each]> } = {
+export const benchmarks: { readonly [Each in Name]: Benchmark<Measurements[Each]> } = {
   stores: { show: { result: storesResults, details: storesDetails }, runsBuild: true },
   codec: { show: codec },
   languages: { show: languages },

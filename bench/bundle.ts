@@ -10,7 +10,7 @@ import { compileSchemas } from "./codec/compiled.ts";
 import { manyMessages } from "./many-messages/many-messages.ts";
 import { readOptions } from "./options.ts";
 import { progress, report } from "./report.ts";
-import type { ClientFigures, Size } from "./show/bundle.ts";
+import type { ClientMeasurements, Size } from "./show/bundle.ts";
 
 const libraries = [
   "hawser",
@@ -27,7 +27,7 @@ const { quick } = readOptions();
 const folder = mkdtempSync(join(tmpdir(), "hawser-bench-"));
 try {
   await compileSchemas(["hawser-version-1", ...libraries]);
-  const rows: ClientFigures[] = [];
+  const rows: ClientMeasurements[] = [];
   for (const library of libraries) {
     progress(library);
     const compile = quick ? undefined : clientCompilers[library];

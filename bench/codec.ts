@@ -11,7 +11,7 @@ import { strictnessOf } from "./codec/strictness.ts";
 import { type Plan, takeTurns } from "./codec/turns.ts";
 import { chosen, readOptions } from "./options.ts";
 import { progress, report } from "./report.ts";
-import type { LibraryFigures, MessageFigures } from "./show/codec.ts";
+import type { LibraryMeasurements, MessageMeasurements } from "./show/codec.ts";
 
 const rivals = [...libraryNames.filter((name) => !name.startsWith("hawser")), ...protocols.map((each) => each.package)];
 const { quick, only } = readOptions({ only: `some of ${rivals.join(",")} beside hawser` });
@@ -21,13 +21,13 @@ const wanted = chosen(only, rivals);
 const compared = await measureLibraries(
   libraryNames.filter((name) => name.startsWith("hawser") || wanted.includes(name)),
 );
-const messages: MessageFigures[] = [];
+const messages: MessageMeasurements[] = [];
 for (const protocol of protocols) {
   if (wanted.includes(protocol.package)) messages.push(...(await measureProtocol(protocol)));
 }
 report("codec", { libraries: compared, protocols: messages });
 
-async function measureLibraries(names: readonly LibraryName[]): Promise<readonly LibraryFigures[]> {
+async function measureLibraries(names: readonly LibraryName[]): Promise<readonly LibraryMeasurements[]> {
   await compileSchemas(names);
   for (const name of names) await checkLibrary(name);
   progress(`${names.length} libraries bring back every message`);
@@ -37,17 +37,22 @@ async function measureLibraries(names: readonly LibraryName[]): Promise<readonly
   return Promise.all(
     names.map(async (name, side) => {
       const library = await libraries[name]();
-      const figures = worksOf(library).map(({ bytes, messages }, index) => {
+      const measurements = worksOf(library).map(({ bytes, messages }, index) => {
         const { encodeNs = Number.NaN, decodeNs = Number.NaN } = times[side]?.[index] ?? {};
         return { name: cases[index]!.name, bytes: Math.round(bytes / messages), encodeNs, decodeNs };
       });
-      return { library: name, ownsResult: library.ownsResult, strictness: await strictnessOf(name), cases: figures };
+      return {
+        library: name,
+        ownsResult: library.ownsResult,
+        strictness: await strictnessOf(name),
+        cases: measurements,
+      };
     }),
   );
 }
 
 /** hawser's codec for an existing protocol, beside the package that programs use for it. */
-async function measureProtocol(protocol: Protocol): Promise<readonly MessageFigures[]> {
+async function measureProtocol(protocol: Protocol): Promise<readonly MessageMeasurements[]> {
   checkProtocol(protocol);
   progress(`${protocol.name}: hawser and ${protocol.package}`);
   const script = new URL("./codec/protocols/protocol.child.ts", import.meta.url);

@@ -13,7 +13,7 @@ import { median } from "./measure.ts";
 import { HAWSER, newProject } from "./new-project.ts";
 import { readOptions } from "./options.ts";
 import { report } from "./report.ts";
-import type { EditFigures } from "./show/editing.ts";
+import type { EditMeasurements } from "./show/editing.ts";
 
 const SAVES = readOptions().quick ? 3 : 9;
 const ROWS = 1_000;
@@ -62,7 +62,7 @@ async function measure(
   what: string,
   count: number,
   save: (turn: number) => (answer: Answer) => boolean,
-): Promise<EditFigures> {
+): Promise<EditMeasurements> {
   const turns: { elapsedMs: number; cpuMs: number; laterCpuMs: number }[] = [];
   for (let turn = 1; turn <= count; turn++) {
     const [began, cpuBefore] = [performance.now(), cpuMs()];

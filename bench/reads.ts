@@ -4,7 +4,7 @@ import { freePorts, startEtcdCluster } from "../examples/cluster/etcd-process.ts
 import { median } from "./measure.ts";
 import { readOptions } from "./options.ts";
 import { progress, report } from "./report.ts";
-import type { ReadCost, ReadsFigures } from "./show/reads.ts";
+import type { ReadCost, ReadsMeasurements } from "./show/reads.ts";
 import { killPeersAtExit, Peer } from "./transport/process.ts";
 
 const IN_FLIGHT = 64;
@@ -20,7 +20,7 @@ try {
 }
 process.exit();
 
-async function measure(answerer: keyof ReadsFigures): Promise<ReadCost> {
+async function measure(answerer: keyof ReadsMeasurements): Promise<ReadCost> {
   const [first, second] = await freePorts(2);
   const members = JSON.stringify({ leader: `tcp://127.0.0.1:${first}`, follower: `tcp://127.0.0.1:${second}` });
   const start = (name: string) =>

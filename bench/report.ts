@@ -1,14 +1,14 @@
 import { writeFileSync } from "node:fs";
-import { benchmarks, type Figures, type Name } from "./benchmarks.ts";
+import { benchmarks, type Measurements, type Name } from "./benchmarks.ts";
 
 /** Ends a benchmark: prints its tables, and hands its figures to `npm run bench -- all` if that has started it. */
-export function report<Each extends Name>(name: Each, measured: Figures[Each]): void {
+export function report<Each extends Name>(name: Each, measured: Measurements[Each]): void {
   const json = JSON.stringify(measured, rounded);
   const resultFile = process.env["HAWSER_BENCH_RESULT"];
   if (resultFile !== undefined) writeFileSync(resultFile, json);
-  const figures: Figures[Each] = JSON.parse(json);
+  const measurements: Measurements[Each] = JSON.parse(json);
   const { show } = benchmarks[name];
-  console.log(`\n${show.result(figures)}\n\n${show.details(figures)}\n`);
+  console.log(`\n${show.result(measurements)}\n\n${show.details(measurements)}\n`);
 }
 
 /** Tells what a benchmark does now. */

@@ -2,14 +2,14 @@
 import { readOptions } from "./options.ts";
 import { report } from "./report.ts";
 import { measureScale } from "./sessions/scale.ts";
-import type { ScaleFigures } from "./show/sessions.ts";
+import type { ScaleMeasurements } from "./show/sessions.ts";
 import { killPeersAtExit } from "./transport/process.ts";
 
 const { quick, sessions = quick ? "1000" : "10000" } = readOptions({
   sessions: "other numbers of sessions than 10000",
 });
 killPeersAtExit();
-const rows: ScaleFigures[] = [];
+const rows: ScaleMeasurements[] = [];
 for (const count of sessions.split(",").map(asCount)) rows.push(await measureScale(count, quick ? 200 : 1_200));
 report("sessions", { rows });
 

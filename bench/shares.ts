@@ -6,8 +6,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { median } from "./measure.ts";
 import { readOptions } from "./options.ts";
 import { progress, report } from "./report.ts";
-import type { ServerAnswers, ServerQuestion, TenantAnswers, TenantQuestion, TenantTurn } from "./shares/questions.ts";
-import type { Door, DoorFigures } from "./show/shares.ts";
+import type { ServerAnswers, ServerRequest, TenantAnswers, TenantRequest, TenantTurn } from "./shares/requests.ts";
+import type { TenantMeasurements, TransportName } from "./show/shares.ts";
 import { killPeersAtExit, Peer } from "./transport/process.ts";
 
 const options = readOptions();
@@ -17,23 +17,23 @@ const directory = mkdtempSync(join(tmpdir(), "hawser-bench-"));
 killPeersAtExit();
 process.on("exit", () => rmSync(directory, { recursive: true, force: true }));
 
-const server = await Peer.start<ServerQuestion, ServerAnswers>("../shares/server.child.ts", directory);
+const server = await Peer.start<ServerRequest, ServerAnswers>("../shares/server.child.ts", directory);
 const httpPort = await server.ask({ kind: "httpPort" });
 const startTenant = (name: string) =>
-  Peer.start<TenantQuestion, TenantAnswers>("../shares/tenant.child.ts", name, server.port, httpPort);
+  Peer.start<TenantRequest, TenantAnswers>("../shares/tenant.child.ts", name, server.port, httpPort);
 const [modest, greedy] = [await startTenant("modest"), await startTenant("greedy")];
 
 report("shares", { http: await measure("http"), webSocket: await measure("webSocket") });
 process.exit();
 
-async function measure(door: Door): Promise<DoorFigures> {
+async function measure(transport: TransportName): Promise<TenantMeasurements> {
   const turns: Record<"alone" | "beside" | "greedy", TenantTurn>[] = [];
   // Round 0 warms up.
   for (let round = 0; round <= rounds; round++) {
-    progress(`${door}: round ${round} of ${rounds}`);
-    const alone = await modestTurn(door);
-    await greedy.ask({ kind: "begin", door });
-    const beside = await modestTurn(door);
+    progress(`${transport}: round ${round} of ${rounds}`);
+    const alone = await modestTurn(transport);
+    await greedy.ask({ kind: "begin", transport });
+    const beside = await modestTurn(transport);
     turns.push({ alone, beside, greedy: await greedy.ask({ kind: "end" }) });
   }
   const middle = (who: keyof (typeof turns)[number], name: keyof TenantTurn) =>
@@ -48,8 +48,8 @@ async function measure(door: Door): Promise<DoorFigures> {
   };
 }
 
-async function modestTurn(door: Door): Promise<TenantTurn> {
-  await modest.ask({ kind: "begin", door });
+async function modestTurn(transport: TransportName): Promise<TenantTurn> {
+  await modest.ask({ kind: "begin", transport });
   await sleep(turnMs);
   const turn = await modest.ask({ kind: "end" });
   if (turn.refusedPerSecond > 0) throw new Error("the modest tenant was refused");

@@ -7,7 +7,7 @@ import { etcdEngine } from "hawser/server/etcd";
 import { startEtcdCluster } from "../examples/cluster/etcd-process.ts";
 import { readOptions } from "./options.ts";
 import { report } from "./report.ts";
-import type { StepFigures } from "./show/snapshots.ts";
+import type { StepMeasurements } from "./show/snapshots.ts";
 
 /** Reads every chunk and keeps none. */
 const reader: Application = {
@@ -77,7 +77,7 @@ async function* chunks(length: number): AsyncGenerator<Uint8Array> {
 }
 
 /** Measures an operation on the whole state, and the longest time for which it kept the event loop busy. */
-async function measured(run: () => Promise<unknown>): Promise<StepFigures> {
+async function measured(run: () => Promise<unknown>): Promise<StepMeasurements> {
   let worstMs = 0;
   let residentBytes = 0;
   let lastMs = performance.now();

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readOptions } from "./options.ts";
 import { progress, report } from "./report.ts";
-import type { ObserverAnswers, ObserverQuestion } from "./sessions/questions.ts";
-import type { SnapshotFigures } from "./show/state.ts";
-import type { StateAnswers, StateQuestion } from "./state/questions.ts";
+import type { ObserverAnswers, ObserverRequest } from "./sessions/requests.ts";
+import type { SnapshotMeasurements } from "./show/state.ts";
+import type { StateAnswers, StateRequest } from "./state/requests.ts";
 import { killPeersAtExit, Peer } from "./transport/process.ts";
 
 const options = readOptions({ mebibytes: "another length of the state than 1024" });
@@ -14,14 +14,14 @@ const mebibytes = Number(options.mebibytes ?? (options.quick ? 20 : 1_024));
 killPeersAtExit();
 report("state", { mebibytes, view: await measure("view"), copy: await measure("copy") });
 
-async function measure(kind: "view" | "copy"): Promise<SnapshotFigures> {
+async function measure(kind: "view" | "copy"): Promise<SnapshotMeasurements> {
   progress(kind === "view" ? "with snapshotView" : "without");
   const directory = mkdtempSync(join(tmpdir(), "hawser-bench-"));
   const startServerPeer = () =>
-    Peer.start<StateQuestion, StateAnswers>("../state/server.child.ts", directory, mebibytes, kind);
+    Peer.start<StateRequest, StateAnswers>("../state/server.child.ts", directory, mebibytes, kind);
   try {
     const server = await startServerPeer();
-    const observer = await Peer.start<ObserverQuestion, ObserverAnswers>(
+    const observer = await Peer.start<ObserverRequest, ObserverAnswers>(
       "../sessions/observer.child.ts",
       server.port,
       1_024,

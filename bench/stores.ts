@@ -1,24 +1,24 @@
 /** `npm run bench -- stores` compares hawser with durable stores. `--help` lists its options. See bench/README.md. */
 import { tmpdir } from "node:os";
 import { progress, report } from "./report.ts";
-import type { Cell, Ratio, Tail } from "./stores/figures.ts";
-import { Heat, type Player } from "./stores/heat.ts";
+import type { Cell, Ratio, Tail } from "./stores/measurements.ts";
 import { flushCount } from "./stores/meters.ts";
 import { measureTails } from "./stores/open-loop.ts";
 import { type Contest, type Options, parseOptions, usage } from "./stores/options.ts";
 import { hasShape, type NamedShape, type WorkloadName } from "./stores/plan.ts";
+import { ProcessGroup, type RunningStack } from "./stores/process-group.ts";
 import { versionsOf } from "./stores/programs.ts";
 import { ratiosOf } from "./stores/ratios.ts";
 import { shapeTables } from "./stores/tables.ts";
 import { type Effort, measureShape, warmUp } from "./stores/turns.ts";
 
 const results = { cells: [] as Cell[], tails: [] as Tail[], ratios: [] as Ratio[] };
-let heat: Heat | undefined;
+let group: ProcessGroup | undefined;
 let isInterrupted = false;
 for (const signal of ["SIGINT", "SIGTERM"]) {
   process.on(signal, () => {
     isInterrupted = true;
-    void Promise.resolve(heat?.end()).finally(() => process.exit(130));
+    void Promise.resolve(group?.end()).finally(() => process.exit(130));
   });
 }
 
@@ -28,7 +28,7 @@ try {
   else await run(options);
 } catch (error) {
   if (!isInterrupted) console.error(error instanceof Error ? error.message : error);
-  await heat?.end();
+  await group?.end();
   process.exit(isInterrupted ? 130 : 1);
 }
 
@@ -41,18 +41,18 @@ async function run(options: Options): Promise<void> {
   }
 
   for (const contest of options.contests) {
-    heat = new Heat(options.nodeFlags);
-    await measure(heat, contest, options);
-    await heat.end();
+    group = new ProcessGroup(options.nodeFlags);
+    await measure(group, contest, options);
+    await group.end();
   }
   progress("all checks have passed");
   if (options.hasAllCells) report("stores", { versions, ...results });
 }
 
-async function measure(heat: Heat, { workload, stacks, shapes }: Contest, options: Options): Promise<void> {
+async function measure(group: ProcessGroup, { workload, stacks, shapes }: Contest, options: Options): Promise<void> {
   const paced = shapes.find(({ perSecond }) => perSecond !== undefined);
   const shortKeyMs = paced && options.effortOf(paced).shortKeyMs;
-  const players = await Promise.all(stacks.map((stack) => heat.start(workload, stack, shortKeyMs)));
+  const players = await Promise.all(stacks.map((stack) => group.start(workload, stack, shortKeyMs)));
   for (const shape of options.sabotage ? [] : shapes) {
     const able = players.filter(({ stack }) => hasShape(stack, shape));
     if (able.length === 0) continue;
@@ -69,7 +69,7 @@ async function measure(heat: Heat, { workload, stacks, shapes }: Contest, option
   }
 }
 
-async function resultsOf(workload: WorkloadName, shape: NamedShape, players: readonly Player[], effort: Effort) {
+async function resultsOf(workload: WorkloadName, shape: NamedShape, players: readonly RunningStack[], effort: Effort) {
   await warmUp(shape, players, effort);
   if (shape.perSecond !== undefined) {
     return { cells: [], tails: await measureTails(shape, shape.perSecond, players, effort), ratios: [] };

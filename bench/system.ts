@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { chosen, readOptions } from "./options.ts";
 import { progress, report } from "./report.ts";
-import { KEPT, type KeptFigures, type MigrationFigures } from "./show/system.ts";
+import { KEPT, type MigrationMeasurements, type RetainedMeasurements } from "./show/system.ts";
 
 const parts = [...KEPT, "migration", "rollback"] as const;
 const options = readOptions({
@@ -12,16 +12,18 @@ const options = readOptions({
 });
 const { quick, items = quick ? "10000" : undefined, only } = options;
 const wanted = chosen(only, parts);
-const measureAll = <Figures>(part: string, usual: string) =>
-  (items ?? usual).split(",").flatMap((count) => measure<Figures>(part, count));
+const measureAll = <Measurements>(part: string, usual: string) =>
+  (items ?? usual).split(",").flatMap((count) => measure<Measurements>(part, count));
 // A rollback needs the migration before it, and measures that too.
 const change = (["rollback", "migration"] as const).find((part) => wanted.includes(part));
 report("system", {
-  kept: KEPT.filter((part) => wanted.includes(part)).flatMap((part) => measureAll<KeptFigures>(part, "100000")),
-  migrations: change === undefined ? [] : measureAll<MigrationFigures>(change, "1000000"),
+  kept: KEPT.filter((part) => wanted.includes(part)).flatMap((part) =>
+    measureAll<RetainedMeasurements>(part, "100000"),
+  ),
+  migrations: change === undefined ? [] : measureAll<MigrationMeasurements>(change, "1000000"),
 });
 
-function measure<Figures>(part: string, count: string): readonly Figures[] {
+function measure<Measurements>(part: string, count: string): readonly Measurements[] {
   progress(`${part}, ${count}`);
   const args = [...process.execArgv, "--expose-gc", join(import.meta.dirname, "system/measure.child.ts"), part, count];
   return JSON.parse(execFileSync(process.execPath, args, { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] }));

@@ -20,7 +20,7 @@ import { echo } from "./echo.ts";
 import { percentile } from "./measure.ts";
 import { readOptions } from "./options.ts";
 import { report } from "./report.ts";
-import type { TelemetryCase, TelemetryFigures } from "./show/telemetry.ts";
+import type { TelemetryCase, TelemetryMeasurements } from "./show/telemetry.ts";
 
 const rounds = readOptions().quick ? 1 : 9;
 const IN_FLIGHT = 1_000;
@@ -46,7 +46,7 @@ async function main(): Promise<void> {
   for (let index = 0; index < rounds; index++) for (const each of pairs) await round(each, each.microseconds);
   // The lower quartile counts, because other programs can only make a round more expensive.
   const times = pairs.map(({ what, microseconds }) => [what, percentile(microseconds, 0.25)]);
-  report("telemetry", { commandUs: Object.fromEntries(times) as TelemetryFigures["commandUs"] });
+  report("telemetry", { commandUs: Object.fromEntries(times) as TelemetryMeasurements["commandUs"] });
   for (const { client, server } of pairs) {
     await client.close();
     await server.stop();

@@ -8,7 +8,7 @@ import { type LogRecord, SessionTable, type StateMachine } from "hawser/protocol
 import { median } from "./measure.ts";
 import { readOptions } from "./options.ts";
 import { report } from "./report.ts";
-import type { KeptFigures } from "./show/timers.ts";
+import type { RetainedMeasurements } from "./show/timers.ts";
 
 const counts = readOptions().quick ? [20_000] : [100_000, 1_000_000];
 const ENTRY_COMMANDS = 1_000;
@@ -89,7 +89,7 @@ class Stage {
   }
 }
 
-function measure(kind: "timers" | "keys", count: number): KeptFigures {
+function measure(kind: "timers" | "keys", count: number): RetainedMeasurements {
   const stage = new Stage();
   const before = heapBytes();
   stage.fill(kind, count);

@@ -7,10 +7,10 @@ import { connect } from "hawser/client";
 import { median, percentile } from "./measure.ts";
 import { readOptions } from "./options.ts";
 import { progress, report } from "./report.ts";
-import type { ChangeFigures, WatchCase } from "./show/watchers.ts";
+import type { ChangeMeasurements, WatchCase } from "./show/watchers.ts";
 import { killPeersAtExit, Peer } from "./transport/process.ts";
 import { measureOwnWrites } from "./watchers/own-writes.ts";
-import type { CrowdAnswers, CrowdQuestion, ServerAnswers, ServerQuestion } from "./watchers/questions.ts";
+import type { CrowdAnswers, CrowdRequest, ServerAnswers, ServerRequest } from "./watchers/requests.ts";
 
 const options = readOptions({ watchers: "another number of watchers than 10000" });
 const watchers = Number(options.watchers ?? (options.quick ? 200 : 10_000));
@@ -26,7 +26,7 @@ process.on("exit", () => rmSync(directory, { recursive: true, force: true }));
 const hawser = await startSide("hawser");
 const bare = await startSide("bare");
 const writer = await connect({ members: { a: `tcp://127.0.0.1:${hawser.server.port}` } });
-const samples = new Map<WatchCase, ChangeFigures[]>();
+const samples = new Map<WatchCase, ChangeMeasurements[]>();
 let commandsMs: number[] = [];
 let bareWrites = 0;
 for (let round = 1; round <= rounds; round++) {
@@ -44,8 +44,8 @@ report("watchers", { watchers, cases, ownWrites: await measureOwnWrites(director
 await writer.close();
 process.exit();
 
-function medians(kind: WatchCase): ChangeFigures {
-  const middle = (name: keyof ChangeFigures) => median((samples.get(kind) ?? []).map((sample) => sample[name]));
+function medians(kind: WatchCase): ChangeMeasurements {
+  const middle = (name: keyof ChangeMeasurements) => median((samples.get(kind) ?? []).map((sample) => sample[name]));
   return { cpuMs: middle("cpuMs"), answers: middle("answers"), commandP99Ms: middle("commandP99Ms") };
 }
 
@@ -105,17 +105,12 @@ async function settled({ server, crowd }: Side): Promise<{ readonly cpuMs: numbe
 }
 
 interface Side {
-  readonly server: Peer<ServerQuestion, ServerAnswers>;
-  readonly crowd: Peer<CrowdQuestion, CrowdAnswers>;
+  readonly server: Peer<ServerRequest, ServerAnswers>;
+  readonly crowd: Peer<CrowdRequest, CrowdAnswers>;
 }
 
 async function startSide(kind: "hawser" | "bare"): Promise<Side> {
-  const server = await Peer.start<ServerQuestion, ServerAnswers>("../watchers/server.child.ts", kind, directory);
-  const crowd = await Peer.start<CrowdQuestion, CrowdAnswers>(
-    "../watchers/crowd.child.ts",
-    kind,
-    server.port,
-    watchers,
-  );
+  const server = await Peer.start<ServerRequest, ServerAnswers>("../watchers/server.child.ts", kind, directory);
+  const crowd = await Peer.start<CrowdRequest, CrowdAnswers>("../watchers/crowd.child.ts", kind, server.port, watchers);
   return { server, crowd };
 }

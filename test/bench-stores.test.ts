@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { contestTable } from "../bench/show/contests.ts";
 import { callAt, poissonTimes } from "../bench/stores/arrivals.ts";
-import type { Cell, Position } from "../bench/stores/figures.ts";
 import { mainContests, worstLoss } from "../bench/stores/headline.ts";
 import { type Load, transfers } from "../bench/stores/loads.ts";
+import type { Cell, Position } from "../bench/stores/measurements.ts";
 import { zipfNumbers } from "../bench/stores/random.ts";
 import { ratiosOf } from "../bench/stores/ratios.ts";
 import { mixedCalls } from "../bench/stores/service/load.ts";

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { names } from "../bench/benchmarks.ts";
 import { type BarChart, drawBars } from "../bench/charts/bar-chart.ts";
-import { readRecording, writeRecording } from "../bench/recording/figures.ts";
 import { pagesOf } from "../bench/recording/pages.ts";
 import { record } from "../bench/recording/record.ts";
+import { readRecording, writeRecording } from "../bench/recording/recording-file.ts";
 
 const root = join(import.meta.dirname, "..");
 

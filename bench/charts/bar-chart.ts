@@ -80,7 +80,7 @@ function axisOf({ groups }: BarChart): Axis {
 }
 
 /** One line for each bar, so that a new figure changes one line. */
-function drawBar({ label, value, text: figures, isOurs }: Bar, y: number, { xOf }: Axis): string {
+function drawBar({ label, value, text: measurements, isOurs }: Bar, y: number, { xOf }: Axis): string {
   const kind = isOurs ? "ours" : "theirs";
   const middle = y + ROW_HEIGHT / 2 + 4;
   const end = xOf(value);
@@ -88,7 +88,7 @@ function drawBar({ label, value, text: figures, isOurs }: Bar, y: number, { xOf 
   return [
     text(PLOT_LEFT - 8, middle, isOurs ? "end strong" : "end", label),
     `<rect class="${kind}" x="${PLOT_LEFT}" y="${y + 3}" width="${width}" height="${ROW_HEIGHT - 6}" rx="2"/>`,
-    text((Number(end) + 6).toFixed(1), middle, isOurs ? "strong" : "", figures),
+    text((Number(end) + 6).toFixed(1), middle, isOurs ? "strong" : "", measurements),
   ].join("");
 }
 

@@ -2,7 +2,7 @@
 import { startService } from "hawser";
 import { api } from "../shares/generated/http.ts";
 import { tally, user } from "../shares/tally.ts";
-import { answerQuestions } from "../transport/question.ts";
+import { answerRequests } from "../transport/requests.ts";
 
 export type Reading = Readonly<Record<"atMs" | "cpuUs" | "commands" | "refusals" | "keyBytes", number>>;
 
@@ -24,7 +24,7 @@ const { server, httpAddress = "" } = await startService({
   },
   stateMachine: tally(),
 });
-answerQuestions({ port: Number(new URL(httpAddress).port) }, (): Reading => {
+answerRequests({ port: Number(new URL(httpAddress).port) }, (): Reading => {
   const cpu = process.cpuUsage();
   const { handlers, keyBytes } = server.serviceStatus();
   return {

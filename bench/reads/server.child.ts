@@ -5,7 +5,7 @@ import { startServer } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
 import { api } from "../shares/generated/http.ts";
 import { tally, user } from "../shares/tally.ts";
-import { answerQuestions } from "../transport/question.ts";
+import { answerRequests } from "../transport/requests.ts";
 
 const [, , memberId = "", membersJson = "", endpoint = "", answerer] = process.argv;
 const members: Record<string, string> = JSON.parse(membersJson);
@@ -19,7 +19,7 @@ const server = await startServer({ memberId, members, address, engine, limits, s
 const http = httpApi({ server, api, user, requestsPerSecond: Number.POSITIVE_INFINITY });
 const url = await http.listen({ address: "http://127.0.0.1:0" });
 while (server.leadership.role !== memberId) await sleep(10);
-answerQuestions({ port: Number(new URL(url).port) }, () => {
+answerRequests({ port: Number(new URL(url).port) }, () => {
   const used = process.cpuUsage();
   return used.user + used.system;
 });

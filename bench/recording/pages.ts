@@ -1,13 +1,13 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { benchmarks, type Figures, type Name, names } from "../benchmarks.ts";
+import { benchmarks, type Measurements, type Name, names } from "../benchmarks.ts";
 import { drawBars } from "../charts/bar-chart.ts";
 import { MISSING, table } from "../markdown.ts";
 import { codecHeadline } from "../show/codec.ts";
 import { contestTable } from "../show/contests.ts";
 import { mainContests, worstLoss } from "../stores/headline.ts";
 import { storesCeilings, storesChart } from "../stores/tables.ts";
-import { type Recording, readRecording } from "./figures.ts";
+import { type Recording, readRecording } from "./recording-file.ts";
 
 /** Brings every file that shows figures up to date with bench/figures.json. */
 export function writePages(root: string): void {
@@ -68,8 +68,8 @@ function commitTable({ commits }: Recording): string {
   return table(["on the commit", "benchmarks"], rows, 2);
 }
 
-function shown<Each extends Name>(figures: Partial<Figures>, name: Each, part: "result" | "details"): string {
-  const own: Figures[Each] | undefined = figures[name];
+function shown<Each extends Name>(figures: Partial<Measurements>, name: Each, part: "result" | "details"): string {
+  const own: Measurements[Each] | undefined = figures[name];
   return own === undefined ? MISSING : benchmarks[name].show[part](own);
 }
 

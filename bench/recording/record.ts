@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { cpus, hostname, totalmem, type } from "node:os";
 import { join, relative } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { hasRecording, type Machine, type Recording, readRecording, writeRecording } from "./figures.ts";
+import { hasRecording, type Machine, type Recording, readRecording, writeRecording } from "./recording-file.ts";
 
 /** What a recording runs. */
 export interface Plan<Name extends string> {

@@ -1,28 +1,28 @@
 /** Runs all clients of a server except one in a single process: `crowd.child.ts PORT`. */
-import { answerQuestions } from "../transport/question.ts";
+import { answerRequests } from "../transport/requests.ts";
 import { connectBare } from "./bare-clients.ts";
 import { Crowd } from "./crowd.ts";
 import { Pace, type Paced } from "./pace.ts";
-import type { CrowdQuestion } from "./questions.ts";
+import type { CrowdRequest } from "./requests.ts";
 
 const port = Number(process.argv[2]);
 const crowd = new Crowd(port);
 const pace = new Pace();
 let bare: readonly Paced[] = [];
-answerQuestions<CrowdQuestion>({}, async (question) => {
-  switch (question.kind) {
+answerRequests<CrowdRequest>({}, async (request) => {
+  switch (request.kind) {
     case "warmUp":
-      await crowd.warmUp(question.sessions, question.connections);
+      await crowd.warmUp(request.sessions, request.connections);
       return null;
     case "create":
-      return { elapsedMs: await timed(() => crowd.create(question.sessions, question.connections)) };
+      return { elapsedMs: await timed(() => crowd.create(request.sessions, request.connections)) };
     case "connect":
-      return crowd.connect(question.connections);
+      return crowd.connect(request.connections);
     case "connectBare":
-      bare = await connectBare(port, question.connections);
+      bare = await connectBare(port, request.connections);
       return null;
     case "keepAlives":
-      return pace.set([...crowd.clients, ...bare], question.perSecond);
+      return pace.set([...crowd.clients, ...bare], request.perSecond);
     case "keepAlivesAnswered":
       return pace.answered;
     case "awaitAll":

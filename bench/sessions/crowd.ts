@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { limits, type SessionId } from "hawser/protocol";
 import { Line } from "./line.ts";
 import type { Paced } from "./pace.ts";
-import type { CrowdReturn } from "./questions.ts";
+import type { CrowdReturn } from "./requests.ts";
 
 /**
  * Many clients in one process. They use hawser's transport and codecs, but only do what is needed to begin, keep and

@@ -1,8 +1,8 @@
 /** Runs one real client beside the crowd, and measures its commands: `observer.child.ts PORT [BYTES]`. */
 import { connect } from "hawser/client";
 import { percentile } from "../measure.ts";
-import { answerQuestions } from "../transport/question.ts";
-import type { CommandTimes, ObserverQuestion } from "./questions.ts";
+import { answerRequests } from "../transport/requests.ts";
+import type { CommandTimes, ObserverRequest } from "./requests.ts";
 
 const client = await connect({ members: { a: `tcp://127.0.0.1:${process.argv[2]}` } });
 const payload = new Uint8Array(Number(process.argv[3] ?? 64));
@@ -10,8 +10,8 @@ const payload = new Uint8Array(Number(process.argv[3] ?? 64));
 let times: { readonly dueAt: number; readonly tookMs: number }[] = [];
 let firstAnswerAt = Number.POSITIVE_INFINITY;
 let pace: NodeJS.Timeout | undefined;
-answerQuestions<ObserverQuestion>({}, (question) => {
-  if (question.kind === "end") return end(question.from, question.until);
+answerRequests<ObserverRequest>({}, (request) => {
+  if (request.kind === "end") return end(request.from, request.until);
   begin();
   return null;
 });

@@ -6,33 +6,33 @@ import { connect } from "hawser/client";
 import { limits } from "hawser/server";
 import { median } from "../measure.ts";
 import { progress } from "../report.ts";
-import type { KeepAliveFigures, ScaleFigures } from "../show/sessions.ts";
+import type { KeepAliveMeasurements, ScaleMeasurements } from "../show/sessions.ts";
 import { Peer } from "../transport/process.ts";
 import type {
   CommandTimes,
   CrowdAnswers,
-  CrowdQuestion,
-  MemoryFigures,
+  CrowdRequest,
+  MemoryMeasurements,
   ObserverAnswers,
-  ObserverQuestion,
+  ObserverRequest,
   ServerAnswers,
-  ServerQuestion,
-} from "./questions.ts";
+  ServerRequest,
+} from "./requests.ts";
 
 /**
  * Measures one server in one process, with all clients except one in a second process, and that one in a third. `turnMs` is the
  * duration of one measurement of keep-alives.
  */
-export async function measureScale(sessions: number, turnMs: number): Promise<ScaleFigures> {
+export async function measureScale(sessions: number, turnMs: number): Promise<ScaleMeasurements> {
   const directory = mkdtempSync(join(tmpdir(), "hawser-bench-"));
   const connected = Math.min(sessions, CONNECTIONS_MAX);
   try {
     let server = await startServerPeer(directory, 0);
     const { port } = server;
-    const crowd = await Peer.start<CrowdQuestion, CrowdAnswers>("../sessions/crowd.child.ts", port);
+    const crowd = await Peer.start<CrowdRequest, CrowdAnswers>("../sessions/crowd.child.ts", port);
     progress(`${sessions} sessions are created, and ${connected} of them connected`);
     const growth = await measureGrowth(server, crowd, sessions, connected);
-    const observer = await Peer.start<ObserverQuestion, ObserverAnswers>("../sessions/observer.child.ts", port);
+    const observer = await Peer.start<ObserverRequest, ObserverAnswers>("../sessions/observer.child.ts", port);
     progress("they do nothing but stay alive");
     const steady = await measureSteady({ server, crowd, observer }, connected, turnMs);
     progress("the server is killed and started again");
@@ -52,13 +52,13 @@ export async function measureScale(sessions: number, turnMs: number): Promise<Sc
   }
 }
 
-type ServerPeer = Peer<ServerQuestion, ServerAnswers>;
-type CrowdPeer = Peer<CrowdQuestion, CrowdAnswers>;
+type ServerPeer = Peer<ServerRequest, ServerAnswers>;
+type CrowdPeer = Peer<CrowdRequest, CrowdAnswers>;
 
 interface Peers {
   readonly server: ServerPeer;
   readonly crowd: CrowdPeer;
-  readonly observer: Peer<ObserverQuestion, ObserverAnswers>;
+  readonly observer: Peer<ObserverRequest, ObserverAnswers>;
 }
 
 function startServerPeer(directory: string, port: number, leaseMs: number = LONG_LEASE_MS): Promise<ServerPeer> {
@@ -91,7 +91,7 @@ async function fillWriteAheadFiles(port: number): Promise<void> {
   await client.close();
 }
 
-function grownBy(before: MemoryFigures, after: MemoryFigures, count: number): MemoryFigures {
+function grownBy(before: MemoryMeasurements, after: MemoryMeasurements, count: number): MemoryMeasurements {
   return {
     heapBytes: (after.heapBytes - before.heapBytes) / count,
     residentBytes: (after.residentBytes - before.residentBytes) / count,
@@ -118,7 +118,7 @@ async function measureSteady({ server, crowd, observer }: Peers, connected: numb
 
 /** A server, and its clients that send keep-alives. */
 interface Served {
-  readonly server: { ask(question: { readonly kind: "cpu" }): Promise<number> };
+  readonly server: { ask(request: { readonly kind: "cpu" }): Promise<number> };
   readonly crowd: CrowdPeer;
 }
 
@@ -126,7 +126,12 @@ interface Served {
  * Measures the cost of keep-alives on two servers in turn, so that other load on the machine affects both. Returns
  * medians.
  */
-async function costsInTurn(own: Served, bare: Served, perSecond: number, turnMs: number): Promise<KeepAliveFigures> {
+async function costsInTurn(
+  own: Served,
+  bare: Served,
+  perSecond: number,
+  turnMs: number,
+): Promise<KeepAliveMeasurements> {
   const ownPercents: number[] = [];
   const barePercents: number[] = [];
   for (let turn = 0; turn < TURNS; turn++) {

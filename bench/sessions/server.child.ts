@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import { type ServerReport, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { echo } from "../echo.ts";
-import { answerQuestions } from "../transport/question.ts";
-import type { MemoryFigures, ServerQuestion } from "./questions.ts";
+import { answerRequests } from "../transport/requests.ts";
+import type { MemoryMeasurements, ServerRequest } from "./requests.ts";
 
 const [, , directory = "", port = "0", sessionTimeoutMs = "0"] = process.argv;
 let expired = 0;
@@ -19,7 +19,7 @@ const server = await startServer({
   sessionTimeoutMs: Number(sessionTimeoutMs),
   onReport: report,
 });
-answerQuestions<ServerQuestion>({ port: Number(/\d+$/.exec(server.address)?.[0]) }, ({ kind }) => {
+answerRequests<ServerRequest>({ port: Number(/\d+$/.exec(server.address)?.[0]) }, ({ kind }) => {
   if (kind === "cpu") return cpuUs();
   return kind === "memory" ? memory() : { expired, firstAt, lastAt };
 });
@@ -36,7 +36,7 @@ function cpuUs(): number {
   return user + system;
 }
 
-async function memory(): Promise<MemoryFigures> {
+async function memory(): Promise<MemoryMeasurements> {
   // Objects that the first collection frees can keep others alive until the next one, such as buffers and objects with
   // finalizers.
   for (let round = 0; round < 3; round++) {

@@ -3,7 +3,7 @@ import { httpApi } from "hawser/http";
 import { startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { webSocketServer } from "hawser/transport/websocket/server";
-import { answerQuestions } from "../transport/question.ts";
+import { answerRequests } from "../transport/requests.ts";
 import { api } from "./generated/http.ts";
 import { tally, user } from "./tally.ts";
 
@@ -18,4 +18,4 @@ const server = await startServer({
   stateMachine: tally(),
 });
 const url = await httpApi({ server, api, user }).listen({ address: "http://127.0.0.1:0" });
-answerQuestions({ port: Number(new URL(server.address).port) }, () => Number(new URL(url).port));
+answerRequests({ port: Number(new URL(server.address).port) }, () => Number(new URL(url).port));

@@ -5,14 +5,14 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { connect, isRequestError } from "hawser/client";
 import { webSocket } from "hawser/transport/websocket";
 import { percentile } from "../measure.ts";
-import type { Door } from "../show/shares.ts";
-import { answerQuestions } from "../transport/question.ts";
+import type { TransportName } from "../show/shares.ts";
+import { answerRequests } from "../transport/requests.ts";
 import { clientCodec } from "./generated/codec.ts";
-import type { TenantQuestion, TenantTurn } from "./questions.ts";
+import type { TenantRequest, TenantTurn } from "./requests.ts";
 
 const [, , token = "", webSocketPort, httpPort] = process.argv;
 const isGreedy = token === "greedy";
-const GREEDY_LOOPS: Readonly<Record<Door, number>> = { http: 32, webSocket: 256 };
+const GREEDY_LOOPS: Readonly<Record<TransportName, number>> = { http: 32, webSocket: 256 };
 const MODEST_PAUSE_MS = 5;
 
 // Real tenants have machines of their own, so the greedy one must not take the core from the modest one's process.
@@ -27,26 +27,26 @@ const client = await connect({
 let turn: Promise<TenantTurn> | undefined;
 let isOver = false;
 
-answerQuestions<TenantQuestion>({}, (question) => {
-  isOver = question.kind === "end";
-  if (question.kind === "end") return turn;
-  turn = run(question.door);
+answerRequests<TenantRequest>({}, (request) => {
+  isOver = request.kind === "end";
+  if (request.kind === "end") return turn;
+  turn = run(request.transport);
   return null;
 });
 
-async function run(door: Door): Promise<TenantTurn> {
+async function run(transport: TransportName): Promise<TenantTurn> {
   const servedMs: number[] = [];
   let refused = 0;
   const began = performance.now();
   const loop = async (): Promise<void> => {
     while (!isOver) {
       const sentAt = performance.now();
-      if (await (door === "http" ? post() : submit())) servedMs.push(performance.now() - sentAt);
+      if (await (transport === "http" ? post() : submit())) servedMs.push(performance.now() - sentAt);
       else refused += 1;
       if (!isGreedy) await sleep(MODEST_PAUSE_MS);
     }
   };
-  await Promise.all(Array.from({ length: isGreedy ? GREEDY_LOOPS[door] : 1 }, loop));
+  await Promise.all(Array.from({ length: isGreedy ? GREEDY_LOOPS[transport] : 1 }, loop));
   const seconds = (performance.now() - began) / 1_000;
   return {
     p50Ms: percentile(servedMs, 0.5),

@@ -1,14 +1,14 @@
 import { count, table } from "../markdown.ts";
 import type { Show } from "./show.ts";
 
-export interface BundleFigures {
+export interface BundleMeasurements {
   /** A web page that imports `connect`. */
   readonly page: Size;
-  readonly libraries: readonly ClientFigures[];
+  readonly libraries: readonly ClientMeasurements[];
 }
 
 /** The bytes that one library adds to a client. */
-export interface ClientFigures {
+export interface ClientMeasurements {
   readonly library: string;
   /** With the messages of schema/messages.yaml. */
   readonly few: Size;
@@ -22,7 +22,7 @@ export interface Size {
   readonly gzipped: number;
 }
 
-export const bundle: Show<BundleFigures> = {
+export const bundle: Show<BundleMeasurements> = {
   result: ({ page }) =>
     `a web page that imports \`connect\` loads ${count(page.minified)} bytes, or ${count(page.gzipped)} after gzip`,
   details({ libraries }) {

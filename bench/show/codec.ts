@@ -2,16 +2,16 @@ import { count, factor, table } from "../markdown.ts";
 import type { Contest } from "./contests.ts";
 import type { Show } from "./show.ts";
 
-export interface CodecFigures {
-  readonly libraries: readonly LibraryFigures[];
-  readonly protocols: readonly MessageFigures[];
+export interface CodecMeasurements {
+  readonly libraries: readonly LibraryMeasurements[];
+  readonly protocols: readonly MessageMeasurements[];
 }
 
-export interface LibraryFigures {
+export interface LibraryMeasurements {
   readonly library: string;
   readonly ownsResult: boolean;
   readonly strictness: Strictness;
-  readonly cases: readonly CaseFigures[];
+  readonly cases: readonly CaseMeasurements[];
 }
 
 /** How many invalid inputs a library refuses. Omitted checks save time. */
@@ -27,7 +27,7 @@ interface Share {
   readonly all: number;
 }
 
-interface CaseFigures {
+interface CaseMeasurements {
   readonly name: string;
   /** The size of the frame; for the mixed stream, the average size. */
   readonly bytes: number;
@@ -36,7 +36,7 @@ interface CaseFigures {
 }
 
 /** A message of an existing protocol, by hawser and by a package. What one of them cannot do is missing. */
-export interface MessageFigures {
+export interface MessageMeasurements {
   readonly protocol: string;
   readonly package: string;
   readonly message: string;
@@ -44,35 +44,37 @@ export interface MessageFigures {
   readonly rival: Partial<Record<Part, number>>;
 }
 
-export const codec: Show<CodecFigures> = {
+export const codec: Show<CodecMeasurements> = {
   result: ({ libraries }) => streamTable(libraries),
   details: ({ libraries, protocols }) =>
     protocols.length === 0 ? casesTable(libraries) : `${casesTable(libraries)}\n\n${protocolsTable(protocols)}`,
 };
 
 /** The README's comparison. */
-export function codecHeadline({ libraries }: CodecFigures): Contest {
+export function codecHeadline({ libraries }: CodecMeasurements): Contest {
   const rate = (library: string): number => 1e9 / caseOf(libraryOf(libraries, library), STREAM).decodeNs;
   return { task: "Messages decoded", ours: rate("hawser"), rival: "protobuf.js", theirs: rate("protobufjs") };
 }
 
-function streamTable(libraries: readonly LibraryFigures[]): string {
+function streamTable(libraries: readonly LibraryMeasurements[]): string {
   const rows = libraries
     .filter(({ library }) => library !== "hawser-into")
     .map((each) => {
       const { library, strictness } = each;
-      const figures = caseOf(each, STREAM);
+      const measurements = caseOf(each, STREAM);
       const time = (part: Part): string =>
-        library === "hawser" ? `${count(figures[part])} ns` : `× ${factor(factorOf(libraries, each, STREAM, part))}`;
+        library === "hawser"
+          ? `${count(measurements[part])} ns`
+          : `× ${factor(factorOf(libraries, each, STREAM, part))}`;
       const refused = [strictness.wrongMessages, strictness.cutFrames].map(
         (share) => `${count(share.refused)} of ${count(share.all)}`,
       );
-      return [library, ...parts.map(time), count(figures.bytes), ...refused];
+      return [library, ...parts.map(time), count(measurements.bytes), ...refused];
     });
   return table(["library", "encode", "decode", "bytes", "refuses wrong messages", "refuses cut frames"], rows);
 }
 
-function casesTable(libraries: readonly LibraryFigures[]): string {
+function casesTable(libraries: readonly LibraryMeasurements[]): string {
   const others = libraries.filter(({ library }) => !library.startsWith("hawser"));
   const rows = libraryOf(libraries, "hawser").cases.map((own) => {
     const cells = parts.flatMap((part) => {
@@ -86,7 +88,7 @@ function casesTable(libraries: readonly LibraryFigures[]): string {
   return table(["message", "hawser encodes in", "fastest other", "hawser decodes in", "fastest other"], rows);
 }
 
-function protocolsTable(messages: readonly MessageFigures[]): string {
+function protocolsTable(messages: readonly MessageMeasurements[]): string {
   const rows = messages.map(({ protocol, package: name, message, hawser, rival }) => {
     const cells = parts.flatMap((part) => {
       const [own, other] = [hawser[part], rival[part]];
@@ -102,18 +104,23 @@ function protocolsTable(messages: readonly MessageFigures[]): string {
  * How many times as long a library takes as hawser. One that writes every message into the same buffer is compared with hawser's
  * function that does so too.
  */
-function factorOf(libraries: readonly LibraryFigures[], other: LibraryFigures, name: string, part: Part): number {
+function factorOf(
+  libraries: readonly LibraryMeasurements[],
+  other: LibraryMeasurements,
+  name: string,
+  part: Part,
+): number {
   const same = libraryOf(libraries, other.ownsResult || part === "decodeNs" ? "hawser" : "hawser-into");
   return caseOf(other, name)[part] / caseOf(same, name)[part];
 }
 
-function libraryOf(libraries: readonly LibraryFigures[], name: string): LibraryFigures {
+function libraryOf(libraries: readonly LibraryMeasurements[], name: string): LibraryMeasurements {
   const found = libraries.find(({ library }) => library === name);
   if (found === undefined) throw new Error(`${name} has no figures`);
   return found;
 }
 
-function caseOf({ library, cases }: LibraryFigures, name: string): CaseFigures {
+function caseOf({ library, cases }: LibraryMeasurements, name: string): CaseMeasurements {
   const found = cases.find((each) => each.name === name);
   if (found === undefined) throw new Error(`${library} has no figures for ${name}`);
   return found;

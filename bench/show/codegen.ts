@@ -1,7 +1,7 @@
 import { count, table, tenths } from "../markdown.ts";
 import type { Show } from "./show.ts";
 
-export interface CodegenFigures {
+export interface CodegenMeasurements {
   readonly messages: number;
   readonly schemaLines: number;
   readonly elapsedMs: number;
@@ -10,7 +10,7 @@ export interface CodegenFigures {
   readonly codecBytes: number;
 }
 
-export const codegen: Show<CodegenFigures> = {
+export const codegen: Show<CodegenMeasurements> = {
   result: ({ messages, elapsedMs }) =>
     `\`hawser generate\` takes ${tenths(elapsedMs / 1_000)} s for ${messages} messages`,
   details: ({ messages, schemaLines, elapsedMs, cpuMs, codecBytes }) =>

@@ -1,20 +1,20 @@
 import { count, table, tenths } from "../markdown.ts";
 import type { Show } from "./show.ts";
 
-export interface EditingFigures {
+export interface EditingMeasurements {
   /** A handler, the schema, and the start. */
-  readonly rows: readonly [EditFigures, EditFigures, EditFigures];
+  readonly rows: readonly [EditMeasurements, EditMeasurements, EditMeasurements];
 }
 
 /** Medians. Processor time is that of all processes of `hawser dev`. */
-export interface EditFigures {
+export interface EditMeasurements {
   readonly what: string;
   readonly elapsedMs: number;
   readonly cpuMs: number;
   readonly laterCpuMs: number;
 }
 
-export const editing: Show<EditingFigures> = {
+export const editing: Show<EditingMeasurements> = {
   result: ({ rows: [handler, schema] }) =>
     `new code answers ${tenths(handler.elapsedMs / 1_000)} s after the save of a handler, and ${tenths(schema.elapsedMs / 1_000)} s after that of the schema`,
   details: ({ rows }) =>

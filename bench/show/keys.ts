@@ -1,7 +1,7 @@
 import { count, table } from "../markdown.ts";
 import type { Show } from "./show.ts";
 
-export interface KeysFigures {
+export interface KeysMeasurements {
   readonly offeredPerSecond: number;
   readonly spans: readonly KeysSpan[];
 }
@@ -14,7 +14,7 @@ export interface KeysSpan {
   readonly keysMebibytes: number;
 }
 
-export const keys: Show<KeysFigures> = {
+export const keys: Show<KeysMeasurements> = {
   result: ({ offeredPerSecond, spans }) =>
     `with the default limits, one user who offers ${count(offeredPerSecond)} keyed commands a second over HTTP gets ${count(Math.min(...spans.map(({ perSecond }) => perSecond)))} in the slowest span`,
   details: ({ spans }) =>

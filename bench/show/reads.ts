@@ -2,7 +2,7 @@ import { count, table } from "../markdown.ts";
 import type { Show } from "./show.ts";
 
 /** The costs of a query at a follower, by the member that answers it. */
-export type ReadsFigures = Readonly<Record<"leader" | "follower", ReadCost>>;
+export type ReadsMeasurements = Readonly<Record<"leader" | "follower", ReadCost>>;
 
 /** Processor time for each query. */
 export interface ReadCost {
@@ -10,12 +10,12 @@ export interface ReadCost {
   readonly followerUs: number;
 }
 
-export const reads: Show<ReadsFigures> = {
+export const reads: Show<ReadsMeasurements> = {
   result: ({ follower }) =>
     `a query over HTTP costs a follower ${count(follower.followerUs)} µs, and the leader ${count(follower.leaderUs)} µs`,
-  details: (figures) =>
+  details: (measurements) =>
     table(
       ["answered by", "leader, µs", "follower, µs"],
-      Object.entries(figures).map(([who, cost]) => [`the ${who}`, count(cost.leaderUs), count(cost.followerUs)]),
+      Object.entries(measurements).map(([who, cost]) => [`the ${who}`, count(cost.leaderUs), count(cost.followerUs)]),
     ),
 };

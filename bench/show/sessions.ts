@@ -1,12 +1,12 @@
 import { count, factor, table, tenths } from "../markdown.ts";
 import type { Show } from "./show.ts";
 
-export interface SessionsFigures {
-  readonly rows: readonly ScaleFigures[];
+export interface SessionsMeasurements {
+  readonly rows: readonly ScaleMeasurements[];
 }
 
 /** The cost of many sessions for one server, and its reaction if all of them act at once. */
-export interface ScaleFigures {
+export interface ScaleMeasurements {
   readonly sessions: number;
   /** The number of sessions with a connection. The others are detached. */
   readonly connected: number;
@@ -15,8 +15,8 @@ export interface ScaleFigures {
   readonly heapBytesPerConnected: number;
   readonly residentBytesPerConnected: number;
   /** One keep-alive from each client every 30 s, which is the default, and 10,000 a second in total. */
-  readonly idle: KeepAliveFigures;
-  readonly many: KeepAliveFigures;
+  readonly idle: KeepAliveMeasurements;
+  readonly many: KeepAliveMeasurements;
   /** From the kill of the server until all clients are back. */
   readonly allBackAfterMs: number;
   /** From the first expired session to the last one, if all leases end together. */
@@ -28,12 +28,12 @@ export interface ScaleFigures {
 }
 
 /** Processor time as a share of one core: of hawser, and of a bare `node:net` server that returns the same bytes. */
-export interface KeepAliveFigures {
+export interface KeepAliveMeasurements {
   readonly cpuPercent: number;
   readonly bareCpuPercent: number;
 }
 
-export const sessions: Show<SessionsFigures> = {
+export const sessions: Show<SessionsMeasurements> = {
   result({ rows }) {
     const { heapBytesPerConnected, connected, allBackAfterMs } = rows[0]!;
     return `a connected session takes ${kibibytes(heapBytesPerConnected)} of heap; ${count(connected)} clients are back ${tenths(allBackAfterMs / 1_000)} s after their server was killed`;
@@ -45,7 +45,7 @@ export const sessions: Show<SessionsFigures> = {
     ),
 };
 
-const lines: readonly (readonly [what: string, cellOf: (row: ScaleFigures) => string])[] = [
+const lines: readonly (readonly [what: string, cellOf: (row: ScaleMeasurements) => string])[] = [
   ["connected", (row) => count(row.connected)],
   ["created, a second", (row) => count(row.createdPerSecond)],
   ["heap of a detached session", (row) => kibibytes(row.heapBytesPerDetached)],
@@ -60,7 +60,7 @@ const lines: readonly (readonly [what: string, cellOf: (row: ScaleFigures) => st
   ["… while all expire", (row) => milliseconds(row.expiryP99Ms)],
 ];
 
-function load({ cpuPercent, bareCpuPercent }: KeepAliveFigures): string {
+function load({ cpuPercent, bareCpuPercent }: KeepAliveMeasurements): string {
   return `${tenths(cpuPercent)} % (${tenths(bareCpuPercent)} %)`;
 }
 

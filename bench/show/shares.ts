@@ -1,12 +1,12 @@
 import { count, factor, table, tenths } from "../markdown.ts";
 import type { Show } from "./show.ts";
 
-export type Door = "http" | "webSocket";
+export type TransportName = "http" | "webSocket";
 
-export type SharesFigures = Readonly<Record<Door, DoorFigures>>;
+export type QuotaMeasurements = Readonly<Record<TransportName, TenantMeasurements>>;
 
 /** The commands of a modest tenant, and what a greedy one gets meanwhile. */
-export interface DoorFigures {
+export interface TenantMeasurements {
   readonly aloneP50Ms: number;
   readonly aloneP99Ms: number;
   readonly besideP50Ms: number;
@@ -15,12 +15,12 @@ export interface DoorFigures {
   readonly greedyRefusedPerSecond: number;
 }
 
-export const shares: Show<SharesFigures> = {
+export const shares: Show<QuotaMeasurements> = {
   result: ({ http, webSocket }) =>
     `beside a greedy tenant, the p99 of a modest one is ${growth(http)} times as long over HTTP, and ${growth(webSocket)} times over WebSocket`,
-  details(figures) {
-    const rows = labels.map(([door, label]) => {
-      const own = figures[door];
+  details(measurements) {
+    const rows = labels.map(([transport, label]) => {
+      const own = measurements[transport];
       return [
         label,
         `${tenths(own.aloneP50Ms)} / ${tenths(own.aloneP99Ms)}`,
@@ -34,11 +34,11 @@ export const shares: Show<SharesFigures> = {
   },
 };
 
-function growth({ aloneP99Ms, besideP99Ms }: DoorFigures): string {
+function growth({ aloneP99Ms, besideP99Ms }: TenantMeasurements): string {
   return factor(besideP99Ms / aloneP99Ms);
 }
 
-const labels: readonly (readonly [Door, string])[] = [
+const labels: readonly (readonly [TransportName, string])[] = [
   ["http", "HTTP"],
   ["webSocket", "WebSocket"],
 ];

@@ -2,9 +2,9 @@
  * Turns the figures of a benchmark into Markdown. Tests load these modules, so they import no package of bench/package.json.
  * A sentence must be true for any figures, also for those where hawser loses.
  */
-export interface Show<Figures> {
+export interface Show<Measurements> {
   /** For the first page of bench/README.md. */
-  result(figures: Figures): string;
+  result(measurements: Measurements): string;
   /** For the benchmark's own section. */
-  details(figures: Figures): string;
+  details(measurements: Measurements): string;
 }

@@ -1,14 +1,14 @@
 import { count, table, tenths } from "../markdown.ts";
 import type { Show } from "./show.ts";
 
-export interface SnapshotsFigures {
+export interface SnapshotsMeasurements {
   readonly mebibytes: number;
-  readonly store: StepFigures;
-  readonly fetch: StepFigures;
-  readonly restart: StepFigures;
+  readonly store: StepMeasurements;
+  readonly fetch: StepMeasurements;
+  readonly restart: StepMeasurements;
 }
 
-export interface StepFigures {
+export interface StepMeasurements {
   readonly seconds: number;
   /** The longest time for which the event loop was busy. */
   readonly pauseMs: number;
@@ -16,11 +16,11 @@ export interface StepFigures {
   readonly residentBytes: number;
 }
 
-export const snapshots: Show<SnapshotsFigures> = {
+export const snapshots: Show<SnapshotsMeasurements> = {
   result: ({ mebibytes, fetch }) =>
     `a member of a cluster that has lost its disk has ${count(mebibytes)} MiB back after ${tenths(fetch.seconds)} s`,
   details({ mebibytes, store, fetch, restart }) {
-    const row = (what: string, { seconds, pauseMs, residentBytes }: StepFigures): readonly string[] => [
+    const row = (what: string, { seconds, pauseMs, residentBytes }: StepMeasurements): readonly string[] => [
       what,
       tenths(seconds),
       ...[mebibytes / seconds, pauseMs, residentBytes / 2 ** 20].map(count),

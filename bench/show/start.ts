@@ -1,7 +1,7 @@
 import { count, table } from "../markdown.ts";
 import type { Show } from "./show.ts";
 
-export interface StartFigures {
+export interface StartMeasurements {
   /** The server comes first, and `hawser check` second. */
   readonly rows: readonly StartCost[];
 }
@@ -14,7 +14,7 @@ export interface StartCost {
   readonly mebibytes: number;
 }
 
-export const start: Show<StartFigures> = {
+export const start: Show<StartMeasurements> = {
   result({ rows }) {
     const [server, check] = rows.map(({ cpuMs }) => (cpuMs / 1_000).toFixed(2));
     return `a new project serves after ${server} s of processor time, and \`hawser check\` takes ${check} s`;

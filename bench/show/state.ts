@@ -1,15 +1,15 @@
 import { count, table, tenths } from "../markdown.ts";
 import type { Show } from "./show.ts";
 
-export interface StateFigures {
+export interface StateMeasurements {
   readonly mebibytes: number;
   /** With the method `snapshotView`, and with `snapshot` alone. */
-  readonly view: SnapshotFigures;
-  readonly copy: SnapshotFigures;
+  readonly view: SnapshotMeasurements;
+  readonly copy: SnapshotMeasurements;
 }
 
 /** A snapshot of a large state beside commands, and the next start. */
-export interface SnapshotFigures {
+export interface SnapshotMeasurements {
   /** The slowest command of the seconds before the snapshot. */
   readonly calmMaxMs: number;
   /** The times of the commands that were due during the snapshot. */
@@ -21,11 +21,11 @@ export interface SnapshotFigures {
   readonly restartMs: number;
 }
 
-export const state: Show<StateFigures> = {
+export const state: Show<StateMeasurements> = {
   result: ({ mebibytes, view }) =>
     `during a snapshot of ${count(mebibytes)} MiB with \`snapshotView\`, the slowest command takes ${count(view.duringMaxMs)} ms`,
   details({ mebibytes, view, copy }) {
-    const cells = (row: SnapshotFigures): readonly string[] => [
+    const cells = (row: SnapshotMeasurements): readonly string[] => [
       ...[row.calmMaxMs, row.duringMaxMs, row.duringP50Ms].map((ms) => `${tenths(ms)} ms`),
       `${tenths(row.snapshotMs / 1_000)} s`,
       `${count(row.grownMebibytes)} MiB`,

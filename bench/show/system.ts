@@ -3,13 +3,13 @@ import type { Show } from "./show.ts";
 
 export const KEPT = ["queued jobs", "failed jobs", "failed timers", "repeating timers"] as const;
 
-export interface SystemFigures {
-  readonly kept: readonly KeptFigures[];
-  readonly migrations: readonly MigrationFigures[];
+export interface SystemMeasurements {
+  readonly kept: readonly RetainedMeasurements[];
+  readonly migrations: readonly MigrationMeasurements[];
 }
 
 /** One system table with a number of rows. The other figures are for each row. */
-export interface KeptFigures {
+export interface RetainedMeasurements {
   readonly what: string;
   readonly items: number;
   readonly addUs: number;
@@ -17,7 +17,7 @@ export interface KeptFigures {
   readonly restartUs: number;
 }
 
-export interface MigrationFigures {
+export interface MigrationMeasurements {
   readonly way: "forwards" | "back";
   readonly rows: number;
   readonly seconds: number;
@@ -27,7 +27,7 @@ export interface MigrationFigures {
   readonly turnMaxMs: number;
 }
 
-export const system: Show<SystemFigures> = {
+export const system: Show<SystemMeasurements> = {
   result({ kept, migrations }) {
     const last = migrations.findLast(({ way }) => way === "forwards");
     if (last === undefined)

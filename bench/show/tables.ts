@@ -1,12 +1,12 @@
 import { count, factor, table, tenths } from "../markdown.ts";
 import type { Show } from "./show.ts";
 
-export interface TablesFigures {
-  readonly rows: readonly OrdersFigures[];
+export interface TablesMeasurements {
+  readonly rows: readonly OrdersMeasurements[];
 }
 
 /** One way to keep a number of orders. Times are processor time. */
-export interface OrdersFigures {
+export interface OrdersMeasurements {
   readonly state: string;
   readonly rows: number;
   readonly heapBytes: number;
@@ -17,10 +17,10 @@ export interface OrdersFigures {
   readonly restartMs: number;
 }
 
-export const tables: Show<TablesFigures> = {
+export const tables: Show<TablesMeasurements> = {
   result({ rows }) {
     const [own, map] = ["table", "Map"].map((name) => rows.findLast(({ state }) => state === name)!);
-    const ratio = (figure: "heapBytes" | "commandUs"): string => factor(own![figure] / map![figure]);
+    const ratio = (metric: "heapBytes" | "commandUs"): string => factor(own![metric] / map![metric]);
     return `a table of ${count(own!.rows)} rows takes ${ratio("heapBytes")} times the heap of a \`Map\`, and a command ${ratio("commandUs")} times the time`;
   },
   details: ({ rows }) =>

@@ -1,14 +1,14 @@
 import { factor, table } from "../markdown.ts";
 import type { Show } from "./show.ts";
 
-export interface TelemetryFigures {
+export interface TelemetryMeasurements {
   /** The processor time of a command for client and server together. */
   readonly commandUs: Readonly<Record<TelemetryCase, number>>;
 }
 
 export type TelemetryCase = "none" | "prometheus" | "metrics" | "someTraces" | "allTraces";
 
-export const telemetry: Show<TelemetryFigures> = {
+export const telemetry: Show<TelemetryMeasurements> = {
   result: ({ commandUs: { none, prometheus, allTraces } }) =>
     `a command in memory takes ${factor(none)} µs, ${factor(prometheus)} µs with metrics, and ${factor(allTraces)} µs with a sampled trace`,
   details: ({ commandUs }) =>

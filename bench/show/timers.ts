@@ -1,12 +1,12 @@
 import { count, table, tenths } from "../markdown.ts";
 import type { Show } from "./show.ts";
 
-export interface TimersFigures {
-  readonly rows: readonly KeptFigures[];
+export interface TimersMeasurements {
+  readonly rows: readonly RetainedMeasurements[];
 }
 
 /** Times are processor time. Those in µs, and the heap, are for each timer or key. */
-export interface KeptFigures {
+export interface RetainedMeasurements {
   readonly kind: "timers" | "keys";
   readonly count: number;
   readonly addUs: number;
@@ -17,7 +17,7 @@ export interface KeptFigures {
   readonly longestEntryMs: number;
 }
 
-export const timers: Show<TimersFigures> = {
+export const timers: Show<TimersMeasurements> = {
   result({ rows }) {
     const most = rows.findLast(({ kind }) => kind === "timers")!;
     return `each of ${count(most.count)} timers takes ${count(most.heapBytes)} bytes, ${tenths(most.addUs)} µs to set and ${tenths(most.endUs)} µs to fire`;

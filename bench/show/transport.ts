@@ -1,13 +1,13 @@
 import { count, factor, table, tenths } from "../markdown.ts";
 import type { Show } from "./show.ts";
 
-export interface TransportFigures {
-  readonly echoes: readonly EchoFigures[];
-  readonly handshakes: readonly HandshakeFigures[];
+export interface TransportMeasurements {
+  readonly echoes: readonly EchoMeasurements[];
+  readonly handshakes: readonly HandshakeMeasurements[];
 }
 
 /** One stack with one size and one number of messages in flight. */
-export interface EchoFigures {
+export interface EchoMeasurements {
   readonly payloadBytes: number;
   readonly inFlight: number;
   readonly stack: string;
@@ -18,14 +18,14 @@ export interface EchoFigures {
   readonly clientCpuUs: number;
 }
 
-export interface HandshakeFigures {
+export interface HandshakeMeasurements {
   readonly stack: string;
   readonly perSecond: number;
   /** The server's processor time for one connection: TCP, handshake, one message and its echo, and the end. */
   readonly serverCpuUs: number;
 }
 
-export const transport: Show<TransportFigures> = {
+export const transport: Show<TransportMeasurements> = {
   result({ echoes }) {
     const range = (name: string): string => {
       const ratios = echoes.filter(({ stack }) => stack === name).map((row) => toTcp(echoes, row));
@@ -59,7 +59,7 @@ export const transport: Show<TransportFigures> = {
   },
 };
 
-function toTcp(echoes: readonly EchoFigures[], row: EchoFigures): number {
+function toTcp(echoes: readonly EchoMeasurements[], row: EchoMeasurements): number {
   const tcp = echoes.find(
     ({ stack, payloadBytes, inFlight }) =>
       stack === "tcp" && payloadBytes === row.payloadBytes && inFlight === row.inFlight,

@@ -1,15 +1,15 @@
 import { count, factor, table, tenths } from "../markdown.ts";
 import type { Show } from "./show.ts";
 
-export interface WatchersFigures {
+export interface WatchersMeasurements {
   readonly watchers: number;
-  readonly cases: Readonly<Record<WatchCase, ChangeFigures>>;
+  readonly cases: Readonly<Record<WatchCase, ChangeMeasurements>>;
   /** Records from before `consistentWatches` lack it. */
-  readonly ownWrites?: OwnWritesFigures;
+  readonly ownWrites?: OwnWritesMeasurements;
 }
 
 /** The server's processor time for a command in microseconds, and the median of the rounds' ratios. */
-export interface OwnWritesFigures {
+export interface OwnWritesMeasurements {
   readonly watchers: number;
   readonly cases: readonly {
     readonly label: string;
@@ -22,7 +22,7 @@ export interface OwnWritesFigures {
 export type WatchCase = "none" | "own" | "same" | "lone" | "bare";
 
 /** What one change costs a server. */
-export interface ChangeFigures {
+export interface ChangeMeasurements {
   /** The server's processor time in all threads. */
   readonly cpuMs: number;
   /** Number of answers that the watchers get. */
@@ -31,7 +31,7 @@ export interface ChangeFigures {
   readonly commandP99Ms: number;
 }
 
-export const watchers: Show<WatchersFigures> = {
+export const watchers: Show<WatchersMeasurements> = {
   result: ({ watchers, cases: { lone, bare } }) =>
     `telling ${count(watchers)} watchers of a change takes ${tenths(lone.cpuMs)} ms of processor time, ${factor(lone.cpuMs / bare.cpuMs)} times the bare writes`,
   details({ watchers, cases, ownWrites }) {
@@ -47,7 +47,7 @@ export const watchers: Show<WatchersFigures> = {
   },
 };
 
-function ownWritesTable({ watchers, cases }: OwnWritesFigures): string {
+function ownWritesTable({ watchers, cases }: OwnWritesMeasurements): string {
   const rows = cases.map((one) => [
     one.label,
     `${tenths(one.plainUs)} µs`,

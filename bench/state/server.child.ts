@@ -2,15 +2,15 @@
 import { readFileSync } from "node:fs";
 import { startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
-import { answerQuestions } from "../transport/question.ts";
-import type { StateQuestion } from "./questions.ts";
+import { answerRequests } from "../transport/requests.ts";
+import type { StateRequest } from "./requests.ts";
 import { Values } from "./values.ts";
 
 const [, , directory = "", mebibytes = "0", kind = ""] = process.argv;
 const values = new Values();
 let memoryBytes = 0;
 let memoryMaxBytes = 0;
-const looks = setInterval(look, 10).unref();
+const sampling = setInterval(sampleMemory, 10).unref();
 
 const engine = lmdbEngine({ directory });
 const save = engine.saveSnapshot.bind(engine);
@@ -22,7 +22,7 @@ const snapshot = new Promise((resolve, reject) => {
     try {
       await save(index, chunks);
       resolve({ from, until: Date.now(), grownBytes: memoryMaxBytes - beforeBytes });
-      clearInterval(looks);
+      clearInterval(sampling);
     } catch (error) {
       reject(error);
     }
@@ -41,12 +41,12 @@ const server = await startServer({
 const start = { tookMs: performance.now() - beganAt, values: values.size };
 if (values.size === 0) values.fill(Number(mebibytes));
 globalThis.gc?.();
-answerQuestions<StateQuestion>({ port: Number(/\d+$/.exec(server.address)?.[0]) }, (question) => {
-  return question.kind === "start" ? start : snapshot;
+answerRequests<StateRequest>({ port: Number(/\d+$/.exec(server.address)?.[0]) }, (request) => {
+  return request.kind === "start" ? start : snapshot;
 });
 
 /** Notes the process's own resident memory, without the pages of the store's file, which the system can free. */
-function look(): void {
+function sampleMemory(): void {
   const kibibytes = /^RssAnon:\s+(\d+) kB$/m.exec(readFileSync("/proc/self/status", "utf8"))?.[1];
   memoryBytes = Number(kibibytes) * 1_024;
   memoryMaxBytes = Math.max(memoryMaxBytes, memoryBytes);

@@ -3,8 +3,8 @@ import { percentile } from "../measure.ts";
 import { callAt, type Delays, poissonTimes } from "./arrivals.ts";
 import { openLoad } from "./clients.ts";
 import { WrongResultError } from "./expect.ts";
-import type { TailPercentiles } from "./figures.ts";
 import type { Caller, Load } from "./loads.ts";
+import type { TailPercentiles } from "./measurements.ts";
 import type { WorkloadName } from "./plan.ts";
 import { type Place, range, type Shape } from "./task.ts";
 

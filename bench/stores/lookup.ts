@@ -1,9 +1,9 @@
 /** Finds cells in the figures, and their titles in the plan. */
-import type { Cell, Position, StoresFigures } from "./figures.ts";
+import type { Cell, Position, StoresMeasurements } from "./measurements.ts";
 import { type Stack, type WorkloadName, workloads } from "./plan.ts";
 
 export function cellOf(
-  { cells }: StoresFigures,
+  { cells }: StoresMeasurements,
   workload: WorkloadName,
   stack: string,
   shape: string,
@@ -12,12 +12,12 @@ export function cellOf(
 }
 
 export function fastest(
-  figures: StoresFigures,
+  measurements: StoresMeasurements,
   workload: WorkloadName,
   shape: string,
   stacks: readonly Stack[],
 ): Cell | undefined {
-  const cells = stacks.flatMap(({ name }) => cellOf(figures, workload, name, shape) ?? []);
+  const cells = stacks.flatMap(({ name }) => cellOf(measurements, workload, name, shape) ?? []);
   return cells.toSorted((a, b) => b.perSecond - a.perSecond)[0];
 }
 

@@ -1,22 +1,22 @@
 /** Measures latencies at a fixed rate of arrivals, by turns that are long enough to hold snapshots. */
 import { progress } from "../report.ts";
 import type { PacedTurn } from "./client.child.ts";
-import type { Tail } from "./figures.ts";
-import type { Player } from "./heat.ts";
+import type { Tail } from "./measurements.ts";
 import type { NamedShape } from "./plan.ts";
+import type { RunningStack } from "./process-group.ts";
 import { type Effort, inOrderOf, timeOf } from "./turns.ts";
 
 /** Throws if a result is wrong. */
 export async function measureTails(
   shape: NamedShape,
   perSecond: number,
-  players: readonly Player[],
+  players: readonly RunningStack[],
   effort: Effort,
 ): Promise<Tail[]> {
-  const turns = new Map(players.map((player) => [player, [] as MeteredTurn[]]));
+  const turns = new Map(players.map((running) => [running, [] as MeteredTurn[]]));
   for (let round = 0; round < effort.rounds; round++) {
-    for (const player of inOrderOf(round, players)) {
-      turns.get(player)?.push(await meteredTurn(player, perSecond, round, effort));
+    for (const running of inOrderOf(round, players)) {
+      turns.get(running)?.push(await meteredTurn(running, perSecond, round, effort));
     }
     progress(`${shape.title}: round ${round + 1}`);
   }
@@ -51,7 +51,7 @@ interface MeteredTurn extends PacedTurn {
  * keys of the stack before have expired, so that its server is idle.
  */
 async function meteredTurn(
-  { client, server }: Player,
+  { client, server }: RunningStack,
   perSecond: number,
   round: number,
   { turnMs, shortKeyMs }: Effort,

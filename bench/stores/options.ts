@@ -1,6 +1,6 @@
 import { parseArgs } from "node:util";
-import type { NodeFlags } from "./heat.ts";
 import { hasShape, type NamedShape, type Stack, type WorkloadName, workloads } from "./plan.ts";
+import type { NodeFlags } from "./process-group.ts";
 import type { Effort } from "./turns.ts";
 
 export interface Options {

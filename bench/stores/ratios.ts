@@ -1,7 +1,7 @@
 /** Ratios between two stacks. Each round gives one, so a slow minute of the machine cancels out. */
 import { median, percentile } from "../measure.ts";
-import type { Cell, Ratio, Spread } from "./figures.ts";
 import { isOurs } from "./lookup.ts";
+import type { Cell, Ratio, Spread } from "./measurements.ts";
 
 /** The figures of one stack in one shape: of all its turns together, and of each. */
 export interface Measured {

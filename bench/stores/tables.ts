@@ -1,17 +1,17 @@
 /** The recorded figures as Markdown, and as a chart. The words hold whichever stack is the faster one. */
 import type { BarChart } from "../charts/bar-chart.ts";
 import { factor, table } from "../markdown.ts";
-import type { Cell, Ratio, Spread, StoresFigures, Tail } from "./figures.ts";
 import { CONTESTED, cellOf, fastest, isOurs, shapeTitle, stackTitle } from "./lookup.ts";
+import type { Cell, Ratio, Spread, StoresMeasurements, Tail } from "./measurements.ts";
 import { type Stack, type WorkloadName, workloads } from "./plan.ts";
 
 /** The rates of all stacks. */
-export function storesResults(figures: StoresFigures): string {
-  return paragraphs(CONTESTED.map((workload) => rateTable(figures, workload)));
+export function storesResults(measurements: StoresMeasurements): string {
+  return paragraphs(CONTESTED.map((workload) => rateTable(measurements, workload)));
 }
 
 /** hawser's rates, for the guide on growth. */
-export function storesCeilings(figures: StoresFigures): string {
+export function storesCeilings(measurements: StoresMeasurements): string {
   const { shapes } = workloads.transfers;
   const titles = [
     ["transfers", "commands"],
@@ -21,13 +21,13 @@ export function storesCeilings(figures: StoresFigures): string {
   ] as const;
   const rows = titles.map(([workload, title]) => [
     title,
-    ...shapes.map((shape) => figure(cellOf(figures, workload, "hawser", shape.name)?.perSecond)),
+    ...shapes.map((shape) => numberText(cellOf(measurements, workload, "hawser", shape.name)?.perSecond)),
   ]);
   return table(["Calls a second", ...shapes.map(({ title }) => title)], rows);
 }
 
 /** The ratios, the open loop, a table for each shape, and the versions. */
-export function storesDetails({ cells, tails, ratios, versions }: StoresFigures): string {
+export function storesDetails({ cells, tails, ratios, versions }: StoresMeasurements): string {
   const groups = Object.entries(workloads).flatMap(([workload, { shapes }]) =>
     shapes.map(({ name }) => cells.filter((cell) => cell.workload === workload && cell.shape === name)),
   );
@@ -41,7 +41,7 @@ export function storesDetails({ cells, tails, ratios, versions }: StoresFigures)
   ]);
 }
 
-export function storesChart({ cells }: StoresFigures): BarChart {
+export function storesChart({ cells }: StoresMeasurements): BarChart {
   const groups = (["service", "http"] as const).map((workload) => ({
     label: workload === "http" ? "Over HTTP" : "Directly",
     bars: cells
@@ -49,7 +49,7 @@ export function storesChart({ cells }: StoresFigures): BarChart {
       .map((cell) => ({
         label: stackTitle(cell),
         value: cell.perSecond,
-        text: figure(cell.perSecond),
+        text: numberText(cell.perSecond),
         isOurs: isOurs(cell.stack),
       }))
       .toSorted((a, b) => b.value - a.value),
@@ -64,7 +64,7 @@ export function storesChart({ cells }: StoresFigures): BarChart {
 }
 
 /** What one shape of one workload has given. */
-export function shapeTables({ cells, tails, ratios }: Omit<StoresFigures, "versions">): string {
+export function shapeTables({ cells, tails, ratios }: Omit<StoresMeasurements, "versions">): string {
   return paragraphs([detailTable(cells), tailTable(tails), ratioTable(ratios)]);
 }
 
@@ -89,25 +89,25 @@ function detailTable(cells: readonly Cell[]): string {
     [title, "a second", "slowest to fastest turn", "p50 ms", "p99 ms", "server µs", "client µs", "flushes"],
     cells.map((cell) => [
       stackTitle(cell),
-      figure(cell.perSecond),
-      `${figure(cell.perSecondMin)} to ${figure(cell.perSecondMax)}`,
-      ...[cell.p50Ms, cell.p99Ms, cell.serverUs, cell.clientUs, cell.flushes].map(figure),
+      numberText(cell.perSecond),
+      `${numberText(cell.perSecondMin)} to ${numberText(cell.perSecondMax)}`,
+      ...[cell.p50Ms, cell.p99Ms, cell.serverUs, cell.clientUs, cell.flushes].map(numberText),
     ]),
   );
 }
 
 /** The fastest store of each column is bold. Empty if the workload was not measured. */
-function rateTable(figures: StoresFigures, workload: WorkloadName): string {
+function rateTable(measurements: StoresMeasurements, workload: WorkloadName): string {
   const { title, shapes } = workloads[workload];
   const isMeasured = ({ name }: Stack) =>
-    figures.cells.some((cell) => cell.workload === workload && cell.stack === name);
+    measurements.cells.some((cell) => cell.workload === workload && cell.stack === name);
   const stacks = workloads[workload].stacks.filter(isMeasured);
   const rows = stacks.map((stack) => [
     stack.title,
     ...shapes.map(({ name }) => {
-      const rate = cellOf(figures, workload, stack.name, name)?.perSecond;
-      const isFastest = rate !== undefined && rate === fastest(figures, workload, name, stacks)?.perSecond;
-      return isFastest ? `**${figure(rate)}**` : figure(rate);
+      const rate = cellOf(measurements, workload, stack.name, name)?.perSecond;
+      const isFastest = rate !== undefined && rate === fastest(measurements, workload, name, stacks)?.perSecond;
+      return isFastest ? `**${numberText(rate)}**` : numberText(rate);
     }),
   ]);
   const heads = [`${title}, a second`, ...shapes.map((shape) => shape.title)];
@@ -119,11 +119,11 @@ function tailTable(tails: readonly Tail[]): string {
   const rows = tails.map((tail) => [
     shapeTitle(tail),
     stackTitle(tail),
-    ...[tail.p50Ms, tail.p99Ms, tail.p999Ms].map(figure),
-    `${figure(tail.p99MinMs)} to ${figure(tail.p99MaxMs)}`,
-    `${figure(tail.lateP50Ms)} / ${figure(tail.lateP99Ms)}`,
-    ...[tail.serverUs, tail.seconds, tail.snapshots].map(figure),
-    figure(tail.snapshotBytes && tail.snapshotBytes / 2 ** 20),
+    ...[tail.p50Ms, tail.p99Ms, tail.p999Ms].map(numberText),
+    `${numberText(tail.p99MinMs)} to ${numberText(tail.p99MaxMs)}`,
+    `${numberText(tail.lateP50Ms)} / ${numberText(tail.lateP99Ms)}`,
+    ...[tail.serverUs, tail.seconds, tail.snapshots].map(numberText),
+    numberText(tail.snapshotBytes && tail.snapshotBytes / 2 ** 20),
   ]);
   const times = ["p50 ms", "p99 ms", "p99.9 ms", "p99 of the turns", "generator late: p50 / p99 ms", "server µs"];
   const heads = [workloads.open.title, "store", ...times, "seconds", "snapshots", "MiB of the last"];
@@ -134,7 +134,7 @@ function paragraphs(texts: readonly string[]): string {
   return texts.filter(Boolean).join("\n\n");
 }
 
-function figure(value: number | undefined): string {
+function numberText(value: number | undefined): string {
   return value?.toLocaleString("en", { maximumSignificantDigits: 3 }) ?? NONE;
 }
 

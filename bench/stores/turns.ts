@@ -2,10 +2,10 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { median } from "../measure.ts";
 import type { Turn } from "./client.child.ts";
-import type { Cell } from "./figures.ts";
-import type { Player } from "./heat.ts";
+import type { Cell } from "./measurements.ts";
 import { flushCount, processorUs } from "./meters.ts";
 import { type NamedShape, type WorkloadName, workloads } from "./plan.ts";
+import type { RunningStack } from "./process-group.ts";
 import type { Measured } from "./ratios.ts";
 import type { RunningServer } from "./servers.ts";
 
@@ -22,7 +22,7 @@ export interface Effort {
  * Node still compiles after tens of thousands of calls, and other code for each shape. All stacks warm up at the same time,
  * because a lone operation mostly waits for the disk.
  */
-export async function warmUp(shape: NamedShape, players: readonly Player[], { warmUpMs }: Effort): Promise<void> {
+export async function warmUp(shape: NamedShape, players: readonly RunningStack[], { warmUpMs }: Effort): Promise<void> {
   await Promise.all(
     players.map(async ({ client }) => {
       await client.call("connect", shape);
@@ -35,10 +35,10 @@ export async function warmUp(shape: NamedShape, players: readonly Player[], { wa
 export async function measureShape(
   workload: WorkloadName,
   shape: NamedShape,
-  players: readonly Player[],
+  players: readonly RunningStack[],
   { rounds, turnMs }: Effort,
 ): Promise<Measured[]> {
-  const turns = new Map(players.map((player) => [player, [] as MeteredTurn[]]));
+  const turns = new Map(players.map((running) => [running, [] as MeteredTurn[]]));
   for (const { client, server } of players) {
     // The first turn after the warm-up does not count.
     await client.call("turn", turnMs, Number.MAX_SAFE_INTEGER);
@@ -46,8 +46,8 @@ export async function measureShape(
     await untilCalm(server);
   }
   for (let round = 0; round < rounds; round++) {
-    for (const player of inOrderOf(round, players)) {
-      turns.get(player)?.push(await meteredTurn(player, turnMs));
+    for (const running of inOrderOf(round, players)) {
+      turns.get(running)?.push(await meteredTurn(running, turnMs));
     }
   }
   const cells: Measured[] = [];
@@ -71,7 +71,7 @@ export async function measureShape(
 }
 
 /** No stack always follows the same one. */
-export function inOrderOf(round: number, players: readonly Player[]): readonly Player[] {
+export function inOrderOf(round: number, players: readonly RunningStack[]): readonly RunningStack[] {
   return round % 2 === 0 ? players : players.toReversed();
 }
 
@@ -85,7 +85,7 @@ interface MeteredTurn extends Turn {
   readonly flushes: number;
 }
 
-async function meteredTurn({ client, server }: Player, turnMs: number): Promise<MeteredTurn> {
+async function meteredTurn({ client, server }: RunningStack, turnMs: number): Promise<MeteredTurn> {
   const flushes = () => flushCount(server.place.directory) ?? Number.NaN;
   const [usBefore, flushesBefore] = [timeOf(server), flushes()];
   const turn = await client.call("turn", turnMs, Number.MAX_SAFE_INTEGER);

@@ -8,7 +8,7 @@ import { type Server, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { createMemoryTransport } from "hawser/transport/memory";
 import { percentile } from "../measure.ts";
-import type { KeptFigures, MigrationFigures } from "../show/system.ts";
+import type { MigrationMeasurements, RetainedMeasurements } from "../show/system.ts";
 import { cpuMsOf, heapBytes, longestPauseMs } from "../turns.ts";
 import { club } from "./club.ts";
 import { clientCodec } from "./generated/codec.ts";
@@ -35,15 +35,15 @@ try {
   rmSync(directory, { recursive: true });
 }
 
-async function keep(what: keyof typeof KINDS): Promise<KeptFigures> {
-  const [kind, figure] = KINDS[what];
+async function keep(what: keyof typeof KINDS): Promise<RetainedMeasurements> {
+  const [kind, metric] = KINDS[what];
   const server = await start();
   const work = { Mail: () => Promise.reject(new Error("the provider is down")) };
   const worker = kind === "Job" ? await connect({ ...clientOptions, work, workConcurrency: BATCH }) : undefined;
   const emptyBytes = heapBytes();
   // The head of a line is not queued.
   const addMs = await cpuMsOf(() =>
-    add(kind, (count) => (server.serviceStatus().systemTables?.[figure] ?? 0) >= count - 1),
+    add(kind, (count) => (server.serviceStatus().systemTables?.[metric] ?? 0) >= count - 1),
   );
   const bytes = heapBytes() - emptyBytes;
   await worker?.close();
@@ -59,14 +59,14 @@ async function keep(what: keyof typeof KINDS): Promise<KeptFigures> {
   };
 }
 
-async function migrate(): Promise<readonly MigrationFigures[]> {
+async function migrate(): Promise<readonly MigrationMeasurements[]> {
   await using server = await start();
   await server.upgrade({ version: 1 });
   await add("Member", () => true);
   return [await change(server, 2), ...(part === "rollback" ? [await change(server, 1)] : [])];
 }
 
-async function change(server: Server, version: number): Promise<MigrationFigures> {
+async function change(server: Server, version: number): Promise<MigrationMeasurements> {
   await using client = await connect(clientOptions);
   const waits: number[] = [];
   const began = performance.now();

@@ -7,7 +7,7 @@ import { startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { createMemoryTransport } from "hawser/transport/memory";
 import { percentile } from "../measure.ts";
-import type { OrdersFigures } from "../show/tables.ts";
+import type { OrdersMeasurements } from "../show/tables.ts";
 import { cpuMsOf, heapBytes, longestPauseMs } from "../turns.ts";
 import { clientCodec } from "./generated/codec.ts";
 import type { Order } from "./generated/messages.ts";
@@ -23,14 +23,14 @@ const transport = createMemoryTransport();
 const address = "memory://orders";
 
 try {
-  const figures = await measureRunning();
+  const measurements = await measureRunning();
   const restartMs = await cpuMsOf(async () => (await start()).stop());
-  console.log(JSON.stringify({ state: kind, rows, ...figures, restartMs } satisfies OrdersFigures));
+  console.log(JSON.stringify({ state: kind, rows, ...measurements, restartMs } satisfies OrdersMeasurements));
 } finally {
   rmSync(directory, { recursive: true });
 }
 
-async function measureRunning(): Promise<Omit<OrdersFigures, "state" | "rows" | "restartMs">> {
+async function measureRunning(): Promise<Omit<OrdersMeasurements, "state" | "rows" | "restartMs">> {
   await using server = await start();
   await using client = await connect({ members: { a: address }, transport, codec: clientCodec(1) });
   const emptyBytes = heapBytes();

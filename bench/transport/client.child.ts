@@ -1,7 +1,7 @@
 /** Runs the client of one stack in its own process: `client.child.ts STACK PORT`. */
 import { percentile } from "../measure.ts";
 import { loadStack, type StackName } from "./load-stack.ts";
-import { answerQuestions, type Round, type RoundFigures, stuckMs } from "./question.ts";
+import { answerRequests, type Round, type RoundMeasurements, stuckMs } from "./requests.ts";
 import type { Send } from "./stack.ts";
 
 const [, , name, portText] = process.argv;
@@ -10,7 +10,7 @@ const port = Number(portText);
 let received: (message: Uint8Array) => void = () => {};
 const send = await stack.connect(port, (message) => received(message));
 await greet(send);
-answerQuestions<Round>({}, measure);
+answerRequests<Round>({}, measure);
 
 /** Checks once that the echo equals the message. */
 async function greet(greeter: Send): Promise<void> {
@@ -27,7 +27,7 @@ async function greet(greeter: Send): Promise<void> {
  * answers. The clock is read once for an echo and the message that replaces it. An echo must belong to a message in
  * flight, so that a stack that loses, repeats or invents messages has no advantage.
  */
-function measure({ payloadBytes, inFlight, durationMs }: Round): Promise<RoundFigures> {
+function measure({ payloadBytes, inFlight, durationMs }: Round): Promise<RoundMeasurements> {
   const payloads = Array.from({ length: inFlight }, (_, place) => numbered(payloadBytes, place));
   /** NaN if the echo of this position has arrived. */
   const sentAt = new Float64Array(inFlight);

@@ -1,9 +1,9 @@
 import { median } from "../measure.ts";
 import { progress } from "../report.ts";
-import type { EchoFigures } from "../show/transport.ts";
+import type { EchoMeasurements } from "../show/transport.ts";
 import type { StackName } from "./load-stack.ts";
 import { Peer } from "./process.ts";
-import type { Round, RoundFigures } from "./question.ts";
+import type { Round, RoundMeasurements } from "./requests.ts";
 
 export interface EchoPlan {
   readonly stacks: readonly StackName[];
@@ -20,7 +20,7 @@ export type Cell = Pick<Round, "payloadBytes" | "inFlight">;
  * Measures echoes. Every stack has its own server and client during the whole benchmark. In each round all cells are
  * measured, and within a cell all stacks, in a changing order, so that other load on the machine affects all of them.
  */
-export async function measureEchoes(plan: EchoPlan): Promise<readonly EchoFigures[]> {
+export async function measureEchoes(plan: EchoPlan): Promise<readonly EchoMeasurements[]> {
   const pairs: Pair[] = [];
   for (const stack of plan.stacks) pairs.push(await startPair(stack));
   const results = new Map<string, Measured[]>();
@@ -47,7 +47,7 @@ interface Pair {
   readonly client: Peer;
 }
 
-interface Measured extends RoundFigures {
+interface Measured extends RoundMeasurements {
   readonly serverCpuUs: number;
 }
 
@@ -67,17 +67,19 @@ async function measureRound({ stack, server, client }: Pair, cell: Cell, plan: E
   client.resume();
   await client.ask({ kind: "round", ...cell, durationMs: plan.warmUpMs });
   const before = await server.ask({ kind: "cpu" });
-  const figures = await client.ask({ kind: "round", ...cell, durationMs: plan.roundMs });
+  const measurements = await client.ask({ kind: "round", ...cell, durationMs: plan.roundMs });
   const after = await server.ask({ kind: "cpu" });
   server.pause();
   client.pause();
-  if (figures.unanswered > 0) {
-    throw new Error(`${stack} lost ${figures.unanswered} of ${cell.inFlight} messages of ${cell.payloadBytes} bytes`);
+  if (measurements.unanswered > 0) {
+    throw new Error(
+      `${stack} lost ${measurements.unanswered} of ${cell.inFlight} messages of ${cell.payloadBytes} bytes`,
+    );
   }
-  return { ...figures, serverCpuUs: after - before };
+  return { ...measurements, serverCpuUs: after - before };
 }
 
-function medians(rounds: readonly Measured[]): Omit<EchoFigures, "stack" | keyof Cell> {
+function medians(rounds: readonly Measured[]): Omit<EchoMeasurements, "stack" | keyof Cell> {
   const of = (figure: (round: Measured) => number): number => median(rounds.map(figure));
   return {
     perSecond: of(({ perSecond }) => perSecond),

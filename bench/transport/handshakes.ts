@@ -1,7 +1,7 @@
 import type { Transport } from "hawser/client";
 import { zmtp } from "hawser/transport/zmtp";
 import { median } from "../measure.ts";
-import type { HandshakeFigures } from "../show/transport.ts";
+import type { HandshakeMeasurements } from "../show/transport.ts";
 import { zmtpWithCurve } from "./curve.ts";
 import { Peer } from "./process.ts";
 
@@ -9,19 +9,19 @@ import { Peer } from "./process.ts";
 const stacks = ["hawser-zmtp", "hawser-zmtp-curve"] as const;
 
 /** The two transports take turns. */
-export async function measureHandshakes(rounds: number, roundMs: number): Promise<readonly HandshakeFigures[]> {
-  const measured = new Map<string, HandshakeFigures[]>(stacks.map((stack) => [stack, []]));
+export async function measureHandshakes(rounds: number, roundMs: number): Promise<readonly HandshakeMeasurements[]> {
+  const measured = new Map<string, HandshakeMeasurements[]>(stacks.map((stack) => [stack, []]));
   for (let round = 0; round < rounds; round++) {
     for (const stack of stacks) measured.get(stack)?.push(await measureRound(stack, roundMs));
   }
   return stacks.map((stack) => {
-    const figures = measured.get(stack) ?? [];
-    const perSecond = median(figures.map((each) => each.perSecond));
-    return { stack, perSecond, serverCpuUs: median(figures.map((each) => each.serverCpuUs)) };
+    const measurements = measured.get(stack) ?? [];
+    const perSecond = median(measurements.map((each) => each.perSecond));
+    return { stack, perSecond, serverCpuUs: median(measurements.map((each) => each.serverCpuUs)) };
   });
 }
 
-async function measureRound(stack: (typeof stacks)[number], roundMs: number): Promise<HandshakeFigures> {
+async function measureRound(stack: (typeof stacks)[number], roundMs: number): Promise<HandshakeMeasurements> {
   const server = await Peer.start("server.child.ts", stack);
   const address = `tcp://127.0.0.1:${server.port}`;
   const transport = stack === "hawser-zmtp" ? zmtp : zmtpWithCurve;

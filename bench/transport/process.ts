@@ -2,10 +2,10 @@ import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { cpus } from "node:os";
 import { fileURLToPath } from "node:url";
-import type { Answers, Question, Ready } from "./question.ts";
+import type { Answers, PeerRequest, Ready } from "./requests.ts";
 
 /** A process of a benchmark that answers requests. All of these processes end with this one. */
-export class Peer<Asked extends { readonly kind: string } = Question, Answered = Answers> {
+export class Peer<Asked extends { readonly kind: string } = PeerRequest, Answered = Answers> {
   /** The port at which it listens; 0 if it does not listen. */
   readonly port: number;
   readonly #child: ChildProcess;
@@ -16,7 +16,7 @@ export class Peer<Asked extends { readonly kind: string } = Question, Answered =
   }
 
   /** Starts a script, given relative to this folder, and waits until it is ready. */
-  static async start<Asked extends { readonly kind: string } = Question, Answered = Answers>(
+  static async start<Asked extends { readonly kind: string } = PeerRequest, Answered = Answers>(
     script: string,
     ...args: readonly (string | number)[]
   ): Promise<Peer<Asked, Answered>> {
@@ -30,16 +30,16 @@ export class Peer<Asked extends { readonly kind: string } = Question, Answered =
     });
     alive.add(child);
     child.once("exit", () => alive.delete(child));
-    const { port = 0 }: Ready = await nextWord(child, script);
+    const { port = 0 }: Ready = await nextMessage(child, script);
     return new Peer<Asked, Answered>(child, port);
   }
 
   /** Sends a request. Only one at a time is allowed. */
   async ask<Kind extends Asked["kind"] & keyof Answered>(
-    question: Asked & { readonly kind: Kind },
+    request: Asked & { readonly kind: Kind },
   ): Promise<Answered[Kind]> {
-    const answer = nextWord<Answered[Kind]>(this.#child, question.kind);
-    this.#child.send(question);
+    const answer = nextMessage<Answered[Kind]>(this.#child, request.kind);
+    this.#child.send(request);
     return answer;
   }
 
@@ -79,12 +79,12 @@ function placement(script: string): readonly string[] {
   return ["taskset", "--cpu-list", isOnServerCore ? "0" : `1-${cores - 1}`];
 }
 
-async function nextWord<Word>(child: ChildProcess, about: string): Promise<Word> {
+async function nextMessage<Message>(child: ChildProcess, about: string): Promise<Message> {
   const waiting = new AbortController();
   const { signal } = waiting;
   try {
     return await Promise.race([
-      once(child, "message", { signal }).then(([word]) => word as Word),
+      once(child, "message", { signal }).then(([message]) => message as Message),
       once(child, "exit", { signal }).then(([code]): never => {
         throw new Error(`a process ended with ${code} instead of answering: ${about}`);
       }),

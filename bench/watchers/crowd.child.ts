@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { createConnection } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "hawser/client";
-import { answerQuestions } from "../transport/question.ts";
-import { ANSWER_BYTES, type CrowdQuestion } from "./questions.ts";
+import { answerRequests } from "../transport/requests.ts";
+import { ANSWER_BYTES, type CrowdRequest } from "./requests.ts";
 
 const [, , kind, port = "0", count = "0"] = process.argv;
 /** The last change that each watcher has seen. */
@@ -19,17 +19,17 @@ for (let from = 0; from < seen.length; from += AT_ONCE) {
   await Promise.all(numbers.map(kind === "bare" ? openBare : open));
 }
 
-answerQuestions<CrowdQuestion>({}, async (question) => {
-  if (question.kind === "await") return reached(question.change, question.watchers);
-  if (question.kind === "submit") {
-    const keyOf = (number: number) => Buffer.from(String({ own: number, same: 0, unwatched: -1 }[question.changes]));
-    const results = await Promise.all(clients.slice(0, question.writers).map((one, at) => one.submit(keyOf(at))));
+answerRequests<CrowdRequest>({}, async (request) => {
+  if (request.kind === "await") return reached(request.change, request.watchers);
+  if (request.kind === "submit") {
+    const keyOf = (number: number) => Buffer.from(String({ own: number, same: 0, unwatched: -1 }[request.changes]));
+    const results = await Promise.all(clients.slice(0, request.writers).map((one, at) => one.submit(keyOf(at))));
     return Math.max(...results.map((result) => Number(Buffer.from(result).toString())));
   }
   for (const controller of watching) controller.abort();
   seen.fill(-1);
-  if (question.keys === "none") return null;
-  watching = clients.map((client, number) => watch(client, number, question.keys === "own" ? number : 0));
+  if (request.keys === "none") return null;
+  watching = clients.map((client, number) => watch(client, number, request.keys === "own" ? number : 0));
   return reached(0, seen.length);
 });
 

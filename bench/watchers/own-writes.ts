@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { median } from "../measure.ts";
 import { progress } from "../report.ts";
-import type { OwnWritesFigures } from "../show/watchers.ts";
+import type { OwnWritesMeasurements } from "../show/watchers.ts";
 import { Peer } from "../transport/process.ts";
-import type { CrowdAnswers, CrowdQuestion, ServerAnswers, ServerQuestion } from "./questions.ts";
+import type { CrowdAnswers, CrowdRequest, ServerAnswers, ServerRequest } from "./requests.ts";
 
 /** A multiple of the answers after which a client renews its credit. */
 const COMMANDS_EACH = 4;
@@ -18,13 +18,13 @@ const CASES = [
   { label: "lone commands change the watch of all", keys: "same", isLone: true, changes: "same" },
 ] as const;
 
-export async function measureOwnWrites(directory: string, isQuick: boolean): Promise<OwnWritesFigures> {
+export async function measureOwnWrites(directory: string, isQuick: boolean): Promise<OwnWritesMeasurements> {
   const [watchers, rounds] = isQuick ? [50, 1] : [1_000, 11];
   const sides = [
     await startSide("hawser", directory, watchers),
     await startSide("consistent", directory, watchers),
   ] as const;
-  const cases: OwnWritesFigures["cases"][number][] = [];
+  const cases: OwnWritesMeasurements["cases"][number][] = [];
   for (const each of CASES) {
     progress(each.label);
     for (const { crowd } of sides) await crowd.ask({ kind: "watch", keys: each.keys });
@@ -66,12 +66,12 @@ async function settledCpuMs({ server }: Side): Promise<number> {
 
 interface Side {
   readonly watchers: number;
-  readonly server: Peer<ServerQuestion, ServerAnswers>;
-  readonly crowd: Peer<CrowdQuestion, CrowdAnswers>;
+  readonly server: Peer<ServerRequest, ServerAnswers>;
+  readonly crowd: Peer<CrowdRequest, CrowdAnswers>;
 }
 
 async function startSide(kind: "hawser" | "consistent", directory: string, watchers: number): Promise<Side> {
-  const server = await Peer.start<ServerQuestion, ServerAnswers>(
+  const server = await Peer.start<ServerRequest, ServerAnswers>(
     "../watchers/server.child.ts",
     "hawser",
     join(directory, `own-${kind}`),

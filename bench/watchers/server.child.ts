@@ -3,15 +3,15 @@ import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { type StateMachine, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
-import { answerQuestions } from "../transport/question.ts";
-import { ANSWER_BYTES, type ServerQuestion } from "./questions.ts";
+import { answerRequests } from "../transport/requests.ts";
+import { ANSWER_BYTES, type ServerRequest } from "./requests.ts";
 
 const [, , kind, directory = ""] = process.argv;
 const sockets: Socket[] = [];
 const bareAnswer = new Uint8Array(ANSWER_BYTES);
 
-answerQuestions<ServerQuestion>({ port: await (kind === "bare" ? listenBare() : listen()) }, (question) => {
-  if (question.kind === "write") for (const socket of sockets) socket.write(bareAnswer);
+answerRequests<ServerRequest>({ port: await (kind === "bare" ? listenBare() : listen()) }, (request) => {
+  if (request.kind === "write") for (const socket of sockets) socket.write(bareAnswer);
   const { user, system } = process.cpuUsage();
   return (user + system) / 1_000;
 });

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { FlashFigure } from "../../show/languages.ts";
+import type { FlashMeasurement } from "../../show/languages.ts";
 import { hawser, type Program, run } from "../build.ts";
 
 const here = import.meta.dirname;
@@ -37,7 +37,7 @@ export function buildC(): Program {
 }
 
 /** Links what `buildC` has generated for a Cortex-M0. The compiler's helpers count, and the functions of string.h do not. */
-export function measureFlash(): readonly FlashFigure[] {
+export function measureFlash(): readonly FlashMeasurement[] {
   const target = ["-mcpu=cortex-m0", "-mthumb", "-Os", "-ffunction-sections", "-fdata-sections", "-nostdlib"];
   const ofLibc = ["memchr", "memcmp", "memcpy", "memmove", "memset", "strlen"].map((name) => `--defsym=${name}=0`);
   return Object.entries(libraries).flatMap(([library, { sources, used, withoutTexts }]) =>

@@ -13,14 +13,14 @@ export interface NodeFlags {
 }
 
 /** A stack whose server and client run. */
-export interface Player {
+export interface RunningStack {
   readonly stack: Stack;
   readonly server: RunningServer;
   readonly client: ClientProcess;
 }
 
 /** Processes that run at the same time, and their data. Nothing of it outlives this process, however that ends. */
-export class Heat {
+export class ProcessGroup {
   readonly #directory = mkdtempSync(join(tmpdir(), "hawser-stores-"));
   readonly #keepDirectory = removeWithThisProcess(this.#directory);
   readonly #flags: NodeFlags;
@@ -36,7 +36,7 @@ export class Heat {
   }
 
   /** Each stack gets a new server. */
-  async start(workload: WorkloadName, stack: Stack, shortKeyMs?: number): Promise<Player> {
+  async start(workload: WorkloadName, stack: Stack, shortKeyMs?: number): Promise<RunningStack> {
     const client = new ClientProcess(`${workload} on ${stack.name}`, this.#flags.client);
     this.#clients.push(client);
     const server = await this.#startServer(stack, shortKeyMs);

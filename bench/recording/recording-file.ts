@@ -1,9 +1,9 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Figures } from "../benchmarks.ts";
+import type { Measurements } from "../benchmarks.ts";
 
 /** The content of bench/figures.json. */
-export interface Recording<Measured = Partial<Figures>> {
+export interface Recording<Measured = Partial<Measurements>> {
   /** The commit on which each benchmark has run. */
   readonly commits: Readonly<Record<string, string>>;
   readonly machine: Machine;

@@ -1,5 +1,5 @@
 /** Requests of the benchmark to the server's process. */
-export type StateQuestion = { readonly kind: "start" } | { readonly kind: "snapshot" };
+export type StateRequest = { readonly kind: "start" } | { readonly kind: "snapshot" };
 
 export interface StateAnswers {
   /** How long `startServer` took, and how many values it has read. */

@@ -1,5 +1,5 @@
 /** Requests to the server's process. */
-export type ServerQuestion = { readonly kind: "cpu" } | { readonly kind: "write" };
+export type ServerRequest = { readonly kind: "cpu" } | { readonly kind: "write" };
 
 export interface ServerAnswers {
   /** The processor time of all threads in milliseconds. */
@@ -9,7 +9,7 @@ export interface ServerAnswers {
 }
 
 /** Requests to the process of the watchers. */
-export type CrowdQuestion =
+export type CrowdRequest =
   /** Replaces the watches. `same`: all watch key 0. `own`: each watches the key with its number. */
   | { readonly kind: "watch"; readonly keys: "same" | "own" | "none" }
   /** So many clients submit one change each: of their own keys, of key 0, or of one that nobody watches. */

@@ -1,11 +1,11 @@
 /** Requests of the benchmark to its processes, over the channel of `child_process`. */
-export type Question = { readonly kind: "cpu" } | ({ readonly kind: "round" } & Round);
+export type PeerRequest = { readonly kind: "cpu" } | ({ readonly kind: "round" } & Round);
 
 /** The answer to each kind of request. */
 export interface Answers {
   /** The processor time of all threads in microseconds. */
   readonly cpu: number;
-  readonly round: RoundFigures;
+  readonly round: RoundMeasurements;
 }
 
 /** One measurement: keeps `inFlight` messages in flight on one connection for `durationMs`. */
@@ -15,7 +15,7 @@ export interface Round {
   readonly durationMs: number;
 }
 
-export interface RoundFigures {
+export interface RoundMeasurements {
   readonly echoes: number;
   readonly perSecond: number;
   readonly p99Us: number;
@@ -35,8 +35,8 @@ export interface Ready {
 }
 
 /** Answers requests in the process, one after the other. Ends when the parent process ends. */
-export function answerQuestions<Asked = Question>(ready: Ready, answer: (question: Asked) => unknown): void {
+export function answerRequests<Asked = PeerRequest>(ready: Ready, answer: (request: Asked) => unknown): void {
   process.on("disconnect", () => process.exit());
-  process.on("message", async (question: Asked) => process.send?.((await answer(question)) ?? null));
+  process.on("message", async (request: Asked) => process.send?.((await answer(request)) ?? null));
   process.send?.(ready);
 }

@@ -1,7 +1,7 @@
-import type { Door } from "../show/shares.ts";
+import type { TransportName } from "../show/shares.ts";
 
 /** A tenant sends commands from `begin` until `end`. */
-export type TenantQuestion = { readonly kind: "begin"; readonly door: Door } | { readonly kind: "end" };
+export type TenantRequest = { readonly kind: "begin"; readonly transport: TransportName } | { readonly kind: "end" };
 
 export interface TenantAnswers {
   readonly begin: null;
@@ -15,7 +15,7 @@ export interface TenantTurn {
   readonly refusedPerSecond: number;
 }
 
-export type ServerQuestion = { readonly kind: "httpPort" };
+export type ServerRequest = { readonly kind: "httpPort" };
 
 export interface ServerAnswers {
   readonly httpPort: number;

@@ -1,7 +1,7 @@
 import type { WorkloadName } from "./plan.ts";
 
 /** What `npm run bench -- stores` records. */
-export interface StoresFigures {
+export interface StoresMeasurements {
   /** The programs and libraries of the other stacks, by their names. */
   readonly versions: Readonly<Record<string, string>>;
   readonly cells: readonly Cell[];

@@ -1,15 +1,15 @@
 /** Requests of the benchmark to the server's process. */
-export type ServerQuestion = { readonly kind: "cpu" } | { readonly kind: "memory" } | { readonly kind: "expiry" };
+export type ServerRequest = { readonly kind: "cpu" } | { readonly kind: "memory" } | { readonly kind: "expiry" };
 
 export interface ServerAnswers {
   /** The processor time of all threads in microseconds. */
   readonly cpu: number;
-  readonly memory: MemoryFigures;
-  readonly expiry: ExpiryFigures;
+  readonly memory: MemoryMeasurements;
+  readonly expiry: ExpiryMeasurements;
 }
 
 /** Memory after garbage collection. */
-export interface MemoryFigures {
+export interface MemoryMeasurements {
   /** JavaScript's objects, and the bytes of buffers. */
   readonly heapBytes: number;
   /** The process's own resident memory, without pages of the store's file, which the system can free. */
@@ -19,14 +19,14 @@ export interface MemoryFigures {
 /**
  * The number of expired sessions, with the times of the first and the last one in milliseconds since the Unix epoch.
  */
-export interface ExpiryFigures {
+export interface ExpiryMeasurements {
   readonly expired: number;
   readonly firstAt: number;
   readonly lastAt: number;
 }
 
 /** Requests to the process that simulates the clients. */
-export type CrowdQuestion =
+export type CrowdRequest =
   | { readonly kind: "warmUp"; readonly sessions: number; readonly connections: number }
   | { readonly kind: "create"; readonly sessions: number; readonly connections: number }
   | { readonly kind: "connect"; readonly connections: number }
@@ -63,7 +63,7 @@ export interface CrowdReturn {
 }
 
 /** Requests to the real client whose commands are measured. Times are in milliseconds since the Unix epoch. */
-export type ObserverQuestion =
+export type ObserverRequest =
   | { readonly kind: "begin" }
   | { readonly kind: "end"; readonly from: number; readonly until: number };
 
