@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { median } from "./measure.ts";
 import { readOptions } from "./options.ts";
 import { progress, report } from "./report.ts";
-import type { ServerAnswers, ServerRequest, TenantAnswers, TenantRequest, TenantTurn } from "./shares/requests.ts";
+import type { RequestToServer, ServerAnswers, TenantAnswers, TenantRequest, TenantTurn } from "./shares/requests.ts";
 import type { TenantMeasurements, TransportName } from "./show/shares.ts";
 import { killPeersAtExit, Peer } from "./transport/process.ts";
 
@@ -17,7 +17,7 @@ const directory = mkdtempSync(join(tmpdir(), "hawser-bench-"));
 killPeersAtExit();
 process.on("exit", () => rmSync(directory, { recursive: true, force: true }));
 
-const server = await Peer.start<ServerRequest, ServerAnswers>("../shares/server.child.ts", directory);
+const server = await Peer.start<RequestToServer, ServerAnswers>("../shares/server.child.ts", directory);
 const httpPort = await server.ask({ kind: "httpPort" });
 const startTenant = (name: string) =>
   Peer.start<TenantRequest, TenantAnswers>("../shares/tenant.child.ts", name, server.port, httpPort);

@@ -10,7 +10,7 @@ import { progress, report } from "./report.ts";
 import type { ChangeMeasurements, WatchCase } from "./show/watchers.ts";
 import { killPeersAtExit, Peer } from "./transport/process.ts";
 import { measureOwnWrites } from "./watchers/own-writes.ts";
-import type { CrowdAnswers, CrowdRequest, ServerAnswers, ServerRequest } from "./watchers/requests.ts";
+import type { CrowdAnswers, CrowdRequest, RequestToServer, ServerAnswers } from "./watchers/requests.ts";
 
 const options = readOptions({ watchers: "another number of watchers than 10000" });
 const watchers = Number(options.watchers ?? (options.quick ? 200 : 10_000));
@@ -105,12 +105,12 @@ async function settled({ server, crowd }: Side): Promise<{ readonly cpuMs: numbe
 }
 
 interface Side {
-  readonly server: Peer<ServerRequest, ServerAnswers>;
+  readonly server: Peer<RequestToServer, ServerAnswers>;
   readonly crowd: Peer<CrowdRequest, CrowdAnswers>;
 }
 
 async function startSide(kind: "hawser" | "bare"): Promise<Side> {
-  const server = await Peer.start<ServerRequest, ServerAnswers>("../watchers/server.child.ts", kind, directory);
+  const server = await Peer.start<RequestToServer, ServerAnswers>("../watchers/server.child.ts", kind, directory);
   const crowd = await Peer.start<CrowdRequest, CrowdAnswers>("../watchers/crowd.child.ts", kind, server.port, watchers);
   return { server, crowd };
 }

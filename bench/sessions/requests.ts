@@ -1,5 +1,5 @@
 /** Requests of the benchmark to the server's process. */
-export type ServerRequest = { readonly kind: "cpu" } | { readonly kind: "memory" } | { readonly kind: "expiry" };
+export type RequestToServer = { readonly kind: "cpu" } | { readonly kind: "memory" } | { readonly kind: "expiry" };
 
 export interface ServerAnswers {
   /** The processor time of all threads in microseconds. */

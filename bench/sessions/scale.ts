@@ -15,8 +15,8 @@ import type {
   MemoryMeasurements,
   ObserverAnswers,
   ObserverRequest,
+  RequestToServer,
   ServerAnswers,
-  ServerRequest,
 } from "./requests.ts";
 
 /**
@@ -52,7 +52,7 @@ export async function measureScale(sessions: number, turnMs: number): Promise<Sc
   }
 }
 
-type ServerPeer = Peer<ServerRequest, ServerAnswers>;
+type ServerPeer = Peer<RequestToServer, ServerAnswers>;
 type CrowdPeer = Peer<CrowdRequest, CrowdAnswers>;
 
 interface Peers {

@@ -4,7 +4,7 @@ import { type ServerReport, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { echo } from "../echo.ts";
 import { answerRequests } from "../transport/requests.ts";
-import type { MemoryMeasurements, ServerRequest } from "./requests.ts";
+import type { MemoryMeasurements, RequestToServer } from "./requests.ts";
 
 const [, , directory = "", port = "0", sessionTimeoutMs = "0"] = process.argv;
 let expired = 0;
@@ -19,7 +19,7 @@ const server = await startServer({
   sessionTimeoutMs: Number(sessionTimeoutMs),
   onReport: report,
 });
-answerRequests<ServerRequest>({ port: Number(/\d+$/.exec(server.address)?.[0]) }, ({ kind }) => {
+answerRequests<RequestToServer>({ port: Number(/\d+$/.exec(server.address)?.[0]) }, ({ kind }) => {
   if (kind === "cpu") return cpuUs();
   return kind === "memory" ? memory() : { expired, firstAt, lastAt };
 });

@@ -15,7 +15,7 @@ export interface TenantTurn {
   readonly refusedPerSecond: number;
 }
 
-export type ServerRequest = { readonly kind: "httpPort" };
+export type RequestToServer = { readonly kind: "httpPort" };
 
 export interface ServerAnswers {
   readonly httpPort: number;

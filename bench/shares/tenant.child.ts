@@ -27,10 +27,10 @@ const client = await connect({
 let turn: Promise<TenantTurn> | undefined;
 let isOver = false;
 
-answerRequests<TenantRequest>({}, (request) => {
-  isOver = request.kind === "end";
-  if (request.kind === "end") return turn;
-  turn = run(request.transport);
+answerRequests<TenantRequest>({}, (asked) => {
+  isOver = asked.kind === "end";
+  if (asked.kind === "end") return turn;
+  turn = run(asked.transport);
   return null;
 });
 

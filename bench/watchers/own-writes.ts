@@ -5,7 +5,7 @@ import { median } from "../measure.ts";
 import { progress } from "../report.ts";
 import type { OwnWritesMeasurements } from "../show/watchers.ts";
 import { Peer } from "../transport/process.ts";
-import type { CrowdAnswers, CrowdRequest, ServerAnswers, ServerRequest } from "./requests.ts";
+import type { CrowdAnswers, CrowdRequest, RequestToServer, ServerAnswers } from "./requests.ts";
 
 /** A multiple of the answers after which a client renews its credit. */
 const COMMANDS_EACH = 4;
@@ -66,12 +66,12 @@ async function settledCpuMs({ server }: Side): Promise<number> {
 
 interface Side {
   readonly watchers: number;
-  readonly server: Peer<ServerRequest, ServerAnswers>;
+  readonly server: Peer<RequestToServer, ServerAnswers>;
   readonly crowd: Peer<CrowdRequest, CrowdAnswers>;
 }
 
 async function startSide(kind: "hawser" | "consistent", directory: string, watchers: number): Promise<Side> {
-  const server = await Peer.start<ServerRequest, ServerAnswers>(
+  const server = await Peer.start<RequestToServer, ServerAnswers>(
     "../watchers/server.child.ts",
     "hawser",
     join(directory, `own-${kind}`),

@@ -1,5 +1,5 @@
 /** Requests to the server's process. */
-export type ServerRequest = { readonly kind: "cpu" } | { readonly kind: "write" };
+export type RequestToServer = { readonly kind: "cpu" } | { readonly kind: "write" };
 
 export interface ServerAnswers {
   /** The processor time of all threads in milliseconds. */

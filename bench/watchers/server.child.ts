@@ -4,13 +4,13 @@ import { type AddressInfo, createServer, type Socket } from "node:net";
 import { type StateMachine, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { answerRequests } from "../transport/requests.ts";
-import { ANSWER_BYTES, type ServerRequest } from "./requests.ts";
+import { ANSWER_BYTES, type RequestToServer } from "./requests.ts";
 
 const [, , kind, directory = ""] = process.argv;
 const sockets: Socket[] = [];
 const bareAnswer = new Uint8Array(ANSWER_BYTES);
 
-answerRequests<ServerRequest>({ port: await (kind === "bare" ? listenBare() : listen()) }, (request) => {
+answerRequests<RequestToServer>({ port: await (kind === "bare" ? listenBare() : listen()) }, (request) => {
   if (request.kind === "write") for (const socket of sockets) socket.write(bareAnswer);
   const { user, system } = process.cpuUsage();
   return (user + system) / 1_000;
