@@ -30,7 +30,8 @@ test("each sentence of guarantees.md has an entry in guarantees.ts, and each ent
 
 test("each promise has a check", () => {
   const bare = entries.filter(
-    ([, { nemesis = [], simulator = [], isNoPromise }]) => !isNoPromise && nemesis.length + simulator.length === 0,
+    ([, { nemesis = [], simulator = [], isNotAGuarantee }]) =>
+      !isNotAGuarantee && nemesis.length + simulator.length === 0,
   );
   expect(bare).toEqual([]);
 });
@@ -44,7 +45,7 @@ test("each check of the nemesis exists, and so has its control in checks.test.ts
 test("a planted bug breaks each check of the simulator", () => {
   const broken = Array.from(
     read("README.md").matchAll(/^\| `[^`]+` \|.*\| \d+ \| (.+) \|$/gm),
-    ([, promise]) => promise,
+    ([, guarantee]) => guarantee,
   );
   expect(entries.flatMap(([, { simulator = [] }]) => simulator).filter((name) => !broken.includes(name))).toEqual([]);
 });

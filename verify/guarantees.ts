@@ -1,16 +1,16 @@
-import type { PromiseName } from "./simulator/violation.ts";
+import type { GuaranteeName } from "./simulator/violation.ts";
 
 /** The checks of one sentence of docs/explanations/guarantees.md. */
 export interface Evidence {
   /** Names of checks in `nemesis/features/`. Each has its negative control beside it. */
   readonly nemesis?: readonly string[];
   /** A planted bug must break each of these, by the table in README.md. */
-  readonly simulator?: readonly PromiseName[];
+  readonly simulator?: readonly GuaranteeName[];
   /** The sentence promises nothing: it names a limit of a guarantee, or points to another page. */
-  readonly isNoPromise?: true;
+  readonly isNotAGuarantee?: true;
 }
 
-const noPromise: Evidence = { isNoPromise: true };
+const notAGuarantee: Evidence = { isNotAGuarantee: true };
 const kept = "answered commands are kept";
 const once = "commands are applied once";
 const inOrder = "a client's commands keep their order";
@@ -19,9 +19,9 @@ const endReason = "a session ends for the right reason";
 
 /** Each sentence above "What is not promised", by its beginning. A row of a table counts as one sentence. */
 export const guarantees: Readonly<Record<string, Evidence>> = {
-  "These hold when": noPromise,
-  "Old peers get less": noPromise,
-  "The threat model": noPromise,
+  "These hold when": notAGuarantee,
+  "Old peers get less": notAGuarantee,
+  "The threat model": notAGuarantee,
 
   "An answered command is committed": { nemesis: [kept], simulator: ["answered means committed"] },
   "A command is applied at most once": {
@@ -85,7 +85,7 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
   },
   "A session ends as `ClientShutdown`": { nemesis: [endReason] },
   "It ends as `Expired`": { nemesis: [endReason, "a silent session ends"], simulator: ["sessions end"] },
-  "Protocol 1 has two more": noPromise,
+  "Protocol 1 has two more": notAGuarantee,
 
   "The service's time never stops": {
     nemesis: ["time never goes back", "a repeating timer keeps its times, and never stops"],
@@ -146,20 +146,20 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
     nemesis: ["all servers have the same rows"],
     simulator: ["divergence found", "wrong state kept apart"],
   },
-  "The check has limits": noPromise,
+  "The check has limits": notAGuarantee,
   "A custom state machine without": { simulator: ["divergence found"] },
-  "A crashed leader leaves": noPromise,
-  "The next leader reports": noPromise,
-  "A member that differs there": noPromise,
-  "A follower finds a difference only": noPromise,
-  "Until then it answers": noPromise,
-  "The answers of queries": noPromise,
-  "A difference in the state": noPromise,
+  "A crashed leader leaves": notAGuarantee,
+  "The next leader reports": notAGuarantee,
+  "A member that differs there": notAGuarantee,
+  "A follower finds a difference only": notAGuarantee,
+  "Until then it answers": notAGuarantee,
+  "The answers of queries": notAGuarantee,
+  "A difference in the state": notAGuarantee,
   "A refusal is compared": { simulator: ["divergence found", "equal outcomes pass"] },
   "Only a service's change of version": {
     nemesis: ["the dry run passes a healthy change"],
     simulator: ["tried first"],
   },
-  "Nothing checks that": noPromise,
+  "Nothing checks that": notAGuarantee,
   "A restore loses": { nemesis: [kept, "the archive has all after a clean stop"] },
 };

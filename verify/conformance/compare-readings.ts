@@ -49,9 +49,9 @@ function byPlainName(reading: object): Map<string, Reading> {
   );
 }
 
-function firstOf(looks: readonly (() => string | undefined)[]): string | undefined {
-  for (const look of looks) {
-    const difference = look();
+function firstOf(comparisons: readonly (() => string | undefined)[]): string | undefined {
+  for (const compare of comparisons) {
+    const difference = compare();
     if (difference !== undefined) return difference;
   }
   return undefined;

@@ -10,7 +10,7 @@ import { limits } from "../../runtime/limits.ts";
 import { ModelStore } from "./model-store.ts";
 
 /** Tests one member step by step, with a store that answers at once unless the test changes this. */
-class Scene {
+class Harness {
   store: ModelStore = new ModelStore(() => {});
   readonly effects: EtcdEffect[] = [];
   readonly calls: { readonly callId: number; readonly transaction: Transaction }[] = [];
@@ -118,47 +118,47 @@ class Scene {
 }
 
 const keys = new StoreKeys("");
-let scene: Scene;
+let harness: Harness;
 beforeEach(() => {
-  scene = new Scene();
+  harness = new Harness();
 });
 
 test("a member that is alone starts, leads, and appends", () => {
-  scene.lead();
-  scene.step({ type: "propose", proposalId: 1, payload: Buffer.from("a") });
-  scene.step({ type: "readBarrier", barrierId: 2 });
-  expect(scene.of("started").length).toBe(1);
-  expect(scene.of("leadership")).toMatchObject([{ leadership: { role: "leader", term: 4 } }]);
-  expect(scene.of("settle")).toMatchObject([{ outcome: { type: "committed", position: { index: 1, term: 4 } } }]);
-  expect(scene.of("settleBarrier")).toMatchObject([{ outcome: { type: "reached", index: 1 } }]);
+  harness.lead();
+  harness.step({ type: "propose", proposalId: 1, payload: Buffer.from("a") });
+  harness.step({ type: "readBarrier", barrierId: 2 });
+  expect(harness.of("started").length).toBe(1);
+  expect(harness.of("leadership")).toMatchObject([{ leadership: { role: "leader", term: 4 } }]);
+  expect(harness.of("settle")).toMatchObject([{ outcome: { type: "committed", position: { index: 1, term: 4 } } }]);
+  expect(harness.of("settleBarrier")).toMatchObject([{ outcome: { type: "reached", index: 1 } }]);
 });
 
 test("the log is not cut if a promise on which this relies is withdrawn meanwhile", () => {
   const place = { address: "http://127.0.0.1:1", certificate: undefined, secret: new Uint8Array(32) };
-  scene = new Scene("alice", 0.5, { place, files: [], inEtcd: false });
-  scene.lead();
-  for (const proposalId of [1, 2, 3]) scene.step({ type: "propose", proposalId, payload: Buffer.from("a") });
+  harness = new Harness("alice", 0.5, { place, files: [], inEtcd: false });
+  harness.lead();
+  for (const proposalId of [1, 2, 3]) harness.step({ type: "propose", proposalId, payload: Buffer.from("a") });
   const transactions = new StoreTransactions(keys);
-  const { storeId = "" } = scene.member;
+  const { storeId = "" } = harness.member;
   const file = { index: 2, digest: "00".repeat(32), byteLength: 1 };
   const copy: SnapshotCopy = { type: "copy", ...file, formerIndex: 1, isLost: false, place };
   const write = (memberId: string, record: SnapshotCopy) => {
-    const revision = scene.store.get(keys.copy(memberId))?.modRevision ?? 0;
-    scene.store.transact(transactions.writeCopy(storeId, memberId, revision, record));
+    const revision = harness.store.get(keys.copy(memberId))?.modRevision ?? 0;
+    harness.store.transact(transactions.writeCopy(storeId, memberId, revision, record));
   };
-  const cutIndex = () => snapshotOf(scene.store.get(keys.snapshot)).cut?.index;
+  const cutIndex = () => snapshotOf(harness.store.get(keys.snapshot)).cut?.index;
   for (const memberId of ["bob", "carol"]) write(memberId, copy);
-  scene.beforeAnswer = ({ success }) => {
+  harness.beforeAnswer = ({ success }) => {
     if (success.some((operation) => operation.type === "put" && operation.key === keys.snapshot))
       write("bob", { ...copy, isLost: true });
   };
-  scene.pass(2 * limits.etcdCutIntervalMs);
+  harness.pass(2 * limits.etcdCutIntervalMs);
   expect(cutIndex()).toBe(0);
-  scene.beforeAnswer = () => {};
+  harness.beforeAnswer = () => {};
   write("bob", copy);
-  scene.pass(2 * limits.etcdCutIntervalMs);
+  harness.pass(2 * limits.etcdCutIntervalMs);
   expect(cutIndex()).toBe(1);
-  expect([1, 2].map((index) => scene.store.get(keys.entry(index)) !== undefined)).toEqual([false, true]);
+  expect([1, 2].map((index) => harness.store.get(keys.entry(index)) !== undefined)).toEqual([false, true]);
 });
 
 describe("with promises of bob and carol", () => {
@@ -172,42 +172,42 @@ describe("with promises of bob and carol", () => {
       isLost: false,
       place: { ...place, address: memberId },
     };
-    scene.put(keys.copy(memberId), encodeCopyRecord(copy));
+    harness.put(keys.copy(memberId), encodeCopyRecord(copy));
   };
-  const cutIndex = () => snapshotOf(scene.store.get(keys.snapshot)).cut?.index;
+  const cutIndex = () => snapshotOf(harness.store.get(keys.snapshot)).cut?.index;
   const starting = () => {
-    scene.pass(limits.etcdCutIntervalMs);
-    const late = new Scene("dave", 0.5, { place, files: [], inEtcd: false });
-    late.store = scene.store;
+    harness.pass(limits.etcdCutIntervalMs);
+    const late = new Harness("dave", 0.5, { place, files: [], inEtcd: false });
+    late.store = harness.store;
     late.step({ type: "start" });
     return late;
   };
   beforeEach(() => {
-    scene = new Scene("alice", 0.5, { place, files: [], inEtcd: false });
-    scene.lead();
-    for (let id = 1; id <= 6; id++) scene.step({ type: "propose", proposalId: id, payload: Buffer.from("a") });
+    harness = new Harness("alice", 0.5, { place, files: [], inEtcd: false });
+    harness.lead();
+    for (let id = 1; id <= 6; id++) harness.step({ type: "propose", proposalId: id, payload: Buffer.from("a") });
     for (const memberId of ["bob", "carol"]) promise(memberId, 2, 1);
   });
 
   test("the log is not cut while one of them finds its file damaged, unless a third member has one", () => {
-    scene.probe = ({ copy, isThorough }) => (isThorough && copy.place.address === "bob" ? "damaged" : undefined);
-    scene.pass(limits.etcdCutIntervalMs);
-    expect([cutIndex(), scene.member.lackOfCopies]).toEqual([0, "some"]);
+    harness.probe = ({ copy, isThorough }) => (isThorough && copy.place.address === "bob" ? "damaged" : undefined);
+    harness.pass(limits.etcdCutIntervalMs);
+    expect([cutIndex(), harness.member.lackOfCopies]).toEqual([0, "some"]);
     promise("dave", 1, 0);
-    scene.pass(limits.etcdCutIntervalMs);
-    expect([cutIndex(), scene.member.lackOfCopies]).toEqual([1, undefined]);
+    harness.pass(limits.etcdCutIntervalMs);
+    expect([cutIndex(), harness.member.lackOfCopies]).toEqual([1, undefined]);
   });
 
   test("the log is cut although they promise newer snapshots during each check", () => {
-    scene.probe = ({ copy }) => void promise(copy.place.address, copy.index + 1, copy.index);
-    scene.pass(limits.etcdCutIntervalMs);
+    harness.probe = ({ copy }) => void promise(copy.place.address, copy.index + 1, copy.index);
+    harness.pass(limits.etcdCutIntervalMs);
     expect(cutIndex()).toBe(1);
   });
 
   test("copies lack if one of them answers, but stores no snapshots any more", () => {
     promise("carol", 5, 4);
-    scene.pass(limits.etcdCutIntervalMs);
-    expect([cutIndex(), scene.member.lackOfCopies]).toEqual([2, "some"]);
+    harness.pass(limits.etcdCutIntervalMs);
+    expect([cutIndex(), harness.member.lackOfCopies]).toEqual([2, "some"]);
   });
 
   test.each([
@@ -239,111 +239,111 @@ describe("with promises of bob and carol", () => {
 });
 
 test("a member without snapshots of its own ends if the others take them over while it reads the log", () => {
-  scene.lead();
-  for (const proposalId of [1, 2, 3]) scene.step({ type: "propose", proposalId, payload: Buffer.from("a") });
-  const late = new Scene("bob");
-  late.store = scene.store;
+  harness.lead();
+  for (const proposalId of [1, 2, 3]) harness.step({ type: "propose", proposalId, payload: Buffer.from("a") });
+  const late = new Harness("bob");
+  late.store = harness.store;
   late.beforeAnswer = ({ success }) => {
     if (!success.some((operation) => operation.type === "range" && operation.limit !== undefined)) return;
-    scene.put(keys.snapshot, encodeLogCut(2));
+    harness.put(keys.snapshot, encodeLogCut(2));
     const entries = { type: "delete", key: keys.entry(1), rangeEnd: keys.entry(3) } as const;
-    scene.store.transact({ compare: [], success: [entries], failure: [] });
+    harness.store.transact({ compare: [], success: [entries], failure: [] });
   };
   late.step({ type: "start" });
   expect(late.of("fatal")).toMatchObject([{ error: { code: "ERR_STORE_VERSION" } }]);
 });
 
 test("what the watch shows of one's own append is not delivered again", () => {
-  scene.lead();
-  scene.step({ type: "propose", proposalId: 1, payload: Buffer.from("a") });
-  scene.watch();
-  expect(scene.of("deliver").length).toBe(1);
+  harness.lead();
+  harness.step({ type: "propose", proposalId: 1, payload: Buffer.from("a") });
+  harness.watch();
+  expect(harness.of("deliver").length).toBe(1);
 });
 
 test("a proposal that waits for a lost answer is settled by what the log shows", () => {
-  scene.lead();
-  scene.answers = false;
-  scene.step({ type: "propose", proposalId: 1, payload: Buffer.from("a") });
-  scene.store.transact(scene.calls[0]?.transaction ?? { compare: [], success: [], failure: [] });
-  scene.lose();
-  expect(scene.of("settle")).toEqual([]);
-  scene.watch();
-  expect(scene.of("settle")).toMatchObject([{ outcome: { type: "committed", position: { index: 1 } } }]);
+  harness.lead();
+  harness.answers = false;
+  harness.step({ type: "propose", proposalId: 1, payload: Buffer.from("a") });
+  harness.store.transact(harness.calls[0]?.transaction ?? { compare: [], success: [], failure: [] });
+  harness.lose();
+  expect(harness.of("settle")).toEqual([]);
+  harness.watch();
+  expect(harness.of("settle")).toMatchObject([{ outcome: { type: "committed", position: { index: 1 } } }]);
 });
 
 test("a proposal that nobody can settle in time is ambiguous, and the member follows", () => {
-  scene.lead();
-  scene.answers = false;
-  scene.step({ type: "propose", proposalId: 1, payload: Buffer.from("a") });
-  for (let attempt = 0; scene.of("settle").length === 0 && attempt < 100; attempt++) {
-    while (scene.calls.length > 0) scene.lose();
-    scene.pass(500);
+  harness.lead();
+  harness.answers = false;
+  harness.step({ type: "propose", proposalId: 1, payload: Buffer.from("a") });
+  for (let attempt = 0; harness.of("settle").length === 0 && attempt < 100; attempt++) {
+    while (harness.calls.length > 0) harness.lose();
+    harness.pass(500);
   }
-  expect(scene.of("settle")).toMatchObject([
+  expect(harness.of("settle")).toMatchObject([
     { outcome: { type: "rejected", error: { code: "ERR_AMBIGUOUS_COMMIT", index: 1 } } },
   ]);
-  expect(scene.nowMs).toBeLessThan(limits.etcdSettleTimeoutMs + 2_000);
-  expect(scene.member.leadership).toEqual({ role: "follower", leader: undefined });
+  expect(harness.nowMs).toBeLessThan(limits.etcdSettleTimeoutMs + 2_000);
+  expect(harness.member.leadership).toEqual({ role: "follower", leader: undefined });
 });
 
 test("a full store refuses with a way out, and is used again when it has space", () => {
-  scene.lead();
-  scene.store.space = "full";
-  scene.step({ type: "propose", proposalId: 1, payload: Buffer.from("a") });
-  const [settled] = scene.of("settle");
+  harness.lead();
+  harness.store.space = "full";
+  harness.step({ type: "propose", proposalId: 1, payload: Buffer.from("a") });
+  const [settled] = harness.of("settle");
   expect(settled?.outcome).toMatchObject({ type: "rejected", error: { code: "ERR_UNAVAILABLE" } });
   expect(settled?.outcome.type === "rejected" && settled.outcome.error.message).toMatch(
     /NOSPACE.*etcdctl alarm disarm/,
   );
-  scene.pass(5_000);
-  expect(scene.member.leadership.role).toBe("leader");
-  scene.store.space = "free";
-  scene.step({ type: "propose", proposalId: 3, payload: Buffer.from("b") });
-  expect(scene.of("settle").at(-1)).toMatchObject({ outcome: { type: "committed", position: { index: 1 } } });
+  harness.pass(5_000);
+  expect(harness.member.leadership.role).toBe("leader");
+  harness.store.space = "free";
+  harness.step({ type: "propose", proposalId: 3, payload: Buffer.from("b") });
+  expect(harness.of("settle").at(-1)).toMatchObject({ outcome: { type: "committed", position: { index: 1 } } });
 });
 
 test("what etcd has written is committed, although it says that it has no space", () => {
-  scene.lead();
-  scene.store.space = "crossing";
-  scene.step({ type: "propose", proposalId: 1, payload: Buffer.from("a") });
-  expect(scene.of("settle")).toMatchObject([{ outcome: { type: "committed", position: { index: 1 } } }]);
+  harness.lead();
+  harness.store.space = "crossing";
+  harness.step({ type: "propose", proposalId: 1, payload: Buffer.from("a") });
+  expect(harness.of("settle")).toMatchObject([{ outcome: { type: "committed", position: { index: 1 } } }]);
 });
 
 test("a full store refuses at once, and answers those who read", () => {
-  scene.lead();
-  scene.store.space = "full";
-  scene.answers = false;
-  scene.step({ type: "readBarrier", barrierId: 1 });
-  scene.step({ type: "propose", proposalId: 2, payload: Buffer.from("a") });
-  scene.step({ type: "propose", proposalId: 3, payload: Buffer.from("b") });
-  scene.step({ type: "readBarrier", barrierId: 4 });
-  scene.answers = true;
-  scene.step({ type: "deadline" });
-  expect(scene.of("settle").map(({ outcome }) => outcome.type)).toEqual(["rejected", "rejected"]);
-  expect(scene.of("settleBarrier").map(({ outcome }) => outcome.type)).toEqual(["reached", "reached"]);
-  expect(scene.nowMs).toBeLessThan(1_000);
+  harness.lead();
+  harness.store.space = "full";
+  harness.answers = false;
+  harness.step({ type: "readBarrier", barrierId: 1 });
+  harness.step({ type: "propose", proposalId: 2, payload: Buffer.from("a") });
+  harness.step({ type: "propose", proposalId: 3, payload: Buffer.from("b") });
+  harness.step({ type: "readBarrier", barrierId: 4 });
+  harness.answers = true;
+  harness.step({ type: "deadline" });
+  expect(harness.of("settle").map(({ outcome }) => outcome.type)).toEqual(["rejected", "rejected"]);
+  expect(harness.of("settleBarrier").map(({ outcome }) => outcome.type)).toEqual(["reached", "reached"]);
+  expect(harness.nowMs).toBeLessThan(1_000);
 });
 
 test("at etcd's quota every member knows of it, and a follower still names its leader", () => {
-  scene.lead();
-  const other = new Scene("bob");
-  other.store = scene.store;
+  harness.lead();
+  const other = new Harness("bob");
+  other.store = harness.store;
   other.step({ type: "start" });
-  const areFull = () => [scene, other].map(({ member }) => member.isStorageFull);
-  scene.store.space = "full";
-  for (const each of [scene, other]) each.pass(20_000);
+  const areFull = () => [harness, other].map(({ member }) => member.isStorageFull);
+  harness.store.space = "full";
+  for (const each of [harness, other]) each.pass(20_000);
   expect(areFull()).toEqual([true, true]);
   expect(other.of("leadership")).toEqual([{ type: "leadership", leadership: { role: "follower", leader: "alice" } }]);
-  scene.store.space = "free";
-  scene.pass(200);
+  harness.store.space = "free";
+  harness.pass(200);
   other.watch();
   expect(areFull()).toEqual([false, false]);
 });
 
 test("a follower names its leader as long as it hears from it", () => {
-  scene.lead();
-  const other = new Scene("bob");
-  other.store = scene.store;
+  harness.lead();
+  const other = new Harness("bob");
+  other.store = harness.store;
   other.step({ type: "start" });
   expect(other.member.leadership).toEqual({ role: "follower", leader: "alice" });
   // etcd is gone: it shows and answers nothing.
@@ -356,29 +356,29 @@ test("a follower names its leader as long as it hears from it", () => {
 });
 
 describe("two processes under one name", () => {
-  let second: Scene;
+  let second: Harness;
   /** Advances the time for both members, and shows each the other's writes. */
   const pass = (durationMs: number) => {
     for (let at = 0; at < durationMs; at += 50) {
-      for (const each of [scene, second]) {
+      for (const each of [harness, second]) {
         each.pass(50);
         each.watch();
       }
     }
   };
   beforeEach(() => {
-    scene.lead();
-    second = new Scene("alice", 0.25);
-    second.store = scene.store;
+    harness.lead();
+    second = new Harness("alice", 0.25);
+    second.store = harness.store;
   });
 
   test("the one that came second knows, and does not lead before the first one is gone", () => {
     second.step({ type: "start" });
     pass(5_000);
     expect(second.of("nameTaken")).toEqual([{ type: "nameTaken", isTaken: true }]);
-    expect(scene.of("nameTaken")).toEqual([]);
-    expect(scene.member.leadership.role).toBe("leader");
-    scene.step({ type: "stop" });
+    expect(harness.of("nameTaken")).toEqual([]);
+    expect(harness.member.leadership.role).toBe("leader");
+    harness.step({ type: "stop" });
     pass(900);
     expect(second.member.leadership.role).toBe("follower");
     pass(2_000);
@@ -387,8 +387,8 @@ describe("two processes under one name", () => {
   });
 
   test("one that was started again has its name", () => {
-    scene = new Scene("alice", 0.75);
-    scene.store = second.store;
+    harness = new Harness("alice", 0.75);
+    harness.store = second.store;
     second.step({ type: "start" });
     pass(5_000);
     expect(second.of("nameTaken")).toEqual([]);
@@ -396,28 +396,28 @@ describe("two processes under one name", () => {
   });
 
   test("one gets it if both start at the same time", () => {
-    scene = new Scene("alice", 0.75);
-    scene.store = second.store;
-    for (const each of [scene, second]) each.step({ type: "start" });
+    harness = new Harness("alice", 0.75);
+    harness.store = second.store;
+    for (const each of [harness, second]) each.step({ type: "start" });
     pass(5_000);
-    const told = [scene, second].map((each) => each.of("nameTaken").map(({ isTaken }) => isTaken));
+    const told = [harness, second].map((each) => each.of("nameTaken").map(({ isTaken }) => isTaken));
     expect(told.toSorted()).toEqual([[], [true]]);
-    expect([scene, second].map(({ member }) => member.leadership.role).toSorted()).toEqual(["follower", "leader"]);
+    expect([harness, second].map(({ member }) => member.leadership.role).toSorted()).toEqual(["follower", "leader"]);
   });
 });
 
 describe("another service under the same prefix", () => {
   const hostsOf = (...addresses: string[]) => addresses.map((address, at) => ({ memberId: `m${at}`, address }));
-  const starting = (hosts: Scene["hosts"], store = scene.store) => {
-    const other = new Scene("m1");
+  const starting = (hosts: Harness["hosts"], store = harness.store) => {
+    const other = new Harness("m1");
     other.hosts = hosts;
     other.store = store;
     other.step({ type: "start" });
     return other;
   };
   beforeEach(() => {
-    scene.hosts = hostsOf("tcp://a:1", "tcp://b:1");
-    scene.lead();
+    harness.hosts = hostsOf("tcp://a:1", "tcp://b:1");
+    harness.lead();
   });
 
   test("is refused at its start, also with the same names", () => {
@@ -430,59 +430,59 @@ describe("another service under the same prefix", () => {
 
   test("a member that is replaced, one without a list, and one of before the list belong to it", () => {
     for (const hosts of [hostsOf("tcp://c:1", "tcp://b:1"), []]) expect(starting(hosts).of("started").length).toBe(1);
-    const older = new Scene("m0");
+    const older = new Harness("m0");
     older.lead();
     expect(starting(hostsOf("tcp://c:1"), older.store).of("started").length).toBe(1);
   });
 
   test("a service that was stopped comes back at other addresses", () => {
-    scene.step({ type: "stop" });
+    harness.step({ type: "stop" });
     expect(starting(hostsOf("tcp://c:1", "tcp://d:1")).of("started").length).toBe(1);
     expect(starting([{ memberId: "x", address: "tcp://c:1" }]).of("fatal").length).toBe(1);
   });
 
   test("a leader writes where its members are now, however much it has to do", () => {
-    scene.hosts = hostsOf("tcp://c:1", "tcp://d:1");
+    harness.hosts = hostsOf("tcp://c:1", "tcp://d:1");
     for (let at = 0; at < 10; at++) {
-      scene.step({ type: "propose", proposalId: at, payload: Buffer.from("x") });
-      scene.pass(50);
+      harness.step({ type: "propose", proposalId: at, payload: Buffer.from("x") });
+      harness.pass(50);
     }
     expect(starting(hostsOf("tcp://c:1", "tcp://d:1")).of("started").length).toBe(1);
     expect(starting(hostsOf("tcp://a:1", "tcp://b:1")).of("fatal").length).toBe(1);
   });
 
   test("one that came before the list was written ends when it sees it", () => {
-    const older = new Scene("m0");
+    const older = new Harness("m0");
     older.lead();
-    const stranger = starting([{ memberId: "x", address: "tcp://x:1" }], older.store);
+    const foreign = starting([{ memberId: "x", address: "tcp://x:1" }], older.store);
     older.hosts = hostsOf("tcp://a:1");
     older.pass(400);
-    stranger.watch();
-    expect(stranger.of("fatal")).toMatchObject([{ error: { code: "ERR_STORE_UNSUITABLE" } }]);
+    foreign.watch();
+    expect(foreign.of("fatal")).toMatchObject([{ error: { code: "ERR_STORE_UNSUITABLE" } }]);
   });
 
   test("one that may be another one lets those who know the last leader go first", () => {
-    const older = new Scene("m0");
+    const older = new Harness("m0");
     older.lead();
-    const stranger = starting([{ memberId: "x", address: "tcp://x:1" }], older.store);
+    const foreign = starting([{ memberId: "x", address: "tcp://x:1" }], older.store);
     older.step({ type: "stop" });
-    stranger.watch();
-    stranger.pass(900);
-    expect(stranger.member.leadership.role).toBe("follower");
-    stranger.pass(2_000);
-    expect(stranger.member.leadership.role).toBe("leader");
+    foreign.watch();
+    foreign.pass(900);
+    expect(foreign.member.leadership.role).toBe("follower");
+    foreign.pass(2_000);
+    expect(foreign.member.leadership.role).toBe("leader");
   });
 });
 
 test("stop settles, announces and resigns, in this order", () => {
-  scene.lead();
-  scene.answers = false;
-  scene.step({ type: "propose", proposalId: 1, payload: Buffer.from("a") });
-  scene.step({ type: "stop" });
-  scene.step({ type: "propose", proposalId: 2, payload: Buffer.from("b") });
-  scene.answers = true;
-  scene.step({ type: "deadline" });
-  const told = scene.effects.map(({ type }) => type);
+  harness.lead();
+  harness.answers = false;
+  harness.step({ type: "propose", proposalId: 1, payload: Buffer.from("a") });
+  harness.step({ type: "stop" });
+  harness.step({ type: "propose", proposalId: 2, payload: Buffer.from("b") });
+  harness.answers = true;
+  harness.step({ type: "deadline" });
+  const told = harness.effects.map(({ type }) => type);
   expect(told.slice(told.indexOf("settle"))).toEqual([
     "settle",
     "settle",
@@ -492,105 +492,105 @@ test("stop settles, announces and resigns, in this order", () => {
     "unwatch",
     "stopped",
   ]);
-  expect(scene.store.get(keys.leader)?.modRevision).toBe(scene.store.revision);
+  expect(harness.store.get(keys.leader)?.modRevision).toBe(harness.store.revision);
 });
 
 describe("a leader that hands over", () => {
   const handOver = { type: "handOver", timeoutMs: 2_000 } as const;
-  const successors = () => scene.of("handedOver").map(({ successor }) => successor);
+  const successors = () => harness.of("handedOver").map(({ successor }) => successor);
 
   test("settles its proposals, resigns although the first attempt is lost, and names the member that takes over", () => {
-    scene.lead();
-    const other = new Scene("bob");
-    other.store = scene.store;
+    harness.lead();
+    const other = new Harness("bob");
+    other.store = harness.store;
     other.step({ type: "start" });
-    scene.answers = false;
-    scene.step({ type: "propose", proposalId: 1, payload: Buffer.from("a") });
-    scene.step(handOver);
-    scene.step({ type: "propose", proposalId: 2, payload: Buffer.from("b") });
-    expect(scene.member.leadership.role).toBe("leader");
-    scene.answer();
-    expect(scene.of("settle").map(({ outcome }) => outcome.type)).toEqual(["rejected", "committed"]);
-    scene.lose();
-    scene.answers = true;
-    scene.pass(limits.etcdRetryPauseMs);
+    harness.answers = false;
+    harness.step({ type: "propose", proposalId: 1, payload: Buffer.from("a") });
+    harness.step(handOver);
+    harness.step({ type: "propose", proposalId: 2, payload: Buffer.from("b") });
+    expect(harness.member.leadership.role).toBe("leader");
+    harness.answer();
+    expect(harness.of("settle").map(({ outcome }) => outcome.type)).toEqual(["rejected", "committed"]);
+    harness.lose();
+    harness.answers = true;
+    harness.pass(limits.etcdRetryPauseMs);
     other.watch();
     // This is much less than the time for which a silent leader is waited for.
     other.pass(100);
     expect(successors()).toEqual([]);
-    scene.watch();
+    harness.watch();
     expect(successors()).toEqual(["bob"]);
-    expect(scene.member.leadership).toEqual({ role: "follower", leader: "bob" });
+    expect(harness.member.leadership).toEqual({ role: "follower", leader: "bob" });
   });
 
   test("waits until its time is over if nobody takes over, and does not lead again", () => {
-    scene.lead();
-    scene.step(handOver);
-    scene.watch();
-    scene.pass(1_999);
+    harness.lead();
+    harness.step(handOver);
+    harness.watch();
+    harness.pass(1_999);
     expect(successors()).toEqual([]);
-    scene.pass(1);
+    harness.pass(1);
     expect(successors()).toEqual([undefined]);
-    scene.pass(10_000);
-    expect(scene.of("leadership").map(({ leadership }) => leadership.role)).toEqual(["leader", "follower"]);
+    harness.pass(10_000);
+    expect(harness.of("leadership").map(({ leadership }) => leadership.role)).toEqual(["leader", "follower"]);
   });
 
   test.each<[string, () => unknown]>([
-    ["it is the only member", () => Object.assign(scene, { hosts: [{ memberId: "alice", address: "tcp://a:1" }] })],
-    ["etcd is full", () => Object.assign(scene.store, { space: "full" })],
+    ["it is the only member", () => Object.assign(harness, { hosts: [{ memberId: "alice", address: "tcp://a:1" }] })],
+    ["etcd is full", () => Object.assign(harness.store, { space: "full" })],
   ])("does not wait if %s", (_name, arrange) => {
-    scene.lead();
+    harness.lead();
     arrange();
-    scene.step(handOver);
+    harness.step(handOver);
     expect(successors()).toEqual([undefined]);
   });
 });
 
 describe("a store that is not what it was ends the member", () => {
-  const code = () => scene.of("fatal")[0]?.error;
+  const code = () => harness.of("fatal")[0]?.error;
 
   test("emptied", () => {
-    scene.lead();
-    scene.step({ type: "propose", proposalId: 1, payload: Buffer.from("a") });
-    scene.store = new ModelStore(() => {});
-    scene.step({ type: "propose", proposalId: 2, payload: Buffer.from("b") });
+    harness.lead();
+    harness.step({ type: "propose", proposalId: 1, payload: Buffer.from("a") });
+    harness.store = new ModelStore(() => {});
+    harness.step({ type: "propose", proposalId: 2, payload: Buffer.from("b") });
     expect(code()).toMatchObject({ code: "ERR_STORE_REPLACED" });
     expect(code()?.message).toContain("etcd was emptied");
-    expect(scene.of("settle").at(-1)).toMatchObject({ outcome: { error: { code: "ERR_AMBIGUOUS_COMMIT" } } });
-    expect(scene.store.get(keys.store)).toBeUndefined();
+    expect(harness.of("settle").at(-1)).toMatchObject({ outcome: { error: { code: "ERR_AMBIGUOUS_COMMIT" } } });
+    expect(harness.store.get(keys.store)).toBeUndefined();
   });
 
   test("restored from before what was seen", () => {
-    scene.lead();
-    scene.step({ type: "propose", proposalId: 1, payload: Buffer.from("a") });
-    scene.put(keys.head, encodeHead(0));
-    scene.step({ type: "propose", proposalId: 2, payload: Buffer.from("b") });
+    harness.lead();
+    harness.step({ type: "propose", proposalId: 1, payload: Buffer.from("a") });
+    harness.put(keys.head, encodeHead(0));
+    harness.step({ type: "propose", proposalId: 2, payload: Buffer.from("b") });
     expect(code()).toMatchObject({ code: "ERR_STORE_REPLACED" });
     expect(code()?.message).toContain("the log in etcd ends with entry 0, this member has seen entry 1");
   });
 
   test("with an entry that is damaged", () => {
-    scene.lead();
+    harness.lead();
     const record = encodeEntry({ index: 2, term: 3, payload: Buffer.from("of another place") });
-    scene.put(keys.entry(1), record);
-    scene.watch();
+    harness.put(keys.entry(1), record);
+    harness.watch();
     expect(code()).toMatchObject({ code: "ERR_STORE_CORRUPT" });
     expect(code()?.message).toContain(`the key ${keys.entry(1)} in etcd is damaged`);
   });
 
   test("with an entry of a newer hawser", () => {
-    scene.lead();
-    scene.put(keys.entry(1), Uint8Array.of(2, 1));
-    scene.watch();
+    harness.lead();
+    harness.put(keys.entry(1), Uint8Array.of(2, 1));
+    harness.watch();
     expect(code()).toMatchObject({ code: "ERR_STORE_VERSION" });
   });
 
   test("with a hole in its log", () => {
-    scene.lead();
-    for (const proposalId of [1, 2]) scene.step({ type: "propose", proposalId, payload: Buffer.from("a") });
-    scene.store.transact({ compare: [], success: [{ type: "delete", key: keys.entry(1) }], failure: [] });
-    const late = new Scene();
-    late.store = scene.store;
+    harness.lead();
+    for (const proposalId of [1, 2]) harness.step({ type: "propose", proposalId, payload: Buffer.from("a") });
+    harness.store.transact({ compare: [], success: [{ type: "delete", key: keys.entry(1) }], failure: [] });
+    const late = new Harness();
+    late.store = harness.store;
     late.step({ type: "start" });
     expect(late.of("fatal")).toMatchObject([{ error: { code: "ERR_STORE_CORRUPT" } }]);
     expect(late.of("deliver")).toEqual([]);

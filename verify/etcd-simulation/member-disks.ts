@@ -11,7 +11,7 @@ import {
 } from "../../runtime/engine/etcd/store/store-transactions.ts";
 import { ModelDisk } from "./model-disk.ts";
 import type { ModelStore } from "./model-store.ts";
-import { check } from "./truth.ts";
+import { check } from "./oracle.ts";
 
 /** The present process of a member, as far as its disk depends on it. */
 export interface DiskUser {

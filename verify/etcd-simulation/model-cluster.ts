@@ -42,7 +42,7 @@ export interface WatchHandlers {
 }
 
 /** The frequency of faults in a world. */
-export interface Roughness {
+export interface FaultRates {
   /** The mean time of a message in one direction. */
   readonly delayMs: number;
   /** Probability that a message takes many times as long. */
@@ -60,7 +60,7 @@ export interface ModelClusterOptions {
   /** The versions use the same messages for failures, but different statuses. */
   readonly version: "3.4" | "3.6";
   readonly hasLearner: boolean;
-  readonly roughness: Roughness;
+  readonly faultRates: FaultRates;
 }
 
 /** Three members of etcd with one store, sometimes a learner, and the network between them and the servers. */
@@ -73,13 +73,13 @@ export class ModelCluster {
   readonly #nowMs: () => number;
   readonly #streams = new Set<ModelStream>();
   readonly #requests = new Set<{ readonly link: Link; fail(failure: RequestFailure): void }>();
-  roughness: Roughness;
+  faultRates: FaultRates;
   /** Called once, before the next watch opens. */
   beforeWatch: (() => void) | undefined;
 
   constructor(
     world: { readonly queue: EventQueue; readonly random: Random; readonly nowMs: () => number },
-    { version, hasLearner, roughness }: ModelClusterOptions,
+    { version, hasLearner, faultRates }: ModelClusterOptions,
     put: (keyValue: KeyValue) => void,
   ) {
     this.endpoints = [false, false, false, ...(hasLearner ? [true] : [])].map((isLearner) => ({
@@ -90,7 +90,7 @@ export class ModelCluster {
     this.#queue = world.queue;
     this.#random = world.random;
     this.#nowMs = world.nowMs;
-    this.roughness = roughness;
+    this.faultRates = faultRates;
     this.store = this.newStore(put);
   }
 
@@ -133,7 +133,7 @@ export class ModelCluster {
     }
     const { store } = this;
     this.#after(this.#delay(), () => {
-      if (link.isBlackholed || this.#random.happens(this.roughness.loss)) return;
+      if (link.isBlackholed || this.#random.happens(this.faultRates.loss)) return;
       if (endpoint.isLearner) {
         this.#after(this.#delay(), () => request.fail(this.#refusalOfLearner));
         return;
@@ -142,7 +142,7 @@ export class ModelCluster {
         if (this.store !== store) return;
         const result = store.transact(transaction);
         this.#after(this.#delay(), () => {
-          if (link.isBlackholed || link.losesAnswers || this.#random.happens(this.roughness.loss)) return;
+          if (link.isBlackholed || link.losesAnswers || this.#random.happens(this.faultRates.loss)) return;
           if (result === "noSpace") {
             request.fail(failureOf(status.RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded"));
           } else {
@@ -218,7 +218,7 @@ export class ModelCluster {
   }
 
   breaks(): boolean {
-    return this.#random.happens(this.roughness.breaking);
+    return this.#random.happens(this.faultRates.breaking);
   }
 
   /** The number of events to show at once. */
@@ -249,7 +249,7 @@ export class ModelCluster {
   /** Runs a function as soon as this endpoint has contact with a majority; never if that takes too long. */
   #whenServed(endpoint: Endpoint, waitedMs: number, run: () => void): void {
     const isServed = this.#hasQuorum && !endpoint.isDown && !endpoint.isIsolated;
-    if (isServed && this.#random.happens(waitedMs === 0 ? this.roughness.lateness : 0)) {
+    if (isServed && this.#random.happens(waitedMs === 0 ? this.faultRates.lateness : 0)) {
       this.#after(this.#random.between(100, LATEST_MS), () => this.#whenServed(endpoint, 1, run));
     } else if (isServed) {
       run();
@@ -264,7 +264,7 @@ export class ModelCluster {
   }
 
   #delay(): number {
-    const { delayMs, straggling } = this.roughness;
+    const { delayMs, straggling } = this.faultRates;
     return 0.1 + this.#random.around(this.#random.happens(straggling) ? 50 * delayMs : delayMs);
   }
 

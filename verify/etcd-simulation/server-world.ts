@@ -3,7 +3,7 @@ import type { Random } from "../shared/random.ts";
 import type { MemberDisks } from "./member-disks.ts";
 import type { ModelCluster } from "./model-cluster.ts";
 import type { ModelDisk } from "./model-disk.ts";
-import type { Truth } from "./truth.ts";
+import type { Oracle } from "./oracle.ts";
 
 /** The parts of the world that a simulated server uses. */
 export interface ServerWorld {
@@ -12,7 +12,7 @@ export interface ServerWorld {
   readonly nowMs: () => number;
   readonly cluster: ModelCluster;
   /** The recorded history of the store with this identity. */
-  readonly truthOf: (storeId: string) => Truth;
+  readonly oracleOf: (storeId: string) => Oracle;
   /** Called when a member has ended by itself. */
   readonly failed: (memberId: string, storeId: string | undefined, error: Error) => void;
   readonly trace: ((line: string) => void) | undefined;

@@ -9,8 +9,8 @@ import { StoreTransactions, snapshotOf, viewOf } from "../../runtime/engine/etcd
 import { type ClusterSnapshot, decodeChunk } from "../../runtime/engine/stored-records.ts";
 import type { Link, ModelCluster, ModelStream } from "./model-cluster.ts";
 import { fileOf } from "./model-disk.ts";
+import { check, type Oracle, text } from "./oracle.ts";
 import type { DiskSettings, ServerWorld } from "./server-world.ts";
-import { check, type Truth, text } from "./truth.ts";
 
 /** One server process: a real member, the application, and a minimal shell. */
 export class SimulatedServer {
@@ -128,7 +128,7 @@ export class SimulatedServer {
     const payload = isUnique ? id : "same";
     const { storeId } = this;
     if (storeId === undefined || this.#state !== "running") return;
-    this.#world.truthOf(storeId).proposed(id, payload, isUnique);
+    this.#world.oracleOf(storeId).proposed(id, payload, isUnique);
     this.#step({ type: "propose", proposalId: this.#proposals, payload: Buffer.from(payload) });
   }
 
@@ -136,7 +136,7 @@ export class SimulatedServer {
     this.#proposals += 1;
     const { storeId } = this;
     if (storeId === undefined || this.#state !== "running") return;
-    this.#world.truthOf(storeId).barrierAsked(`${this.processId}#${this.#proposals}`, this.#leadership, mayFollow);
+    this.#world.oracleOf(storeId).barrierAsked(`${this.processId}#${this.#proposals}`, this.#leadership, mayFollow);
     this.#step({ type: "readBarrier", barrierId: this.#proposals, mayFollow });
   }
 
@@ -367,10 +367,10 @@ export class SimulatedServer {
         this.#handedOver(effect.successor);
         return;
       case "settle":
-        this.#truth.settled(`${this.processId}#${effect.proposalId}`, effect.outcome);
+        this.#oracle.settled(`${this.processId}#${effect.proposalId}`, effect.outcome);
         return;
       case "settleBarrier":
-        this.#truth.barrierSettled(`${this.processId}#${effect.barrierId}`, effect.outcome, this.appliedIndex);
+        this.#oracle.barrierSettled(`${this.processId}#${effect.barrierId}`, effect.outcome, this.appliedIndex);
         return;
       case "fatal":
         this.#trace(`fails: ${effect.error.message}`);
@@ -412,15 +412,15 @@ export class SimulatedServer {
     }
   }
 
-  get #truth(): Truth {
-    return this.#world.truthOf(this.storeId ?? "");
+  get #oracle(): Oracle {
+    return this.#world.oracleOf(this.storeId ?? "");
   }
 
   #over(state: "failed" | "stopped"): void {
     this.#trace(state);
     this.#state = state;
     this.endedAtMs = this.#world.nowMs();
-    const open = [...this.#truth.openProposals, ...this.#truth.openBarriers];
+    const open = [...this.#oracle.openProposals, ...this.#oracle.openBarriers];
     const own = open.find((id) => id.startsWith(`${this.processId}#`));
     check(own === undefined, "2 honest", () => `${own} was never settled, and its member has ${state}`);
     check(this.#leadership.role === "follower", "8 follows first", () => `${this.memberId} has ${state} as a leader`);
@@ -433,7 +433,7 @@ export class SimulatedServer {
     if (leadership.role === "leader") this.#askedAtMs = this.#world.nowMs();
     const isBack = leadership.role === "leader" && this.#handOver?.term !== undefined;
     check(!isBack, "hand-over", () => `${this.memberId} leads again`);
-    if (leadership.role === "leader") this.#truth.announced(this.memberId, leadership.term, this.appliedIndex);
+    if (leadership.role === "leader") this.#oracle.announced(this.memberId, leadership.term, this.appliedIndex);
   }
 
   #call(
@@ -492,7 +492,7 @@ export class SimulatedServer {
     if (entry === undefined) return;
     const { random, settings } = this.#world;
     this.#after(random.around(settings.applyMs), () => {
-      this.#truth.applied(this.memberId, entry, this.appliedIndex, this.#leadership);
+      this.#oracle.applied(this.memberId, entry, this.appliedIndex, this.#leadership);
       this.#payloads.push(text(entry.payload));
       this.#isApplying = this.#waiting.length > 0;
       this.#step({ type: "applied", index: entry.index });
@@ -512,7 +512,7 @@ export class SimulatedServer {
         return;
       }
       check(stored !== undefined, "copies", () => `${this.memberId} loads a file that it has not`);
-      const isContinued = !this.#world.settings.needsEntry || this.#truth.lastIndex > file.index;
+      const isContinued = !this.#world.settings.needsEntry || this.#oracle.lastIndex > file.index;
       check(
         isContinued,
         "copies",
@@ -564,7 +564,7 @@ export class SimulatedServer {
   #restored(payloads: readonly string[], index: number): void {
     this.#fullSinceMs = undefined;
     this.#payloads = [...payloads];
-    const real = this.#truth.payloadsTo(index);
+    const real = this.#oracle.payloadsTo(index);
     check(
       payloads.length === real.length && payloads.every((payload, position) => payload === real[position]),
       "1 order",

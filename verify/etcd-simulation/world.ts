@@ -6,11 +6,11 @@ import { limits } from "../../runtime/limits.ts";
 import { EventQueue } from "../shared/event-queue.ts";
 import { Random } from "../shared/random.ts";
 import { MemberDisks } from "./member-disks.ts";
-import { type Endpoint, type Link, ModelCluster, type ModelClusterOptions, type Roughness } from "./model-cluster.ts";
+import { type Endpoint, type FaultRates, type Link, ModelCluster, type ModelClusterOptions } from "./model-cluster.ts";
 import type { ModelDisk } from "./model-disk.ts";
+import { check, Oracle, type Violation } from "./oracle.ts";
 import type { DiskSettings, ServerWorld } from "./server-world.ts";
 import { keys, SimulatedServer } from "./simulated-server.ts";
-import { check, Truth, type Violation } from "./truth.ts";
 
 /** The result of a world. */
 export interface WorldResult {
@@ -50,7 +50,7 @@ class World implements ServerWorld {
   readonly settings: ServerWorld["settings"];
   readonly limits: Partial<Limits>;
   readonly trace: ((line: string) => void) | undefined;
-  readonly #truths = new Map<string, Truth>();
+  readonly #truths = new Map<string, Oracle>();
   readonly #serverOf = new Map<number, SimulatedServer>();
   readonly #links: readonly (readonly Link[])[];
   readonly #faults: readonly Fault[];
@@ -96,7 +96,7 @@ class World implements ServerWorld {
     const etcd: ModelClusterOptions = {
       version: random.oneOf("3.4", "3.6"),
       hasLearner: random.happens(0.2),
-      roughness: roughnessOf(random),
+      faultRates: drawFaultRates(random),
     };
     this.cluster = new ModelCluster(this, etcd, (keyValue) => this.#put(keyValue));
     this.#links = [0, 1, 2].map(() => this.cluster.endpoints.map(() => ({ isBlackholed: false, losesAnswers: false })));
@@ -116,10 +116,10 @@ class World implements ServerWorld {
     return sums;
   }
 
-  readonly truthOf = (storeId: string): Truth => {
-    const truth = this.#truths.get(storeId) ?? new Truth(keys);
-    this.#truths.set(storeId, truth);
-    return truth;
+  readonly oracleOf = (storeId: string): Oracle => {
+    const oracle = this.#truths.get(storeId) ?? new Oracle(keys);
+    this.#truths.set(storeId, oracle);
+    return oracle;
   };
 
   run(): void {
@@ -129,11 +129,11 @@ class World implements ServerWorld {
     this.#runUntil(this.random.between(4_000, 12_000));
     this.#heal();
     this.#runUntil(this.#nowMs + HEALING_MS);
-    const { lastIndex } = this.truthOf(this.#storeId);
+    const { lastIndex } = this.oracleOf(this.#storeId);
     this.#leader?.propose();
     this.#runUntil(this.#nowMs + 1_500);
     check(
-      this.truthOf(this.#storeId).lastIndex > lastIndex,
+      this.oracleOf(this.#storeId).lastIndex > lastIndex,
       "liveness",
       () => "nothing was committed after the faults",
     );
@@ -174,7 +174,7 @@ class World implements ServerWorld {
 
   /** Whether every application has applied the whole log, however slow it is. */
   get #hasApplied(): boolean {
-    const { lastIndex } = this.truthOf(this.#storeId);
+    const { lastIndex } = this.oracleOf(this.#storeId);
     return this.#servers.every(({ appliedIndex }) => appliedIndex === lastIndex);
   }
 
@@ -250,7 +250,7 @@ class World implements ServerWorld {
   #heal(): void {
     this.#isHealing = true;
     this.trace?.(`${this.#nowMs.toFixed(1)} everything heals`);
-    this.cluster.roughness = { delayMs: 1, straggling: 0, loss: 0, lateness: 0, breaking: 0 };
+    this.cluster.faultRates = { delayMs: 1, straggling: 0, loss: 0, lateness: 0, breaking: 0 };
     this.cluster.store.space = "free";
     for (const link of this.#links.flat()) {
       link.isBlackholed = false;
@@ -283,7 +283,7 @@ class World implements ServerWorld {
 
   #put(keyValue: KeyValue): void {
     if (keyValue.key === keys.store) this.#storeId = decodeIdentity(keyValue.value);
-    this.truthOf(this.#storeId).put(keyValue);
+    this.oracleOf(this.#storeId).put(keyValue);
     this.disks.put(keyValue);
   }
 
@@ -309,7 +309,7 @@ class World implements ServerWorld {
   #replaceStore(): void {
     const { random, cluster } = this;
     const { revision } = cluster.store;
-    const { lastIndex } = this.truthOf(this.#storeId);
+    const { lastIndex } = this.oracleOf(this.#storeId);
     this.#storeId = "";
     const store = cluster.newStore((keyValue) => this.#put(keyValue));
     if (random.happens(0.7)) {
@@ -340,7 +340,7 @@ class World implements ServerWorld {
   };
 
   #checkEnd(): void {
-    const truth = this.truthOf(this.#storeId);
+    const oracle = this.oracleOf(this.#storeId);
     const running = this.#servers.filter(({ isAlive }) => isAlive);
     check(running.length === 3, "liveness", () => `${running.length} members run at the end`);
     const leaders = running.filter(({ leadership }) => leadership.role === "leader");
@@ -348,11 +348,11 @@ class World implements ServerWorld {
     for (const { memberId, storeId, appliedIndex, hasStarted, lostFiles } of running) {
       this.disks.checkWithdrawn(memberId, lostFiles);
       check(storeId === this.#storeId && hasStarted, "liveness", () => `${memberId} has no part in the store`);
-      const { lastIndex } = truth;
+      const { lastIndex } = oracle;
       check(appliedIndex === lastIndex, "liveness", () => `${memberId} has applied ${appliedIndex} of ${lastIndex}`);
     }
     const isOpen = (id: string) => running.some(({ processId }) => id.startsWith(`${processId}#`));
-    const open = [...truth.openProposals, ...truth.openBarriers].find(isOpen);
+    const open = [...oracle.openProposals, ...oracle.openBarriers].find(isOpen);
     check(open === undefined, "liveness", () => `${open} is not settled at the end`);
   }
 
@@ -480,7 +480,7 @@ const faults: readonly Fault[] = [
   },
 ];
 
-function roughnessOf(random: Random): Roughness {
+function drawFaultRates(random: Random): FaultRates {
   return {
     delayMs: random.oneOf(0.5, 2, 10),
     straggling: random.oneOf(0, 0.01, 0.05),

@@ -48,8 +48,8 @@ export class NemesisChild<Message, Order extends object> {
   }
 
   /** The end of its output. */
-  get lastWords(): string {
-    return readFileSync(this.#log, "utf8").trim().slice(-LAST_WORDS_MAX);
+  get outputTail(): string {
+    return readFileSync(this.#log, "utf8").trim().slice(-OUTPUT_TAIL_MAX);
   }
 
   order(order: Order): void {
@@ -91,4 +91,4 @@ function bundleOf(script: string): string {
 }
 
 const bundles = new Set<string>();
-const LAST_WORDS_MAX = 600;
+const OUTPUT_TAIL_MAX = 600;

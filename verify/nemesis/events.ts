@@ -1,10 +1,10 @@
 import type { EtcdProcess } from "../../examples/cluster/etcd-process.ts";
 import type { TcpProxy } from "../../test/support/proxy.ts";
 import type { Random } from "../shared/random.ts";
-import type { Arena } from "./arena.ts";
 import type { EtcdCluster } from "./etcd-cluster.ts";
 import type { EventKind } from "./history.ts";
 import type { Server } from "./server.ts";
+import type { Testbed } from "./testbed.ts";
 import type { World } from "./world.ts";
 
 /** Something that happens to the service. The nemesis starts the servers that it leaves down. */
@@ -22,7 +22,7 @@ export interface Event {
 
 export interface EventContext {
   readonly world: World;
-  readonly arena: Arena;
+  readonly testbed: Testbed;
   readonly random: Random;
   /** Waits for a random time between two limits. */
   last(minMs: number, maxMs: number): Promise<void>;
@@ -35,22 +35,22 @@ export interface EventContext {
 type Run = Event["run"];
 type Choice<Victim> = (context: EventContext) => Promise<readonly Victim[]>;
 
-const leader: Choice<Server> = async ({ arena }) => [await arena.leader()];
-const everyServer: Choice<Server> = async ({ arena }) => arena.servers;
-const follower: Choice<Server> = async ({ arena, random }) => {
-  const leading = await arena.leader();
-  return [random.pick(arena.servers.filter((server) => server !== leading))];
+const leader: Choice<Server> = async ({ testbed }) => [await testbed.leader()];
+const everyServer: Choice<Server> = async ({ testbed }) => testbed.servers;
+const follower: Choice<Server> = async ({ testbed, random }) => {
+  const leading = await testbed.leader();
+  return [random.pick(testbed.servers.filter((server) => server !== leading))];
 };
-const etcdLeader: Choice<EtcdProcess> = async ({ arena }) => [
-  await arena.until("a member of etcd leads", () => etcdOf(arena).leader()),
+const etcdLeader: Choice<EtcdProcess> = async ({ testbed }) => [
+  await testbed.until("a member of etcd leads", () => etcdOf(testbed).leader()),
 ];
 const etcdFollower: Choice<EtcdProcess> = async (context) => {
   const [leading] = await etcdLeader(context);
-  return [context.random.pick(etcdOf(context.arena).members.filter((member) => member !== leading))];
+  return [context.random.pick(etcdOf(context.testbed).members.filter((member) => member !== leading))];
 };
 const etcdMajority: Choice<EtcdProcess> = async (context) => {
   const [spared] = await etcdFollower(context);
-  return etcdOf(context.arena).members.filter((member) => member !== spared);
+  return etcdOf(context.testbed).members.filter((member) => member !== spared);
 };
 
 const toEtcd = ({ links }: Server) => links.etcd;
@@ -84,7 +84,7 @@ export const commonEvents: readonly Event[] = [
   { name: "pause-etcd-majority", ...etcdFault, run: pause(etcdMajority) },
   { name: "isolate-etcd-leader", ...etcdFault, run: isolateEtcd(etcdLeader) },
   { name: "isolate-etcd-follower", ...etcdFault, run: isolateEtcd(etcdFollower) },
-  { name: "cut-within-etcd", ...etcdFault, run: async ({ arena }) => etcdOf(arena).cut() },
+  { name: "cut-within-etcd", ...etcdFault, run: async ({ testbed }) => etcdOf(testbed).cut() },
   { name: "partition-leader-from-etcd", ...etcdFault, run: breakLinks("blackhole", leader, toEtcd) },
   { name: "partition-leader-from-some-etcd", ...etcdFault, run: breakLinks("blackhole", leader, toEtcd, 0.4) },
   { name: "partition-follower-from-etcd", ...etcdFault, run: breakLinks("blackhole", follower, toEtcd) },
@@ -99,9 +99,9 @@ export const commonEvents: readonly Event[] = [
 
 function kill(choice: Choice<Server>, losesDisk = false): Run {
   return async (context) => {
-    const servers = await struck(context, choice);
+    const servers = await chooseVictims(context, choice);
     await Promise.all(servers.map((server) => server.end("SIGKILL")));
-    if (losesDisk) for (const server of servers) context.arena.wipe(server);
+    if (losesDisk) for (const server of servers) context.testbed.wipe(server);
     await context.last(0, 3_000);
     for (const server of servers) server.start();
   };
@@ -109,7 +109,7 @@ function kill(choice: Choice<Server>, losesDisk = false): Run {
 
 function pause(choice: Choice<Server | EtcdProcess>): Run {
   return async (context) => {
-    const victims = await struck(context, choice);
+    const victims = await chooseVictims(context, choice);
     for (const victim of victims) victim.pause();
     await context.last(500, 5_000);
     for (const victim of victims) victim.resume();
@@ -119,15 +119,15 @@ function pause(choice: Choice<Server | EtcdProcess>): Run {
 /** The old leader keeps some of its callers, and then acts without knowing of its successor. */
 function twoLeaders(isPaused: boolean): Run {
   return async (context) => {
-    const { arena, random, last } = context;
-    const [old] = (await struck(context, leader)) as [Server];
+    const { testbed, random, last } = context;
+    const [old] = (await chooseVictims(context, leader)) as [Server];
     const refused = [old.links.members, random.pick(old.links.clients)];
     if (isPaused) old.pause();
     else for (const link of old.links.etcd) link.set("blackhole");
     for (const link of refused) link.set("refuse");
     // Another fault at the same time may prevent a successor.
-    const others = arena.servers.filter((server) => server !== old);
-    for (let polls = 0; polls < 60 && (await arena.findLeader(others)) === undefined; polls++) await last(100, 100);
+    const others = testbed.servers.filter((server) => server !== old);
+    for (let polls = 0; polls < 60 && (await testbed.findLeader(others)) === undefined; polls++) await last(100, 100);
     await last(300, 1_000);
     for (const link of [...refused, ...old.links.etcd]) link.set("pass");
     old.resume();
@@ -136,22 +136,22 @@ function twoLeaders(isPaused: boolean): Run {
   };
 }
 
-async function rollingRestart({ arena }: EventContext): Promise<void> {
-  for (const server of arena.servers) {
+async function rollingRestart({ testbed }: EventContext): Promise<void> {
+  for (const server of testbed.servers) {
     await server.end("SIGTERM");
-    await arena.recover();
+    await testbed.recover();
   }
 }
 
 async function moveLeadership(context: EventContext): Promise<void> {
-  const [next] = (await struck(context, follower)) as [Server];
-  await context.arena.insist(["leader", context.arena.urls, "--to", next.name]);
+  const [next] = (await chooseVictims(context, follower)) as [Server];
+  await context.testbed.hawserUntilOk(["leader", context.testbed.urls, "--to", next.name]);
 }
 
 /** The service follows a step of seconds, and must not follow one of an hour. */
-async function stepClock({ arena, random, last, strikes }: EventContext): Promise<void> {
+async function stepClock({ testbed, random, last, strikes }: EventContext): Promise<void> {
   const offsetMs = random.oneOf(1, -1) * random.oneOf(random.wholeBetween(1_000, 8_000), 3_600_000);
-  const servers = random.oneIn(2) ? arena.servers : [await arena.leader()];
+  const servers = random.oneIn(2) ? testbed.servers : [await testbed.leader()];
   strikes(`${namesOf(servers)} by ${offsetMs} ms`);
   for (const server of servers) server.order({ type: "setClock", offsetMs });
   await last(1_000, 5_000);
@@ -160,7 +160,7 @@ async function stepClock({ arena, random, last, strikes }: EventContext): Promis
 
 function killEtcd(choice: Choice<EtcdProcess>): Run {
   return async (context) => {
-    const members = await struck(context, choice);
+    const members = await chooseVictims(context, choice);
     await Promise.all(members.map((member) => member.kill()));
     await context.last(500, 4_000);
     for (const member of members) if (member.state === "down") member.start();
@@ -169,9 +169,9 @@ function killEtcd(choice: Choice<EtcdProcess>): Run {
 
 function isolateEtcd(choice: Choice<EtcdProcess>): Run {
   return async (context) => {
-    for (const { name } of await struck(context, choice)) etcdOf(context.arena).isolate(name);
+    for (const { name } of await chooseVictims(context, choice)) etcdOf(context.testbed).isolate(name);
     await context.last(1_000, 5_000);
-    etcdOf(context.arena).heal(context.random.oneIn(2));
+    etcdOf(context.testbed).heal(context.random.oneIn(2));
   };
 }
 
@@ -183,7 +183,7 @@ function breakLinks(
   share = 1,
 ): Run {
   return async (context) => {
-    const links = (await struck(context, choice)).flatMap(linksOf).filter(() => context.random.happens(share));
+    const links = (await chooseVictims(context, choice)).flatMap(linksOf).filter(() => context.random.happens(share));
     for (const link of links) link.set(mode);
     await context.last(500, 5_000);
     if (mode === "hold responses" || context.random.oneIn(2)) for (const link of links) link.cut();
@@ -192,9 +192,9 @@ function breakLinks(
 }
 
 function cut(linksOf: (server: Server) => readonly TcpProxy[]): Run {
-  return async ({ arena, random, last }) => {
+  return async ({ testbed, random, last }) => {
     for (let times = random.wholeBetween(1, 4); times > 0; times--) {
-      for (const link of arena.servers.flatMap(linksOf)) link.cut();
+      for (const link of testbed.servers.flatMap(linksOf)) link.cut();
       await last(20, 300);
     }
   };
@@ -208,7 +208,7 @@ function after(minMs: number, maxMs: number, run: Run): Run {
   return (context) => context.last(minMs, maxMs).then(() => run(context));
 }
 
-async function struck<Victim extends { readonly name: string }>(
+async function chooseVictims<Victim extends { readonly name: string }>(
   context: EventContext,
   choice: Choice<Victim>,
 ): Promise<readonly Victim[]> {
@@ -221,7 +221,7 @@ function namesOf(victims: readonly { readonly name: string }[]): string {
   return victims.map(({ name }) => name).join(", ");
 }
 
-function etcdOf({ etcd }: Arena): EtcdCluster {
+function etcdOf({ etcd }: Testbed): EtcdCluster {
   if (etcd === undefined) throw new Error("the event must name the engine etcd");
   return etcd;
 }

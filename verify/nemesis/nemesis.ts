@@ -35,7 +35,7 @@ export class Nemesis {
       const second = isDouble ? this.#take((event) => fits(event) && event.kind === "fault") : undefined;
       const events = [first, second].filter((event) => event !== undefined);
       await Promise.all(events.map((event) => this.#strike(event, second === undefined)));
-      await this.#world.arena.recover();
+      await this.#world.testbed.recover();
       await this.#world.send({ type: "Note" });
     } while (!isOver() && !interrupted.aborted);
   }
@@ -56,7 +56,7 @@ export class Nemesis {
     this.#say(isAlone ? name : `+ ${name}`);
     await event.run({
       world,
-      arena: world.arena,
+      testbed: world.testbed,
       random,
       last: (minMs, maxMs) => delay(random.wholeBetween(minMs, maxMs)),
       strikes: (what) => {
@@ -68,7 +68,7 @@ export class Nemesis {
         if (other === undefined) return;
         span.isAlone = false;
         await this.#strike(other, false);
-        await world.arena.recover();
+        await world.testbed.recover();
       },
     });
     span.to = now();

@@ -2,7 +2,7 @@ import { fileURLToPath } from "node:url";
 import { type CallOptions, RequestError, SessionError } from "hawser/client";
 import { chromiumPath } from "../../test/support/chromium.ts";
 import { type PageProgram, runInPage } from "../../test/support/page.ts";
-import { tokenOf } from "./arena.ts";
+import { tokenOf } from "./testbed.ts";
 import type { World, WorldClient } from "./world.ts";
 
 /** What the registers use of a client. */
@@ -32,7 +32,7 @@ export async function openPage(world: World): Promise<RegistersClient | undefine
   if (chromiumPath === undefined && process.env["CI"] !== "true") return undefined;
   const program = await runInPage(fileURLToPath(new URL("in-page.ts", import.meta.url)));
   world.atEnd(async () => program[Symbol.asyncDispose]());
-  const addresses = world.arena.servers.map(({ name, links }) => [name, `ws://127.0.0.1:${links.http.port}/hawser`]);
+  const addresses = world.testbed.servers.map(({ name, links }) => [name, `ws://127.0.0.1:${links.http.port}/hawser`]);
   await run(program, "open", { members: Object.fromEntries(addresses), token: tokenOf("page") });
   return new PageClient(program);
 }

@@ -1,13 +1,13 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Random } from "../shared/random.ts";
-import { Arena } from "./arena.ts";
 import { chooseCode } from "./code-under-test.ts";
 import { EtcdCluster } from "./etcd-cluster.ts";
 import { commonEvents } from "./events.ts";
 import { features } from "./features/index.ts";
 import { emptyHistory, type Finding, type History, now } from "./history.ts";
 import { Nemesis } from "./nemesis.ts";
+import { Testbed } from "./testbed.ts";
 import { type Profile, World } from "./world.ts";
 
 export interface RunOptions extends Profile {
@@ -43,10 +43,10 @@ export async function run(engine: "lmdb" | "etcd", directory: string, options: R
   {
     await using etcd =
       engine === "etcd" ? await EtcdCluster.start(["a", "b", "c"], join(directory, "etcd")) : undefined;
-    await using arena = await Arena.start({ directory, etcd, keepsSnapshots: seed % 2 === 0, patienceMs, trouble });
-    const world = new World(arena, history, options, new Random(seed + 1));
+    await using testbed = await Testbed.start({ directory, etcd, keepsSnapshots: seed % 2 === 0, patienceMs, trouble });
+    const world = new World(testbed, history, options, new Random(seed + 1));
     try {
-      await arena.recover();
+      await testbed.recover();
       for (const { feature, seen } of parts) await feature.start(world, seen);
       await new Nemesis(world, events, seed, say).run(options.seconds, options.interrupted).catch(gaveUp);
       say("the last event is over");

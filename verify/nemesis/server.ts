@@ -88,8 +88,8 @@ export class Server {
         this.#process = undefined;
         // A process that is still loading its modules has no handler for SIGTERM yet.
         if (this.#isEnding && ["SIGKILL", "SIGTERM", "exit code 0"].includes(how)) return;
-        if (this.mayFailWith !== undefined && child.lastWords.includes(this.mayFailWith)) return;
-        this.#owner.trouble(`server ${this.name} has ended with ${how}: ${child.lastWords}`);
+        if (this.mayFailWith !== undefined && child.outputTail.includes(this.mayFailWith)) return;
+        this.#owner.trouble(`server ${this.name} has ended with ${how}: ${child.outputTail}`);
       },
     });
     this.#process = child;
@@ -107,7 +107,7 @@ export class Server {
         received({ type }) {
           if (type === "serving") void meanwhile().finally(() => rival.signal("SIGKILL"));
         },
-        ended: (how) => resolve(how === "SIGKILL" ? "it serves" : (rival.lastWords.split("\n").at(-1) ?? "")),
+        ended: (how) => resolve(how === "SIGKILL" ? "it serves" : (rival.outputTail.split("\n").at(-1) ?? "")),
       });
     });
   }

@@ -82,7 +82,9 @@ async function reserve(world: World, runs: Run[], type: string): Promise<void> {
   // A reservation that lapses makes the server hand its jobs back.
   if (status !== 200 || world.random.oneIn(type === "Export" ? 30 : 5)) return delay(100);
   const request = { reservation: body.reservation, workIds: body.jobs.map(({ workId }) => workId) };
-  const begun = await insist(world, () => world.post<Outcomes>(server, "web", `/work/${type}/begin`, request, QUICK));
+  const begun = await hawserUntilOk(world, () =>
+    world.post<Outcomes>(server, "web", `/work/${type}/begin`, request, QUICK),
+  );
   for (const [at, { job, ...attempt }] of body.jobs.entries()) {
     if (begun.body.outcomes?.[at]?.status === 200)
       workOverHttp(world, runs, job, attempt, `reservation at ${server.name}`).catch(world.unexpected);
@@ -94,7 +96,7 @@ async function workOverHttp(world: World, runs: Run[], job: WorkMessage, ids: At
   const { workId, attempt } = ids;
   const epoch = world.history.restores.length;
   const post = async (path: string, body?: object) => {
-    const { status } = await insist(world, async () => {
+    const { status } = await hawserUntilOk(world, async () => {
       // A restored store gives the same attempt to another worker.
       if (epoch !== world.history.restores.length) return { status: 409 };
       const reply = await world.post<Outcomes>(world.anyServer(), "web", `/work/${job.type}/${path}`, body, QUICK);
@@ -133,7 +135,10 @@ async function perform(world: World, run: Run, extend: (ms: number) => Promise<b
   return plan === "misleading" ? `the provider said: ${run.job.type}.amount is no field, expected sum` : "it fails";
 }
 
-async function insist<Reply extends { status: number }>(world: World, request: () => Promise<Reply>): Promise<Reply> {
+async function hawserUntilOk<Reply extends { status: number }>(
+  world: World,
+  request: () => Promise<Reply>,
+): Promise<Reply> {
   for (let tries = 1; ; tries++, await delay(300)) {
     const reply = await request();
     if (!meansTryAgain(reply.status) || tries === 30 || world.signal.aborted) return reply;

@@ -9,13 +9,13 @@ import {
   type WorkerOptions,
 } from "hawser/client";
 import type { Random } from "../shared/random.ts";
-import { type Arena, local, ROLES, tokenOf, type User } from "./arena.ts";
 import { isRelease020 } from "./code-under-test.ts";
 import { clientCodec } from "./generated/new/codec.ts";
 import type { Done, Refused } from "./generated/new/messages.ts";
 import { type Call, type Command, type Failure, type History, type NewCommand, now } from "./history.ts";
 import type { MemoryUse } from "./memory-use.ts";
 import type { Server } from "./server.ts";
+import { local, ROLES, type Testbed, tokenOf, type User } from "./testbed.ts";
 
 /** Every second client speaks version 2, so it falls back while version 1 is active or the old code runs. */
 export type Codec = ReturnType<typeof clientCodec>;
@@ -38,7 +38,7 @@ export interface Reply<Body = unknown> {
 
 /** What the callers of all features share: the ways to the service, their loops, and the history. */
 export class World {
-  readonly arena: Arena;
+  readonly testbed: Testbed;
   readonly history: History;
   readonly profile: Profile;
   /** For the callers. Events have their own, so that a seed repeats their order. */
@@ -55,8 +55,8 @@ export class World {
   #callers = 0;
   #clients = 0;
 
-  constructor(arena: Arena, history: History, profile: Profile, random: Random) {
-    this.arena = arena;
+  constructor(testbed: Testbed, history: History, profile: Profile, random: Random) {
+    this.testbed = testbed;
     this.history = history;
     this.profile = profile;
     this.random = random;
@@ -83,7 +83,7 @@ export class World {
 
   async stopCallers(): Promise<void> {
     this.#callersEnd.abort();
-    await this.arena.until("every call has ended", () => this.#callers === 0);
+    await this.testbed.until("every call has ended", () => this.#callers === 0);
   }
 
   /** Has the memory of a process measured. `ask` tells it to report, and the result takes its answers. */
@@ -105,13 +105,13 @@ export class World {
 
   /** Reports an error that the nemesis does not expect. At the end of a run all calls fail. */
   unexpected = (error: unknown): void => {
-    if (!this.signal.aborted) this.arena.trouble(error instanceof Error ? (error.stack ?? "") : String(error));
+    if (!this.signal.aborted) this.testbed.trouble(error instanceof Error ? (error.stack ?? "") : String(error));
   };
 
   async connect(options: Partial<ConnectOptions<Codec>> & Partial<WorkerOptions<Codec>> = {}): Promise<WorldClient> {
     const { patienceMs } = this.profile;
     const client = await connect({
-      members: this.arena.members(this.#clients++),
+      members: this.testbed.members(this.#clients++),
       codec: clientCodec(this.#clients % 2 === 0 && !isRelease020() ? 2 : 1),
       renewSession: true,
       connectTimeoutMs: patienceMs,
@@ -124,7 +124,7 @@ export class World {
   }
 
   anyServer(): Server {
-    return this.random.pick(this.arena.servers);
+    return this.random.pick(this.testbed.servers);
   }
 
   async post<Body>(
@@ -160,7 +160,7 @@ export class World {
   /** Sends a command with an idempotency key to any server, until it has an answer. */
   async send(fields: NewCommand): Promise<Call> {
     const call = this.newCall("ann", fields);
-    await this.arena.until(`${fields.type} is answered`, async () => {
+    await this.testbed.until(`${fields.type} is answered`, async () => {
       await this.tryOverHttp(call, "ann", true);
       return call.answers.length > 0;
     });

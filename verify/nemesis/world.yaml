@@ -42,7 +42,7 @@ tables:
   switches: { tag: 7, row: Named, key: [name], doc: Makes a migration stall. }
   bans: { tag: 8, row: Named, key: [name], doc: Users who may not call. }
   tickets: { tag: 9, row: Ticket, key: [id], doc: Commands and imports both add these. }
-  tallies: { tag: 10, row: Tally, key: [sessionId], doc: One row for each session of a visitor. }
+  tallies: { tag: 10, row: Tally, key: [sessionId], doc: One row for each session of a churning client. }
 
 timers:
   plain: { key: Op, doc: Fires once. }

@@ -6,7 +6,7 @@ import { checkRegister, type RegisterOperation } from "../shared/linearizability
 import type { RegisterCommand } from "./application.ts";
 import type { MemberChecks, MemberProcess } from "./member-process.ts";
 import type { ConnectionEnd, Link } from "./network.ts";
-import type { Truth } from "./truth.ts";
+import type { Oracle } from "./oracle.ts";
 import { check } from "./violation.ts";
 import type { World } from "./world.ts";
 
@@ -18,7 +18,7 @@ export interface OpenCall extends RegisterCommand {
 }
 
 interface CheckedWorld extends World {
-  readonly truth: Truth;
+  readonly oracle: Oracle;
 }
 
 /** Checks all events of a world against the guarantees. */
@@ -36,11 +36,11 @@ export class Checks implements MemberChecks {
   // ---------------------------------------------------------------- what callers are told
 
   resolved(call: OpenCall, result: number): void {
-    const { truth } = this.#world;
+    const { oracle } = this.#world;
     this.#world.count("call answered");
     this.#record(call, result);
     if (call.verb === "read") return;
-    const fate = truth.commands.get(call.number);
+    const fate = oracle.commands.get(call.number);
     check(
       fate !== undefined,
       "answered means committed",
@@ -52,7 +52,7 @@ export class Checks implements MemberChecks {
   }
 
   rejected(call: OpenCall, { code, outcome }: RequestError | SessionError): void {
-    const fate = this.#world.truth.commands.get(call.number);
+    const fate = this.#world.oracle.commands.get(call.number);
     const told = () => `caller ${call.number} was told ${code}, ${outcome}; the log says ${JSON.stringify(fate)}`;
     this.#world.count(`call ended with ${code}`);
     if (code === "ERR_RESPONSE_EVICTED") {
@@ -78,7 +78,7 @@ export class Checks implements MemberChecks {
 
   /** A client was told that its session has ended. */
   expired({ name }: ConnectionEnd, sessionId: string | undefined): void {
-    check(sessionId === undefined || !this.#world.truth.isLiving(sessionId), "session kept", () => {
+    check(sessionId === undefined || !this.#world.oracle.isLiving(sessionId), "session kept", () => {
       return `${name} is told that ${sessionId} has expired, and the log does not say so`;
     });
   }
@@ -96,7 +96,7 @@ export class Checks implements MemberChecks {
   said({ memberId }: MemberProcess, link: Link, message: ServerMessage): void {
     if (message.type !== "SessionCreated" && message.type !== "SessionContinued") return;
     const sessionId = message.type === "SessionCreated" ? message.sessionId : (link.asked?.sessionId ?? "");
-    const owner = this.#world.truth.sessions.get(sessionId)?.owner;
+    const owner = this.#world.oracle.sessions.get(sessionId)?.owner;
     const { name, identity } = link.client;
     check(owner === identity.publicKey, "own session", () => {
       return `${memberId} gives ${sessionId} of ${owner} to ${name}, whose key is ${identity.publicKey}`;
@@ -109,7 +109,7 @@ export class Checks implements MemberChecks {
 
   /** Checks the state of a member after an entry, or after a snapshot. */
   applied(member: MemberProcess, index: number): void {
-    const { digests } = this.#world.truth;
+    const { digests } = this.#world.oracle;
     check(member.application.digest === digests[index], "members agree", () => {
       return `after entry ${index} the state of ${member.memberId} is not what the log says`;
     });
@@ -126,16 +126,16 @@ export class Checks implements MemberChecks {
 
   /** Checks the end of a world: all results must be correct, and nothing may be left over. */
   atRest(): void {
-    const { truth, members } = this.#world;
+    const { oracle, members } = this.#world;
     for (const number of this.#notApplied) {
       check(
-        !truth.hasApplied(number),
+        !oracle.hasApplied(number),
         "honest outcome",
         () => `command ${number}, said not to be applied, was applied`,
       );
     }
     this.#linearizable();
-    const living = truth.living.map(({ sessionId }) => sessionId);
+    const living = oracle.living.map(({ sessionId }) => sessionId);
     const wanted = this.#world.clients.map(({ sessionId }) => sessionId).sort();
     check(living.slice().sort().join() === wanted.join(), "bounded memory", () => {
       return `the sessions ${living.join()} are left, clients have ${wanted.join()}`;
@@ -170,7 +170,7 @@ export class Checks implements MemberChecks {
 
   /** Checks that sessions only keep the answers that their clients may request again. */
   #bounded(member: MemberProcess): void {
-    const { truth, consensus } = this.#world;
+    const { oracle, consensus } = this.#world;
     const isUpToDate = member.replicated.appliedIndex === consensus.committedIndex;
     for (const { sessionId, outbox, responses } of member.replicated.sessions.values()) {
       const told = () =>
@@ -180,7 +180,7 @@ export class Checks implements MemberChecks {
         "bounded memory",
         told,
       );
-      const fate = truth.sessions.get(sessionId);
+      const fate = oracle.sessions.get(sessionId);
       if (!isUpToDate || fate === undefined) continue;
       let kept = 0;
       for (const requestId of fate.commands.keys()) if (requestId >= fate.lowestPendingRequestId) kept += 1;

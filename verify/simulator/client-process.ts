@@ -15,10 +15,10 @@ import { copyIn, copyOut } from "../../runtime/protocol/shared/own-bytes.ts";
 import { type RegisterCommand, readNumber, writeCommand } from "./application.ts";
 import type { Checks, OpenCall } from "./checks.ts";
 import type { SkewedClock } from "./clock.ts";
-import { Patience } from "./patience.ts";
+import type { Oracle } from "./oracle.ts";
 import { Promptness } from "./promptness.ts";
+import { RetryAfterChecks } from "./retry-after-checks.ts";
 import { SessionProcess } from "./session-process.ts";
-import type { Truth } from "./truth.ts";
 import { check } from "./violation.ts";
 import type { World } from "./world.ts";
 
@@ -28,7 +28,7 @@ type SavedSession = NonNullable<ClientSessionOptions["resumed"]>;
 /** What the clients of registers need from their world. */
 export interface RegisterClientWorld extends World {
   readonly checks: Checks;
-  readonly truth: Truth;
+  readonly oracle: Oracle;
   acknowledged(sessionId: string): number;
   acknowledge(sessionId: string, requestId: number): void;
 }
@@ -60,7 +60,7 @@ export class ClientProcess extends SessionProcess {
   #untaken: number[] = [];
   #unacknowledged: number[] = [];
   #deliveredId: number | undefined;
-  readonly #patience: Patience;
+  readonly #retryAfter: RetryAfterChecks;
   readonly #buffer = new Uint8Array(6);
 
   constructor(
@@ -71,7 +71,7 @@ export class ClientProcess extends SessionProcess {
     clock: SkewedClock,
   ) {
     super(world, name, versionMax, identity, clock);
-    this.#patience = new Patience(name);
+    this.#retryAfter = new RetryAfterChecks(name);
     this.#savesSession = world.random.happens(0.4);
     this.#renewsSession = world.random.happens(0.4);
     this.#boot(undefined);
@@ -84,7 +84,7 @@ export class ClientProcess extends SessionProcess {
 
   /** Whether the session is alive, and the log shows that the application has received all server requests. */
   get hasTakenAll(): boolean {
-    const fate = this.world.truth.sessions.get(this.sessionId ?? "");
+    const fate = this.world.oracle.sessions.get(this.sessionId ?? "");
     if (fate === undefined || fate.endReason !== undefined) return false;
     return fate.acknowledgedId === fate.serverRequests.length;
   }
@@ -118,7 +118,7 @@ export class ClientProcess extends SessionProcess {
     if (this.core.state === "over" || this.core.state === "closing") return;
     this.step({ type: "disconnect" });
     this.after(this.world.random.around(1_000), () => {
-      this.#patience.begin();
+      this.#retryAfter.begin();
       this.step({ type: "connect" });
     });
   }
@@ -165,7 +165,7 @@ export class ClientProcess extends SessionProcess {
       renewSession: this.#renewsSession,
       asksForLeader: true,
     });
-    this.#patience.begin();
+    this.#retryAfter.begin();
     this.#beginSession(resumed);
     this.after(random.around(20), () => {
       this.step({ type: "connect" });
@@ -265,7 +265,7 @@ export class ClientProcess extends SessionProcess {
 
   #delivered({ requestId, payload }: ServerRequest): void {
     const { sessionId } = this;
-    const sent = this.world.truth.sessions.get(sessionId ?? "")?.serverRequests[requestId - 1];
+    const sent = this.world.oracle.sessions.get(sessionId ?? "")?.serverRequests[requestId - 1];
     check(sent === readNumber(payload), "server requests", () => {
       return `${this.name} is given ${readNumber(payload)} as server request ${requestId}, the log says ${sent}`;
     });
@@ -308,7 +308,7 @@ export class ClientProcess extends SessionProcess {
   // ---------------------------------------------------------------- what the core wants
 
   protected heard(message: ServerMessage): void {
-    this.#patience.heard(message, this.nowMs);
+    this.#retryAfter.heard(message, this.nowMs);
     this.world.checks.heard(this, message);
     for (const item of message.type === "Batch" ? message.items : [message]) {
       if (item.type === "RequestError" && item.reason.type !== "SessionExpired") this.#sentIn.delete(item.requestId);
@@ -330,7 +330,7 @@ export class ClientProcess extends SessionProcess {
       now,
     };
     const stoodStill = (sinceMs: number) => this.awakeSinceMs(Number.MIN_VALUE, sinceMs) !== undefined;
-    this.#promptness.stepped(step, this.#patience.noHandshakeBeforeMs, stoodStill);
+    this.#promptness.stepped(step, this.#retryAfter.noHandshakeBeforeMs, stoodStill);
     for (const effect of effects) this.#perform(effect);
     if (core !== this.core) return;
     this.arm();
@@ -351,7 +351,7 @@ export class ClientProcess extends SessionProcess {
   #perform(effect: ClientEffect): void {
     switch (effect.type) {
       case "dial":
-        this.#patience.dials(this.nowMs);
+        this.#retryAfter.dials(this.nowMs);
         this.handleConnections(effect);
         return;
       case "send":
@@ -412,7 +412,7 @@ export class ClientProcess extends SessionProcess {
     check(link.answeredIn.has(version), "versions", () => {
       return `${this.name} sends version ${version} to ${link.member.memberId}, which has not answered in it`;
     });
-    this.#patience.sends(message, this.nowMs);
+    this.#retryAfter.sends(message, this.nowMs);
     for (const item of message.type === "Batch" ? message.items : [message]) {
       if (item.type !== "ClientRequest") continue;
       const before = this.#sentIn.get(item.requestId) ?? this.sessionId;

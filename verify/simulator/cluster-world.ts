@@ -22,7 +22,7 @@ export class ClusterWorld extends RegisterWorld {
   /** The state after each entry is checked elsewhere, so an answer is right if its entry is new enough. */
   #query(): void {
     const member = this.random.pick(this.members);
-    const sessionId = this.random.pickIfAny([...this.truth.sessions.keys()]);
+    const sessionId = this.random.pickIfAny([...this.oracle.sessions.keys()]);
     if (!member.isUp || sessionId === undefined) return;
     const { memberId, nowMs: askedAtMs } = member;
     const { committedIndex } = this.consensus;

@@ -4,7 +4,7 @@ import type { Outcome } from "../../runtime/protocol/member/procedures.ts";
 import { encodeEntry } from "../../runtime/protocol/replicated/entry-format.ts";
 import type { LogFormat } from "../../runtime/protocol/replicated/service-state.ts";
 import type { SimulatedProcess } from "./process.ts";
-import type { SessionTruth, Simulation } from "./simulation.ts";
+import type { SessionOracle, Simulation } from "./simulation.ts";
 import { check } from "./violation.ts";
 
 /** One committed entry of the simulated log. */
@@ -41,7 +41,7 @@ interface Voter extends SimulatedProcess {
 
 interface ConsensusWorld<Member> extends Simulation {
   readonly members: readonly Member[];
-  readonly truth: SessionTruth;
+  readonly oracle: SessionOracle;
   committed(index: number, proposal: Proposal<Member>): void;
 }
 
@@ -79,7 +79,7 @@ export class Consensus<Member extends Voter> {
   begin(service: readonly ServiceRecord[]): void {
     const bytes = encodeEntry({ type: "LogEntry", proposedAt: 0, records: [], service }, 2);
     this.log.push({ index: 1, proposedAfter: 0, bytes });
-    this.#world.truth.committed(1, 0, []);
+    this.#world.oracle.committed(1, 0, []);
   }
 
   propose(proposal: Proposal<Member>): void {

@@ -147,7 +147,7 @@ export class DeployedProcess extends SimulatedProcess implements ConnectionEnd {
 
   #ended(reason: string): void {
     this.world.count(`deployed client ended: ${reason}`);
-    const isAlive = this.#sessionId !== undefined && this.world.truth.isLiving(this.#sessionId);
+    const isAlive = this.#sessionId !== undefined && this.world.oracle.isLiving(this.#sessionId);
     // A server may forget an answer, and the client in Scala then ends by a fault of its own.
     const isOwnEnd = reason.startsWith("no member") || reason === "ResponseEvicted";
     check(!isAlive || isOwnEnd, "session kept", () => {

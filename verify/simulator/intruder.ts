@@ -43,7 +43,7 @@ export class Intruder implements ConnectionEnd {
     const { message } = decodeServerMessage(frame);
     check(message.type !== "SessionContinued", "own session", () => "an intruder goes on with the session of another");
     if (message.type !== "SessionCreated") return;
-    const owner = this.#world.truth.sessions.get(message.sessionId)?.owner;
+    const owner = this.#world.oracle.sessions.get(message.sessionId)?.owner;
     check(owner === this.identity.publicKey, "own session", () => {
       return `an intruder is given ${message.sessionId} of ${this.#victim.publicKey}`;
     });

@@ -3,12 +3,12 @@ import type { ClientMessage, ServerMessage } from "../../generated/protocol/mess
 import type { ReplicatedState } from "../../runtime/protocol/replicated/replicated-state.ts";
 import type { Link } from "./network.ts";
 import type { SimulatedProcess } from "./process.ts";
-import type { SessionTruth, Simulation } from "./simulation.ts";
+import type { SessionOracle, Simulation } from "./simulation.ts";
 import { check } from "./violation.ts";
 
 /** The member whose leases are observed. */
 interface LeaseHolder extends SimulatedProcess {
-  readonly world: Simulation & { readonly truth: SessionTruth };
+  readonly world: Simulation & { readonly oracle: SessionOracle };
   readonly memberId: string;
   readonly replicated: ReplicatedState;
   readonly leadsInTerm: number | undefined;
@@ -90,7 +90,7 @@ export class Leases {
     this.#ends.set(record, { term: leadsInTerm, order: world.newOrder() });
     const { sessionId } = record;
     if (this.#dismissed.has(sessionId)) return;
-    const fate = world.truth.sessions.get(sessionId);
+    const fate = world.oracle.sessions.get(sessionId);
     // Not every session has a fate, and the one that a leader keeps for itself has a longer lease than the default.
     const stored = this.#member.replicated.sessions.get(sessionId);
     const timeoutMs = fate?.timeoutMs ?? stored?.sessionTimeoutMs ?? world.profile.serverSessionTimeoutMs;
@@ -132,7 +132,7 @@ export class Leases {
     const { isRealLeader, world, memberId } = this.#member;
     if (!isRealLeader) return;
     this.#continuedAt.set(sessionId, world.newOrder());
-    check(world.truth.isLiving(sessionId), "end respected", () => {
+    check(world.oracle.isLiving(sessionId), "end respected", () => {
       return `${memberId} continues ${sessionId}, whose end is in the log`;
     });
   }

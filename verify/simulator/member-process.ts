@@ -32,7 +32,7 @@ import { MemberClock } from "./member-clock.ts";
 import { MemberShell, type Settle } from "./member-shell.ts";
 import type { Link } from "./network.ts";
 import { SimulatedProcess } from "./process.ts";
-import type { SessionTruth, Simulation } from "./simulation.ts";
+import type { SessionOracle, Simulation } from "./simulation.ts";
 import { check, Violation } from "./violation.ts";
 
 /** The data that a member stores beside the log. */
@@ -85,7 +85,7 @@ export interface MemberWorld extends Simulation {
   readonly members: readonly MemberProcess[];
   readonly consensus: Consensus<MemberProcess>;
   readonly checks: MemberChecks;
-  readonly truth: SessionTruth;
+  readonly oracle: SessionOracle;
   newApplication(): SimulatedApplication;
   newEndpoint?(member: MemberProcess): MemberEndpoint;
   revive(member: MemberProcess): void;
@@ -634,9 +634,9 @@ export class MemberProcess extends SimulatedProcess {
   #readAsFollower(settle: Settle): void {
     const { consensus, random, profile } = this.world;
     const { committedIndex } = consensus;
-    const look = () => (this.replicated.appliedIndex >= committedIndex ? settle(DONE) : this.after(20, look));
+    const poll = () => (this.replicated.appliedIndex >= committedIndex ? settle(DONE) : this.after(20, poll));
     const fail = () => settle({ error: new UnavailableError() });
-    this.after(random.around(profile.commitMs), random.happens(profile.readFails) ? fail : look);
+    this.after(random.around(profile.commitMs), random.happens(profile.readFails) ? fail : poll);
   }
 
   #closeListener(): void {

@@ -62,15 +62,15 @@ export class MemberShell {
     if ((this.core.nextDeadline ?? Number.POSITIVE_INFINITY) <= this.#host.now()) this.step({ type: "deadline" });
   }
 
-  /** Gives the core a stored entry. `look` sees the state after it, before any effect is performed. */
+  /** Gives the core a stored entry. `inspect` sees the state after it, before any effect is performed. */
   apply(
     index: number,
     bytes: Uint8Array,
-    look?: (entry: AppliedEntry, effects: readonly MemberEffect[]) => void,
+    inspect?: (entry: AppliedEntry, effects: readonly MemberEffect[]) => void,
   ): void {
     const entry = readLogEntry({ index, term: 1, payload: new Uint8Array(bytes) });
     const effects = this.core.step({ type: "entry", entry, byteLength: bytes.length }, this.#host.now());
-    look?.(entry, effects);
+    inspect?.(entry, effects);
     this.#perform(effects);
   }
 

@@ -10,7 +10,7 @@ import type { Violation } from "./violation.ts";
 interface Finding extends Pick<Mutation, "name" | "doc"> {
   /** The number of worlds up to the one that shows the bug; undefined if none of `SEEDS_MAX` does. */
   readonly seeds: number | undefined;
-  readonly promise: string | undefined;
+  readonly guarantee: string | undefined;
 }
 
 /** Every bug must be found within this many worlds. */
@@ -24,7 +24,7 @@ async function findAll(): Promise<void> {
   for (const mutation of mutations) {
     const finding = await findMutation(mutation);
     findings.push(finding);
-    process.stdout.write(`${finding.name}: ${finding.seeds ?? "not found"} ${finding.promise ?? ""}\n`);
+    process.stdout.write(`${finding.name}: ${finding.seeds ?? "not found"} ${finding.guarantee ?? ""}\n`);
   }
   if (writesTable) writeTable(findings);
   if (findings.some(({ seeds }) => seeds === undefined)) process.exitCode = 1;
@@ -37,16 +37,16 @@ async function findMutation(mutation: Mutation): Promise<Finding> {
   for (const seed of seedsToSearch(SEEDS_MAX, writesTable ? undefined : mutation.seed)) {
     const { violation } = await runWorld(seed);
     if (violation === undefined) continue;
-    const promise = violation.name === "Violation" ? (violation as Violation).promise : violation.message;
-    return { name, doc, seeds: seed, promise };
+    const guarantee = violation.name === "Violation" ? (violation as Violation).guarantee : violation.message;
+    return { name, doc, seeds: seed, guarantee };
   }
-  return { name, doc, seeds: undefined, promise: undefined };
+  return { name, doc, seeds: undefined, guarantee: undefined };
 }
 
 /** The table between the marks in verify/README.md. */
 function mutationTable(findings: readonly Finding[]): string {
   const rows = findings.map(
-    ({ name, doc, seeds, promise }) => `| \`${name}\` | ${doc} | ${seeds ?? "not found"} | ${promise ?? ""} |`,
+    ({ name, doc, seeds, guarantee }) => `| \`${name}\` | ${doc} | ${seeds ?? "not found"} | ${guarantee ?? ""} |`,
   );
   return ["| Bug | What is wrong | Worlds | Broken promise |", "| --- | --- | ---: | --- |", ...rows].join("\n");
 }

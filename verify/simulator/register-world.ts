@@ -3,15 +3,15 @@ import { Registers } from "./application.ts";
 import { Checks } from "./checks.ts";
 import { ClientProcess } from "./client-process.ts";
 import { DeployedProcess } from "./deployed-process.ts";
+import { Oracle } from "./oracle.ts";
 import { drawProfile } from "./profile.ts";
-import { Truth } from "./truth.ts";
 import { World } from "./world.ts";
 
 /** A world about sessions: clients of all versions swap, read and watch registers. */
 export class RegisterWorld extends World {
   readonly clients: ClientProcess[] = [];
   readonly checks: Checks = new Checks(this);
-  readonly truth: Truth = new Truth((sessionId) => this.acknowledged(sessionId));
+  readonly oracle: Oracle = new Oracle((sessionId) => this.acknowledged(sessionId));
   readonly #deployed: DeployedProcess[] = [];
   readonly #acknowledged = new Map<string, number>();
 
@@ -65,7 +65,7 @@ export class RegisterWorld extends World {
       this.clients.every((client) => client.isSettled && client.hasTakenAll);
     await this.runUntil(isAtRest);
     this.checks.atRest();
-    this.count("command twice in the log", this.truth.repeats);
+    this.count("command twice in the log", this.oracle.repeats);
   }
 }
 

@@ -6,9 +6,9 @@ import type { ClientIdentity } from "../../runtime/protocol/server/client-identi
 import { WireError } from "../../runtime/wire/index.ts";
 import type { SkewedClock } from "./clock.ts";
 import { describe } from "./describe.ts";
+import { LeaderProbe } from "./leader-probe.ts";
 import type { ClientWorld, ConnectionEnd, Link } from "./network.ts";
 import { SimulatedProcess } from "./process.ts";
-import { Question } from "./question.ts";
 
 /** A process with the real core of a client, and its connections. Subclasses are the applications. */
 export abstract class SessionProcess extends SimulatedProcess implements ConnectionEnd {
@@ -20,7 +20,7 @@ export abstract class SessionProcess extends SimulatedProcess implements Connect
   protected core!: ClientSession;
   protected readonly readsBeforeTimers = true;
   protected readonly catchUpMs = 0;
-  #question: Question | undefined;
+  #probe: LeaderProbe | undefined;
 
   constructor(
     world: ClientWorld,
@@ -128,17 +128,17 @@ export abstract class SessionProcess extends SimulatedProcess implements Connect
   }
 
   #ask(effect: ClientEffect & { type: "ask" }): void {
-    const question = new Question(this.world, this, effect, (answer) =>
+    const probe = new LeaderProbe(this.world, this, effect, (answer) =>
       this.arrives(() => {
-        if (this.#question === question) this.step({ type: "asked", answer });
+        if (this.#probe === probe) this.step({ type: "asked", answer });
       }),
     );
-    this.#question = question;
+    this.#probe = probe;
   }
 
   #stopAsking(): void {
-    this.#question?.link?.closeFromClient();
-    this.#question = undefined;
+    this.#probe?.link?.closeFromClient();
+    this.#probe = undefined;
   }
 }
 

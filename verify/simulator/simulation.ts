@@ -6,7 +6,7 @@ import type { Profile } from "./profile.ts";
 import { check } from "./violation.ts";
 
 /** What the log says about sessions. */
-export interface SessionTruth {
+export interface SessionOracle {
   readonly sessions: ReadonlyMap<string, { readonly timeoutMs: number | undefined }>;
   isLiving(sessionId: string): boolean;
   /** Applies a committed entry. Returns the sessions that it ended for lack of contact. */

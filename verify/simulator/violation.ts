@@ -2,16 +2,16 @@
 export class Violation extends Error {
   override readonly name = "Violation";
   /** The guarantee, by the name of its check. */
-  readonly promise: PromiseName;
+  readonly guarantee: GuaranteeName;
 
-  constructor(promise: PromiseName, message: string) {
-    super(`${promise}: ${message}`);
-    this.promise = promise;
+  constructor(guarantee: GuaranteeName, message: string) {
+    super(`${guarantee}: ${message}`);
+    this.guarantee = guarantee;
   }
 }
 
 /** The checks of the simulator. verify/README.md explains each one. */
-export type PromiseName =
+export type GuaranteeName =
   | "linearizable"
   | "exactly once"
   | "order"
@@ -88,6 +88,6 @@ export type PromiseName =
   | "no fault of ours";
 
 /** Throws unless a condition holds. `problem` is only called then, because most checks pass. */
-export function check(holds: boolean, promise: PromiseName, problem: () => string): asserts holds {
-  if (!holds) throw new Violation(promise, problem());
+export function check(holds: boolean, guarantee: GuaranteeName, problem: () => string): asserts holds {
+  if (!holds) throw new Violation(guarantee, problem());
 }

@@ -11,7 +11,7 @@ import {
 import { type ClientWorld, type ConnectionEnd, Link } from "./network.ts";
 import type { Profile } from "./profile.ts";
 import type { SessionProcess } from "./session-process.ts";
-import { type SessionTruth, Simulation } from "./simulation.ts";
+import { type SessionOracle, Simulation } from "./simulation.ts";
 import { check } from "./violation.ts";
 
 /** A client that must finish its calls when the faults have ended. */
@@ -31,7 +31,7 @@ export abstract class World extends Simulation implements MemberWorld, ClientWor
   abstract readonly clients: readonly SessionProcess[];
   readonly consensus: Consensus<MemberProcess>;
   abstract readonly checks: MemberChecks;
-  abstract readonly truth: SessionTruth;
+  abstract readonly oracle: SessionOracle;
   readonly #partitions = new Map<string, number>();
   readonly #links = new Set<Link>();
 
@@ -141,7 +141,7 @@ export abstract class World extends Simulation implements MemberWorld, ClientWor
       () => `entry ${index} of ${member.memberId}, term ${term}: ${records.map(({ type }) => type).join(", ")}`,
     );
     if (decisions !== undefined) this.note(() => `  ${JSON.stringify(decisions)}`);
-    const expired = this.truth.committed(index, proposedAt, records);
+    const expired = this.oracle.committed(index, proposedAt, records);
     for (const record of records) {
       if (record.type !== "ExpireSession" || !expired.includes(record.sessionId)) continue;
       member.leases.ended(record, term);

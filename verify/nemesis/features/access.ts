@@ -4,7 +4,7 @@ import { definition } from "../generated/new/service.ts";
 import { callOf, finding, now } from "../history.ts";
 
 interface Seen {
-  readonly visits: { readonly at: number; readonly server: string; readonly isBanned: boolean; status: number }[];
+  readonly attempts: { readonly at: number; readonly server: string; readonly isBanned: boolean; status: number }[];
 }
 
 export const access: Feature<Seen> = {
@@ -24,24 +24,24 @@ export const access: Feature<Seen> = {
       },
     },
   },
-  nothingSeen: () => ({ visits: [] }),
+  nothingSeen: () => ({ attempts: [] }),
 
-  async start(world, { visits }) {
+  async start(world, { attempts }) {
     let isOn = false;
     world.caller(600, async () => {
       isOn = !isOn;
       const epoch = world.history.restores.length;
       await world.send({ type: "Ban", user: "eve", isOn });
-      const asked = world.arena.servers.map(async (server) => {
+      const asked = world.testbed.servers.map(async (server) => {
         const { status } = await world.post(server, "eve", "/queries/Head", {}, { timeoutMs: 3_000 });
         if (epoch === world.history.restores.length)
-          visits.push({ at: now(), server: server.name, isBanned: isOn, status });
+          attempts.push({ at: now(), server: server.name, isBanned: isOn, status });
       });
       await Promise.all(asked);
     });
   },
 
-  summary: ({ visits }) => `access: ${visits.length} calls after a ban or its end`,
+  summary: ({ attempts }) => `access: ${attempts.length} calls after a ban or its end`,
 
   checks: {
     "handlers see their caller": {
@@ -54,21 +54,21 @@ export const access: Feature<Seen> = {
       corrupt: (_, { journal }) => Object.assign(journal[0]!, { by: "bob/user" }),
     },
     "a ban holds at every server": {
-      find: ({ visits }) =>
-        visits.filter(({ isBanned, status }) => isBanned && status === 200).map((one) => finding(one.at, "", one)),
-      corrupt: ({ visits }) => Object.assign(visits[0]!, { status: 200 }),
+      find: ({ attempts }) =>
+        attempts.filter(({ isBanned, status }) => isBanned && status === 200).map((one) => finding(one.at, "", one)),
+      corrupt: ({ attempts }) => Object.assign(attempts[0]!, { status: 200 }),
     },
     "no server refuses a caller by an old state": {
-      find: ({ visits }) =>
-        visits.filter(({ isBanned, status }) => !isBanned && status === 403).map((one) => finding(one.at, "", one)),
-      corrupt: ({ visits }) => Object.assign(visits[1]!, { status: 403 }),
+      find: ({ attempts }) =>
+        attempts.filter(({ isBanned, status }) => !isBanned && status === 403).map((one) => finding(one.at, "", one)),
+      corrupt: ({ attempts }) => Object.assign(attempts[1]!, { status: 403 }),
     },
   },
 
-  example(example, { visits }) {
+  example(example, { attempts }) {
     for (const isOn of [true, false]) {
       example.command({ type: "Ban", user: "eve", isOn });
-      visits.push({ at: example.now, server: "b", isBanned: isOn, status: isOn ? 403 : 200 });
+      attempts.push({ at: example.now, server: "b", isBanned: isOn, status: isOn ? 403 : 200 });
     }
   },
 };

@@ -3,11 +3,12 @@
  * Commands change a few busy accounts at both ends of the table. All others have one amount, so a row that was
  * converted twice or never stands out.
  */
-import { jsonLines } from "../arena.ts";
+
 import type { EventContext } from "../events.ts";
 import { type Context, type Feature, record } from "../feature.ts";
 import type { Account, Memo, Named } from "../generated/new/messages.ts";
 import { applied, type Finding, finding, now, pairs, survives } from "../history.ts";
+import { jsonLines } from "../testbed.ts";
 
 interface Seen {
   /** The tables at the end. */
@@ -97,8 +98,8 @@ export const accounts: Feature<Seen> = {
     isSpared: false,
   }),
 
-  async start({ arena, random, workload }, seen) {
-    await arena.insist(["rows", arena.urls, "accounts", "--put"], toLines(firstAccounts()));
+  async start({ testbed, random, workload }, seen) {
+    await testbed.hawserUntilOk(["rows", testbed.urls, "accounts", "--put"], toLines(firstAccounts()));
     const transfer = () => {
       const payer = random.pick(BUSY);
       const payee = random.pick(BUSY.filter((id) => id !== payer));
@@ -124,11 +125,11 @@ export const accounts: Feature<Seen> = {
     },
   ],
 
-  async settle({ arena }, seen) {
+  async settle({ testbed }, seen) {
     // A restore may have gone back into a migration.
-    const version = await arena.version();
-    await arena.insist(["upgrade", arena.urls, "--to", String(version)]);
-    const rows = async <Row>(table: string) => [...(await arena.list<Row>(`/api/rows.jsonl?table=${table}`))];
+    const version = await testbed.version();
+    await testbed.hawserUntilOk(["upgrade", testbed.urls, "--to", String(version)]);
+    const rows = async <Row>(table: string) => [...(await testbed.list<Row>(`/api/rows.jsonl?table=${table}`))];
     const sum = (await rows<Named>("totals")).find(({ name }) => name === "sum")?.n ?? 0;
     seen.final = {
       version,
@@ -247,13 +248,13 @@ function convert(row: Account, version: number, { tables, atUnixMs }: Context): 
 
 /** Deploys the new code, and upgrades or rolls back. Another event comes during the dry run or the migration. */
 async function changeVersion(context: EventContext, seen: Seen, stalls: boolean): Promise<void> {
-  const { world, arena, random } = context;
+  const { world, testbed, random } = context;
   const [isInDryRun, callsOff, deploysOldCode] = [!stalls && random.oneIn(4), random.oneIn(2), random.oneIn(2)];
   const kinds = random.oneIn(stalls ? 4 : 2) ? (["fault", "gentle"] as const) : (["operation"] as const);
   await deploy(context, "new");
-  let target = 3 - (await arena.version());
+  let target = 3 - (await testbed.version());
   const upgrade = async () => {
-    const { isOk, errors } = await arena.hawser(["upgrade", arena.urls, "--to", String(target)]);
+    const { isOk, errors } = await testbed.hawser(["upgrade", testbed.urls, "--to", String(target)]);
     if (!isOk) seen.failedUpgrades.push(finding(now(), errors));
     seen.isSpared = isRefusedDryRun(errors);
     return isOk;
@@ -265,7 +266,7 @@ async function changeVersion(context: EventContext, seen: Seen, stalls: boolean)
     isOver = true;
   });
   if (isInDryRun) await context.last(500, 2_000);
-  else await arena.until("the version changes", async () => isOver || (await arena.version()) === target);
+  else await testbed.until("the version changes", async () => isOver || (await testbed.version()) === target);
   const hasStalled = stalls && !(await first) && seen.failedUpgrades.at(-1)!.text.includes("on purpose");
   const stall = {
     at: now(),
@@ -286,15 +287,15 @@ async function changeVersion(context: EventContext, seen: Seen, stalls: boolean)
       for (const one of seen.imports) one.isOk &&= one.at < stall.at;
     }
     await world.send({ type: "Stall", target: 0 });
-    await arena.hawser(["timers", arena.urls, "--retry", "--failed"]);
+    await testbed.hawser(["timers", testbed.urls, "--retry", "--failed"]);
   }
-  await arena.until(`version ${target} is complete, see operator.log`, upgrade);
+  await testbed.until(`version ${target} is complete, see operator.log`, upgrade);
   if (target === 1 && deploysOldCode) await deploy(context, "old");
 }
 
-async function showsStall({ arena, last }: EventContext): Promise<boolean> {
+async function showsStall({ testbed, last }: EventContext): Promise<boolean> {
   for (let polls = 0; polls < 10; polls++, await last(500, 500)) {
-    const readiness = await arena.ask<{ problem?: string }>(await arena.leader(), "/readyz");
+    const readiness = await testbed.ask<{ problem?: string }>(await testbed.leader(), "/readyz");
     if (readiness?.problem?.includes("migration")) return true;
   }
   return false;
@@ -308,11 +309,11 @@ function isRefusedDryRun(errors: string): boolean {
   );
 }
 
-async function deploy({ arena }: EventContext, release: "old" | "new"): Promise<void> {
-  for (const server of arena.servers.filter((server) => server.release !== release)) {
+async function deploy({ testbed }: EventContext, release: "old" | "new"): Promise<void> {
+  for (const server of testbed.servers.filter((server) => server.release !== release)) {
     server.release = release;
     await server.end("SIGTERM");
-    await arena.recover();
+    await testbed.recover();
   }
 }
 
@@ -320,29 +321,29 @@ async function deploy({ arena }: EventContext, release: "old" | "new"): Promise<
  * Puts idle accounts all over the table again. The rows are of the active version, or they say theirs, as those of an old
  * export do. The import may be refused.
  */
-async function importRows({ arena, random }: EventContext, { imports }: Seen): Promise<void> {
+async function importRows({ testbed, random }: EventContext, { imports }: Seen): Promise<void> {
   const [offset, $version] = [random.wholeBetween(10, 290), random.oneOf(undefined, undefined, 1, 2)];
   const ids = Array.from({ length: 10 }, (_, at) => (at * ROWS) / 10 + offset);
-  const amount = IDLE_UNITS * unitOf($version ?? (await arena.version()));
+  const amount = IDLE_UNITS * unitOf($version ?? (await testbed.version()));
   const rows = toLines(ids.map((id) => ({ id, mail: `imported ${id}`, amount, $version })));
-  const { isOk } = await arena.hawser(["rows", arena.urls, "accounts", "--put"], rows);
+  const { isOk } = await testbed.hawser(["rows", testbed.urls, "accounts", "--put"], rows);
   imports.push({ at: now(), ids, isOk });
 }
 
-async function exportRows({ arena }: EventContext, { exports, imports }: Seen): Promise<void> {
-  const { isOk, output } = await arena.hawser(["rows", arena.urls, "accounts"]);
+async function exportRows({ testbed }: EventContext, { exports, imports }: Seen): Promise<void> {
+  const { isOk, output } = await testbed.hawser(["rows", testbed.urls, "accounts"]);
   const others = new Set([...BUSY, ...imports.flatMap(({ ids }) => ids)]);
   const idle = jsonLines<Account>(output).filter(({ id }) => !others.has(id));
   if (isOk) exports.push({ at: now(), amounts: [...new Set(idle.map(({ amount }) => amount))] });
 }
 
 /** Clears the lists of failures, as an operator may when a migration has stalled. That must lose nothing. */
-async function dropFailed({ arena }: EventContext, { listedAsFailed }: Seen): Promise<void> {
+async function dropFailed({ testbed }: EventContext, { listedAsFailed }: Seen): Promise<void> {
   for (const path of ["jobs", "timers"]) {
-    for (const item of await arena.list<{ state?: string; kind?: string }>(`/api/${path}.jsonl?failed`))
+    for (const item of await testbed.list<{ state?: string; kind?: string }>(`/api/${path}.jsonl?failed`))
       if (item.state !== "handled" && item.kind !== "migration") listedAsFailed.push(finding(now(), "", item));
   }
-  await Promise.all(["work", "timers"].map((command) => arena.hawser([command, arena.urls, "--drop", "--failed"])));
+  await Promise.all(["work", "timers"].map((command) => testbed.hawser([command, testbed.urls, "--drop", "--failed"])));
 }
 
 function firstAccounts(): { id: number; mail: string; amount: number }[] {

@@ -28,8 +28,8 @@ export const disk: Feature<Seen> = {
       kind: "operation",
       engine: "lmdb",
       keepsServers: true,
-      async run({ arena }) {
-        const outcome = await (await arena.leader()).startRival();
+      async run({ testbed }) {
+        const outcome = await (await testbed.leader()).startRival();
         seen.starts.push({ at: now(), code: "ERR_DATA_DIRECTORY_IN_USE", outcome, hasChanged: false });
       },
     },
@@ -57,31 +57,31 @@ export const disk: Feature<Seen> = {
 };
 
 /** A library notes each write and flush of the server. After a kill, each sector that was not flushed may be lost. */
-async function cutPower({ arena, random, last }: EventContext): Promise<void> {
+async function cutPower({ testbed, random, last }: EventContext): Promise<void> {
   if (process.platform !== "linux") return;
-  const server = await arena.leader();
+  const server = await testbed.leader();
   const [data, library, notes] = [
-    arena.diskOf(server),
-    join(arena.directory, "notes.so"),
-    join(arena.directory, "notes"),
+    testbed.diskOf(server),
+    join(testbed.directory, "notes.so"),
+    join(testbed.directory, "notes"),
   ];
   const source = join(import.meta.dirname, "../../../test/engine/note-writes.c");
   execFileSync("gcc", ["-shared", "-fPIC", "-o", library, source, "-ldl"]);
   await server.end("SIGKILL");
   const before = filesOf(data);
   server.start({ LD_PRELOAD: library, NOTED: data, NOTES: notes, UV_USE_IO_URING: "0" });
-  await arena.recover();
+  await testbed.recover();
   await last(1_000, 4_000);
   await server.end("SIGKILL");
-  arena.wipe(server);
+  testbed.wipe(server);
   mkdirSync(data);
   const written = new MadeUpDisk(notes);
   written.write(data, written.length, random.next, before);
 }
 
-async function damage({ world, arena, random }: EventContext, { starts }: Seen, flipsBit: boolean): Promise<void> {
-  const server = await arena.leader();
-  const data = arena.diskOf(server);
+async function damage({ world, testbed, random }: EventContext, { starts }: Seen, flipsBit: boolean): Promise<void> {
+  const server = await testbed.leader();
+  const data = testbed.diskOf(server);
   // Its idempotency key marks a command in the log, or in a snapshot. Other bytes of the files may be out of use.
   const { command } = await world.send({ type: "Note" });
   await server.end("SIGKILL");
@@ -102,9 +102,9 @@ async function damage({ world, arena, random }: EventContext, { starts }: Seen, 
   for (const [name, content] of intact) writeFileSync(join(data, name), content);
 }
 
-async function takeDirectory({ world, arena }: EventContext, { displaced }: Seen): Promise<void> {
-  const server = await arena.leader();
-  const data = arena.diskOf(server);
+async function takeDirectory({ world, testbed }: EventContext, { displaced }: Seen): Promise<void> {
+  const server = await testbed.leader();
+  const data = testbed.diskOf(server);
   for (const name of readdirSync(data)) if (name.endsWith(".sock")) rmSync(join(data, name));
   server.mayFailWith = "ERR_STORE_FAILED";
   // The second process gives up if the first one saves a snapshot during its start.

@@ -38,10 +38,10 @@ const changeFormat: Event = {
   name: "change-format",
   kind: "migration",
   times: 2,
-  async run({ arena, strikes, last, another }) {
+  async run({ testbed, strikes, last, another }) {
     for (const format of ["2", "3"]) {
       strikes(`to format ${format}`);
-      const change = arena.insist(["upgrade", arena.urls, "--log-format", format]);
+      const change = testbed.hawserUntilOk(["upgrade", testbed.urls, "--log-format", format]);
       await Promise.all([change, last(500, 3_000).then(() => another("fault", "gentle"))]);
     }
   },
@@ -129,13 +129,15 @@ export const jobs: Feature<Seen> = {
   ],
 
   async settle(world, seen) {
-    const { arena } = world;
+    const { testbed } = world;
     await world.send({ type: "Bill", isOn: false });
     const isOver = async () =>
-      (await arena.list<{ state: string }>("/api/jobs.jsonl")).every((job) => job.state === "handled");
+      (await testbed.list<{ state: string }>("/api/jobs.jsonl")).every((job) => job.state === "handled");
     // The checks name the jobs that never end.
-    await arena.until("all jobs have ended", isOver).catch(() => {});
-    seen.changes = (await arena.list<Named>("/api/rows.jsonl?table=totals")).find(({ name }) => name === "changes")?.n;
+    await testbed.until("all jobs have ended", isOver).catch(() => {});
+    seen.changes = (await testbed.list<Named>("/api/rows.jsonl?table=totals")).find(
+      ({ name }) => name === "changes",
+    )?.n;
   },
 
   summary: ({ runs }, history) =>

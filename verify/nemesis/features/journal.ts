@@ -31,9 +31,9 @@ export const journal: Feature<Seen> = {
     world.background(600, () => readPage(world, client, seen).catch(failureOf));
   },
 
-  async settle({ arena }, seen) {
+  async settle({ testbed }, seen) {
     const from = now();
-    await arena.until("the journal is read", () => seen.readToTheEndAt > from);
+    await testbed.until("the journal is read", () => seen.readToTheEndAt > from);
   },
 
   summary: (_, { journal }) => `journal: ${journal.length} calls of handlers`,

@@ -8,7 +8,7 @@ import { finding, now } from "../history.ts";
 import { failureOf } from "../world.ts";
 
 /** What the client has shown when a command has resolved. A watch that was stale or had no answer is left out. */
-interface Look {
+interface Observation {
   readonly at: number;
   /** The command's entry of the journal. */
   readonly own: number;
@@ -18,7 +18,7 @@ interface Look {
   readonly listed: number[];
 }
 
-export const live: Feature<{ readonly looks: Look[] }> = {
+export const live: Feature<{ readonly observations: Observation[] }> = {
   handlers: {
     queries: {
       Latest(request, { tables }) {
@@ -27,9 +27,9 @@ export const live: Feature<{ readonly looks: Look[] }> = {
       },
     },
   },
-  nothingSeen: () => ({ looks: [] }),
+  nothingSeen: () => ({ observations: [] }),
 
-  async start(world, { looks }) {
+  async start(world, { observations }) {
     if (isRelease020()) return;
     const client = await world.connect({ consistentWatches: true });
     const watches = (["Head", "Sum"] as const).map((type) => client.subscribe({ type }, () => {}));
@@ -42,28 +42,30 @@ export const live: Feature<{ readonly looks: Look[] }> = {
       if (answer.type !== "Done" || restores !== world.history.restores.length) return;
       const listed = list.state.isStale ? [] : list.state.rows.map(({ seq }) => seq);
       const newest = watches.flatMap(({ state }) => (state.isStale ? [] : (state.data?.seq ?? [])));
-      looks.push({ at: now(), own: answer.seq, newest: [...newest, ...listed.slice(0, 1)], listed });
+      observations.push({ at: now(), own: answer.seq, newest: [...newest, ...listed.slice(0, 1)], listed });
       if (listed.length < 40) list.more();
     });
   },
 
-  summary: ({ looks }) =>
-    `live: ${looks.length} commands, ${looks.filter(({ newest }) => newest.length === 3).length} with all watches, up to ${Math.max(0, ...looks.map(({ listed }) => listed.length))} rows`,
+  summary: ({ observations }) =>
+    `live: ${observations.length} commands, ${observations.filter(({ newest }) => newest.length === 3).length} with all watches, up to ${Math.max(0, ...observations.map(({ listed }) => listed.length))} rows`,
 
   checks: {
     "own writes are shown": {
-      find: ({ looks }) => wrong(looks, ({ own, newest }) => newest.some((seq) => seq < own || seq !== newest[0])),
-      corrupt: ({ looks }) => looks[0]!.newest.push(3),
+      find: ({ observations }) =>
+        wrong(observations, ({ own, newest }) => newest.some((seq) => seq < own || seq !== newest[0])),
+      corrupt: ({ observations }) => observations[0]!.newest.push(3),
     },
     "a live list has no gap or repetition": {
-      find: ({ looks }) => wrong(looks, ({ listed }) => listed.some((seq, at) => seq !== listed[0]! - at)),
-      corrupt: ({ looks }) => looks[0]!.listed.push(1),
+      find: ({ observations }) =>
+        wrong(observations, ({ listed }) => listed.some((seq, at) => seq !== listed[0]! - at)),
+      corrupt: ({ observations }) => observations[0]!.listed.push(1),
     },
   },
 
-  example: (_, { looks }) => void looks.push({ at: 0, own: 1, newest: [2, 2], listed: [2, 1] }),
+  example: (_, { observations }) => void observations.push({ at: 0, own: 1, newest: [2, 2], listed: [2, 1] }),
 };
 
-function wrong(looks: readonly Look[], isWrong: (look: Look) => boolean) {
-  return looks.filter(isWrong).map((look) => finding(look.at, "", look));
+function wrong(observations: readonly Observation[], isWrong: (observation: Observation) => boolean) {
+  return observations.filter(isWrong).map((observation) => finding(observation.at, "", observation));
 }

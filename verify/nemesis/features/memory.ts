@@ -16,7 +16,7 @@ export const memory: Feature<Seen> = {
   async start(world, { samples }) {
     if (!world.profile.isSoak) return;
     const start = now();
-    for (const server of world.arena.servers)
+    for (const server of world.testbed.servers)
       server.onMemory = world.gauge(`server ${server.name}`, () => server.order({ type: "tellMemory" }));
     world.caller(0, async () => {
       for (const [name, { ask, answers }] of world.gauges) {

@@ -1,9 +1,10 @@
 /** Queries and watches, by hawser's client and over HTTP at each server. They read the end of the journal, and accounts. */
-import { local, tokenOf } from "../arena.ts";
+
 import type { Feature } from "../feature.ts";
 import type { Seen as Answer } from "../generated/new/messages.ts";
 import { type Finding, finding, now } from "../history.ts";
 import type { Server } from "../server.ts";
+import { local, tokenOf } from "../testbed.ts";
 import { failureOf, meansTryAgain, type World } from "../world.ts";
 import { BUSY, WHOLE_SUMS } from "./accounts.ts";
 
@@ -49,7 +50,7 @@ export const reads: Feature<Seen> = {
       const got = reader(world, seen, "client", true);
       for await (const answer of client.watch({ type: "Sum" })) got(answer);
     });
-    for (const server of world.arena.servers) {
+    for (const server of world.testbed.servers) {
       for (const type of ["Head", "Sum"]) {
         world.caller(300, async () => {
           const got = reader(world, seen, server.name, false);
@@ -68,7 +69,7 @@ export const reads: Feature<Seen> = {
     seen.finalSeq = world.newestSeq;
     const haveCaughtUp = () => Object.values(seen.watched).every((seq) => seq >= seen.finalSeq);
     // The check names the watchers that stay behind.
-    await world.arena.until("watchers have caught up", haveCaughtUp).catch(() => {});
+    await world.testbed.until("watchers have caught up", haveCaughtUp).catch(() => {});
   },
 
   summary: ({ reads }) =>

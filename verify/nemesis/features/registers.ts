@@ -42,7 +42,7 @@ export const registers: Feature<Seen> = {
     const caller = new RegisterCaller(world, operations);
     for (const [number, client] of clients.entries())
       for (const _ of [1, 2]) world.caller(120, () => caller.call(client, number));
-    for (const server of world.arena.servers) {
+    for (const server of world.testbed.servers) {
       world.caller(100, async () => {
         const [invoke, key, epoch] = [now(), anyKey(world), world.history.restores.length];
         // The time limit is short, so that a paused server finds new reads when it goes on.

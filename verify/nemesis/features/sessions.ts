@@ -11,7 +11,7 @@ import { epochAt, type Finding, finding, groupBy, now } from "../history.ts";
 import type { MemoryUse } from "../memory-use.ts";
 import type { World } from "../world.ts";
 
-export interface VisitorSettings {
+export interface ChurnSettings {
   readonly members: Readonly<Record<string, string>>;
   readonly seed: number;
   /** The number of sessions at a time. */
@@ -21,8 +21,8 @@ export interface VisitorSettings {
   readonly patienceMs: number;
 }
 
-export type VisitorOrder = { readonly type: "stop" | "tellMemory" };
-export type VisitorMessage =
+export type ChurnCommand = { readonly type: "stop" | "tellMemory" };
+export type ChurnMessage =
   | ({ readonly type: "act" } & Act)
   | { readonly type: "closes"; readonly sessionId: string }
   | { readonly type: "hung" }
@@ -52,17 +52,17 @@ interface Seen {
   readonly hungCalls: Finding[];
   /** The reason with which a session may end besides `Expired`, by its id. */
   readonly reasons: Record<string, string>;
-  /** The sessions that the service still has when all visitors have gone. */
+  /** The sessions that the service still has when all churning clients have gone. */
   readonly remaining: string[];
 }
 
 const LEASE_MS = 10_000;
-const processes = new WeakMap<Seen, NemesisChild<VisitorMessage, VisitorOrder>[]>();
+const processes = new WeakMap<Seen, NemesisChild<ChurnMessage, ChurnCommand>[]>();
 
 export const sessions: Feature<Seen> = {
   handlers: {
     sessionCreated({ sessionId, capabilities }, { tables }) {
-      if ("visitor" in capabilities) tables.tallies.put({ sessionId, count: 0, notices: 0 });
+      if ("churn" in capabilities) tables.tallies.put({ sessionId, count: 0, notices: 0 });
     },
     sessionEnded({ sessionId }, reason, context) {
       if (context.tables.tallies.delete(sessionId)) record(context, `${reason} ${sessionId}`, 0);
@@ -91,10 +91,10 @@ export const sessions: Feature<Seen> = {
 
   async start(world, seen) {
     // Events hit only the first process, so the memory of the second can be judged.
-    const children = (world.profile.isSoak ? [0, 1] : [0]).map((number) => startVisitors(world, seen, number));
+    const children = (world.profile.isSoak ? [0, 1] : [0]).map((number) => startChurn(world, seen, number));
     processes.set(seen, children);
     world.atEnd(async () => children.map((child) => child.signal("SIGKILL")));
-    world.caller(3_000, async () => sendStranger(world));
+    world.caller(3_000, async () => sendGarbage(world));
   },
 
   events: (seen) => [
@@ -106,7 +106,7 @@ export const sessions: Feature<Seen> = {
       async run({ world }) {
         const children = processes.get(seen)!;
         children[0]!.signal("SIGKILL");
-        children[0] = startVisitors(world, seen, 0);
+        children[0] = startChurn(world, seen, 0);
       },
     },
     {
@@ -122,15 +122,15 @@ export const sessions: Feature<Seen> = {
     },
   ],
 
-  async settle({ arena }, seen) {
+  async settle({ testbed }, seen) {
     const running = new Set(processes.get(seen));
     for (const child of running) void child.exited.then(() => running.delete(child));
-    await arena.until("the visitors have gone", () => {
+    await testbed.until("the churning clients have gone", () => {
       for (const child of running) child.order({ type: "stop" });
       return running.size === 0;
     });
-    const left = () => arena.list<{ sessionId: string }>("/api/rows.jsonl?table=tallies");
-    await arena.until("their sessions have ended", async () => (await left()).length === 0).catch(() => {});
+    const left = () => testbed.list<{ sessionId: string }>("/api/rows.jsonl?table=tallies");
+    await testbed.until("their sessions have ended", async () => (await left()).length === 0).catch(() => {});
     seen.remaining.push(...(await left()).map(({ sessionId }) => sessionId));
   },
 
@@ -221,14 +221,14 @@ export const sessions: Feature<Seen> = {
   },
 };
 
-function startVisitors(world: World, seen: Seen, number: number): NemesisChild<VisitorMessage, VisitorOrder> {
-  const { arena, random, profile } = world;
+function startChurn(world: World, seen: Seen, number: number): NemesisChild<ChurnMessage, ChurnCommand> {
+  const { testbed, random, profile } = world;
   const { isSoak, patienceMs } = profile;
-  const settings = { members: arena.members(number), seed: random.below(2 ** 30), slots: isSoak ? 8 : 3, isSoak };
-  const child: NemesisChild<VisitorMessage, VisitorOrder> = new NemesisChild({
-    script: "visitors.child.ts",
-    settings: { ...settings, leaseMs: LEASE_MS, patienceMs } satisfies VisitorSettings,
-    log: `${arena.directory}/visitors.log`,
+  const settings = { members: testbed.members(number), seed: random.below(2 ** 30), slots: isSoak ? 8 : 3, isSoak };
+  const child: NemesisChild<ChurnMessage, ChurnCommand> = new NemesisChild({
+    script: "churn.child.ts",
+    settings: { ...settings, leaseMs: LEASE_MS, patienceMs } satisfies ChurnSettings,
+    log: `${testbed.directory}/churn.log`,
     received(message) {
       if (message.type === "act") seen.acts.push({ ...message, at: now() });
       else if (message.type === "closes") seen.reasons[message.sessionId] = "ClientShutdown";
@@ -237,7 +237,7 @@ function startVisitors(world: World, seen: Seen, number: number): NemesisChild<V
     },
     ended(how) {
       if (how !== "SIGKILL" && how !== "exit code 0")
-        arena.trouble(`visitors have ended with ${how}: ${child.lastWords}`);
+        testbed.trouble(`the process of churning clients has exited with ${how}: ${child.outputTail}`);
     },
   });
   const gauge = number === 0 ? undefined : world.gauge("clients", () => child.order({ type: "tellMemory" }));
@@ -245,9 +245,9 @@ function startVisitors(world: World, seen: Seen, number: number): NemesisChild<V
 }
 
 /** Sends a request id far ahead of an unanswered one, which hawser's client never does. The server must end the session. */
-async function overrunWindow({ world, arena }: EventContext, { reasons }: Seen): Promise<void> {
+async function overrunWindow({ world, testbed }: EventContext, { reasons }: Seen): Promise<void> {
   const payload = clientCodec(1).command.encode({ type: "Count", serial: 0, notices: 0, filling: new Uint8Array() });
-  const { ports } = await arena.leader();
+  const { ports } = await testbed.leader();
   let isOver = false;
   const connection = zmtp.connect(`tcp://127.0.0.1:${ports.tcp}`, {
     lost() {
@@ -256,7 +256,7 @@ async function overrunWindow({ world, arena }: EventContext, { reasons }: Seen):
     received(frame) {
       const { message } = decodeServerMessage(frame);
       isOver = message.type !== "SessionCreated";
-      if (message.type === "ClientResponse") arena.trouble("a request beyond the window was answered");
+      if (message.type === "ClientResponse") testbed.trouble("a request beyond the window was answered");
       if (message.type !== "SessionCreated") return;
       reasons[message.sessionId] = "WindowExceeded";
       const request = { requestId: 70_000, lowestPendingRequestId: 1, payload, createdAt: 0 };
@@ -264,13 +264,13 @@ async function overrunWindow({ world, arena }: EventContext, { reasons }: Seen):
     },
   });
   const nonce = BigInt(1 + world.random.below(2 ** 30));
-  connection.send(encodeClientMessage({ type: "CreateSession", capabilities: { visitor: "1" }, nonce }, 1));
-  await arena.until("the server ends a session that overruns its window", () => isOver);
+  connection.send(encodeClientMessage({ type: "CreateSession", capabilities: { churn: "1" }, nonce }, 1));
+  await testbed.until("the server ends a session that overruns its window", () => isOver);
   await connection.close();
 }
 
 /** Connects to a server, sends nothing, random bytes or half a greeting, never reads, and leaves after a while. */
-function sendStranger(world: World): void {
+function sendGarbage(world: World): void {
   const { random } = world;
   const { ports } = world.anyServer();
   const socket = connect(random.oneOf(ports.tcp, ports.http), "127.0.0.1").unref();

@@ -3,10 +3,10 @@ import { createHash } from "node:crypto";
 import { cpSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import type { Arena, CommandResult } from "../arena.ts";
 import type { EventContext } from "../events.ts";
 import type { Feature } from "../feature.ts";
 import { allCalls, finding, lostIn, now } from "../history.ts";
+import type { CommandResult, Testbed } from "../testbed.ts";
 
 interface Seen {
   /** A digest of each server's tables at the end, and again after all have loaded the store anew. */
@@ -19,10 +19,11 @@ export const stores: Feature<Seen> = {
 
   /** No restore may take back what the features have set up. */
   async start(world) {
-    const { arena } = world;
+    const { testbed } = world;
     const { index } = (await world.send({ type: "Note" })).answers[0]!;
-    const isShipped = async () => reachedIndex(await arena.insist(["restore", arena.archive, "--check"])) >= index;
-    await arena.until("the archive has the first commands", isShipped);
+    const isShipped = async () =>
+      reachedIndex(await testbed.hawserUntilOk(["restore", testbed.archive, "--check"])) >= index;
+    await testbed.until("the archive has the first commands", isShipped);
   },
 
   events: () => [
@@ -33,14 +34,14 @@ export const stores: Feature<Seen> = {
     { name: "move-store", kind: "operation", run: move },
   ],
 
-  async settle({ arena, history }, { digests }) {
-    digests.push(...(await digestsAtRest(arena)));
-    await Promise.all(arena.servers.map((server) => server.end("SIGKILL")));
-    await arena.recover();
-    digests.push(...(await digestsAtRest(arena)));
-    await arena.insist(["restore", arena.archive, "--check"]);
+  async settle({ testbed, history }, { digests }) {
+    digests.push(...(await digestsAtRest(testbed)));
+    await Promise.all(testbed.servers.map((server) => server.end("SIGKILL")));
+    await testbed.recover();
+    digests.push(...(await digestsAtRest(testbed)));
+    await testbed.hawserUntilOk(["restore", testbed.archive, "--check"]);
     // A kill or a move may leave a gap, but no damaged file.
-    const { output, errors } = await arena.hawser(["restore", arena.archive, "--verify"]);
+    const { output, errors } = await testbed.hawser(["restore", testbed.archive, "--verify"]);
     if (/^damaged/m.test(output) || !output.includes("The newest state is"))
       history.troubles.push(finding(now(), output + errors));
   },
@@ -77,11 +78,11 @@ export const stores: Feature<Seen> = {
 
 /** Deletes the store, and restores the newest state of the archive. */
 async function restore(context: EventContext, signal: "SIGKILL" | "SIGTERM", isDamaged = false): Promise<void> {
-  const { world, arena } = context;
+  const { world, testbed } = context;
   const { history } = world;
-  const stopMs = await stopAll(arena, signal);
-  const repair = isDamaged ? damageNewestSnapshot(arena.archive) : undefined;
-  const index = reachedIndex(await arena.restore(arena.archive));
+  const stopMs = await stopAll(testbed, signal);
+  const repair = isDamaged ? damageNewestSnapshot(testbed.archive) : undefined;
+  const index = reachedIndex(await testbed.restore(testbed.archive));
   repair?.();
   const kept = allCalls(history).filter(({ answers }) =>
     answers.some((one) => one.index <= index && !lostIn(history, one)),
@@ -91,7 +92,7 @@ async function restore(context: EventContext, signal: "SIGKILL" | "SIGTERM", isD
   history.restores.push({ at: now(), index, isComplete: signal === "SIGTERM" && stopMs < 5_000, keptUntil });
   while ((history.journal.at(-1)?.index ?? 0) > index) history.journal.pop();
   world.newestSeq = 0;
-  await startAll(arena);
+  await startAll(testbed);
 }
 
 /** Does nothing unless an older snapshot can stand in. Returns the function that repairs the file. */
@@ -106,44 +107,44 @@ function damageNewestSnapshot(archive: string): (() => void) | undefined {
 }
 
 /** Puts a copy in the place of the directory. Its first start skips ids, and sessions go on. */
-async function copyDirectory({ arena }: EventContext): Promise<void> {
-  const server = await arena.leader();
+async function copyDirectory({ testbed }: EventContext): Promise<void> {
+  const server = await testbed.leader();
   await server.end("SIGKILL");
-  const [data, copy] = [arena.diskOf(server), `${arena.diskOf(server)}.copy`];
+  const [data, copy] = [testbed.diskOf(server), `${testbed.diskOf(server)}.copy`];
   cpSync(data, copy, { recursive: true, filter: (path) => !path.endsWith(".sock") });
-  arena.wipe(server);
+  testbed.wipe(server);
   renameSync(copy, data);
-  await arena.recover();
+  await testbed.recover();
 }
 
 /** A move loses nothing, and sessions go on. */
-async function move({ arena }: EventContext): Promise<void> {
-  const file = join(arena.directory, "final.backup");
-  await arena.insist(["backup", arena.urls, "--final", "--out", file]);
-  await stopAll(arena, "SIGTERM");
-  await arena.restore(file, "--move");
-  await startAll(arena);
+async function move({ testbed }: EventContext): Promise<void> {
+  const file = join(testbed.directory, "final.backup");
+  await testbed.hawserUntilOk(["backup", testbed.urls, "--final", "--out", file]);
+  await stopAll(testbed, "SIGTERM");
+  await testbed.restore(file, "--move");
+  await startAll(testbed);
 }
 
 /** Returns how long the leader took to stop. */
-async function stopAll(arena: Arena, signal: "SIGKILL" | "SIGTERM"): Promise<number> {
-  const leader = (await arena.findLeader())?.server;
-  if (signal === "SIGTERM") await Promise.all(arena.servers.map((server) => server !== leader && server.end(signal)));
+async function stopAll(testbed: Testbed, signal: "SIGKILL" | "SIGTERM"): Promise<number> {
+  const leader = (await testbed.findLeader())?.server;
+  if (signal === "SIGTERM") await Promise.all(testbed.servers.map((server) => server !== leader && server.end(signal)));
   const from = now();
-  await Promise.all(arena.servers.map((server) => server.end(signal)));
+  await Promise.all(testbed.servers.map((server) => server.end(signal)));
   const stopMs = now() - from;
   // No answer of the old store may arrive after the restore.
   await delay(200);
-  for (const link of arena.servers.flatMap(({ inbound }) => inbound)) link.cut();
+  for (const link of testbed.servers.flatMap(({ inbound }) => inbound)) link.cut();
   return stopMs;
 }
 
-async function startAll(arena: Arena): Promise<void> {
+async function startAll(testbed: Testbed): Promise<void> {
   // The archive may end before the last rollback.
-  for (const server of arena.servers) server.release = "new";
+  for (const server of testbed.servers) server.release = "new";
   // The first server may be the only one that has the snapshot.
-  await arena.recover(arena.servers.slice(0, 1));
-  await arena.recover();
+  await testbed.recover(testbed.servers.slice(0, 1));
+  await testbed.recover();
 }
 
 function reachedIndex({ output }: CommandResult): number {
@@ -153,23 +154,23 @@ function reachedIndex({ output }: CommandResult): number {
 }
 
 /** A follower may be some entries behind, so this asks again while the digests differ. */
-async function digestsAtRest(arena: Arena): Promise<readonly string[]> {
-  const tables = ["accounts", "totals", "registers", "tickets", (await arena.version()) === 1 ? "memos" : "notes"];
+async function digestsAtRest(testbed: Testbed): Promise<readonly string[]> {
+  const tables = ["accounts", "totals", "registers", "tickets", (await testbed.version()) === 1 ? "memos" : "notes"];
   let digests: string[] = [];
   const agree = async () => {
-    const asked = arena.servers.map(async (server) => {
+    const asked = testbed.servers.map(async (server) => {
       const hash = createHash("sha256");
       // One after the other, because a server refuses more than `adminStreamsMax` lists at once.
       for (const table of tables) {
-        const ask = () => arena.ask(server, `/api/rows.jsonl?table=${table}`);
-        hash.update(JSON.stringify(await arena.until(`${server.name} lists ${table}`, ask)));
+        const ask = () => testbed.ask(server, `/api/rows.jsonl?table=${table}`);
+        hash.update(JSON.stringify(await testbed.until(`${server.name} lists ${table}`, ask)));
       }
       return hash.digest("hex");
     });
     digests = await Promise.all(asked);
     return new Set(digests).size === 1;
   };
-  await arena.until("the servers agree", agree).catch((error: unknown) => {
+  await testbed.until("the servers agree", agree).catch((error: unknown) => {
     if (digests.length === 0) throw error;
   });
   return digests;

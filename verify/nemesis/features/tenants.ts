@@ -1,10 +1,10 @@
 /** One user belongs to two tenants, and sends the same commands with the same keys in both. A token's role names its tenant. */
 import { createHmac } from "node:crypto";
-import { JWT } from "../arena.ts";
 import { isRelease020 } from "../code-under-test.ts";
 import type { Feature } from "../feature.ts";
 import type { Done } from "../generated/new/messages.ts";
 import { finding, now } from "../history.ts";
+import { JWT } from "../testbed.ts";
 
 const TENANTS = ["acme", "globex"];
 

@@ -25,10 +25,10 @@ export const tickets: Feature = {
     {
       name: "import-ids",
       kind: "operation",
-      async run({ world, arena }) {
+      async run({ world, testbed }) {
         const first = (world.history.journal.at(-1)?.id ?? 0) + 1;
         const rows = Array.from({ length: IMPORTED }, (_, at) => `{"id":${first + at},"owner":"import"}\n`);
-        await arena.insist(["rows", arena.urls, "tickets", "--put", "--new"], rows.join(""));
+        await testbed.hawserUntilOk(["rows", testbed.urls, "tickets", "--put", "--new"], rows.join(""));
       },
     },
   ],

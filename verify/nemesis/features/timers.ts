@@ -51,12 +51,12 @@ export const timers: Feature = {
 
   /** The last timer must fire in an idle service, after a kill of the leader. */
   async settle(world) {
-    const { arena } = world;
+    const { testbed } = world;
     await world.send({ type: "Repeat", isOn: false });
     await world.send({ type: "Arm", afterMs: 4_000, readsAccounts: false });
-    await (await arena.leader()).end("SIGKILL");
-    await arena.recover();
-    await arena.until("all timers have fired", async () => (await arena.list("/api/timers.jsonl")).length === 0);
+    await (await testbed.leader()).end("SIGKILL");
+    await testbed.recover();
+    await testbed.until("all timers have fired", async () => (await testbed.list("/api/timers.jsonl")).length === 0);
   },
 
   summary: (_, history) =>

@@ -11,12 +11,12 @@ import type { Directory } from "./directory.ts";
 import { TENANTS, USERS } from "./directory.ts";
 import { encodeCommandMessage, encodeQueryMessage, encodeWorkResultMessage } from "./generated/codec.ts";
 import type { Act, Action, QueryMessage } from "./generated/messages.ts";
-import type { CallerTruth } from "./truth.ts";
+import type { CallerOracle } from "./oracle.ts";
 import { type Caller, isAllowed, KINDS } from "./vault.ts";
 
 /** What a client needs from `CallerWorld`, which explains each member. */
 interface ClientWorld extends World {
-  readonly truth: CallerTruth;
+  readonly oracle: CallerOracle;
   readonly directory: Directory;
   readonly hasTenants: boolean;
   readonly hasSubscriptions: boolean;
@@ -54,11 +54,11 @@ export class CallerClient extends SessionProcess {
 
   /** Whether a watch is open although its rule forbids it, or a subscription shows another verdict than its rule. */
   get hasWrongWatch(): boolean {
-    const { truth } = this.world;
-    const own = this.link && truth.callerOf(this.link);
+    const { oracle } = this.world;
+    const own = this.link && oracle.callerOf(this.link);
     return [...this.#watches].some(
       ([watchId, { query, caller = own }]) =>
-        caller !== undefined && isAllowed(caller, query, truth.rows) === (this.#isRefused.get(watchId) ?? false),
+        caller !== undefined && isAllowed(caller, query, oracle.rows) === (this.#isRefused.get(watchId) ?? false),
     );
   }
 
@@ -152,7 +152,7 @@ export class CallerClient extends SessionProcess {
 
   /** Repeats a keyed command of the same user, who may have had other claims and another door then, or makes a new one. */
   #submit(caller: Caller | undefined, callerContext: string | undefined): void {
-    const { random, truth, keyed } = this.world;
+    const { random, oracle, keyed } = this.world;
     const earlier = keyed.get(caller?.user ?? this.identity.user ?? "") ?? [];
     const repeated = random.happens(0.3) ? random.pickIfAny(earlier) : undefined;
     const command = repeated ?? this.#drawCommand();
@@ -161,7 +161,7 @@ export class CallerClient extends SessionProcess {
     this.world.note(() => `${this.name} submits ${JSON.stringify({ ...command, hasKey, caller })}`);
     const extras = { idempotencyKey: hasKey ? `k${command.serial}` : undefined, caller: callerContext };
     this.#call("submit", encodeCommandMessage(command, 1), extras, (call) =>
-      this.#open.set(call, { command, since: truth.changeCount, caller }),
+      this.#open.set(call, { command, since: oracle.changeCount, caller }),
     );
   }
 
@@ -253,8 +253,8 @@ export class CallerClient extends SessionProcess {
   #send({ message, version }: ClientEffect & { type: "send" }): void {
     const isCall = !("nonce" in message) && message.type !== "CloseSession";
     if (isCall && this.link !== undefined) {
-      this.#connectedAs = this.world.truth.callerOf(this.link);
-      this.world.truth.sent(this.core, this.link);
+      this.#connectedAs = this.world.oracle.callerOf(this.link);
+      this.world.oracle.sent(this.core, this.link);
     }
     this.link?.sendUp(encodeClientMessage(message, version));
   }
@@ -266,9 +266,9 @@ export class CallerClient extends SessionProcess {
     this.#open.delete(call);
     this.world.count(`callers: command ${effect.type === "resolve" ? "answered" : `ended with ${effect.error.code}`}`);
     if (effect.type === "resolve")
-      this.world.truth.resolved(open.command, (open.caller ?? this.#connectedAs) as Caller);
+      this.world.oracle.resolved(open.command, (open.caller ?? this.#connectedAs) as Caller);
     else if (effect.error instanceof RequestError)
-      this.world.truth.rejected(open.command, call.requestId, open.since, effect.error);
+      this.world.oracle.rejected(open.command, call.requestId, open.since, effect.error);
   }
 }
 

@@ -12,7 +12,7 @@ import type { Link } from "../network.ts";
 import { check } from "../violation.ts";
 import type { World } from "../world.ts";
 import type { Directory } from "./directory.ts";
-import type { CallerTruth } from "./truth.ts";
+import type { CallerOracle } from "./oracle.ts";
 import { KINDS } from "./vault.ts";
 
 /** The real gate of the vault. */
@@ -22,7 +22,7 @@ export function gateOf(guard: Guard | undefined): Gate {
 }
 
 interface EndpointWorld extends World {
-  readonly truth: CallerTruth;
+  readonly oracle: CallerOracle;
   readonly directory: Directory;
 }
 
@@ -56,23 +56,23 @@ export class Endpoint implements MemberEndpoint {
   }
 
   connected(link: Link): ReturnType<MemberEndpoint["connected"]> {
-    const { directory, truth } = this.#world;
+    const { directory, oracle } = this.#world;
     // Each connection has its own identity, under which its proof is kept.
     const client = { ...link.client.identity };
     const { user } = client;
     if (user === undefined) {
-      truth.connected(link, undefined);
+      oracle.connected(link, undefined);
       return { client };
     }
     const claims = directory.claimsOf(user);
     if (claims === undefined || directory.isAway) return undefined;
-    truth.connected(link, { user, claims });
+    oracle.connected(link, { user, claims });
     proofs.set(client, { claims, source: undefined, again: () => this.#lookUp(user) });
     return { client, derived: this.#gated.connected(link.id, client) };
   }
 
   heard(link: Link, message: ClientMessage): void {
-    this.#world.truth.heard(link, message);
+    this.#world.oracle.heard(link, message);
   }
 
   decide(link: Link, request: AuthorizationRequest): Decision {
@@ -87,11 +87,11 @@ export class Endpoint implements MemberEndpoint {
 
   applied(changes: EntryChanges | undefined): void {
     const { links, memberId, replicated } = this.#member;
-    const { truth } = this.#world;
+    const { oracle } = this.#world;
     this.#stays.applied(changes);
     for (const link of links.values()) {
-      const user = this.#admitted.has(link) ? truth.callerOf(link)?.user : undefined;
-      const isSuspended = user !== undefined && truth.states[replicated.appliedIndex]?.suspensions.has(user);
+      const user = this.#admitted.has(link) ? oracle.callerOf(link)?.user : undefined;
+      const isSuspended = user !== undefined && oracle.states[replicated.appliedIndex]?.suspensions.has(user);
       check(isSuspended !== true, "access ends", () => `${user} is suspended, and stays connected to ${memberId}`);
     }
   }
@@ -111,9 +111,9 @@ export class Endpoint implements MemberEndpoint {
 
   /** The member's own timer counts, so the time in which it stands still does not. */
   #countSeconds(): void {
-    const { directory, truth } = this.#world;
+    const { directory, oracle } = this.#world;
     for (const link of this.#member.links.values()) {
-      const caller = truth.callerOf(link);
+      const caller = oracle.callerOf(link);
       if (caller === undefined || directory.isAway || directory.isPresent(caller)) continue;
       const edition = directory.editions.get(caller.user) ?? 0;
       const before = this.#outdated.get(link);

@@ -9,7 +9,7 @@ import { CallerClient } from "./client.ts";
 import { Directory, USERS } from "./directory.ts";
 import { Endpoint, gateOf } from "./endpoint.ts";
 import type { Act } from "./generated/messages.ts";
-import { CallerTruth } from "./truth.ts";
+import { CallerOracle } from "./oracle.ts";
 import { type Caller, vault } from "./vault.ts";
 
 /** A world about a service with rules, whose users gain and lose access while they call, watch and work. */
@@ -20,11 +20,11 @@ export class CallerWorld extends World {
   readonly hasTenants: boolean;
   /** Whether the watches of users go on after a refusal. */
   readonly hasSubscriptions: boolean;
-  readonly truth: CallerTruth;
+  readonly oracle: CallerOracle;
   /** The commands that each user has sent with a key. */
   readonly keyed: ReadonlyMap<string, Act[]> = new Map(USERS.map((user) => [user, []]));
   /** Members compare the digests of their outcomes by themselves. */
-  readonly checks: MemberChecks = { said: (...said) => this.truth.said(...said), applied() {}, loaded() {} };
+  readonly checks: MemberChecks = { said: (...said) => this.oracle.said(...said), applied() {}, loaded() {} };
   readonly #gate: Gate;
 
   constructor(seed: number, trace?: (line: string) => void) {
@@ -33,8 +33,8 @@ export class CallerWorld extends World {
     super(random, drawCallerProfile(random, hasTenants), trace);
     this.hasTenants = hasTenants;
     this.hasSubscriptions = hasTenants && seed % 2 === 1;
-    this.truth = new CallerTruth(this, this.hasTenants);
-    this.#gate = gateOf(this.truth.replicated.guard);
+    this.oracle = new CallerOracle(this, this.hasTenants);
+    this.#gate = gateOf(this.oracle.replicated.guard);
     this.consensus.begin([
       ...(hasTenants ? [{ type: "Format", format: 3 } as const] : []),
       { type: "Version", version: 1 },
@@ -55,7 +55,7 @@ export class CallerWorld extends World {
       { address: undefined, publicKey: undefined, user: caller.user },
       caller.claims,
     ).caller;
-    this.truth.callerContexts.set(callerContext, caller);
+    this.oracle.callerContexts.set(callerContext, caller);
     return callerContext;
   }
 

@@ -90,7 +90,7 @@ export class DecisionChecks {
   }
 
   committed({ service = [] }: AppliedEntry): void {
-    const { replicated } = this.#world.truth;
+    const { replicated } = this.#world.oracle;
     if (service.some(({ type }) => type === "Format")) this.#world.count(`jobs: format ${replicated.service.format}`);
     for (const { workId, begun } of replicated.work.jobs()) {
       if (replicated.service.format > 2 && begun === 0 && !replicated.work.mayHaveRun(workId))

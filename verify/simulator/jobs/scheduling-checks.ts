@@ -24,7 +24,7 @@ export function priorityOfJob({ slot }: { readonly slot: number }): number {
 
 /** Checks priorities and limits, as docs/services/jobs.md describes them. */
 export class SchedulingChecks {
-  readonly #truth: ReplicatedState;
+  readonly #oracle: ReplicatedState;
   readonly #scheduling: Scheduling;
   readonly #world: World;
   /** When each attempt of the type `Job` began, by the time of entries. */
@@ -32,8 +32,8 @@ export class SchedulingChecks {
   /** By epoch and worker: what it has got while the other type waited, newest last. */
   readonly #choices = new Map<string, ("Job" | "Chore" | "neither")[]>();
 
-  constructor(truth: ReplicatedState, scheduling: Scheduling, world: World) {
-    this.#truth = truth;
+  constructor(oracle: ReplicatedState, scheduling: Scheduling, world: World) {
+    this.#oracle = oracle;
     this.#scheduling = scheduling;
     this.#world = world;
   }
@@ -41,7 +41,7 @@ export class SchedulingChecks {
   /** Limits hold in the log, whichever leaders have written it. */
   committed({ proposedAt }: AppliedEntry, effects: readonly StateEffect[]): void {
     const { concurrency = Number.POSITIVE_INFINITY, attemptsPerSecond } = this.#scheduling;
-    const { running = 0 } = this.#truth.figures.work.get("Job") ?? {};
+    const { running = 0 } = this.#oracle.figures.work.get("Job") ?? {};
     check(running <= concurrency, "job limits", () => `${running} attempts run at once`);
     for (const effect of effects) {
       if (effect.type !== "assigned" || effect.attempt.capability !== "Job" || attemptsPerSecond === undefined)

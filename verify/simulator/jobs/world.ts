@@ -23,14 +23,14 @@ export class JobWorld extends ServiceWorld {
   constructor(seed: number, trace?: (line: string) => void) {
     const changesFormat = seed % 3 === 0;
     super(seed ^ JOBS, trace, (random) => drawJobProfile(random, changesFormat));
-    const { random, truth } = this;
+    const { random, oracle } = this;
     this.#scheduling = !changesFormat
       ? { concurrency: random.oneOf(undefined, 1, 3), attemptsPerSecond: random.oneOf(undefined, undefined, 2, 60) }
       : undefined;
     const decisions = this.#decisions;
-    const scheduling = this.#scheduling && new SchedulingChecks(truth.replicated, this.#scheduling, this);
+    const scheduling = this.#scheduling && new SchedulingChecks(oracle.replicated, this.#scheduling, this);
     const { said } = this.checks;
-    this.requests = new JobRequests(random, () => truth.present.lastWorkId);
+    this.requests = new JobRequests(random, () => oracle.present.lastWorkId);
     this.checks = {
       ...this.checks,
       said(member, link, message) {
@@ -43,7 +43,7 @@ export class JobWorld extends ServiceWorld {
         scheduling?.appends(member, entry);
       },
     };
-    truth.onEntry = (entry, effects) => {
+    oracle.onEntry = (entry, effects) => {
       decisions.committed(entry);
       scheduling?.committed(entry, effects);
     };
@@ -73,10 +73,10 @@ export class JobWorld extends ServiceWorld {
   }
 
   #changeFormat(): void {
-    const { consensus, random, truth } = this;
+    const { consensus, random, oracle } = this;
     if (this.isCalm) return;
     this.after(random.around(1_000), () => this.#changeFormat());
-    const logFormat = truth.replicated.service.format === 3 ? 2 : 3;
+    const logFormat = oracle.replicated.service.format === 3 ? 2 : 3;
     if (consensus.leader?.isUp)
       consensus.leader.call({ type: "upgrade", version: undefined, logFormat, timeoutMs: 5_000, acceptsLoss: false });
   }

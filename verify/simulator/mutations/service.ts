@@ -167,7 +167,7 @@ const ofWork: readonly Mutation[] = [
   },
 ];
 
-const ofChances: readonly Mutation[] = [
+const ofFairAttempts: readonly Mutation[] = [
   {
     name: "no-grace-after-election",
     doc: "a new leader ends overdue attempts before their workers can report",
@@ -324,7 +324,7 @@ const ofGroups: readonly Mutation[] = [
 
 /** Planted bugs in tables, timers, work, idempotency keys and watches. */
 export const serviceMutations: readonly Mutation[] = [
-  ...[ofTables, ofTimers, ofWork, ofChances, ofKeys, ofWatches]
+  ...[ofTables, ofTimers, ofWork, ofFairAttempts, ofKeys, ofWatches]
     .flat()
     .map((bug) => ({ ...bug, world: "service" }) as const),
   ...ofGroups.map((bug) => ({ ...bug, world: "groups" }) as const),

@@ -25,7 +25,7 @@ export interface LedgerCommand {
 }
 
 /** What the calls of one entry have done, as the application saw it. */
-export interface Doings {
+export interface EntryEffects {
   /** Everything that a digest must cover, as texts. */
   readonly outcomes: string[];
   /** The server requests that must be stored, as recipient and payload. */
@@ -44,7 +44,7 @@ export class Ledger implements StateMachine {
   state: LedgerState = { total: 0, lastId: 0, lastWorkId: 0, workIds: [] };
   readonly #code: Code;
   #facts!: Facts;
-  #doings!: Doings;
+  #entryEffects!: EntryEffects;
   #lastContext: ApplyContext | undefined;
 
   constructor(code: Code) {
@@ -53,16 +53,16 @@ export class Ledger implements StateMachine {
   }
 
   /** Begins an entry. The result is filled while the entry is applied. */
-  begin(facts: Facts): Doings {
+  begin(facts: Facts): EntryEffects {
     this.#facts = facts;
-    this.#doings = { outcomes: [], sends: [], violation: undefined };
-    return this.#doings;
+    this.#entryEffects = { outcomes: [], sends: [], violation: undefined };
+    return this.#entryEffects;
   }
 
   apply(payload: Uint8Array, context: CommandContext): Uint8Array {
     const command: LedgerCommand = JSON.parse(Buffer.from(payload).toString());
     const flaw = command.number % 3 === 0 ? this.#code.flaw : undefined;
-    const { outcomes, sends } = this.#doings;
+    const { outcomes, sends } = this.#entryEffects;
     this.#called(context);
     const before = { state: this.state, outcomes: outcomes.length, sends: sends.length };
     for (const step of command.steps) this.#noting(() => this.#do(step, command, flaw, context));
@@ -130,7 +130,7 @@ export class Ledger implements StateMachine {
     flaw: Flaw | undefined,
     context: CommandContext,
   ): void {
-    const { outcomes, sends } = this.#doings;
+    const { outcomes, sends } = this.#entryEffects;
     if (step === "send") {
       const recipient = flaw === "recipient" ? context.session.sessionId : command.recipient;
       const text = `news ${command.number}${flaw === "payload" ? "!" : ""}`;
@@ -156,7 +156,7 @@ export class Ledger implements StateMachine {
     const floor = Math.max(this.state.lastWorkId, this.#facts.lost.lastWorkId);
     check(workId > floor, "unique ids", () => `new work has the id ${workId}, after ${floor}`);
     this.state = { ...this.state, lastWorkId: workId, workIds: [...this.state.workIds, workId] };
-    this.#doings.outcomes.push(`work ${text}`);
+    this.#entryEffects.outcomes.push(`work ${text}`);
   }
 
   /** The replicated state would take a violation for a refusal. */
@@ -164,7 +164,8 @@ export class Ledger implements StateMachine {
     try {
       act();
     } catch (error) {
-      this.#doings.violation ??= error instanceof Violation ? error : new Violation("no fault of ours", String(error));
+      this.#entryEffects.violation ??=
+        error instanceof Violation ? error : new Violation("no fault of ours", String(error));
     }
   }
 }

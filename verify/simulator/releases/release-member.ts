@@ -13,7 +13,7 @@ import { type AppliedEntry, ReplicatedState } from "../../../runtime/protocol/re
 import type { Session } from "../../../runtime/protocol/replicated/session.ts";
 import { MemberShell, type Settle } from "../member-shell.ts";
 import { check } from "../violation.ts";
-import { type Code, type Doings, Ledger } from "./ledger.ts";
+import { type Code, type EntryEffects, Ledger } from "./ledger.ts";
 import {
   type Facts,
   firstDifference,
@@ -25,7 +25,7 @@ import {
 } from "./store.ts";
 
 /** What a member needs of its world. */
-export interface Surroundings {
+export interface ReleaseMemberWorld {
   readonly store: Store;
   readonly limits: ReplicatedLimits;
   readonly memberIds: readonly string[];
@@ -57,7 +57,7 @@ export class ReleaseMember {
   facts: Facts = noFacts;
   /** The state that the last call `backup` has copied. */
   copy: Snapshot | undefined;
-  readonly #world: Surroundings;
+  readonly #world: ReleaseMemberWorld;
   /** The requests that the engine has not performed yet. */
   readonly #requests: (() => void)[] = [];
   readonly #shell: MemberShell;
@@ -72,7 +72,7 @@ export class ReleaseMember {
 
   /** Starts from a snapshot, or from nothing. */
   constructor(
-    world: Surroundings,
+    world: ReleaseMemberWorld,
     memberId: string,
     code: Code,
     from: Snapshot | undefined,
@@ -281,7 +281,7 @@ export class ReleaseMember {
         session,
         lastId: session.lastServerRequestId,
       })),
-      doings: this.ledger.begin(stored.facts),
+      entryEffects: this.ledger.begin(stored.facts),
       divergedBefore: this.core.divergedIndex,
     };
     let isIdle = false;
@@ -296,17 +296,20 @@ export class ReleaseMember {
   #checkEntry(entry: AppliedEntry, stored: StoredEntry, effects: readonly MemberEffect[], before: BeforeEntry): void {
     const { replicated, core } = this;
     const { facts } = stored;
-    const { sessions, doings, divergedBefore } = before;
+    const { sessions, entryEffects, divergedBefore } = before;
     this.#hasAccepted ||= effects.some(
       (effect) => effect.type === "report" && effect.report.type === "divergenceAccepted",
     );
     this.#isRefusing = replicated.appliedIndex < entry.index;
     this.#checkGuard(entry.index, stored, divergedBefore);
-    if (doings.violation !== undefined) throw doings.violation;
+    if (entryEffects.violation !== undefined) throw entryEffects.violation;
     if (!this.#isRefusing) {
       this.facts = facts;
-      if (doings.outcomes.length > 0) {
-        this.outcomes = [...this.outcomes, { index: entry.index, text: doings.outcomes.join(), format: facts.format }];
+      if (entryEffects.outcomes.length > 0) {
+        this.outcomes = [
+          ...this.outcomes,
+          { index: entry.index, text: entryEffects.outcomes.join(), format: facts.format },
+        ];
       }
       for (const { session, lastId } of sessions) {
         const added = session.outbox.filter(({ requestId }) => requestId > lastId);
@@ -315,7 +318,7 @@ export class ReleaseMember {
         const isAcknowledged = entry.records.some(
           (record) => record.type === "AckServerRequest" && record.sessionId === sessionId && record.requestId > lastId,
         );
-        if (!isAcknowledged) this.#checkSends(entry.index, sessionId, added, doings);
+        if (!isAcknowledged) this.#checkSends(entry.index, sessionId, added, entryEffects);
       }
       if (entry.service?.some(({ type }) => type === "EndSessions") === true) {
         check(replicated.sessions.size === 0, "sessions end", () => `${this.memberId} has sessions after their end`);
@@ -356,7 +359,12 @@ export class ReleaseMember {
     this.#world.note(told);
   }
 
-  #checkSends(index: number, sessionId: string, added: readonly { payload: Uint8Array }[], { sends }: Doings): void {
+  #checkSends(
+    index: number,
+    sessionId: string,
+    added: readonly { payload: Uint8Array }[],
+    { sends }: EntryEffects,
+  ): void {
     const stored = added
       .map(({ payload }) => Buffer.from(payload).toString())
       .filter((text) => text.startsWith("news"));
@@ -394,7 +402,7 @@ export class ReleaseMember {
 
 interface BeforeEntry {
   readonly sessions: readonly { readonly session: Session; readonly lastId: number }[];
-  readonly doings: Doings;
+  readonly entryEffects: EntryEffects;
   readonly divergedBefore: number | undefined;
 }
 

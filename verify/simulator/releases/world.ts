@@ -7,18 +7,18 @@ import { restoredHead } from "../../../runtime/server/backup/restored-head.ts";
 import type { Random } from "../../shared/random.ts";
 import { check } from "../violation.ts";
 import { type Code, flaws, type LedgerCommand, WORKER } from "./ledger.ts";
-import { ReleaseMember, type Surroundings } from "./release-member.ts";
+import { ReleaseMember, type ReleaseMemberWorld } from "./release-member.ts";
 import { type Snapshot, Store } from "./store.ts";
 
 /** Where a world's events go. */
-export type Observer = Pick<Surroundings, "count" | "note">;
+export type Observer = Pick<ReleaseMemberWorld, "count" | "note">;
 
 /**
  * The life of a service over many releases: deployments of right and wrong code, upgrades and their way back, crashes,
  * backups, restores and moves. It has no clients. Each step is one action of a leader, a member or the operator,
  * who keeps none of the manual's rules. Then the operator deploys right code, and the service must come back.
  */
-export class ReleaseWorld implements Surroundings {
+export class ReleaseWorld implements ReleaseMemberWorld {
   store: Store = new Store();
   readonly limits: ReplicatedLimits;
   readonly count: Observer["count"];

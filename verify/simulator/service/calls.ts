@@ -2,7 +2,7 @@ import type { Call } from "../../../runtime/protocol/client/call.ts";
 import type { RequestError, SessionError } from "../../../runtime/protocol/shared/errors.ts";
 import { check } from "../violation.ts";
 import type { QueryMessage } from "./generated/messages.ts";
-import type { ServiceTruth } from "./truth.ts";
+import type { ServiceOracle } from "./oracle.ts";
 import { answerAt } from "./watcher.ts";
 
 /** A command or a query that waits for its answer. */
@@ -15,11 +15,11 @@ export interface OpenCall {
 
 /** Checks what callers are told against the log. */
 export class CallChecks {
-  readonly #truth: ServiceTruth;
+  readonly #oracle: ServiceOracle;
   readonly #notApplied: OpenCall[] = [];
 
-  constructor(truth: ServiceTruth) {
-    this.#truth = truth;
+  constructor(oracle: ServiceOracle) {
+    this.#oracle = oracle;
   }
 
   resolved(open: OpenCall, bytes: Uint8Array, firstIndex: number | undefined): void {
@@ -29,8 +29,8 @@ export class CallChecks {
       return;
     }
     const { message, owner, indexMin } = open.query;
-    let index = this.#truth.replicated.appliedIndex;
-    while (index >= indexMin && answerAt(this.#truth, index, message, owner) !== result) index -= 1;
+    let index = this.#oracle.replicated.appliedIndex;
+    while (index >= indexMin && answerAt(this.#oracle, index, message, owner) !== result) index -= 1;
     check(index >= indexMin, "linearizable", () => `no state since entry ${indexMin} gives "${owner}" ${result}`);
   }
 
@@ -47,7 +47,7 @@ export class CallChecks {
   atRest(): void {
     for (const { call, sessionIds } of this.#notApplied) {
       for (const sessionId of sessionIds) {
-        const answer = this.#truth.sessions.get(sessionId)?.answers.get(call.requestId) ?? {};
+        const answer = this.#oracle.sessions.get(sessionId)?.answers.get(call.requestId) ?? {};
         check(
           !("result" in answer),
           "honest outcome",
@@ -58,9 +58,9 @@ export class CallChecks {
   }
 
   #answered({ call, sessionIds }: OpenCall, answer: object): void {
-    const right = this.#truth.sessions.get([...sessionIds].at(-1) ?? "")?.answers.get(call.requestId);
-    const promise = call.extras?.idempotencyKey === undefined ? "honest outcome" : "idempotency";
-    check(JSON.stringify(answer) === JSON.stringify(right), promise, () => {
+    const right = this.#oracle.sessions.get([...sessionIds].at(-1) ?? "")?.answers.get(call.requestId);
+    const guarantee = call.extras?.idempotencyKey === undefined ? "honest outcome" : "idempotency";
+    check(JSON.stringify(answer) === JSON.stringify(right), guarantee, () => {
       return `call ${call.callId} ends with ${JSON.stringify(answer)}, and the log says ${JSON.stringify(right)}`;
     });
   }

@@ -22,8 +22,8 @@ import {
   encodeWorkResultMessage,
 } from "./generated/codec.ts";
 import type { Change } from "./generated/messages.ts";
+import type { ServiceOracle } from "./oracle.ts";
 import type { Requests } from "./requests.ts";
-import type { ServiceTruth } from "./truth.ts";
 import { GroupChecks } from "./watch-group.ts";
 import { Watcher } from "./watcher.ts";
 
@@ -33,7 +33,7 @@ export type Role = "caller" | "worker" | "gateway";
 /** What a client needs from `ServiceWorld`, which explains each member. */
 interface ClientWorld extends World {
   readonly clients: readonly ServiceClient[];
-  readonly truth: ServiceTruth;
+  readonly oracle: ServiceOracle;
   readonly calls: CallChecks;
   readonly requests: Requests;
   readonly workersSaveSessions?: boolean;
@@ -178,7 +178,7 @@ export class ServiceClient extends SessionProcess {
     const { caller, owner } = this.#drawAsker();
     const query = this.world.requests.query();
     const watchId = this.world.newId();
-    this.watchers.set(watchId, new Watcher(this.world.truth, `watch ${watchId} of ${this.name}`, query, owner));
+    this.watchers.set(watchId, new Watcher(this.world.oracle, `watch ${watchId} of ${this.name}`, query, owner));
     const isSubscription = this.#group !== undefined;
     this.step({ type: "watch", watchId, payload: encodeQueryMessage(query, 1), caller, isSubscription });
     if (!isSubscription) this.#read(watchId);

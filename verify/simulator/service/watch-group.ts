@@ -2,12 +2,12 @@ import type { ServerMessage } from "../../../generated/protocol/messages.ts";
 import type { ClientEffect, ClientEvent } from "../../../runtime/protocol/client/client-events.ts";
 import { check } from "../violation.ts";
 import type { World } from "../world.ts";
-import type { ServiceTruth } from "./truth.ts";
+import type { ServiceOracle } from "./oracle.ts";
 import type { Watcher } from "./watcher.ts";
 
 /** Checks what the application of a client with `consistentWatches` sees after each step. */
 export class GroupChecks {
-  readonly #world: World & { readonly truth: ServiceTruth };
+  readonly #world: World & { readonly oracle: ServiceOracle };
   readonly #name: string;
   readonly #watchers: ReadonlyMap<number, Watcher>;
   /** The entry of each command's answer, by its request id. */
@@ -17,7 +17,7 @@ export class GroupChecks {
   /** The watches may show no earlier entry. */
   #indexMin = 0;
 
-  constructor(world: World & { readonly truth: ServiceTruth }, name: string, watchers: ReadonlyMap<number, Watcher>) {
+  constructor(world: World & { readonly oracle: ServiceOracle }, name: string, watchers: ReadonlyMap<number, Watcher>) {
     this.#world = world;
     this.#name = name;
     this.#watchers = watchers;
@@ -46,7 +46,7 @@ export class GroupChecks {
       (one) => one.hasAnswer && this.#staleCauses.get(one) !== "postponed",
     );
     if (shown.length === 0) return;
-    const { appliedIndex } = this.#world.truth.replicated;
+    const { appliedIndex } = this.#world.oracle.replicated;
     let index = this.#indexMin;
     while (index <= appliedIndex && !shown.every((one) => one.shows(index))) index += 1;
     check(index <= appliedIndex, "consistent watches", () => {

@@ -2,13 +2,13 @@ import type { ClientMessage, WatchAnswer } from "../../../generated/protocol/mes
 import { check } from "../violation.ts";
 import { encodeQueryResultMessage } from "./generated/codec.ts";
 import type { QueryMessage } from "./generated/messages.ts";
-import type { ServiceTruth } from "./truth.ts";
+import type { ServiceOracle } from "./oracle.ts";
 
 /** One watch of a client, as its reader and its connection see it. */
 export class Watcher {
   /** Whether the reader waits for an answer. */
   isWaiting = false;
-  readonly #truth: ServiceTruth;
+  readonly #oracle: ServiceOracle;
   readonly #name: string;
   readonly #query: QueryMessage;
   readonly #owner: string;
@@ -18,8 +18,8 @@ export class Watcher {
   #arrived: string | undefined;
   #yielded: string | undefined;
 
-  constructor(truth: ServiceTruth, name: string, query: QueryMessage, owner: string) {
-    this.#truth = truth;
+  constructor(oracle: ServiceOracle, name: string, query: QueryMessage, owner: string) {
+    this.#oracle = oracle;
     this.#name = `${name} (${JSON.stringify(query)} of "${owner}")`;
     this.#query = query;
     this.#owner = owner;
@@ -31,7 +31,7 @@ export class Watcher {
 
   /** Whether the reader has the answer that a query would give now. */
   get isUpToDate(): boolean {
-    return this.shows(this.#truth.replicated.appliedIndex);
+    return this.shows(this.#oracle.replicated.appliedIndex);
   }
 
   get hasAnswer(): boolean {
@@ -40,12 +40,12 @@ export class Watcher {
 
   /** Whether the reader has the answer as of this entry. */
   shows(index: number): boolean {
-    return this.#yielded === answerAt(this.#truth, index, this.#query, this.#owner);
+    return this.#yielded === answerAt(this.#oracle, index, this.#query, this.#owner);
   }
 
   sent(message: ClientMessage & { type: "Watch" | "WatchCredit" }): void {
     this.#credit = message.credit + (message.type === "Watch" ? 0 : this.#credit);
-    if (message.type === "Watch") this.#indexMin = this.#truth.replicated.appliedIndex;
+    if (message.type === "Watch") this.#indexMin = this.#oracle.replicated.appliedIndex;
   }
 
   arrived({ result, logIndex }: WatchAnswer): void {
@@ -56,7 +56,7 @@ export class Watcher {
     });
     this.#indexMin = logIndex;
     this.#arrived = Buffer.from(result).toString("hex");
-    const right = answerAt(this.#truth, logIndex, this.#query, this.#owner);
+    const right = answerAt(this.#oracle, logIndex, this.#query, this.#owner);
     check(this.#arrived === right, "watch answers", () => {
       return `${this.#name} gets ${this.#arrived} as of entry ${logIndex}, and the log says ${right}`;
     });
@@ -77,7 +77,7 @@ export class Watcher {
 }
 
 /** The right answer after an entry, in hex. */
-export function answerAt(truth: ServiceTruth, index: number, query: QueryMessage, owner: string): string | undefined {
-  const answer = truth.states[index]?.answer(query, owner);
+export function answerAt(oracle: ServiceOracle, index: number, query: QueryMessage, owner: string): string | undefined {
+  const answer = oracle.states[index]?.answer(query, owner);
   return answer && Buffer.from(encodeQueryResultMessage(answer, 1)).toString("hex");
 }

@@ -10,18 +10,18 @@ import { type Role, ServiceClient } from "./client.ts";
 import { Depot, stateOf } from "./depot.ts";
 import { decodeRowMessage } from "./generated/codec.ts";
 import { handlers, SLOTS } from "./handlers.ts";
+import { ServiceOracle } from "./oracle.ts";
 import { drawServiceProfile } from "./profile.ts";
 import { Requests } from "./requests.ts";
-import { ServiceTruth } from "./truth.ts";
 
 /** A world about a service with tables, timers, work, idempotency keys, gateways and watches. */
 export class ServiceWorld extends World {
   readonly clients: ServiceClient[] = [];
-  readonly truth: ServiceTruth = new ServiceTruth(this);
-  readonly calls: CallChecks = new CallChecks(this.truth);
-  requests: Requests = new Requests(this.random, () => this.truth.present.lastWorkId);
+  readonly oracle: ServiceOracle = new ServiceOracle(this);
+  readonly calls: CallChecks = new CallChecks(this.oracle);
+  requests: Requests = new Requests(this.random, () => this.oracle.present.lastWorkId);
   checks: MemberChecks = {
-    said: (_member, _link, message) => this.truth.chances.said(message),
+    said: (_member, _link, message) => this.oracle.fairAttempts.said(message),
     applied: (member, index) => this.#agrees(member, index),
     loaded: (member, index) => this.#agrees(member, index),
   };
@@ -82,7 +82,7 @@ export class ServiceWorld extends World {
   /** Asks for version 2 until it is in force. */
   #upgrade(): void {
     const { consensus, profile } = this;
-    if (this.isCalm || this.truth.replicated.service.version === 2) return;
+    if (this.isCalm || this.oracle.replicated.service.version === 2) return;
     this.after(this.random.around(200), () => this.#upgrade());
     if (consensus.committedIndex < (profile.version2From ?? Number.POSITIVE_INFINITY) || !consensus.leader?.isUp)
       return;
@@ -95,14 +95,15 @@ export class ServiceWorld extends World {
 
   /** In the end only a new leader's alarm can fire the last timer, and only watches can show its change. */
   protected async comeToRest(): Promise<void> {
-    const { truth, clients, members } = this;
+    const { oracle, clients, members } = this;
     const isIdle = () =>
-      truth.replicated.sessions.size === clients.length &&
-      clients.every((client) => client.isSettled && truth.isLiving(client.sessionId ?? "")) &&
+      oracle.replicated.sessions.size === clients.length &&
+      clients.every((client) => client.isSettled && oracle.isLiving(client.sessionId ?? "")) &&
       members.every(({ isSettled }) => isSettled);
     const left = () =>
-      `${truth.present.jobs.size} jobs, ${truth.present.timers.size} timers and ${truth.replicated.sessions.size} sessions are left`;
-    const isDone = () => truth.replicated.nextDeadlineUnixMs === undefined && truth.present.jobs.size === 0 && isIdle();
+      `${oracle.present.jobs.size} jobs, ${oracle.present.timers.size} timers and ${oracle.replicated.sessions.size} sessions are left`;
+    const isDone = () =>
+      oracle.replicated.nextDeadlineUnixMs === undefined && oracle.present.jobs.size === 0 && isIdle();
     await this.runUntil(isDone, undefined, left);
     await this.#watchesCatchUp();
     const steps = [{ type: "SetTimer", slot: this.random.below(SLOTS), afterMs: LAST_TIMER_MS }] as const;
@@ -133,7 +134,7 @@ export class ServiceWorld extends World {
   }
 
   #agrees({ memberId, application, replicated }: MemberProcess, index: number): void {
-    const [own, right] = [stateOf(application, replicated), this.truth.memberStates[index]];
+    const [own, right] = [stateOf(application, replicated), this.oracle.memberStates[index]];
     check(
       own === right,
       "members agree",
@@ -142,8 +143,8 @@ export class ServiceWorld extends World {
   }
 
   #checkRowVersions(): void {
-    const { version } = this.truth.replicated.service;
-    for (const chunk of this.truth.depot.view()) {
+    const { version } = this.oracle.replicated.service;
+    for (const chunk of this.oracle.depot.view()) {
       const { message } = decodeTablesMessage(chunk);
       const isRewritten =
         message.type === "Rows" && message.rows.every((row) => decodeRowMessage(row).version === version);

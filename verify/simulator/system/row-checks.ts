@@ -16,7 +16,7 @@ export class RowChecks {
   /** The items that the present migration has yet to pass. Theirs is its last pass. */
   #unpassed = new Set<number>();
   /** The items that an operator has changed during a migration, so that the pass may get them or not. */
-  readonly #mended = new Set<number>();
+  readonly #changedByOperator = new Set<number>();
   /** The items from before the present migration. */
   #before = "";
   #isUndoing = false;
@@ -30,7 +30,7 @@ export class RowChecks {
     this.#checkPassed();
     this.#before = listOf(this.#items.values());
     this.#unpassed = new Set(this.#items.keys());
-    this.#mended.clear();
+    this.#changedByOperator.clear();
   }
 
   follow(note: Noted): void {
@@ -58,7 +58,7 @@ export class RowChecks {
       if (item === undefined) this.#items.delete(id);
       else check(put(this.#items, item), "unique rows", () => `an order puts the duplicate ${textOf(item)}`);
       this.#unpassed.delete(id);
-      this.#mended.add(id);
+      this.#changedByOperator.add(id);
     }
     check(count === changed, "orders", () => `an order changes ${count} rows, and says ${changed}`);
   }
@@ -90,7 +90,11 @@ export class RowChecks {
     if (isUndo) setOrDelete(this.#items, id, after);
     // Only the pass writes a count above 0.
     if (isUndo || after === undefined || after.passes === 0) return;
-    check(this.#unpassed.delete(id) || this.#mended.delete(id), "migrations", () => `item ${id} is passed twice`);
+    check(
+      this.#unpassed.delete(id) || this.#changedByOperator.delete(id),
+      "migrations",
+      () => `item ${id} is passed twice`,
+    );
     this.#items.set(id, after);
   }
 
@@ -107,7 +111,7 @@ export class RowChecks {
   #checkPassed(): void {
     this.#checkUndone();
     check(this.#unpassed.size === 0, "migrations", () => `no pass has got the items [${[...this.#unpassed]}]`);
-    this.#mended.clear();
+    this.#changedByOperator.clear();
   }
 }
 

@@ -11,7 +11,7 @@ import {
 import { TestMember } from "../../../runtime/testing/test-member.ts";
 import type { Observer } from "../releases/world.ts";
 import { check } from "../violation.ts";
-import { OrderChecks } from "./admin-checks.ts";
+import { EventOrderChecks } from "./event-order-checks.ts";
 import type { Receipt } from "./generated/messages.ts";
 import { JobChecks } from "./job-checks.ts";
 import type { Noted } from "./notes.ts";
@@ -30,7 +30,7 @@ export class Witness {
   readonly #timers = new TimerChecks();
   readonly #jobs = new JobChecks();
   readonly #rows = new RowChecks();
-  readonly #order = new OrderChecks();
+  readonly #order = new EventOrderChecks();
   readonly #sessions = new Set<string>();
 
   constructor(plan: Plan, limits: ReplicatedLimits, observer: Observer) {

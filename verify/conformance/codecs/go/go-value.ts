@@ -154,22 +154,22 @@ export function interfaceTypes(model: Model): ReadonlySet<string> {
   const types = new Set<string>();
   const { all } = model;
   const { names, typeOf } = spellingOf(model);
-  const look = (step: Step, family: Family | undefined): void => {
+  const visit = (step: Step, family: Family | undefined): void => {
     if (step.kind === "sequence") {
       if (step.type !== undefined) types.add(`*${names.type(step.type.typeName)}`);
-      for (const part of step.parts) look(part.step, family);
+      for (const part of step.parts) visit(part.step, family);
     }
-    if (step.kind === "list") look(step.item, family);
-    if (step.kind === "optional" || step.kind === "scope" || step.kind === "lacking") look(step.step, family);
+    if (step.kind === "list") visit(step.item, family);
+    if (step.kind === "optional" || step.kind === "scope" || step.kind === "lacking") visit(step.step, family);
     if (step.kind !== "choice") return;
     if (step.keepsUnknown) types.add("*UnknownCase");
     const steps = [...step.cases.map((one) => one.step), ...(step.otherwise === undefined ? [] : [step.otherwise])];
     for (const one of steps) {
       if (step.by.kind === "part") types.add(typeOf(one, family));
-      look(one, family);
+      visit(one, family);
     }
   };
-  for (const family of all.families) look(family.frame, family);
-  for (const { step } of all.types) look(step, undefined);
+  for (const family of all.families) visit(family.frame, family);
+  for (const { step } of all.types) visit(step, undefined);
   return types;
 }

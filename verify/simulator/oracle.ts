@@ -35,7 +35,7 @@ export interface SessionFate {
  * The meaning of the committed log: a second implementation that is simple and forgets nothing. The real replicated state
  * is compared with it after each entry, and so are all messages to clients.
  */
-export class Truth {
+export class Oracle {
   /** All sessions, including ended ones. */
   readonly sessions: Map<string, SessionFate> = new Map();
   /** The effect of each command, by its number. */

@@ -6,7 +6,7 @@ import { sourceFlags } from "../../test/support/node-flags.ts";
 import type { EtcdCluster } from "./etcd-cluster.ts";
 import { Server, type ServerOwner, type ServerSettings } from "./server.ts";
 
-export interface ArenaOptions {
+export interface TestbedOptions {
   readonly directory: string;
   /** `undefined` for one server on LMDB. */
   readonly etcd: EtcdCluster | undefined;
@@ -39,29 +39,29 @@ export function tokenOf(user: User | "operator"): string {
 }
 
 /** The servers of a run, with the tools of their operator. */
-export class Arena implements ServerOwner, AsyncDisposable {
+export class Testbed implements ServerOwner, AsyncDisposable {
   readonly directory: string;
   readonly etcd: EtcdCluster | undefined;
   readonly servers: Server[] = [];
   readonly archive: string;
   readonly trouble: (text: string) => void;
-  readonly #options: ArenaOptions;
+  readonly #options: TestbedOptions;
   /** Each restore and each move fills a new store. */
   #store = 0;
   #hasStore = false;
 
-  static async start(options: ArenaOptions): Promise<Arena> {
-    const arena = new Arena(options);
+  static async start(options: TestbedOptions): Promise<Testbed> {
+    const testbed = new Testbed(options);
     const users = Object.keys(ROLES) as User[];
-    writeFileSync(join(arena.directory, "users"), users.map((user) => `${user} ${tokenOf(user)}\n`).join(""));
+    writeFileSync(join(testbed.directory, "users"), users.map((user) => `${user} ${tokenOf(user)}\n`).join(""));
     const claims = Object.fromEntries(users.map((user) => [`user ${user}`, { role: ROLES[user] }]));
-    writeFileSync(join(arena.directory, "claims.json"), JSON.stringify(claims));
+    writeFileSync(join(testbed.directory, "claims.json"), JSON.stringify(claims));
     for (const name of options.etcd === undefined ? ["node-1"] : ["a", "b", "c"])
-      arena.servers.push(await Server.create(name, options.etcd?.clientPorts ?? [], arena));
-    return arena;
+      testbed.servers.push(await Server.create(name, options.etcd?.clientPorts ?? [], testbed));
+    return testbed;
   }
 
-  private constructor(options: ArenaOptions) {
+  private constructor(options: TestbedOptions) {
     this.#options = options;
     this.directory = options.directory;
     this.etcd = options.etcd;
@@ -140,7 +140,7 @@ export class Arena implements ServerOwner, AsyncDisposable {
   }
 
   /** Repeats the command until it succeeds, as an operator does after a change of leader. */
-  insist(args: readonly string[], input?: string): Promise<CommandResult> {
+  hawserUntilOk(args: readonly string[], input?: string): Promise<CommandResult> {
     return this.until(`hawser ${args[0]} succeeds, see operator.log`, async () => {
       const result = await this.hawser(args, input);
       return result.isOk && result;
@@ -161,7 +161,7 @@ export class Arena implements ServerOwner, AsyncDisposable {
       "snapshots-address": first["SNAPSHOTS_ADDRESS"],
     };
     const place = Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value]));
-    return this.insist(["restore", source, ...place, ...flags]);
+    return this.hawserUntilOk(["restore", source, ...place, ...flags]);
   }
 
   /** Deletes all that a server has on its disk. */

@@ -1,21 +1,21 @@
-/** Clients that come and go, and use their sessions up to the limits and beyond: `visitors.child.ts SETTINGS`. */
+/** Clients that come and go, and use their sessions up to the limits and beyond: `churn.child.ts SETTINGS`. */
 import { setTimeout as delay } from "node:timers/promises";
 import { type CallOptions, connect, limits } from "hawser/client";
 import { Random } from "../shared/random.ts";
-import type { VisitorMessage, VisitorOrder, VisitorSettings } from "./features/sessions.ts";
+import type { ChurnCommand, ChurnMessage, ChurnSettings } from "./features/sessions.ts";
 import { clientCodec } from "./generated/new/codec.ts";
 import { now } from "./history.ts";
 import { memoryUse } from "./memory-use.ts";
 import { failureOf, type WorldClient } from "./world.ts";
 
-const { members, seed, slots, isSoak, leaseMs, patienceMs }: VisitorSettings = JSON.parse(process.argv[2] ?? "");
+const { members, seed, slots, isSoak, leaseMs, patienceMs }: ChurnSettings = JSON.parse(process.argv[2] ?? "");
 const random = new Random(seed);
 /** The age of each open call, in seconds in which this process has run. */
 const openCalls = new Set<{ seconds: number }>();
 let isStopped = false;
 
 /** One session. Its tally counts its commands, so every answer can be checked. */
-class Visit {
+class ChurnSession {
   client!: WorldClient;
   isOver = false;
   isReading = true;
@@ -38,7 +38,7 @@ class Visit {
     this.client = await connect({
       members,
       codec: clientCodec(1),
-      capabilities: { visitor: 1 },
+      capabilities: { churn: 1 },
       sessionTimeoutMs: leaseMs,
       connectTimeoutMs: patienceMs,
       session: this.#token,
@@ -123,69 +123,69 @@ class Visit {
 interface Act {
   /** Its frequency in a normal run, and in the soak profile. */
   readonly weights: readonly [number, number];
-  run(visit: Visit): Promise<unknown>;
+  run(churn: ChurnSession): Promise<unknown>;
 }
 
 const acts: Readonly<Record<string, Act>> = {
   idle: { weights: [30, 90], run: () => delay(random.wholeBetween(500, 4_000)) },
-  few: { weights: [10, 90], run: (visit) => several(5, () => visit.count(random.below(200))) },
-  burst: { weights: [1, 36], run: (visit) => several(isSoak ? 1_000 : 100, () => visit.count(32)) },
-  notices: { weights: [6, 36], run: (visit) => visit.count(0, random.wholeBetween(1, isSoak ? 300 : 20)) },
-  long: { weights: [0, 3], run: (visit) => visit.count(random.wholeBetween(50_000, limits.payloadBytesMax - 64)) },
-  oversize: { weights: [1, 6], run: (visit) => visit.count(limits.payloadBytesMax, 0, {}, "ERR_PAYLOAD_TOO_LARGE") },
-  throwing: { weights: [2, 18], run: (visit) => visit.count(0, THROWING_NOTICES, {}, "ERR_INVALID_REQUEST") },
+  few: { weights: [10, 90], run: (churn) => several(5, () => churn.count(random.below(200))) },
+  burst: { weights: [1, 36], run: (churn) => several(isSoak ? 1_000 : 100, () => churn.count(32)) },
+  notices: { weights: [6, 36], run: (churn) => churn.count(0, random.wholeBetween(1, isSoak ? 300 : 20)) },
+  long: { weights: [0, 3], run: (churn) => churn.count(random.wholeBetween(50_000, limits.payloadBytesMax - 64)) },
+  oversize: { weights: [1, 6], run: (churn) => churn.count(limits.payloadBytesMax, 0, {}, "ERR_PAYLOAD_TOO_LARGE") },
+  throwing: { weights: [2, 18], run: (churn) => churn.count(0, THROWING_NOTICES, {}, "ERR_INVALID_REQUEST") },
   overfill: {
     weights: [0, 1],
-    run: (visit) =>
+    run: (churn) =>
       Promise.all(
-        Array.from({ length: limits.requestsInFlightMax + 200 }, () => visit.count(0, 0, {}, "ERR_OVERLOADED")),
+        Array.from({ length: limits.requestsInFlightMax + 200 }, () => churn.count(0, 0, {}, "ERR_OVERLOADED")),
       ),
   },
   flood: {
     weights: [0, 1],
-    async run(visit) {
+    async run(churn) {
       const calls: Promise<void>[] = [];
-      while (calls.length < limits.requestsInFlightMax + 2_000 && !visit.isOver) {
-        await watched(visit.client.capacity());
-        calls.push(visit.count());
+      while (calls.length < limits.requestsInFlightMax + 2_000 && !churn.isOver) {
+        await watched(churn.client.capacity());
+        calls.push(churn.count());
       }
       await Promise.all(calls);
     },
   },
   impatience: {
     weights: [4, 24],
-    run: (visit) =>
+    run: (churn) =>
       several(isSoak ? 60 : 5, () => {
         const ms = random.wholeBetween(1, 40);
         const options = random.oneIn(2) ? { timeoutMs: ms } : { signal: AbortSignal.timeout(ms) };
-        return visit.count(random.below(2_000), 0, options, "ERR_ABORTED");
+        return churn.count(random.below(2_000), 0, options, "ERR_ABORTED");
       }),
   },
   slowReader: {
     weights: [0, 9],
-    async run(visit) {
-      visit.isReading = false;
-      await visit.count(0, limits.serverRequestsBufferedMax + random.below(1_000));
+    async run(churn) {
+      churn.isReading = false;
+      await churn.count(0, limits.serverRequestsBufferedMax + random.below(1_000));
       await delay(random.wholeBetween(500, 5_000));
-      visit.isReading = true;
+      churn.isReading = true;
     },
   },
   /** Leaves with calls under way, mostly for less than the lease. */
   leave: {
     weights: [4, 24],
-    async run(visit) {
-      const calls = several(5, () => visit.count(100, 0, {}, "ERR_DISCONNECTED"));
+    async run(churn) {
+      const calls = several(5, () => churn.count(100, 0, {}, "ERR_DISCONNECTED"));
       await delay(random.below(10));
-      await visit.client.disconnect();
+      await churn.client.disconnect();
       await Promise.all([calls, delay(random.below(random.oneIn(4) ? 2 * leaseMs : leaseMs / 4))]);
-      await watched(visit.client.connect());
+      await watched(churn.client.connect());
     },
   },
   restart: {
     weights: [3, 12],
-    async run(visit) {
-      const calls = several(5, () => visit.count(100, 0, {}, "ERR_CLOSED"));
-      await Promise.all([calls, visit.connect()]);
+    async run(churn) {
+      const calls = several(5, () => churn.count(100, 0, {}, "ERR_CLOSED"));
+      await Promise.all([calls, churn.connect()]);
     },
   },
 };
@@ -195,15 +195,15 @@ const weighted = Object.entries(acts).flatMap((entry) =>
 );
 
 async function live(): Promise<void> {
-  const visit = new Visit();
-  await visit.connect();
-  for (let left = random.wholeBetween(1, 30); left > 0 && !visit.isOver && !isStopped; left--) {
+  const churn = new ChurnSession();
+  await churn.connect();
+  for (let left = random.wholeBetween(1, 30); left > 0 && !churn.isOver && !isStopped; left--) {
     const [name, act] = random.pick(weighted);
-    await act.run(visit).catch((error) => visit.failed(error));
-    await visit.report(name);
+    await act.run(churn).catch((error) => churn.failed(error));
+    await churn.report(name);
   }
-  await tell({ type: "closes", sessionId: visit.client.sessionId });
-  await visit.client.close();
+  await tell({ type: "closes", sessionId: churn.client.sessionId });
+  await churn.client.close();
 }
 
 function several(countMax: number, call: () => Promise<void>): Promise<unknown> {
@@ -216,7 +216,7 @@ function watched<Result>(call: Promise<Result>): Promise<Result> {
   return call.finally(() => openCalls.delete(age));
 }
 
-function tell(message: VisitorMessage): Promise<unknown> {
+function tell(message: ChurnMessage): Promise<unknown> {
   return new Promise((resolve) => process.send?.(message, resolve));
 }
 
@@ -227,7 +227,7 @@ setInterval(() => {
   for (const call of openCalls)
     if (++call.seconds === Math.ceil((limits.requestTimeoutMs + patienceMs / 4) / 1_000)) void tell({ type: "hung" });
 }, 1_000);
-process.on("message", (order: VisitorOrder) => {
+process.on("message", (order: ChurnCommand) => {
   if (order.type === "stop") isStopped = true;
   else void tell({ type: "memory", ...memoryUse() });
 });

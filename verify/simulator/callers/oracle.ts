@@ -5,7 +5,7 @@ import { ReplicatedState } from "../../../runtime/protocol/replicated/replicated
 import type { RequestError } from "../../../runtime/protocol/shared/errors.ts";
 import type { MemberProcess } from "../member-process.ts";
 import type { Link } from "../network.ts";
-import type { SessionTruth } from "../simulation.ts";
+import type { SessionOracle } from "../simulation.ts";
 import { check } from "../violation.ts";
 import type { World } from "../world.ts";
 import { decodeCommandMessage, decodeQueryMessage, decodeQueryResultMessage } from "./generated/codec.ts";
@@ -24,9 +24,9 @@ interface Heard {
  * Knows who has really sent each request, from the tokens of connections and the word of gateways. It holds the log and all that
  * members say against the rules on plain values.
  */
-export class CallerTruth implements SessionTruth {
+export class CallerOracle implements SessionOracle {
   /** No client asks for a timeout of its own. */
-  readonly sessions: SessionTruth["sessions"] = new Map();
+  readonly sessions: SessionOracle["sessions"] = new Map();
   readonly replicated: ReplicatedState;
   /** The rows after each entry. The first are those of an empty log. */
   readonly states: Rows[] = [{ boxes: new Map(), locks: new Set(), suspensions: new Set() }];

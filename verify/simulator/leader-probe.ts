@@ -5,7 +5,7 @@ import type { ClientIdentity } from "../../runtime/protocol/server/client-identi
 import type { ClientWorld, ConnectionEnd, Link } from "./network.ts";
 
 /** A client's second connection, over which it asks a member who leads. */
-export class Question implements ConnectionEnd {
+export class LeaderProbe implements ConnectionEnd {
   readonly name: string;
   readonly versionMax: ProtocolVersion;
   readonly identity: ClientIdentity;

@@ -5,12 +5,12 @@ import {
   ReplicatedState,
   type StateEffect,
 } from "../../../runtime/protocol/replicated/replicated-state.ts";
-import type { SessionTruth } from "../simulation.ts";
+import type { SessionOracle } from "../simulation.ts";
 import { check } from "../violation.ts";
 import type { World } from "../world.ts";
 import { Attempts } from "./attempts.ts";
-import { Chances } from "./chances.ts";
 import { Depot, stateOf } from "./depot.ts";
+import { FairAttemptChecks } from "./fair-attempt-checks.ts";
 import { decodeCommandMessage, encodeResultMessage } from "./generated/codec.ts";
 import { SLOTS } from "./handlers.ts";
 import { type Actions, PlainState } from "./plain-state.ts";
@@ -43,7 +43,7 @@ interface Entry {
  * says which handlers had to be called, runs them on plain maps, and compares. It leaves only the choice of workers to the
  * real state, whose attempts `Attempts` checks.
  */
-export class ServiceTruth implements SessionTruth {
+export class ServiceOracle implements SessionOracle {
   readonly sessions: Map<string, SessionFate> = new Map();
   /** The state after each entry. The first one is the initial state. */
   readonly states: PlainState[] = [new PlainState()];
@@ -51,7 +51,7 @@ export class ServiceTruth implements SessionTruth {
   readonly memberStates: string[] = [""];
   readonly depot: Depot;
   readonly replicated: ReplicatedState;
-  readonly chances: Chances;
+  readonly fairAttempts: FairAttemptChecks;
   /** For further checks of each entry. */
   onEntry: ((entry: AppliedEntry, effects: readonly StateEffect[]) => void) | undefined;
   readonly #world: World;
@@ -65,7 +65,7 @@ export class ServiceTruth implements SessionTruth {
     this.#world = world;
     this.depot = new Depot(recording(this.#calls));
     this.replicated = new ReplicatedState(this.depot.machine);
-    this.chances = new Chances(this.replicated, world);
+    this.fairAttempts = new FairAttemptChecks(this.replicated, world);
     this.#attempts = new Attempts(this.replicated, world);
   }
 
@@ -92,7 +92,7 @@ export class ServiceTruth implements SessionTruth {
     check(this.#calls.length === 0, "handlers obeyed", () => `entry ${index} calls a handler without a reason`);
     const changesFormat = logged.service?.some(({ type }) => type === "Format") === true;
     if (passesDeadlines || changesFormat) this.#attempts.committed(logged, effects, this.#state.jobs);
-    this.chances.committed(logged, effects);
+    this.fairAttempts.committed(logged, effects);
     this.onEntry?.(logged, effects);
     this.#compare(index);
     this.states.push(this.#state);
@@ -189,10 +189,10 @@ export class ServiceTruth implements SessionTruth {
     return answer;
   }
 
-  #apply(sessionId: string, owner: string, promise: "handlers obeyed" | "idempotency" = "handlers obeyed"): Answer {
+  #apply(sessionId: string, owner: string, guarantee: "handlers obeyed" | "idempotency" = "handlers obeyed"): Answer {
     this.#endWork();
     const call = this.#calls[0];
-    check(call?.type === "command" && call.sessionId === sessionId && call.owner === owner, promise, () => {
+    check(call?.type === "command" && call.sessionId === sessionId && call.owner === owner, guarantee, () => {
       return `a new command of "${owner}" in ${sessionId} does not reach its handler with this owner`;
     });
     const before = this.#state;

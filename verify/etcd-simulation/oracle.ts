@@ -38,7 +38,7 @@ interface BarrierRecord {
 /**
  * The real history of one store's log, recorded in the store itself. All statements of members are compared with it.
  */
-export class Truth {
+export class Oracle {
   readonly #keys: StoreKeys;
   /** The entries by index, from 1. Entries that were deleted after a snapshot remain here. */
   readonly #log: Entry[] = [];

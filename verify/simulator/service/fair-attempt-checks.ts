@@ -21,7 +21,7 @@ interface Begun {
 }
 
 /** Checks that an attempt without a report counts only if it had a chance, in format 2. `DecisionChecks` does so in format 3. */
-export class Chances {
+export class FairAttemptChecks {
   readonly #replicated: ReplicatedState;
   readonly #world: World;
   readonly #begun = new Map<number, Begun>();

@@ -3,7 +3,7 @@ import { check } from "../violation.ts";
 import type { Noted } from "./notes.ts";
 
 /** The timers and jobs that wait for a migration: they run in their order, and before the tables open. */
-export class OrderChecks {
+export class EventOrderChecks {
   /** The entry, counted by this class, after which each was first listed as waiting. */
   #since = new Map<string, number>();
   #entries = 0;

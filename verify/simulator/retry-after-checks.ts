@@ -4,7 +4,7 @@ import { describe } from "./describe.ts";
 import { check } from "./violation.ts";
 
 /** Checks that a client respects a server's waiting times: it must not repeat a refused request earlier. */
-export class Patience {
+export class RetryAfterChecks {
   readonly #name: string;
   #noHandshakeBeforeMs = 0;
   readonly #noRequestBeforeMs = new Map<string, number>();
