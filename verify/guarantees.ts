@@ -116,7 +116,7 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
   },
   "A job in an ordered queue": {
     nemesis: ["jobs of a line run in order", "combined jobs have each part once, in order"],
-    simulator: ["lines"],
+    simulator: ["ordered queues"],
   },
   "A granted extension holds": { nemesis: ["an extension holds"] },
   "With system tables, a timer": { simulator: ["events kept"] },
@@ -128,7 +128,7 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
   },
   "A refusal names the limit": {
     nemesis: ["a refusal names its limit"],
-    simulator: ["rates", "patience", "quiescence"],
+    simulator: ["rates", "retry delay", "quiescence"],
   },
   "An error in your own functions": { nemesis: ["an error of a handler reaches its caller", "no process fails"] },
   "Only an error in `restore`": { nemesis: ["no process fails"] },
@@ -158,7 +158,7 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
   "A refusal is compared": { simulator: ["divergence found", "equal outcomes pass"] },
   "Only a service's change of version": {
     nemesis: ["the dry run passes a healthy change"],
-    simulator: ["tried first"],
+    simulator: ["dry run first"],
   },
   "Nothing checks that": notAGuarantee,
   "A restore loses": { nemesis: [kept, "the archive has all after a clean stop"] },

@@ -61,7 +61,7 @@ export class Leases {
       this.#attach(link, message.sessionId);
     } else if (message.type === "SessionContinued") {
       const { asked } = link;
-      check(asked?.nonce === message.nonce, "no fault of ours", () => "a session is continued that nobody asked for");
+      check(asked?.nonce === message.nonce, "no internal error", () => "a session is continued that nobody asked for");
       this.#continued(asked.sessionId);
       this.#attach(link, asked.sessionId);
     } else if (message.type === "SessionClosed") {

@@ -568,7 +568,7 @@ export class MemberProcess extends SimulatedProcess {
     if (report.type === "rateLimited") this.world.count(`over ${report.rate}`);
     if (report.type === "notOwner" || report.type === "authorizationFailed") this.world.count(report.type);
     const problem = report.type === "protocolViolation" ? report.problem : undefined;
-    check(problem === undefined, "no fault of ours", () => {
+    check(problem === undefined, "no internal error", () => {
       return `${this.memberId} complains of what a client of ours sent: ${problem}`;
     });
   }

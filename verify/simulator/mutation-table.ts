@@ -48,7 +48,7 @@ function mutationTable(findings: readonly Finding[]): string {
   const rows = findings.map(
     ({ name, doc, seeds, guarantee }) => `| \`${name}\` | ${doc} | ${seeds ?? "not found"} | ${guarantee ?? ""} |`,
   );
-  return ["| Bug | What is wrong | Worlds | Broken promise |", "| --- | --- | ---: | --- |", ...rows].join("\n");
+  return ["| Bug | What is wrong | Worlds | Broken guarantee |", "| --- | --- | ---: | --- |", ...rows].join("\n");
 }
 
 /** Writes the table between the marks in verify/README.md. */

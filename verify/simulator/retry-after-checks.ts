@@ -38,7 +38,7 @@ export class RetryAfterChecks {
   /** The client connects. Requests were refused on the previous connection. */
   dials(now: number): void {
     const earlyMs = this.#noHandshakeBeforeMs - now;
-    check(earlyMs <= ROUNDING_MS, "patience", () => `${this.#name} comes back ${earlyMs} ms before it should`);
+    check(earlyMs <= ROUNDING_MS, "retry delay", () => `${this.#name} comes back ${earlyMs} ms before it should`);
     this.#noRequestBeforeMs.clear();
   }
 
@@ -47,7 +47,7 @@ export class RetryAfterChecks {
       for (const item of message.items) this.sends(item, now);
     } else if (message.type === "ClientRequest" || message.type === "Query") {
       const earlyMs = (this.#noRequestBeforeMs.get(nameOf(message)) ?? 0) - now;
-      check(earlyMs <= ROUNDING_MS, "patience", () => {
+      check(earlyMs <= ROUNDING_MS, "retry delay", () => {
         return `${this.#name} asks again ${earlyMs} ms before it should: ${describe(message)}`;
       });
     }

@@ -133,7 +133,7 @@ async function violationOf(runAll: () => Promise<void>, trace: Trace | undefined
     return undefined;
   } catch (error) {
     // An error from a core is a violation too, because a core must never throw for an outside event.
-    return error instanceof Error ? error : new Violation("no fault of ours", String(error));
+    return error instanceof Error ? error : new Violation("no internal error", String(error));
   } finally {
     Error.stackTraceLimit = stackTraceLimit;
   }

@@ -115,7 +115,7 @@ export abstract class World extends Simulation implements MemberWorld, ClientWor
 
   dial(client: ConnectionEnd, address: string): Link | undefined {
     const member = this.members.find(({ memberId }) => address === `tcp://${memberId}`);
-    check(member !== undefined, "no fault of ours", () => `${client.name} dials ${address}, where nobody is`);
+    check(member !== undefined, "no internal error", () => `${client.name} dials ${address}, where nobody is`);
     const link = new Link(this, this.newId(), client, member);
     for (const old of this.#links) if (!old.isOpenAtClient && !old.isOpenAtServer) this.#links.delete(old);
     this.#links.add(link);

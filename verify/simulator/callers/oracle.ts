@@ -187,7 +187,7 @@ export class CallerOracle implements SessionOracle {
   /** `rows`: those of the member that answers. */
   #answered(link: Link, name: string, answer: Answer, rows: Rows): void {
     const ask = this.#links.get(link)?.asks.get(name);
-    check(ask !== undefined, "no fault of ours", () => `${link.client.name} has not asked for ${name}`);
+    check(ask !== undefined, "no internal error", () => `${link.client.name} has not asked for ${name}`);
     const { query, caller } = ask;
     const whose = `${name} (${JSON.stringify(query)}) of ${JSON.stringify(caller)}`;
     check(isAllowed(caller, query, rows), "answers by rule", () => `${whose} gets an answer`);

@@ -78,7 +78,7 @@ export class DecisionChecks {
       const status = [...(core.endpoint?.sessions(member.nowMs) ?? [])].find((each) => each.sessionId === sessionId);
       check(
         status?.connected === true,
-        "chance",
+        "fair attempt",
         () => `${memberId} gives jobs to ${sessionId}, which has no connection`,
       );
     }
@@ -121,15 +121,15 @@ export class DecisionChecks {
         report.attempt === attempt &&
         (job?.stage === "Taken" ? report.isGateway : report.sessionId === job?.holder),
     );
-    check(!isReported, "chance", () => `${memberId} ends an attempt at job ${workId}, whose report it has`);
+    check(!isReported, "fair attempt", () => `${memberId} ends an attempt at job ${workId}, whose report it has`);
     const sinceMs = begun.has(workId) ? begun.get(workId) : beganAtMs;
     check(
       sinceMs !== undefined,
-      "chance",
+      "fair attempt",
       () => `${memberId} counts an attempt at job ${workId}, which it has never sent`,
     );
     const hadMs = (nowMs - sinceMs) * (1 + profile.clockSkew) + 1;
-    check(hadMs >= Math.min(timeoutMs, limits.workGraceMaxMs), "chance", () => {
+    check(hadMs >= Math.min(timeoutMs, limits.workGraceMaxMs), "fair attempt", () => {
       return `${memberId} ends an attempt at job ${workId} after ${nowMs - sinceMs} of ${timeoutMs} ms`;
     });
   }

@@ -165,7 +165,7 @@ export class Ledger implements StateMachine {
       act();
     } catch (error) {
       this.#entryEffects.violation ??=
-        error instanceof Violation ? error : new Violation("no fault of ours", String(error));
+        error instanceof Violation ? error : new Violation("no internal error", String(error));
     }
   }
 }

@@ -231,7 +231,7 @@ export class ReleaseMember {
           const isMigration = appliedIndex > 0 && store.facts.version !== version;
           check(
             !isMigration || code.flaw !== "migration",
-            "tried first",
+            "dry run first",
             () => `${memberId} begins a version, and its migration throws`,
           );
           return { index: store.lastIndex };
@@ -349,7 +349,7 @@ export class ReleaseMember {
       check(isNamed && (this.#isRefusing || !code.isDeclared), "divergence found", told);
     }
     if (!this.#isRefusing) {
-      check(!facts.isRestoring, "restored whole", () => `${memberId} starts from a restore that has not finished`);
+      check(!facts.isRestoring, "complete restore", () => `${memberId} starts from a restore that has not finished`);
       check(facts.version <= code.version, "active version", told);
       return;
     }

@@ -328,7 +328,7 @@ export class ReleaseWorld implements ReleaseMemberWorld {
     const { records } = decodeSnapshotMessage(backup.replicated).message;
     const service = records.find((record) => record.type === "Service");
     const [start, ...head] = restoredHead({ ...backup, service }, { keepSessions, nowUnixMs: this.nowMs });
-    check(start?.type === "Start", "no fault of ours", () => "a restored snapshot has no start");
+    check(start?.type === "Start", "no internal error", () => "a restored snapshot has no start");
     const index = start.appliedIndex;
     const rest = records.filter((record) => record !== service);
     const replicated = encodeChunk([...head, ...rest], 2);

@@ -54,11 +54,11 @@ export class JobChecks {
     const job = this.#jobs.get(workId);
     const told = () => `${action} of job ${workId} says ${hasApplied}`;
     if (action === "Split") this.#split(workId, hasApplied);
-    else if (action === "Cancel") check(this.#end(workId) === hasApplied, "orders", told);
+    else if (action === "Cancel") check(this.#end(workId) === hasApplied, "admin commands", told);
     else if (job !== undefined && action === "Drop" && hasApplied)
-      check(job.mayHaveFailed && this.#end(workId), "orders", told);
-    else if (job?.awaitsCall) check(hasApplied, "orders", told);
-    else if (job === undefined && action === "Retry") check(!hasApplied, "orders", told);
+      check(job.mayHaveFailed && this.#end(workId), "admin commands", told);
+    else if (job?.awaitsCall) check(hasApplied, "admin commands", told);
+    else if (job === undefined && action === "Retry") check(!hasApplied, "admin commands", told);
   }
 
   /** `port` is given if the log has format 3. */
@@ -71,7 +71,7 @@ export class JobChecks {
       const told = () =>
         `job ${workId} is ${state} in ${line} with ${JSON.stringify(piece)}, not ${JSON.stringify(job)}`;
       const isInPlace = line === job.line && (state === "queued") !== this.#isHead(job);
-      check(isInPlace && (piece as Mail).letters.join() === job.letters.join(), "lines", told);
+      check(isInPlace && (piece as Mail).letters.join() === job.letters.join(), "ordered queues", told);
       check(!job.awaitsCall || state === "failed" || waitsForMigration === true, "events kept", told);
       const { key, parts = [] } = port?.keysOf(workId) ?? {};
       const [given, right] = [
@@ -95,7 +95,7 @@ export class JobChecks {
     const { parts, mayHaveFailed } = this.#head(workId);
     check(
       parts.length > 0 && mayHaveFailed,
-      "orders",
+      "admin commands",
       () => `job ${workId} is split, and is no combined job that has failed`,
     );
     this.#jobs.delete(workId);
@@ -104,7 +104,11 @@ export class JobChecks {
 
   #called({ type, workId, letters, isKept }: Noted & { type: "done" | "failed" }, hasSwitched: boolean): void {
     const job = this.#head(workId);
-    check(letters.join() === job.letters.join(), "lines", () => `${type} gets [${letters}] for [${job.letters}]`);
+    check(
+      letters.join() === job.letters.join(),
+      "ordered queues",
+      () => `${type} gets [${letters}] for [${job.letters}]`,
+    );
     this.#retried.clear();
     job.awaitsCall = !isKept && hasSwitched;
     if (!isKept && !hasSwitched && type === "failed") this.#end(workId);
@@ -113,7 +117,7 @@ export class JobChecks {
   #head(workId: number): Job {
     const job = this.#jobs.get(workId);
     check(job !== undefined, "events kept", () => `job ${workId} has ended, and is handled again`);
-    check(this.#isHead(job), "lines", () => `job ${workId} passes an earlier one of the line ${job.line}`);
+    check(this.#isHead(job), "ordered queues", () => `job ${workId} passes an earlier one of the line ${job.line}`);
     return job;
   }
 

@@ -60,7 +60,7 @@ export class RowChecks {
       this.#unpassed.delete(id);
       this.#changedByOperator.add(id);
     }
-    check(count === changed, "orders", () => `an order changes ${count} rows, and says ${changed}`);
+    check(count === changed, "admin commands", () => `an order changes ${count} rows, and says ${changed}`);
   }
 
   compare(inspection: Inspection, version: number, isMigrating: boolean): void {

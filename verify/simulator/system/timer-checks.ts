@@ -51,7 +51,7 @@ export class TimerChecks {
     const applies = timer !== undefined && (action === "Cancel" || timer.throws > 0);
     // A timer that waits for its zone fails without a call of its handler.
     const mayHaveFailed = timer !== undefined && timer.dueAt === undefined;
-    check(applies === hasApplied || mayHaveFailed, "orders", () => `${action} of ${name} says ${hasApplied}`);
+    check(applies === hasApplied || mayHaveFailed, "admin commands", () => `${action} of ${name} says ${hasApplied}`);
     if (timer === undefined || !hasApplied) return;
     if (action === "Retry") timer.notBefore = 0;
     else if (action === "Drop" && timer.rule !== undefined) this.#plan(key, timer.rule, timer.dueAt ?? now, now);
