@@ -15,7 +15,7 @@ export interface Access {
   readonly fails: number;
   readonly silent: number;
   readonly decideMs: number;
-  /** The rates that a consent includes. */
+  /** The rates that the hook grants to a client that it allows. */
   readonly decidedLimits: Rates | undefined;
   readonly admission: Admission | undefined;
   /** Whether the total rates allow every client its own rates. Then no client is refused because of others. */
@@ -23,7 +23,7 @@ export interface Access {
   readonly intruderEveryMs: number | undefined;
 }
 
-/** Chooses permissions with separate random numbers, so that other worlds do not change. */
+/** Draws the permissions from a separate generator, so that the other random decisions of a seed do not change. */
 export function drawAccess(random: Random, clientCount: number, frameRequestsMax = 256): Access | undefined {
   if (random.happens(0.6)) return undefined;
   const authorizes = random.happens(0.5);
@@ -130,7 +130,7 @@ export class RateWatch {
   }
 }
 
-/** The accepted amount that a steady rate would not allow yet. */
+/** A leaky bucket. Its level is the accepted amount that a steady rate would not allow yet. */
 class Meter {
   readonly #name: string;
   #level = 0;
@@ -164,5 +164,5 @@ function requestsIn(message: ClientMessage): number {
 }
 
 const ROUNDING = 1e-6;
-/** One with a key, and one without. */
+/** One intruder has a key, and the other has none. */
 const INTRUDERS = 2;

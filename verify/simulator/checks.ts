@@ -71,7 +71,7 @@ export class Checks implements MemberChecks {
     else this.#record(call, undefined);
   }
 
-  /** The caller has ended. */
+  /** Records that the process of a call's client has exited. */
   forgotten(call: OpenCall): void {
     this.#record(call, undefined);
   }

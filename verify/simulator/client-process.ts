@@ -51,7 +51,7 @@ export class ClientProcess extends SessionProcess {
   #savedBefore: SavedSession | undefined;
   /** Whether the application waits for its session before it makes calls. */
   #awaitsSession = false;
-  /** The session in which each command was sent, by its request id, unless a server has refused the command since. */
+  /** For each command, by request id: the session in which it was sent. A server's refusal removes the entry. */
   readonly #sentIn = new Map<number, string | undefined>();
   #promptness!: Promptness;
   #isResumed = false;
@@ -99,8 +99,8 @@ export class ClientProcess extends SessionProcess {
 
   restart(): void {
     this.reborn();
-    // A program may also make a second client with a token that the first one has replaced. Like every caller of the real
-    // `connect`, it makes no call before it has the session.
+    // Sometimes restarts with the previous token, like a program that makes a second client with a token which the
+    // first client has replaced. Like every caller of the real `connect`, it makes no call before it has the session.
     const isOfSession = this.#saved !== undefined && this.#savedBefore?.sessionId === this.#saved.sessionId;
     this.#awaitsSession = isOfSession && this.world.random.happens(0.5);
     if (this.#awaitsSession) this.world.count("old token");
@@ -141,7 +141,8 @@ export class ClientProcess extends SessionProcess {
     const { profile, random } = this.world;
     const isOldAround = this.versionMax === 1 || profile.memberVersions.includes(1);
     this.world.note(() => `${this.name} starts${resumed === undefined ? "" : ` with ${resumed.sessionId}`}`);
-    // A client of version 2 learns the other members, unless it requests a session that no member knows any more.
+    // One address is enough from version 2 on, because the client learns the other members. That fails if it asks for a
+    // session that no member knows any more, so a client that saves its session gets all addresses.
     const knowsAll = isOldAround || this.#savesSession || random.happens(0.5);
     const members = knowsAll ? this.world.addresses : this.world.addresses.slice(0, 1);
     this.#sentIn.clear();
@@ -221,7 +222,7 @@ export class ClientProcess extends SessionProcess {
     this.world.operations += 1;
     this.world.note(() => `${this.name} calls ${verb} ${key}, number ${callId}`);
     const type = verb === "read" || (verb === "refuse" && this.world.random.happens(0.3)) ? "query" : "submit";
-    // The application reuses one buffer for all of its calls. Like the real shell, this one makes a copy.
+    // The application reuses one buffer for all of its calls. This shell copies it, as the real shell does.
     writeCommand(command, this.#buffer);
     const asked = new Call(type, callId, copyIn(this.#buffer), timeoutMs);
     this.open.set(callId, { ...command, calledAt, asked });

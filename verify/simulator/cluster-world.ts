@@ -19,7 +19,7 @@ export class ClusterWorld extends RegisterWorld {
     });
   }
 
-  /** The state after each entry is checked elsewhere, so an answer is right if its entry is new enough. */
+  /** An answer is right if it comes from a new enough entry, because other checks cover the state after each entry. */
   #query(): void {
     const member = this.random.pick(this.members);
     const sessionId = this.random.pickIfAny([...this.oracle.sessions.keys()]);

@@ -11,7 +11,7 @@ import { check } from "./violation.ts";
 export interface CommittedEntry {
   readonly index: number;
   readonly bytes: Uint8Array;
-  /** The last entry that its leader had applied when it proposed this one. */
+  /** The last entry that the leader had applied when it proposed this entry. */
   readonly proposedAfter: number;
 }
 
@@ -46,10 +46,10 @@ interface ConsensusWorld<Member> extends Simulation {
 }
 
 /**
- * A replicated log without a consensus protocol: one list that all members share, and an oracle that chooses the
- * leader. It keeps the rules of `runtime/engine/consensus.ts`, and uses every freedom that they leave. Proposals can
- * fail, or fail and be committed later. A new leader takes over some of its predecessor's open proposals. A former
- * leader learns late that it was replaced.
+ * A replicated log without a consensus protocol: one list that all members share, and the world chooses the leader. It
+ * keeps the rules of `runtime/engine/consensus.ts`, and uses every freedom that they leave. Proposals can fail, or fail
+ * and be committed later. A new leader takes over some of its predecessor's open proposals. A former leader learns late
+ * that it was replaced.
  */
 export class Consensus<Member extends Voter> {
   readonly log: CommittedEntry[] = [];
@@ -70,7 +70,7 @@ export class Consensus<Member extends Voter> {
     return this.log.length;
   }
 
-  /** Whether a member that believes to lead in this term really does. */
+  /** Whether a member that believes it leads in this term really does. */
   isLed(member: Member, term: number): boolean {
     return this.leader === member && this.term === term;
   }

@@ -47,8 +47,8 @@ export class DeployedProcess extends SimulatedProcess implements ConnectionEnd {
   }
 
   /**
-   * Whether the client waits for nothing. The TypeScript client may wait for ever, because it never connects to the
-   * leader that it is told.
+   * Whether the client has no pending call. The deployed TypeScript client may wait for ever, because it never follows
+   * a redirect to the leader.
    */
   get isSettled(): boolean {
     return this.#open.size === 0 || this.#core.hasEnded || this.#kind === "typescript";
@@ -148,7 +148,7 @@ export class DeployedProcess extends SimulatedProcess implements ConnectionEnd {
   #ended(reason: string): void {
     this.world.count(`deployed client ended: ${reason}`);
     const isAlive = this.#sessionId !== undefined && this.world.oracle.isLiving(this.#sessionId);
-    // A server may forget an answer, and the client in Scala then ends by a fault of its own.
+    // A server may evict an answer. The Scala client then stops, which is a bug of that client.
     const isOwnEnd = reason.startsWith("no member") || reason === "ResponseEvicted";
     check(!isAlive || isOwnEnd, "session kept", () => {
       return `${this.name}, a deployed client in ${this.#kind}, is told ${reason} while its session lives`;

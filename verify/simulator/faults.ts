@@ -89,8 +89,8 @@ function inject(world: World, kind: FaultKind): boolean {
 }
 
 /**
- * A client meets the new leader, perhaps with a new session, and then returns to the old one, which does not know about
- * its successor yet.
+ * Connects a client to the new leader, perhaps with a new session, and then back to the old leader, which does not know
+ * yet that it was replaced.
  */
 function leadBack(world: World, client: SessionProcess): void {
   const { random, consensus } = world;

@@ -45,7 +45,7 @@ export class Leases {
     this.#dismissed.clear();
   }
 
-  /** The member's role has changed, so every session gets a whole new lease. */
+  /** Records that the member's role has changed, which gives every session a full new lease. */
   begin(): void {
     this.clear();
     this.#sinceMs = this.#member.nowMs;
@@ -91,7 +91,7 @@ export class Leases {
     const { sessionId } = record;
     if (this.#dismissed.has(sessionId)) return;
     const fate = world.oracle.sessions.get(sessionId);
-    // Not every session has a fate, and the one that a leader keeps for itself has a longer lease than the default.
+    // The oracle does not know every session. The leader's own session has a longer lease than the default.
     const stored = this.#member.replicated.sessions.get(sessionId);
     const timeoutMs = fate?.timeoutMs ?? stored?.sessionTimeoutMs ?? world.profile.serverSessionTimeoutMs;
     const sinceMs = Math.max(this.#sinceMs, this.#heardAt.get(sessionId) ?? Number.NEGATIVE_INFINITY);
@@ -103,8 +103,8 @@ export class Leases {
   }
 
   /**
-   * A record of this member has ended a session. It must be from the same term in which it was proposed, and no client
-   * may have been told meanwhile that the session continues.
+   * Checks a record of this member that has ended a session. It must be committed in the term in which it was proposed,
+   * and no client may have been told meanwhile that the session continues.
    */
   ended(record: LogRecord & { readonly sessionId: string }, term: number): void {
     const end = this.#ends.get(record);

@@ -10,7 +10,7 @@ export class MemberClock {
   #driftMs = 0;
   #errorMs = 0;
   #isLoaded = false;
-  /** Whether the member has started with a wrong clock, and no entry has shown it the time since. */
+  /** Whether the member started with a wrong clock, and no entry has shown it the right time since. */
   #isMisled = false;
 
   constructor(member: SimulatedProcess & { readonly memberId: string }) {
@@ -21,7 +21,7 @@ export class MemberClock {
     return this.#rightUnixMs + this.#driftMs + this.#errorMs;
   }
 
-  /** Steps the clock by up to a minute. The longest of these steps stand for a gross error, or for its correction. */
+  /** Steps the clock by up to a minute. A step of 42 s or more instead causes a gross error, or corrects one. */
   step(byMs: number): void {
     const error = GROSS_ERRORS_MS[Math.floor((Math.abs(byMs) - 42_000) / 6_000)];
     if (error === undefined) this.#driftMs += byMs;
@@ -31,7 +31,7 @@ export class MemberClock {
 
   booted(logHasTime: boolean): void {
     this.#isLoaded = false;
-    // Nothing can show that the first time in a log is wrong.
+    // If the first time in a log were wrong, no member could detect that.
     if (!logHasTime) this.#errorMs = 0;
     this.#isMisled = this.#errorMs !== 0;
   }
@@ -44,7 +44,10 @@ export class MemberClock {
     if (this.#isLoaded) this.#isMisled = false;
   }
 
-  /** A start cannot tell a wrong clock from a long stop, so it is corrected before the member leads. Returns whether it was. */
+  /**
+   * Corrects a clock that was wrong at the start, and returns whether it did. A starting member cannot tell a wrong
+   * clock from a long downtime, so the world calls this before the member leads.
+   */
   correct(): boolean {
     if (!this.#isMisled) return false;
     this.#errorMs = 0;

@@ -42,7 +42,7 @@ export interface StoredSnapshot {
   readonly application: readonly Uint8Array[];
 }
 
-/** Finds the users behind the connections of one member's process, and brings them before the gate. */
+/** Identifies the users of one member's connections, and passes them to the gate. */
 export interface MemberEndpoint {
   /** Returns `undefined` if the transport refuses the connection. */
   connected(
@@ -123,7 +123,10 @@ export class MemberProcess extends SimulatedProcess {
   #startIndex: number | undefined;
   #isListening = true;
   #knownIndex = 0;
-  /** A former leader learns nothing about entries of the next term before it knows about its successor. */
+  /**
+   * The last entry that the member may learn of. A former leader gets no entry of the next term before it knows that it
+   * was replaced.
+   */
   #fenceIndex = Number.POSITIVE_INFINITY;
   #isApplying = false;
   #elected: { readonly term: number; readonly index: number } | undefined;
@@ -146,12 +149,12 @@ export class MemberProcess extends SimulatedProcess {
     return this.#shell.core;
   }
 
-  /** The term in which the member believes to lead. */
+  /** The term in which the member believes it leads. */
   get leadsInTerm(): number | undefined {
     return this.#role.role === "leader" ? this.#role.term : undefined;
   }
 
-  /** Whether the member believes to lead, and no other has been elected since. */
+  /** Whether the member believes it leads, and no other member has been elected since. */
   get isRealLeader(): boolean {
     const term = this.leadsInTerm;
     return term !== undefined && this.world.consensus.isLed(this, term);
@@ -283,7 +286,7 @@ export class MemberProcess extends SimulatedProcess {
     return this.world.random.happens(0.5);
   }
 
-  /** Sometimes longer than the leases of its sessions, as when a thousand clients must reconnect first. */
+  /** Catching up sometimes takes longer than the sessions' leases, as when a thousand clients must reconnect first. */
   protected get catchUpMs(): number {
     const { random, profile } = this.world;
     if (!random.happens(0.3)) return 0;
@@ -371,7 +374,7 @@ export class MemberProcess extends SimulatedProcess {
     this.learn(this.#knownIndex);
   }
 
-  /** Another member was elected. This member gets new entries only together with this news. */
+  /** Records that another member was elected. This member gets no new entries until it is told about that. */
   fence(): void {
     if (this.#role.role === "leader")
       this.#fenceIndex = Math.min(this.#fenceIndex, this.world.consensus.committedIndex);
@@ -455,7 +458,7 @@ export class MemberProcess extends SimulatedProcess {
         return;
       }
       const sessions = encodeChunk(records, format);
-      // An engine loads a snapshot in format 1 only if an entry follows it, because it lacks the time.
+      // A snapshot in format 1 lacks the time, so an engine loads it only if an entry follows it.
       if (format > 1 || this.world.consensus.committedIndex > index)
         this.stored = { index, sessions, application: [...application] };
       this.step({ type: "stateRead", byteLength: sessions.length });

@@ -13,7 +13,7 @@ import type { AppliedEntry } from "../../runtime/protocol/replicated/replicated-
 
 export type Settle = (outcome: Outcome) => void;
 
-/** What a world puts behind a member: its clock, its engine, and whoever watches it. */
+/** What a world provides to a member: its clock, its engine, and the observers of its effects. */
 export interface MemberHost {
   now(): number;
   /** Performs a request of the core. It must settle it later, and not within this call. */
@@ -57,7 +57,7 @@ export class MemberShell {
     this.step({ type: "call", callId: this.#calls.push(answered), call });
   }
 
-  /** Rings the core's timer if it is due. */
+  /** Fires the core's timer if it is due. */
   ring(): void {
     if ((this.core.nextDeadline ?? Number.POSITIVE_INFINITY) <= this.#host.now()) this.step({ type: "deadline" });
   }

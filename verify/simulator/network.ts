@@ -43,7 +43,7 @@ export class Link {
   readonly id: number;
   readonly client: ConnectionEnd;
   readonly member: ServerEnd;
-  /** Number of the member's restart to which the connection belongs. */
+  /** The restart count of the member's process to which the connection belongs. */
   readonly incarnation: number;
   readonly #world: Simulation;
   readonly #up: Stream = { lastAtMs: 0, flying: [] };

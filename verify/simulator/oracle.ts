@@ -40,7 +40,7 @@ export class Oracle {
   readonly sessions: Map<string, SessionFate> = new Map();
   /** The effect of each command, by its number. */
   readonly commands: Map<number, CommandFate> = new Map();
-  /** The digest of the application's state after each entry. The first one is that of the initial state. */
+  /** The digest of the application's state after each entry. The first digest is that of the initial state. */
   readonly digests: number[] = [0];
   /** The number of repeated commands. */
   repeats = 0;

@@ -8,12 +8,12 @@ export abstract class SimulatedProcess {
   /** Counts the restarts of the process. Events of earlier runs have no effect. */
   incarnation = 0;
   isUp = true;
-  /** The beginning of a pause from which the process has not recovered yet, by its own clock. */
+  /** The start of a pause from which the process has not recovered yet, by its own clock. */
   #behindSinceMs: number | undefined;
   #isPaused = false;
   #pausedUntilMs = 0;
   #wakeAtMs = Number.POSITIVE_INFINITY;
-  /** Periods in which the process could not hear everything, by its own clock. */
+  /** Periods in which the process was paused or behind with its input, by its own clock. */
   readonly #stalls: { readonly beganAtMs: number; readonly endedAtMs: number }[] = [];
   /** Data that has arrived at the sockets and the store during a pause, oldest first. */
   readonly #unread: (() => void)[] = [];
@@ -42,7 +42,7 @@ export abstract class SimulatedProcess {
     });
   }
 
-  /** Handles something from outside: at once, or when the process has processed earlier data. */
+  /** Handles an input at once, or after the process has handled earlier input. */
   arrives(run: () => void): void {
     if (this.#isPaused || this.#unread.length > 0) this.#unread.push(run);
     else run();
@@ -75,8 +75,8 @@ export abstract class SimulatedProcess {
   }
 
   /**
-   * Finds the end of the last period of at least `unheardMs` in which the process could not hear everything, looking
-   * back to `sinceMs`. Returns undefined if there was none. Times are those of the process's clock.
+   * Finds the end of the last period of at least `unheardMs` in which the process was paused or behind with its input,
+   * looking back to `sinceMs`. Returns undefined if there was none. Times are those of the process's clock.
    */
   awakeSinceMs(unheardMs: number, sinceMs: number): number | undefined {
     const isLong = (beganAtMs: number, endedAtMs: number) => endedAtMs - Math.max(beganAtMs, sinceMs) >= unheardMs;

@@ -33,12 +33,15 @@ export type FaultKind =
 /** The properties of a world: its participants, speeds and faults. All durations are in milliseconds. */
 export interface Profile {
   readonly logFormatMax: 1 | 2 | 3;
-  /** Whether members can leave notes. A new cluster then begins in format 1, until all have said that they have format 2. */
+  /**
+   * Whether members can publish notes to each other. A new cluster then starts in format 1, until all members have said
+   * that they support format 2.
+   */
   readonly hasNotes: boolean;
   /** The entry after which an operator asks for version 2 of the application. Default: never. */
   readonly version2From?: number;
   readonly idempotencyKeptMs?: number;
-  /** The probability that a connection still carries earlier frames when a member asks. Default: 0. */
+  /** The probability that a connection is still sending earlier frames when a member checks that. Default: 0. */
   readonly sendingShare?: number;
   readonly memberVersions: readonly ProtocolVersion[];
   readonly clientVersions: readonly ProtocolVersion[];
@@ -84,8 +87,8 @@ export interface Profile {
 }
 
 /**
- * Chooses the properties of a world. Each fault only occurs in some worlds, and its frequency varies, because a fault
- * can hide some bugs: sessions that never live long enough show no others.
+ * Chooses the properties of a world. Each fault occurs only in some worlds, and its frequency varies, because one fault
+ * can hide bugs. For example, sessions that always end early never reach the bugs of long sessions.
  *
  * Source: Groce et al., "Swarm testing", 2012.
  */
@@ -167,7 +170,7 @@ function drawLimits(random: Random): LoweredLimits {
   if (random.happens(0.2)) limits.frameMessagesMax = random.oneOf(1, 2, 5);
   if (random.happens(0.2)) limits.backoffMaxMs = 1_000;
   if (random.happens(0.2)) limits.batchRecordsMax = random.oneOf(1, 4);
-  // As with the defaults, the queue has room for all expiries at once. One that fails costs another lease.
+  // As with the defaults, the queue can hold all expiries at once. An expiry that fails is delayed by another lease.
   if (random.happens(0.1)) Object.assign(limits, { proposalQueueBytesMax: 1_000, expiriesInFlightMax: 4 });
   return limits;
 }

@@ -17,7 +17,7 @@ interface Step {
 export class Promptness {
   readonly #name: string;
   readonly #knowsOthers: boolean;
-  /** What the client owes a waiting call, and by when. */
+  /** What the client must do next for a waiting call, and by when. */
   #owed: { readonly effect: "ask" | "dial"; readonly sinceMs: number; readonly dueMs: number } | undefined;
   #hasAsked = false;
   #hasMoved = false;
@@ -28,7 +28,10 @@ export class Promptness {
     this.#knowsOthers = knowsOthers;
   }
 
-  /** `noHandshakeBeforeMs`: the end of a server's pause. `stoodStill`: whether the process was paused since a time. */
+  /**
+   * `noHandshakeBeforeMs` is the end of the pause that a server has set. `stoodStill` says whether the process has been
+   * paused since a time.
+   */
   stepped(step: Step, noHandshakeBeforeMs: number, stoodStill: (sinceMs: number) => boolean): void {
     const { event, effects, before, after, hasCalls, now } = step;
     const does = (type: ClientEffect["type"]): boolean => effects.some((effect) => effect.type === type);

@@ -32,10 +32,10 @@ export interface WorldResult {
 type Trace = (line: string) => void;
 
 /**
- * Runs the worlds of a seed: that of registers, two short ones of releases and of a copied store, and that of a service, which
- * for even seeds is the one of jobs in format 3.
- * One seed in ten also has a world of system tables, another has one of callers, a third those of a cluster, and a fourth one of consistent watches.
- * `trace` gets every event as a line, and does not change the worlds.
+ * Runs the worlds of a seed: that of registers, two short ones of releases and of a copied store, and that of a
+ * service, which for even seeds is the world of jobs in format 3. Four seeds in ten each add one more kind: system
+ * tables, callers, a cluster, or consistent watches. `trace` gets every event as a line, and does not change the
+ * worlds.
  */
 export async function runWorld(seed: number, trace?: Trace): Promise<WorldResult> {
   const world = new RegisterWorld(seed, trace);
@@ -106,7 +106,7 @@ async function runSystemWorld(seed: number, trace?: Trace): Promise<WorldResult>
   return { seed, operations: steps, steps, serverRequests: 0, counts, violation, simulatedMs };
 }
 
-/** `afterwards` runs with the usual limits. */
+/** Runs a world with its lowered limits, and then `afterwards` with the usual limits. */
 async function run(
   seed: number,
   world: World,

@@ -47,13 +47,13 @@ export class Simulation {
     this.#queue.push(this.nowMs + delayMs, run);
   }
 
-  /** Continues after a promise, before any other event. Without a promise it continues at once. */
+  /** Runs `run` when a promise has resolved, before any other event. Without a promise it runs at once. */
   afterPromise(promise: Promise<unknown> | undefined, run: (value?: unknown) => void): void {
     if (promise === undefined) run();
     else this.#pending.push(() => promise.then(run));
   }
 
-  /** Runs events until `isOver`. If that takes until `untilMs`, it is a violation, which `unrest` describes. */
+  /** Runs events until `isOver`. Reaching `untilMs` first is a violation, which `unrest` describes. */
   protected async runEvents(isOver: () => boolean, untilMs: number, unrest: () => string): Promise<void> {
     while (!isOver()) {
       const next = this.#queue.pop();

@@ -64,7 +64,7 @@ export abstract class World extends Simulation implements MemberWorld, ClientWor
 
   abstract newApplication(): SimulatedApplication;
 
-  /** Only a world with users has doors. */
+  /** Only a world with users has endpoints. */
   newEndpoint?(member: MemberProcess): MemberEndpoint;
 
   protected abstract startClients(): void;

@@ -29,7 +29,7 @@ export class CallerClient extends SessionProcess {
   declare readonly world: ClientWorld;
   /** The open watches. Only those of a gateway have a caller. */
   readonly #watches = new Map<number, { readonly query: QueryMessage; readonly caller: Caller | undefined }>();
-  /** Whether each subscription that has been answered shows that it is forbidden. */
+  /** For each subscription that has an answer: whether its last answer was a refusal. */
   readonly #isRefused = new Map<number, boolean>();
   readonly #open = new Map<
     Call,
@@ -37,10 +37,10 @@ export class CallerClient extends SessionProcess {
   >();
   readonly #running = new Set<WorkRequest>();
   readonly #kind: string | undefined;
-  /** The caller of the connection over which a user has called last. */
+  /** The user and claims of the connection over which this client made its last call. */
   #connectedAs: Caller | undefined;
 
-  /** `user`: absent for a gateway. `kind`: the jobs that a user offers to do. */
+  /** `user` is absent for a gateway. `kind` is the job type that a user offers to run. */
   constructor(world: ClientWorld, user: string | undefined, kind: string | undefined, clock: SkewedClock) {
     const identity = { address: "10.0.0.1", publicKey: undefined, user };
     super(world, `${user ?? "gateway"}${world.newId()}`, world.hasTenants ? 4 : 3, identity, clock);
@@ -52,7 +52,7 @@ export class CallerClient extends SessionProcess {
     return this.#open.size === 0;
   }
 
-  /** Whether a watch is open although its rule forbids it, or a subscription shows another verdict than its rule. */
+  /** Whether a watch is open although its rule forbids it, or a subscription's last answer disagrees with its rule. */
   get hasWrongWatch(): boolean {
     const { oracle } = this.world;
     const own = this.link && oracle.callerOf(this.link);
@@ -136,7 +136,7 @@ export class CallerClient extends SessionProcess {
     this.after(random.around(profile.thinkMs), () => this.#act());
   }
 
-  /** A gateway's callers have tokens of any age. */
+  /** Draws a caller for a gateway. Its claims may differ from the directory's, like those of an old token. */
   #drawCaller(): Caller | undefined {
     const { random, directory } = this.world;
     if (this.identity.user !== undefined) return undefined;
@@ -150,7 +150,10 @@ export class CallerClient extends SessionProcess {
     return random.happens(0.3) ? { type: "GetOwnBox" } : { type: "GetBox", tenant: random.oneOf(0, 0, 1) };
   }
 
-  /** Repeats a keyed command of the same user, who may have had other claims and another door then, or makes a new one. */
+  /**
+   * Submits a new command, or repeats a keyed command of the same user. The user may have sent the original with other
+   * claims and over another transport.
+   */
   #submit(caller: Caller | undefined, callerContext: string | undefined): void {
     const { random, oracle, keyed } = this.world;
     const earlier = keyed.get(caller?.user ?? this.identity.user ?? "") ?? [];
@@ -172,7 +175,7 @@ export class CallerClient extends SessionProcess {
       { type: "Store" },
       { type: "AddJobs" },
       { type: "SetLock", isOn: random.happens(0.5) },
-      // Ann is never suspended, so that somebody can let the others in again.
+      // Ann is never suspended, so that one user can always lift the suspensions of the others.
       { type: "Suspend", user: random.pick(USERS.slice(1)), isOn: random.happens(0.3) },
     );
     return { type: "Act", serial: this.world.newId(), tenant: random.oneOf(0, 0, 0, 1), action };
@@ -187,7 +190,7 @@ export class CallerClient extends SessionProcess {
     this.step(call);
   }
 
-  /** Makes a gateway's request about work, whose answer does not matter. */
+  /** Sends a gateway's request about jobs, and ignores the answer. */
   #request(request: CallExtras["request"], callerContext?: string): void {
     this.#call("submit", new Uint8Array(0), { request, caller: callerContext });
   }

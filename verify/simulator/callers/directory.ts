@@ -5,10 +5,10 @@ import type { Caller } from "./vault.ts";
 export const USERS = ["ann", "bob", "eve", "sam"] as const;
 export const TENANTS = 2;
 
-/** The source of users. Until the world is calm it changes their claims, removes them, and is sometimes away. */
+/** The user directory. Until the faults end, it changes claims, removes users, and is sometimes unavailable. */
 export class Directory {
   isAway = false;
-  /** When each user was last changed, or the directory came back, as a position in the order of events. */
+  /** For each user: the position in the order of events at which the user last changed or the directory came back. */
   readonly editions: Map<string, number> = new Map();
   readonly #world: World;
   readonly #claims = new Map<string, Claims>(USERS.map((user) => [user, usualClaims(user)]));

@@ -26,7 +26,10 @@ interface EndpointWorld extends World {
   readonly directory: Directory;
 }
 
-/** A member's transport for users, before the real gate and its reviews. It checks that access which is taken away ends. */
+/**
+ * A member's transport for users, in front of the real gate and its reviews. It checks that a connection ends when its
+ * access is revoked.
+ */
 export class Endpoint implements MemberEndpoint {
   readonly #world: EndpointWorld;
   readonly #member: MemberProcess;
@@ -44,7 +47,7 @@ export class Endpoint implements MemberEndpoint {
       now: () => member.nowMs,
       after(delayMs, run) {
         member.after(delayMs, run);
-        // A simulated member never stops its stays, because its timers end with it.
+        // Cancelling does nothing: a simulated member never stops `#stays`, because its timers end with its process.
         return () => {};
       },
     });
@@ -57,7 +60,7 @@ export class Endpoint implements MemberEndpoint {
 
   connected(link: Link): ReturnType<MemberEndpoint["connected"]> {
     const { directory, oracle } = this.#world;
-    // Each connection has its own identity, under which its proof is kept.
+    // Each connection gets its own identity object, because its proof is stored under that object.
     const client = { ...link.client.identity };
     const { user } = client;
     if (user === undefined) {
@@ -103,13 +106,13 @@ export class Endpoint implements MemberEndpoint {
         const claims = world.directory.claimsOf(user);
         if (world.directory.isAway) resolve({ cause: "undecided" });
         else resolve(claims === undefined ? { cause: "refused" } : { name: user, claims });
-        // The verdict follows the promise, and must come before the next event.
+        // The verdict comes when this promise has resolved, and the world must wait for it before the next event.
         world.afterPromise(Promise.resolve(), () => {});
       });
     });
   }
 
-  /** The member's own timer counts, so the time in which it stands still does not. */
+  /** Counts the seconds of outdated claims by the member's own timer, so that pauses of the process do not count. */
   #countSeconds(): void {
     const { directory, oracle } = this.#world;
     for (const link of this.#member.links.values()) {

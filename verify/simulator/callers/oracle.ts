@@ -12,7 +12,7 @@ import { decodeCommandMessage, decodeQueryMessage, decodeQueryResultMessage } fr
 import type { Act, QueryMessage } from "./generated/messages.ts";
 import { type Caller, isAllowed, KINDS, type Rows, rowsAfter, vault } from "./vault.ts";
 
-/** What a member has heard over one connection. */
+/** What a member has received over one connection. */
 interface Heard {
   /** Absent for a gateway. */
   readonly caller: Caller | undefined;
@@ -21,8 +21,8 @@ interface Heard {
 }
 
 /**
- * Knows who has really sent each request, from the tokens of connections and the word of gateways. It holds the log and all that
- * members say against the rules on plain values.
+ * Knows who really sent each request, from the tokens of connections and the callers that gateways name. It checks the
+ * log and all messages of members against a second implementation of the rules, on plain values.
  */
 export class CallerOracle implements SessionOracle {
   /** No client asks for a timeout of its own. */
@@ -30,20 +30,23 @@ export class CallerOracle implements SessionOracle {
   readonly replicated: ReplicatedState;
   /** The rows after each entry. The first are those of an empty log. */
   readonly states: Rows[] = [{ boxes: new Map(), locks: new Set(), suspensions: new Set() }];
-  /** The callers for whom gateways have made a stamp. */
+  /** The callers, by the caller context that a gateway made for each. */
   readonly callerContexts: Map<string, Caller> = new Map();
   readonly #world: World;
   readonly #links = new WeakMap<Link, Heard>();
   /** Each request that has brought a command to a member, by the command's serial. */
   readonly #senders = new Map<number, { readonly requestId: number; readonly caller: Caller }[]>();
   readonly #hasTenants: boolean;
-  /** By `#nameOf`. */
+  /** The applied commands, by `#nameOf`. */
   readonly #applied = new Set<string>();
   /** The tenant in which each client has sent its first request. A process that restarts is a new client. */
   readonly #tenantOfClient = new WeakMap<object, number>();
   /** The rows before each command that was applied, oldest first, and the present ones. */
   readonly #history: Rows[] = [...this.states];
-  /** Checks of handlers' calls. They run after the entry, because the state would take a violation for the handler's refusal. */
+  /**
+   * Checks of handlers' calls. They run after the entry, because the replicated state would treat a violation that is
+   * thrown within a handler as a refusal.
+   */
   readonly #later: (() => void)[] = [];
 
   constructor(world: World, hasTenants: boolean) {
@@ -61,7 +64,7 @@ export class CallerOracle implements SessionOracle {
     return this.#history.at(-1) as Rows;
   }
 
-  /** A mark for `rejected`. */
+  /** The length of the history of rows. A caller saves it, and later passes it to `rejected`. */
   get changeCount(): number {
     return this.#history.length;
   }
@@ -112,7 +115,8 @@ export class CallerOracle implements SessionOracle {
       const worker = this.callerOf(link);
       if (message.type !== "WorkRequest" || worker === undefined || !KINDS.some((kind) => kind === message.capability))
         continue;
-      // A suspension may come later in the entry that has begun the attempt, and then ends the connection.
+      // Suspensions are ignored here. One may come later in the entry that started the attempt, and then it ends the
+      // connection.
       check(isAllowed(worker, message.capability, this.states[0] as Rows), "jobs by role", () => {
         return `${JSON.stringify(worker)} gets a job ${message.capability}`;
       });
@@ -135,7 +139,10 @@ export class CallerOracle implements SessionOracle {
     check(this.#applied.has(name), "honest outcome", () => `${name} has a result, and was never applied`);
   }
 
-  /** `since`: `changeCount` when the call began. A repetition of a forbidden command must meet the rule anew, whatever its key. */
+  /**
+   * Checks that a command was forbidden only if its rule said so during the call. `since` is `changeCount` at the start
+   * of the call. A repeated command must be checked anew, even if its key was forbidden before.
+   */
   rejected(command: Act, requestId: number | undefined, since: number, error: RequestError): void {
     check(error.code !== "ERR_IDEMPOTENCY_KEY_REUSED", "keys by owner", () => {
       return `a repetition of command ${command.serial} counts as another command`;
@@ -162,7 +169,7 @@ export class CallerOracle implements SessionOracle {
     this.#history.push(rowsAfter(command, this.rows));
   }
 
-  /** With tenants, a command is applied once in each of them. */
+  /** The name under which a command is applied once. With tenants, it is applied once in each tenant. */
   #nameOf(serial: number, { claims }: Caller): string {
     return this.#hasTenants ? `command ${serial} of tenant ${claims.tenant}` : `command ${serial}`;
   }
@@ -174,7 +181,10 @@ export class CallerOracle implements SessionOracle {
     );
   };
 
-  /** A report that a job has failed never meets the state machine's rules, so only the leader can refuse it. */
+  /**
+   * Checks a job report in the log. The state machine's rules never see the report of a failure, so only the leader can
+   * refuse it.
+   */
   #reported({ workId, caller: callerContext, isGateway }: LogRecord & { readonly type: "FinishWork" }): void {
     const kind = this.replicated.capabilityOf(workId);
     const caller = isGateway ? this.callerContexts.get(callerContext ?? "") : undefined;
@@ -184,7 +194,7 @@ export class CallerOracle implements SessionOracle {
     });
   }
 
-  /** `rows`: those of the member that answers. */
+  /** Checks an answer against `rows`, which are the rows of the member that answers. */
   #answered(link: Link, name: string, answer: Answer, rows: Rows): void {
     const ask = this.#links.get(link)?.asks.get(name);
     check(ask !== undefined, "no internal error", () => `${link.client.name} has not asked for ${name}`);

@@ -71,7 +71,7 @@ export function vault(hasTenants: boolean, witness?: HandlerWitness): Service<Ty
   });
 }
 
-/** The rules once more, on plain values. `ask`: a command, a query or a kind of job. */
+/** A second implementation of the rules, on plain values. `ask` is a command, a query or a job type. */
 export function isAllowed({ user, claims }: Caller, ask: Act | QueryMessage | string, rows: Rows): boolean {
   if (rows.suspensions.has(user)) return false;
   if (typeof ask === "string") return claims.role === (ask === "Charge" ? "Payer" : "Clerk");

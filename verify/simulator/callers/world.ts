@@ -12,7 +12,7 @@ import type { Act } from "./generated/messages.ts";
 import { CallerOracle } from "./oracle.ts";
 import { type Caller, vault } from "./vault.ts";
 
-/** A world about a service with rules, whose users gain and lose access while they call, watch and work. */
+/** A world with access rules, whose users gain and lose access while they call, watch and run jobs. */
 export class CallerWorld extends World {
   readonly clients: CallerClient[] = [];
   readonly directory: Directory = new Directory(this);
@@ -70,7 +70,10 @@ export class CallerWorld extends World {
     return this.clients;
   }
 
-  /** No box changes any more, so a forbidden watch must end without a new answer. The last reviews take their time too. */
+  /**
+   * Waits until all forbidden watches have ended, and the last reviews of connections have run. No box changes any
+   * more, so a watch must end without a new answer to trigger that.
+   */
   protected async comeToRest(): Promise<void> {
     const reviewedAtMs = this.nowMs + REVIEWS_MS;
     const watching = () => this.clients.find(({ hasWrongWatch }) => hasWrongWatch);
@@ -82,7 +85,10 @@ export class CallerWorld extends World {
   }
 }
 
-/** Keys never end here, so every repetition must find its key. Faults are rare enough for connections to outlive their claims. */
+/**
+ * Idempotency keys never expire here, so every repetition must find its key. Faults are rare enough for connections to
+ * outlive their claims.
+ */
 function drawCallerProfile(random: Random, hasTenants: boolean): Profile {
   const drawn = drawServiceProfile(random);
   const { idempotencyKeysBytesMax: _, ...limits } = drawn.limits;

@@ -7,24 +7,27 @@ import type { MemberProcess } from "../member-process.ts";
 import type { ServiceWorld } from "../service/world.ts";
 import { check } from "../violation.ts";
 
-/** What the checks know of one time in which a member leads. Instants are those of the world. */
+/** What the checks know about one term of a leader. Times are those of the world's clock. */
 interface Leadership {
   readonly beganAtMs: number;
-  /** The attempts that it has begun, and when it has first sent each. */
+  /** The attempts that the leader has started, each with the time at which it was first sent. */
   readonly begun: Map<number, number | undefined>;
-  /** The reports that it has proposed, and that are neither applied nor failed. */
+  /** The job reports that the leader has proposed, and that have neither been applied nor failed. */
   readonly reports: Set<LogRecord & { readonly type: "FinishWork" }>;
   /** How many more jobs each gateway wants, by its session and the job type. */
   readonly demands: Map<string, number>;
 }
 
-/** Checks that the leader begins an attempt only for a worker that is there, and counts one only if it had its whole time. */
+/**
+ * Checks that the leader starts an attempt only for a connected worker, and counts an attempt only if it had its full
+ * time.
+ */
 export class DecisionChecks {
   readonly #world: ServiceWorld;
   readonly #leaderships = new Map<MemberProcess, Leadership>();
   #speaker: Leadership | undefined;
   readonly #started = new Set<number>();
-  /** The jobs of which a handler would hear that no worker has started them, or has heard it last. */
+  /** The jobs that the state reports as not started by any worker. For an ended job, this is the last report. */
   readonly #unstarted = new Set<number>();
 
   constructor(world: ServiceWorld) {
@@ -56,7 +59,7 @@ export class DecisionChecks {
     }
   }
 
-  /** Follows the effect `send` of the member that `did` has seen last. */
+  /** Sees a sent message. The sender is the member of the last call of `did`. */
   said(message: ServerMessage): void {
     const begun = this.#speaker?.begun;
     for (const item of message.type === "Batch" ? message.items : [message]) {

@@ -29,7 +29,7 @@ export class SchedulingChecks {
   readonly #world: World;
   /** When each attempt of the type `Job` began, by the time of entries. */
   readonly #begins: number[] = [];
-  /** By epoch and worker: what it has got while the other type waited, newest last. */
+  /** For each epoch and worker: the job types that the worker got while the other type waited, newest last. */
   readonly #choices = new Map<string, ("Job" | "Chore" | "neither")[]>();
 
   constructor(oracle: ReplicatedState, scheduling: Scheduling, world: World) {
@@ -38,7 +38,7 @@ export class SchedulingChecks {
     this.#world = world;
   }
 
-  /** Limits hold in the log, whichever leaders have written it. */
+  /** Checks the limits in the log. They must hold across changes of leader. */
   committed({ proposedAt }: AppliedEntry, effects: readonly StateEffect[]): void {
     const { concurrency = Number.POSITIVE_INFINITY, attemptsPerSecond } = this.#scheduling;
     const { running = 0 } = this.#oracle.figures.work.get("Job") ?? {};
@@ -58,7 +58,10 @@ export class SchedulingChecks {
     }
   }
 
-  /** The order is judged by what the leader knows. Jobs that have lost an attempt wait for a suitable worker. */
+  /**
+   * Checks the order of started jobs against the leader's own state. Jobs that have lost an attempt are left out,
+   * because they wait for a suitable worker.
+   */
   appends({ replicated: { work }, memberId }: MemberProcess, { decisions, epoch }: LogEntry): void {
     const chosen = new Set(decisions?.begins.flatMap(({ workIds }) => workIds));
     if (chosen.size === 0) return;
@@ -86,7 +89,7 @@ export class SchedulingChecks {
     if (hadRival) this.#world.count("jobs: two types compete");
     const countOf = (type: string) => last.filter((each) => each === type).length;
     check(countOf("Job") <= 1, "job order", () => `${worker} gets the lower priority twice in ten jobs`);
-    // The jobs that other workers have got meanwhile count as turns of their type.
+    // Starvation is checked only with a single worker, because jobs that other workers got also count as turns.
     const isAlone = this.#world.clients.filter(({ name }) => !name.startsWith("caller")).length === 1;
     check(countOf("Chore") < 10 || !isAlone, "job order", () => `${worker} lets the lower priority starve`);
   }

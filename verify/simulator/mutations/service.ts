@@ -322,7 +322,7 @@ const ofGroups: readonly Mutation[] = [
   },
 ];
 
-/** Planted bugs in tables, timers, work, idempotency keys and watches. */
+/** Planted bugs in tables, timers, jobs, idempotency keys and watches. */
 export const serviceMutations: readonly Mutation[] = [
   ...[ofTables, ofTimers, ofWork, ofFairAttempts, ofKeys, ofWatches]
     .flat()

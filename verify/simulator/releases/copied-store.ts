@@ -40,7 +40,7 @@ export class CopiedStoreWorld {
   #client!: ClientSession;
   #epoch = 0;
   #connectionId: number | undefined;
-  /** The newest entry whose effect the client has seen, and the newest that existed when it last heard anything. */
+  /** The newest entry whose effect the client has seen, and the newest entry that existed at its last message. */
   #known: Known = {};
   #saved: { readonly token: ClientSessionOptions["resumed"]; readonly known: Known } | undefined;
   #lastId = 0;
@@ -97,7 +97,7 @@ export class CopiedStoreWorld {
 
   #startServer(): void {
     this.#epoch = ++this.#lastId;
-    // Each start after the first one goes through a snapshot.
+    // Each start after the first one restores the state from a snapshot.
     const replayed = new ReplicatedState(messenger);
     for (const entry of this.#log) replayed.applyEntry(entry);
     this.#replicated = new ReplicatedState(messenger);
@@ -120,7 +120,7 @@ export class CopiedStoreWorld {
     this.#tell({ type: "connectionLost", reason: "the server has stopped" });
   }
 
-  /** Another client's session begins. Some of them make the state machine send to everybody. */
+  /** Creates a session of another client. Some of these sessions make the state machine send to everybody. */
   #writeForOthers(): void {
     const id = ++this.#lastId;
     const capabilities = this.#random.happens(0.5) ? { to: this.#client.sessionId ?? "nobody" } : { a: "1" };
@@ -154,7 +154,7 @@ export class CopiedStoreWorld {
 
   // ---------------------------------------------------------------- the client
 
-  /** A new process continues with the saved token, and knows only what its predecessor knew when it saved that. */
+  /** Starts a client process with the saved token. It knows only what the previous process knew when it saved it. */
   #startClient(): void {
     this.#hangUp();
     this.#known = this.#saved?.known ?? {};
@@ -223,7 +223,7 @@ export class CopiedStoreWorld {
     check(!this.#showsLossOf(seen), "older store noticed", () => {
       return `a session continues in a store that has lost entry ${seen?.index}, which its client has seen`;
     });
-    // Format 1 cannot tell a store that has grown again, so the client now knows that store.
+    // Format 1 cannot detect an older store whose log has grown again, so from now on the client knows this store.
     this.#known = { seen: this.#has(seen) ? seen : undefined, newest: this.#log.at(-1) };
   }
 
@@ -241,7 +241,7 @@ export class CopiedStoreWorld {
     return entry === undefined || this.#log[entry.index - 1] === entry;
   }
 
-  /** Whether the store lacks an entry in a way that its format shows. */
+  /** Whether the store has lost an entry, and its format lets a client detect that. */
   #showsLossOf(entry: AppliedEntry | undefined): boolean {
     return this.#format > 1 ? !this.#has(entry) : this.#log.length < (entry?.index ?? 0);
   }
@@ -254,7 +254,7 @@ interface Known {
 
 const members = [{ memberId: "a", address: "tcp://a" }];
 
-/** Has no state. A new session can name another one, which then gets a server request. */
+/** A state machine without state. A new session can name another session, which then gets a server request. */
 const messenger: StateMachine = {
   apply: (command) => command,
   query: (query) => query,
@@ -266,5 +266,5 @@ const messenger: StateMachine = {
 };
 
 const STEPS = 40;
-/** More than a client needs to lose its session and begin another. */
+/** More rounds than a client needs to lose its session and create another. */
 const ROUNDS_MAX = 20;

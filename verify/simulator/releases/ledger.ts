@@ -8,7 +8,7 @@ import type { Facts, LedgerState } from "./store.ts";
 export interface Code extends MachineVersions {
   /** How this release diverges from all others for some commands, without a new version. */
   readonly flaw: Flaw | undefined;
-  /** The reason of its refusals. Texts of errors differ between versions of Node. */
+  /** The text of its refusals. It varies, as the texts of errors do between versions of Node. */
   readonly refusal: string;
   readonly formatMax: 1 | 2 | 3;
 }
@@ -16,7 +16,7 @@ export interface Code extends MachineVersions {
 export const flaws = ["result", "payload", "recipient", "refusal", "work", "cancel", "migration"] as const;
 type Flaw = (typeof flaws)[number];
 
-/** A command names what it does, in order. */
+/** A command that lists the steps which the application must take, in order. */
 export interface LedgerCommand {
   readonly number: number;
   readonly steps: readonly ("send" | "add" | "cancel" | "use the last context")[];
@@ -33,12 +33,12 @@ export interface EntryEffects {
   violation: Violation | undefined;
 }
 
-/** The capability of sessions that take work. */
+/** The job type, which is the capability of sessions that take jobs. */
 export const WORKER = "job";
 
 /**
- * The application of a world of releases. It sends, adds and cancels work as its commands say, and notes what it did. It
- * checks each context against what the log says of the entry.
+ * The application of a world of releases. It sends server requests, and adds and cancels jobs, as its commands say, and
+ * records what it did. It checks each context against what the log says about the entry.
  */
 export class Ledger implements StateMachine {
   state: LedgerState = { total: 0, lastId: 0, lastWorkId: 0, workIds: [] };
@@ -68,7 +68,7 @@ export class Ledger implements StateMachine {
     for (const step of command.steps) this.#noting(() => this.#do(step, command, flaw, context));
     this.#lastContext = context;
     if (command.isRefused || flaw === "refusal") {
-      // In format 1 a refused command keeps its sends and work.
+      // In format 1 a refused command keeps its sends and jobs.
       if (this.#facts.format > 1) {
         this.state = before.state;
         outcomes.length = before.outcomes;
@@ -91,7 +91,7 @@ export class Ledger implements StateMachine {
     this.#called(context);
   }
 
-  /** A migration is work like any other. */
+  /** A migration adds a job, as a command can. */
   versionChanged(from: number, context: ApplyContext): void {
     this.#called(context);
     if (this.#code.flaw === "migration") throw new Error("the migration fails");
@@ -159,7 +159,7 @@ export class Ledger implements StateMachine {
     this.#entryEffects.outcomes.push(`work ${text}`);
   }
 
-  /** The replicated state would take a violation for a refusal. */
+  /** Runs `act` and saves its error, because the replicated state would treat a thrown violation as a refusal. */
   #noting(act: () => void): void {
     try {
       act();
@@ -170,7 +170,9 @@ export class Ledger implements StateMachine {
   }
 }
 
-/** With a migrator, a leader asks for trials. The member answers them, because it knows the flaws of its code. */
+/**
+ * A migrator without rows. It makes the leader ask for dry runs, which the member answers from the flaws of its code.
+ */
 const NOTHING_TO_CARRY: Partial<Migrator> = { rowBytes: 0, unreadable: () => [], transcoding: () => undefined };
 
 function works(context: ApplyContext): boolean {

@@ -53,7 +53,7 @@ export class ReleaseMember {
   /** Whether the member has told clients that it leads. */
   isServing = false;
   outcomes: Outcomes = [];
-  /** What holds at the last applied entry. */
+  /** The facts at the last applied entry. */
   facts: Facts = noFacts;
   /** The state that the last call `backup` has copied. */
   copy: Snapshot | undefined;
@@ -61,7 +61,7 @@ export class ReleaseMember {
   /** The requests that the engine has not performed yet. */
   readonly #requests: (() => void)[] = [];
   readonly #shell: MemberShell;
-  /** Stands for the term in which the engine lets this member lead. */
+  /** An object that identifies the term in which the engine lets this member lead. */
   #term: object | undefined;
   #isRefusing = false;
   #hasAccepted = false;
@@ -154,7 +154,7 @@ export class ReleaseMember {
     this.step({ type: "role", role: isLeader ? { role: "leader", term: 1 } : { role: "follower" } });
   }
 
-  /** Lets the engine do all that the core has asked for, and rings its timer. */
+  /** Performs all requests of the core, and fires its timer if that is due. */
   work(): void {
     if (this.isUp) this.#shell.ring();
     while (this.isUp && this.#requests.length > 0) this.#requests.shift()?.();
@@ -213,7 +213,7 @@ export class ReleaseMember {
     check(!isLeader || !this.#isWrong, "wrong state kept apart", () => `${memberId} has diverged, and serves`);
   }
 
-  /** Takes what a request needs of the present state, and returns the function that finishes it. */
+  /** Captures what a request needs of the present state, and returns the function that finishes the request. */
   #begin(request: MemberRequest): () => Outcome {
     const { memberId, code, outcomes } = this;
     const { store } = this.#world;
@@ -245,7 +245,7 @@ export class ReleaseMember {
         };
       case "invite":
         this.#world.invited(this, request.memberId);
-        // No member accepts, so the leader tries all that it takes for able.
+        // No member accepts the invitation, so the leader tries every member that it considers able to lead.
         return () => ({ value: undefined });
       case "saveSnapshot":
       case "copyState": {
@@ -314,7 +314,8 @@ export class ReleaseMember {
       for (const { session, lastId } of sessions) {
         const added = session.outbox.filter(({ requestId }) => requestId > lastId);
         const { sessionId } = session;
-        // A member with a flaw numbers its requests otherwise than the leader, so the same entry may acknowledge the first of them.
+        // A member with a flaw numbers its server requests differently from the leader, so the same entry may already
+        // acknowledge the first of them.
         const isAcknowledged = entry.records.some(
           (record) => record.type === "AckServerRequest" && record.sessionId === sessionId && record.requestId > lastId,
         );
@@ -335,7 +336,7 @@ export class ReleaseMember {
     const { divergedIndex } = this.core;
     const isOpen = ({ index, format }: Outcomes[number]) => format > 1 && index > this.facts.checkedIndex;
     const differing = firstDifference(this.outcomes.filter(isOpen), answered.filter(isOpen), facts.checkedIndex);
-    // After an earlier difference the states differ too, and may give the same work to other sessions.
+    // After an earlier difference the states differ too, so they may assign the same job to different sessions.
     const first = firstDifference(this.outcomes, answered, facts.checkedIndex);
     const told = () =>
       `at entry ${entryIndex}, ${memberId} ${this.#isRefusing ? "stops" : "goes on"} and names entry ${divergedIndex}; its outcomes differ at ${differing}`;
@@ -391,7 +392,7 @@ export class ReleaseMember {
       "changes kept",
       () => `${at} has the work [${workIds}], not [${expected}]`,
     );
-    // A new leader reports these entries, and a later check compares them.
+    // A new leader reports the outcomes of unchecked entries, and a later check compares them.
     const unchecked = service.checks.unchecked.map(({ index }) => index);
     for (const { index, format } of this.outcomes) {
       const isKnown = format === 1 || index <= facts.checkedIndex || unchecked.includes(index);

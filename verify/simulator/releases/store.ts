@@ -6,11 +6,11 @@ export interface LedgerState {
   readonly total: number;
   readonly lastId: number;
   readonly lastWorkId: number;
-  /** The unfinished work, oldest first. */
+  /** The unfinished jobs, oldest first. */
   readonly workIds: readonly number[];
 }
 
-/** What holds at an entry. It is computed from the log alone, without the replicated state. */
+/** The facts at an entry. They are computed from the log alone, without the replicated state. */
 export interface Facts {
   readonly format: LogFormat;
   readonly version: number;
@@ -49,7 +49,7 @@ export class Store {
   snapshot: Snapshot | undefined;
   readonly notes: Map<string, Uint8Array> = new Map();
   lastIndex: number;
-  /** What holds at the last entry. */
+  /** The facts at the last entry. */
   facts: Facts;
   readonly #entries = new Map<number, StoredEntry>();
 
@@ -82,7 +82,7 @@ export class Store {
   }
 }
 
-/** What holds before the first entry. */
+/** The facts before the first entry. */
 export const noFacts: Facts = {
   format: 1,
   version: 1,

@@ -14,9 +14,9 @@ import { type Snapshot, Store } from "./store.ts";
 export type Observer = Pick<ReleaseMemberWorld, "count" | "note">;
 
 /**
- * The life of a service over many releases: deployments of right and wrong code, upgrades and their way back, crashes,
- * backups, restores and moves. It has no clients. Each step is one action of a leader, a member or the operator,
- * who keeps none of the manual's rules. Then the operator deploys right code, and the service must come back.
+ * The life of a service over many releases: deployments of correct and flawed code, upgrades and rollbacks, crashes,
+ * backups, restores and moves. It has no clients. Each step is one action of a leader, a member or the operator, who
+ * ignores the rules of the manual. Then the operator deploys correct code, and the service must recover.
  */
 export class ReleaseWorld implements ReleaseMemberWorld {
   store: Store = new Store();
@@ -34,17 +34,20 @@ export class ReleaseWorld implements ReleaseMemberWorld {
   readonly #ownSnapshots = new Map<string, Snapshot>();
   #leader: ReleaseMember | undefined;
   #backup: Backup | undefined;
-  /** The last upgrade, with the members that have run fitting code since its call. */
+  /** The last upgrade, with the members that have run code with its version since it was requested. */
   #upgrade: { readonly version: number; readonly able: Set<string> } | undefined;
   /** The greatest ids that any leader has given out. */
   #given = { lastId: 0, lastWorkId: 0 };
   #lastNumber = 0;
   readonly #usesFollowers: boolean;
   readonly #hasFormat3: boolean;
-  /** The members that have run code with format 3 since an upgrade was called that has not been answered. */
+  /** The members that have run code with format 3 since the request of an upgrade that is still pending. */
   readonly #withFormat3 = new Set<string>();
   #openUpgrades = 0;
-  /** For each leader that moves its leadership: the processes at the call, and those that were down or had diverged. */
+  /**
+   * For each leader that is handing over: all member processes at the time of the request, and those of them that were
+   * down or had diverged.
+   */
   readonly #moves = new Map<ReleaseMember, { readonly all: ReleaseMember[]; readonly unfit: ReleaseMember[] }>();
 
   /** `extra`: whether followers get queries and invitations to lead, or most releases have format 3. */
@@ -181,7 +184,7 @@ export class ReleaseWorld implements ReleaseMemberWorld {
 
   invited(leader: ReleaseMember, memberId: string): void {
     const { all = [], unfit = [] } = this.#moves.get(leader) ?? {};
-    // The leader cannot know of a process that has started since the call.
+    // A process that started after the request is not checked, because the leader cannot know about it.
     const member = this.#members.find((each) => each.memberId === memberId && all.includes(each));
     if (member === undefined) return;
     const isAble = !unfit.includes(member) && member.code.oldestVersion <= leader.facts.version;
@@ -239,7 +242,10 @@ export class ReleaseWorld implements ReleaseMemberWorld {
     return this.#restart(member, this.#drawCode(Math.max(1, inForce + this.#random.oneOf(-1, 0, 0, 0, 1, 1, 2))));
   }
 
-  /** Kills a member and starts it. After trouble it prefers the leader's snapshot, if that has the entry which it refused. */
+  /**
+   * Kills and restarts a member. If the member had refused an entry, it prefers the leader's snapshot, provided that
+   * this includes the entry.
+   */
   #restart(former: ReleaseMember, code: Code = former.code, acceptDivergence?: number): ReleaseMember {
     const { memberId } = former;
     const { notes } = this.store;
@@ -257,7 +263,7 @@ export class ReleaseWorld implements ReleaseMemberWorld {
     const member = new ReleaseMember(this, memberId, code, from, acceptDivergence);
     this.#members[this.#members.indexOf(former)] = member;
     this.#noteAble();
-    // A start can take long, and meanwhile the note of the former process stays.
+    // A start can take long, and meanwhile the others still see the note of the member's previous process.
     if (this.#random.happens(0.7)) this.#advance(member, this.store.lastIndex);
     return member;
   }
@@ -295,7 +301,10 @@ export class ReleaseWorld implements ReleaseMemberWorld {
     });
   }
 
-  /** Fills a new store from the last backup, perhaps not for the first time. The first attempt breaks off, and no member may start from that. */
+  /**
+   * Fills a new store from the last backup, which may have been restored before. The first attempt is interrupted, and
+   * no member may start from its result.
+   */
   #restore(): void {
     const backup = this.#backup;
     if (backup === undefined) return;
@@ -312,7 +321,7 @@ export class ReleaseWorld implements ReleaseMemberWorld {
     if (leader?.isServing !== true || !leader.isUp || leader.facts.format === 1 || leader.code.formatMax === 1) return;
     leader.call({ type: "retire" });
     this.#pass();
-    // A leader of an earlier release may add commands behind the record.
+    // A leader of an earlier release may append commands after the record that retires the store.
     this.#serve();
     this.#pass();
     this.#backup = undefined;
@@ -344,14 +353,17 @@ export class ReleaseWorld implements ReleaseMemberWorld {
 
   // ---------------------------------------------------------------- the end
 
-  /** Follows the manual: right code with every version, `acceptDivergence` if the error asks for it, then the others. */
+  /**
+   * Recovers as the manual says: deploys correct code with all versions on one member, uses `acceptDivergence` if the
+   * error asks for it, and then restarts the other members.
+   */
   #recover(): void {
     const code: Code = { ...this.#drawCode(1), oldestVersion: 1, flaw: undefined, formatMax: 2 };
     const right = this.#declaresVersions ? { ...code, version: STEPS } : code;
     const [first, ...others] = this.#members as [ReleaseMember, ...ReleaseMember[]];
     for (const member of others) member.isUp = false;
     let leader = this.#restart(first, right);
-    // Each start may find a difference, because the one before has deleted a wrong snapshot.
+    // Each start may find a new divergence, because the previous start has deleted a wrong snapshot.
     for (let start = 1; ; start++) {
       this.#advance(leader, this.store.lastIndex);
       if (leader.isUp) this.#elect(leader);
@@ -374,7 +386,7 @@ export class ReleaseWorld implements ReleaseMemberWorld {
       () => `entry ${index} gets no check`,
     );
     for (const former of others) {
-      // The first of these starts may get wrong code once more, and the second may find a wrong snapshot of its own.
+      // The first restart may deploy flawed code once more, and the second may load the member's own wrong snapshot.
       const flawed = this.#awaitHealing(this.#restart(former, { ...right, flaw: this.#random.pick(flaws) }));
       const member = this.#awaitHealing(this.#restart(this.#awaitHealing(this.#restart(flawed, right)), right));
       const isHealed = member.isUp && member.core.divergedIndex === undefined;
@@ -401,7 +413,7 @@ interface Backup extends Snapshot {
   readonly takenAtUnixMs: number;
 }
 
-/** Half of the flaws of code with another version lie in its migration. */
+/** For code with another version, half of the drawn flaws are in its migration. */
 const MIGRATING_FLAWS = [...flaws, ...flaws.map(() => "migration" as const)];
 const STEPS = 150;
 const STEP_MS = 100;

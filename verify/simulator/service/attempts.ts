@@ -31,7 +31,7 @@ export class Attempts {
   readonly #replicated: ReplicatedState;
   readonly #world: World;
   readonly #progress = new Map<number, Progress>();
-  /** How many jobs each worker takes at once. Gateways are missing. */
+  /** How many jobs each worker takes at once. Gateways have no entry. */
   readonly #workMax = new Map<string, number>();
 
   constructor(replicated: ReplicatedState, world: World) {
@@ -39,7 +39,7 @@ export class Attempts {
     this.#world = world;
   }
 
-  /** Notes the new jobs among these. */
+  /** Starts to track those of these jobs that are new. */
   added(jobs: ReadonlyMap<number, OpenJob>): void {
     for (const [workId, job] of jobs) {
       if (this.#progress.has(workId)) continue;
@@ -125,7 +125,10 @@ export class Attempts {
     check(!isOver, "attempts", () => `work ${workId} runs beyond its time limit or its session`);
   }
 
-  /** An attempt has ended without being counted. Only its worker, or in format 3 the leader, can say that it has not begun. */
+  /**
+   * Checks an attempt that ended without being counted. Only its worker, or in format 3 the leader, can declare that it
+   * never started.
+   */
   #returned(workId: number, progress: Progress, entry: Entry): void {
     const { running } = progress;
     const isClosed = running?.isTaken === false && endOf(running, entry) === "ClientShutdown";

@@ -27,7 +27,7 @@ import type { Requests } from "./requests.ts";
 import { GroupChecks } from "./watch-group.ts";
 import { Watcher } from "./watcher.ts";
 
-/** Every client makes calls and watches. A worker also has handlers, and a gateway acts for callers and takes work. */
+/** Every client makes calls and watches. A worker also has handlers, and a gateway acts for callers and takes jobs. */
 export type Role = "caller" | "worker" | "gateway";
 
 /** What a client needs from `ServiceWorld`, which explains each member. */
@@ -153,7 +153,10 @@ export class ServiceClient extends SessionProcess {
     this.after(random.around(profile.thinkMs), () => this.#act());
   }
 
-  /** A gateway's callers have the names of other clients' keys, and so share their idempotency keys and rows. */
+  /**
+   * A gateway's callers are named like the keys of other clients, so they share those clients' idempotency keys and
+   * rows.
+   */
   #drawAsker(): { readonly caller: string | undefined; readonly owner: string } {
     const caller = this.role === "gateway" ? this.world.random.oneOf(undefined, "", "a", "b") : undefined;
     return { caller, owner: caller ?? this.identity.publicKey ?? "" };
@@ -196,7 +199,7 @@ export class ServiceClient extends SessionProcess {
     this.step({ type: "unwatch", watchId });
   }
 
-  /** Makes a gateway's request about work, whose answer does not matter. */
+  /** Sends a gateway's request about jobs, and ignores the answer. */
   #request(request: CallExtras["request"]): void {
     const call = new Call("submit", this.world.newId(), new Uint8Array(0), this.world.profile.requestTimeoutMaxMs);
     call.extras = { request, caller: request?.type === "FinishWork" ? "a" : undefined };
@@ -206,7 +209,7 @@ export class ServiceClient extends SessionProcess {
   #startWork(request: WorkRequest): void {
     const { random, clients } = this.world;
     const { workId, attempt, payload } = request;
-    // A gateway also hears of attempts that were over before they were sent.
+    // A gateway is also told about attempts that ended before they were sent.
     if (request.timeout === 0) return;
     if (request.capability === recallNotice) {
       const isBegun = this.#taken.has(`${workId} ${attempt}`);

@@ -18,7 +18,7 @@ export class Depot extends ServiceApplication<Types> {
   }
 }
 
-/** The rows, and what the replicated state shows of timers, keys and work. */
+/** The rows, and the replicated state's counts of timers, keys and jobs. */
 export function stateOf({ digest }: SimulatedApplication, replicated: ReplicatedState): string {
   const { timers, keys, work, workFailed } = replicated.figures;
   const attempts = [...replicated.sessions.keys()].map((sessionId) =>

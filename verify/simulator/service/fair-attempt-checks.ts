@@ -20,13 +20,16 @@ interface Begun {
   isTold: boolean;
 }
 
-/** Checks that an attempt without a report counts only if it had a chance, in format 2. `DecisionChecks` does so in format 3. */
+/**
+ * Checks that an attempt without a report counts only if its worker could have run it, in format 2. `DecisionChecks`
+ * does the same in format 3.
+ */
 export class FairAttemptChecks {
   readonly #replicated: ReplicatedState;
   readonly #world: World;
   readonly #begun = new Map<number, Begun>();
   #last = { epoch: 0, atUnixMs: 0 };
-  /** The time of the last entry of an earlier leader. The present one began no earlier. */
+  /** The time of the last entry of an earlier leader. The present leader was not elected before that. */
   #outageUnixMs = 0;
   /** The time of the first timer after each entry. */
   readonly #timersAfter = new Map<number, number | undefined>();
@@ -38,7 +41,7 @@ export class FairAttemptChecks {
 
   said(message: ServerMessage): void {
     for (const item of message.type === "Batch" ? message.items : [message]) {
-      // A leader that is always slower than the time limit sends the job in the end, without any time.
+      // A leader that is always slower than the time limit finally sends the job with a timeout of 0. That counts too.
       const isTold = item.type === "WorkRequest" && (item.timeout !== 0 || item.payload.length > 0);
       const begun = isTold ? this.#begun.get(item.workId) : undefined;
       if (begun !== undefined) begun.isTold = true;
@@ -78,7 +81,7 @@ export class FairAttemptChecks {
   #lost(workId: number, { index, records }: AppliedEntry): void {
     const begun = this.#begun.get(workId);
     const { epoch, atUnixMs } = this.#last;
-    // An attempt can begin and end in one entry, and a row of excuses has an end.
+    // Not checked: an attempt that starts and ends in one entry, and one that is near the limit of its grace time.
     if (
       begun === undefined ||
       begun.atUnixMs === atUnixMs ||
@@ -88,7 +91,7 @@ export class FairAttemptChecks {
     const isOverdue = atUnixMs >= begun.endsAtUnixMs;
     const proposedAfter = this.#world.consensus.log[index - 1]?.proposedAfter ?? 0;
     const hasDueTimer = (this.#timersAfter.get(proposedAfter) ?? Number.POSITIVE_INFINITY) <= atUnixMs;
-    // A command must not see an overdue timer, so all deadlines pass before it.
+    // A command must not see an overdue timer, so all due deadlines are handled before it, also those of attempts.
     if (isOverdue && hasDueTimer && records.some(({ type }) => type === "Commands")) return;
     if (begun.epoch !== epoch) {
       // The time of entries may run at half speed, and may not have moved since the attempt began.

@@ -54,7 +54,9 @@ export const handlers: Handlers<Types> = {
   work: { Job: ending, Chore: ending },
 };
 
-/** Few slots and colours make commands, timers and watches meet. A slot has one digit, so timers sort by it. */
+/**
+ * With few slots and colours, commands, timers and watches often collide. A slot has one digit, so timers sort by it.
+ */
 export const SLOTS = 8;
 export const COLOURS = 3;
 

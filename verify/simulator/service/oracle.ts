@@ -84,7 +84,7 @@ export class ServiceOracle implements SessionOracle {
     const entry = { index, atUnixMs, effects };
     this.#state = this.#state.copy();
     this.#checkContexts();
-    // Entries for checks and versions let no deadline pass, and no command sees their state.
+    // An entry that only has digest checks or versions fires no deadlines, and no command sees its state.
     const passesDeadlines = records.length > 0 || logged.service?.at(-1)?.type === "Wake";
     if (passesDeadlines) this.#fireTimers(atUnixMs);
     const expired = records.filter((record) => this.#record(record, entry)).map(({ sessionId }) => sessionId);
@@ -106,7 +106,7 @@ export class ServiceOracle implements SessionOracle {
       this.#lastId = context.id;
     }
     const context = this.#calls.at(-1)?.context;
-    // Errors are slow.
+    // Throwing errors is slow, so only every 16th entry is checked.
     if (context === undefined || context.index % 16 > 0) return;
     for (const use of [() => context.tables.items.delete(SLOTS), () => context.timers.ripen.cancel(SLOTS)]) {
       check(throws(use), "handlers obeyed", () => "a context works after its call");
@@ -128,7 +128,7 @@ export class ServiceOracle implements SessionOracle {
     }
     const { deadlinesPerEntryMax } = this.replicated.limits.active;
     check(count <= deadlinesPerEntryMax, "timers", () => `one entry fires ${count} timers`);
-    // The timer that rewrites rows may take one place.
+    // The internal timer that rewrites rows may have used up one of the entry's deadlines.
     const isOverdue = (this.#state.firstTimer?.atUnixMs ?? Number.POSITIVE_INFINITY) <= atUnixMs;
     check(!isOverdue || count + 1 >= deadlinesPerEntryMax, "timers", () => `a timer is overdue at ${atUnixMs}`);
   }

@@ -12,7 +12,10 @@ export interface OpenJob extends Record<"delayMs" | "timeoutMs" | "retryAfterMs"
   readonly addedAtUnixMs: number;
 }
 
-/** The state of the depot in plain maps: a second implementation of tables, timers and work. A copy undoes a call. */
+/**
+ * The state of the depot in plain maps: a second implementation of tables, timers and jobs. A call runs on a copy, so
+ * that it can be undone.
+ */
 export class PlainState {
   items: Map<number, Item> = new Map();
   timers: Map<number, number> = new Map();
@@ -64,7 +67,7 @@ export class PlainState {
     };
   }
 
-  /** Has only those conditions of ranges that the handlers use. */
+  /** The tables. Their ranges support only the conditions that the handlers use. */
   #tables(): Tables<Types> {
     const { items } = this;
     const index = (field?: "colour" | "owner") => ({

@@ -19,7 +19,7 @@ export function drawServiceProfile(random: Random): Profile {
     access: undefined,
     durationMs: Math.min(drawn.durationMs, 15_000),
     operationsMax: 150,
-    // Short leases and patient callers let sessions end while calls and handlers go on.
+    // With short leases and long time limits of calls, sessions end while calls and handlers still run.
     serverSessionTimeoutMs: random.oneOf(1_500, 4_000),
     askedSessionTimeoutMs: undefined,
     requestTimeoutMaxMs: random.oneOf(2_000, 100_000),

@@ -4,7 +4,7 @@ import type { Types } from "./generated/service.ts";
 import { ending, handlers } from "./handlers.ts";
 import type { Actions } from "./plain-state.ts";
 
-/** One call of a handler by the real core. `again` repeats it with other tables, timers and work. */
+/** One call of a handler by the real core. `again` repeats it with other tables, timers and jobs. */
 export type RecordedCall = { readonly context: ServiceContext<Types> } & (
   | {
       readonly type: "command";

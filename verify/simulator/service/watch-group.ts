@@ -14,7 +14,7 @@ export class GroupChecks {
   readonly #commitIndexes = new Map<number, number>();
   readonly #staleCauses = new Map<Watcher, string>();
   #hasGroups = false;
-  /** The watches may show no earlier entry. */
+  /** The oldest entry that the watches may show. */
   #indexMin = 0;
 
   constructor(world: World & { readonly oracle: ServiceOracle }, name: string, watchers: ReadonlyMap<number, Watcher>) {

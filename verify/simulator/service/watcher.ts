@@ -13,7 +13,7 @@ export class Watcher {
   readonly #query: QueryMessage;
   readonly #owner: string;
   #credit = 0;
-  /** No answer may be from before this entry. */
+  /** The oldest entry from which an answer may come. */
   #indexMin = 0;
   #arrived: string | undefined;
   #yielded: string | undefined;

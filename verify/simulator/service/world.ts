@@ -14,7 +14,7 @@ import { ServiceOracle } from "./oracle.ts";
 import { drawServiceProfile } from "./profile.ts";
 import { Requests } from "./requests.ts";
 
-/** A world about a service with tables, timers, work, idempotency keys, gateways and watches. */
+/** A world about a service with tables, timers, jobs, idempotency keys, gateways and watches. */
 export class ServiceWorld extends World {
   readonly clients: ServiceClient[] = [];
   readonly oracle: ServiceOracle = new ServiceOracle(this);
@@ -36,7 +36,7 @@ export class ServiceWorld extends World {
   }
 
   override run(scheduleFaults: (world: World) => void): Promise<void> {
-    // Code with only version 1 has begun the log.
+    // The log was started by code that has only version 1.
     this.consensus.begin([...this.firstRecords(), { type: "Version", version: 1 }]);
     return super.run(scheduleFaults);
   }
@@ -79,7 +79,7 @@ export class ServiceWorld extends World {
     this.#upgrade();
   }
 
-  /** Asks for version 2 until it is in force. */
+  /** Requests an upgrade to version 2 until that is the active version. */
   #upgrade(): void {
     const { consensus, profile } = this;
     if (this.isCalm || this.oracle.replicated.service.version === 2) return;
@@ -93,7 +93,10 @@ export class ServiceWorld extends World {
     return this.clients;
   }
 
-  /** In the end only a new leader's alarm can fire the last timer, and only watches can show its change. */
+  /**
+   * Waits until the service is idle, and then sets one last timer. Only the alarm of a new leader can fire it, and only
+   * watches can show its change.
+   */
   protected async comeToRest(): Promise<void> {
     const { oracle, clients, members } = this;
     const isIdle = () =>

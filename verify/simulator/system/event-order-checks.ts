@@ -2,12 +2,12 @@ import type { Inspection, JobSummary, TimerSummary } from "../../../runtime/prot
 import { check } from "../violation.ts";
 import type { Noted } from "./notes.ts";
 
-/** The timers and jobs that wait for a migration: they run in their order, and before the tables open. */
+/** Checks that timers and jobs which wait for a migration run in their order, and before the tables open. */
 export class EventOrderChecks {
-  /** The entry, counted by this class, after which each was first listed as waiting. */
+  /** For each waiting timer or job: the value of `#entries` when it was first listed as waiting. */
   #since = new Map<string, number>();
   #entries = 0;
-  /** The greatest of these numbers among those that have run in the present entry. */
+  /** The greatest value in `#since` among the timers and jobs that have run in the present entry. */
   #newestRun = 0;
 
   get hasWaiting(): boolean {

@@ -7,7 +7,7 @@ import { COMBINE_MAX, type Moment, type Noted, staysAlone } from "./notes.ts";
 
 interface Job {
   readonly workId: number;
-  /** Orders the jobs of a line. */
+  /** The job's position in its ordered queue. */
   readonly place: number;
   readonly line: string | undefined;
   readonly letters: readonly string[];
@@ -16,7 +16,9 @@ interface Job {
   readonly parts: readonly Job[];
   /** Whether it was a part of a job that was split. */
   readonly isSplit: boolean;
-  /** Whether `done` or `failed` has thrown, so that the job waits for another call and for no worker. */
+  /**
+   * Whether `done` or `failed` has thrown. The job then waits for another call of the handler, and not for a worker.
+   */
   awaitsCall: boolean;
   /** Whether it was listed as failed after the last entry, or has ended an attempt since. */
   mayHaveFailed: boolean;
@@ -131,7 +133,10 @@ export class JobChecks {
       : [...this.#jobs.values()].filter((job) => job.line === line).sort((a, b) => a.place - b.place);
   }
 
-  /** Returns false if there is no such job. The next head of its line takes in the jobs behind it, under a new id. */
+  /**
+   * Ends a job. Returns false if there is no such job. The next job of its ordered queue may then be combined with the
+   * jobs behind it, under a new id.
+   */
   #end(workId: number): boolean {
     const job = this.#jobs.get(workId);
     if (job === undefined) return false;

@@ -28,7 +28,10 @@ export interface Cluster {
   append(entry: LogEntry, format: LogFormat): void;
 }
 
-/** One process of a member, whose engine works only when the world says so. In format 3 it decides about jobs as `hawser/testing` does. */
+/**
+ * One process of a member, whose engine works only when the world says so. In format 3 it assigns jobs as
+ * `hawser/testing` does.
+ */
 export class Member {
   readonly state: TestMember;
   readonly #cluster: Cluster;
@@ -111,7 +114,7 @@ export class Member {
     this.#jobs.ask(CALLER, "Mail");
   }
 
-  /** Performs up to so many requests, and those that follow from them. */
+  /** Performs at most `countMax` requests, and the requests that they cause. */
   async work(countMax: number = Number.POSITIVE_INFINITY): Promise<void> {
     this.#shell.ring();
     for (let count = 0; count < countMax; count++) {

@@ -28,10 +28,10 @@ export type Note =
       readonly after?: Item | undefined;
     };
 
-/** A distance in milliseconds, or the time of day in `zones.ts`. */
+/** An interval in milliseconds, or the time of day in `zones.ts`. */
 export type Rule = number | "nightly";
 
-/** A note, whether its transaction has taken effect, and whether that is an operator's. */
+/** A note, with whether its transaction took effect, and whether that transaction was an admin command. */
 export type Noted = Note & { readonly isKept: boolean; readonly isOfOrder: boolean };
 
 /** What the checks know about an entry. */
@@ -41,7 +41,7 @@ export interface Moment {
   readonly hasSwitched: boolean;
 }
 
-/** The handler `combine` takes at most so many jobs. */
+/** The most jobs that the handler `combine` takes. */
 export const COMBINE_MAX = 3;
 
 /** Whether `combine` throws for jobs that begin with this one. */

@@ -21,15 +21,16 @@ export interface Plan {
   readonly hasFailedHandler: boolean;
   /** How often a handler throws. */
   readonly throws: number;
-  /** Whether the members accept format 3, so that events wait for closed tables and a migration can be called off. */
+  /** Whether the members accept format 3, in which events wait for closed tables and a migration can be aborted. */
   readonly isOrdered: boolean;
-  /** From this time on, handlers begin nothing and throw no error of their own. */
+  /** From this time on, handlers start nothing new and throw no error of their own. */
   calmAtUnixMs: number;
 }
 
 /**
- * The real `service()` with handlers that act by chance, which depends only on the call. They take notes outside of the tables,
- * and write the place of each note into a row. So that row shows which transactions were kept.
+ * The real `service()`, with handlers that act at random. The random numbers depend only on the call. The handlers
+ * record notes outside of the tables, and write the position of each note into a row. That row therefore shows which
+ * transactions took effect.
  */
 export class Office {
   readonly machine: Service<Types>;
@@ -50,7 +51,7 @@ export class Office {
     const items = (item: Item, { tables }: Context) => tables.items.put({ ...item, passes: item.passes + 1 });
     const users = (user: User, { tables }: Context) => {
       tables.people.put(user);
-      // This item has yet to get its pass.
+      // Writes an item that its own migration step has not reached yet.
       const item = tables.items.get(user.id);
       if (item !== undefined) tables.items.put(item);
     };
@@ -106,7 +107,7 @@ export class Office {
       },
       done: this.#event(({ letters }, sent, context) => {
         const { workId, attempt } = context;
-        // The checks then find a result that belongs to another attempt, too.
+        // This lets the checks also detect a result that belongs to another attempt.
         const isOwn = sent.workId === workId && sent.attempt === attempt;
         this.#note(context, { type: "done", workId, letters: isOwn ? letters : ["the result of another attempt"] });
         const rejects = this.#act(context, "done", 1, workId).happens(0.15) && !this.#isCalm(context);
@@ -117,7 +118,10 @@ export class Office {
     };
   }
 
-  /** A call that only has to wait for a migration is no call for the checks, so its notes are taken back. */
+  /**
+   * Wraps a handler. If a call fails only because it must wait for a migration, its notes are removed, so that the
+   * checks do not see it.
+   */
   #event<Arguments extends unknown[]>(handler: (...given: Arguments) => void): (...given: Arguments) => void {
     return (...given) => {
       const { length } = this.notes;
@@ -130,7 +134,7 @@ export class Office {
     };
   }
 
-  /** Takes some steps, and may throw afterwards. It leaves the job `spared` alone. */
+  /** Takes some random steps, and may throw afterwards. It does not touch the job `spared`. */
   #act(context: Context, name: string, stepsMax: number, spared?: number): Random {
     const random = this.#random(context, name);
     if (random === undefined) return CALM;
@@ -184,7 +188,7 @@ export class Office {
     const { id, value } = item;
     const deletes = random.happens(0.25);
     if (random.happens(0.4)) {
-      // The names sort the other way round.
+      // The names sort in the reverse order of the ids.
       const user: User = { id, name: `n${9 - id}`, value };
       if (!deletes) (context.version < 3 ? users : people).put(user);
       else if (context.version < 3) users.delete(id);
@@ -232,5 +236,5 @@ function throwsDuplicate(put: () => void): boolean {
 
 export const TIMER_KEYS = 5;
 
-/** Nothing happens by this chance. */
+/** A generator that always gives 0.99, so that no random action happens. */
 const CALM: Random = Object.assign(new Random(0), { next: () => 0.99 });

@@ -5,7 +5,9 @@ import { decodeRowMessage } from "./generated/codec.ts";
 import type { Item, User } from "./generated/messages.ts";
 import type { Noted } from "./notes.ts";
 
-/** The rows that handlers and operators have written, and what `changed` and the passes have seen of them. */
+/**
+ * Checks the rows that handlers and operators have written against what `changed` and the migration steps have seen.
+ */
 export class RowChecks {
   readonly #items = new Map<number, Item>();
   readonly #users = new Map<number, User>();
@@ -13,9 +15,9 @@ export class RowChecks {
   readonly #followed = new Map<number, Item>();
   /** The calls and rows for which `changed` was called in this entry. */
   readonly #reported = new Set<string>();
-  /** The items that the present migration has yet to pass. Theirs is its last pass. */
+  /** The items that the present migration has not reached yet. The step for items is its last one. */
   #unpassed = new Set<number>();
-  /** The items that an operator has changed during a migration, so that the pass may get them or not. */
+  /** The items that an operator has changed during a migration. The migration step may or may not get them. */
   readonly #changedByOperator = new Set<number>();
   /** The items from before the present migration. */
   #before = "";
@@ -88,7 +90,7 @@ export class RowChecks {
     setOrDelete(this.#followed, id, after);
     const isUndo = this.#isUndoing && !isOfOrder;
     if (isUndo) setOrDelete(this.#items, id, after);
-    // Only the pass writes a count above 0.
+    // Only the migration step writes a count above 0.
     if (isUndo || after === undefined || after.passes === 0) return;
     check(
       this.#unpassed.delete(id) || this.#changedByOperator.delete(id),

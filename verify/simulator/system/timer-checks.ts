@@ -22,7 +22,7 @@ export class TimerChecks {
   readonly #timers = new Map<number, Timer>();
   readonly #sessionEvents = new Map<string, string[]>();
 
-  /** Whether only timers are left that repeat, and that are not late. */
+  /** Whether all remaining timers repeat, and none is late. */
   isSettled(now: number): boolean {
     const timers = [...this.#timers.values()];
     return this.#sessionEvents.size === 0 && timers.every(({ rule, dueAt = 0 }) => rule !== undefined && dueAt > now);
@@ -61,7 +61,7 @@ export class TimerChecks {
   compare(listed: readonly TimerSummary[]): void {
     const ticks = listed.filter(({ kind }) => kind === "tick");
     const sessions = listed.filter(({ kind }) => kind.startsWith("session"));
-    // The beginning and the end of a session may both wait for a migration.
+    // The creation and the end of one session may both wait for a migration, so a session can be listed twice.
     const names = [...ticks.map(({ key }) => String(key)), ...new Set(sessions.map(({ key }) => String(key)))].sort();
     const owed = [...this.#timers.keys(), ...this.#sessionEvents.keys()].map(String).sort();
     check(names.join() === owed.join(), "events kept", () => `[${names}] are listed, and [${owed}] are owed`);
@@ -96,7 +96,7 @@ export class TimerChecks {
     });
   }
 
-  /** Gives a repetition its first time after `now`. Distances count from `last`. */
+  /** Schedules the first time of a repeating timer after `now`. Intervals count from `last`. */
   #plan(key: number, rule: Rule, last: number, now: number): void {
     const dueAt =
       rule === "nightly" ? this.periods && nextNight(this.periods, now) : now + rule - ((now - last) % rule);

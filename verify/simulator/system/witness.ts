@@ -19,7 +19,9 @@ import { Office, type Plan } from "./office.ts";
 import { RowChecks } from "./row-checks.ts";
 import { TimerChecks } from "./timer-checks.ts";
 
-/** A state that never stops. It applies each entry at once, and gives the checks what its handlers have noted. */
+/**
+ * A replicated state that never restarts. It applies each entry at once, and gives its handlers' notes to the checks.
+ */
 export class Witness {
   readonly state: TestMember;
   /** As an operator sees them after the last entry. */
@@ -40,7 +42,7 @@ export class Witness {
     this.state = new TestMember(this.#office.machine, limits);
   }
 
-  /** Whether the service owes nothing but the next times of repetitions. */
+  /** Whether nothing is pending but the next times of repeating timers. */
   isSettled(now: number): boolean {
     return this.#timers.isSettled(now) && this.#jobs.isSettled && !this.state.replicated.isRewriting;
   }
@@ -68,7 +70,8 @@ export class Witness {
       this.#jobs.follow(note, moment);
       this.#rows.follow(note);
     }
-    // Deadlines pass before the records of their entry, and an order causes no note that depends on it.
+    // Admin commands can be handled last: deadlines fire before the records of their entry, and an admin command causes
+    // no note that depends on it.
     for (const order of orders) this.#obey(order, moment.now);
     const timers = [...inspection.timers()];
     this.jobs = [...inspection.jobs()];
@@ -77,13 +80,13 @@ export class Witness {
     if (this.#isOrdered) this.#order.compare(timers, this.jobs, inspection);
     if (this.#order.hasWaiting) this.#observer.count("system: an event waits for a migration");
     this.#timers.compare(timers);
-    // A timer that has waited for its zone until this entry has got its time from the former rules.
+    // The zone's rules change last, because a timer that waited for its zone until this entry used the former rules.
     for (const order of orders) if (order.type === "PutZone" && order.rules) this.#timers.periods = order.rules.periods;
     this.#jobs.compare(this.jobs, this.#isOrdered ? replicated.jobPort : undefined);
     this.#rows.compare(inspection, service.version, replicated.isRewriting);
   }
 
-  /** Notes the events of sessions, and returns the orders. */
+  /** Notes the events of sessions, and returns the admin commands. */
   #read({ records }: AppliedEntry): readonly OrderMessage[] {
     return records.flatMap((record) => {
       if (record.type === "CreateSession") {
@@ -97,7 +100,7 @@ export class Witness {
     });
   }
 
-  /** `orderId`: the id of the call that has applied the entry's order, or 0. */
+  /** `orderId` is the id of the call that applied the entry's admin command, or 0. */
   #noted(inspection: Inspection, index: number, orderId: number): readonly Noted[] {
     const [receipt] = inspection.rows("receipts") as Iterable<unknown> as Iterable<Receipt>;
     const kept = new Set(receipt?.index === index ? receipt.notes : []);
@@ -113,7 +116,8 @@ export class Witness {
     this.#observer.count(
       `system: ${order.type === "ChangeJobs" && order.action === "Split" ? "Split" : order.type}${changed === undefined ? " refused" : ""}`,
     );
-    // The world names one job or timer in each order. If a refused one has changed something, the comparisons show it.
+    // Each admin command of this world names one job or timer. If a refused command has changed something, the
+    // comparisons show it.
     if (order.type === "ChangeRows") this.#rows.obey(order.changes, order.onlyNew, changed);
     else if (changed === undefined) return;
     else if (order.type === "ChangeJobs") this.#jobs.obey(order.action, order.workIds[0] ?? 0, changed > 0);

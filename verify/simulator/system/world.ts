@@ -17,8 +17,8 @@ import { Witness } from "./witness.ts";
 import { HOUR_MS, START, zoneData } from "./zones.ts";
 
 /**
- * A service with system tables on two members, without clients. Each step is one action of a caller, a worker, the operator or
- * a fault. Then the handlers stop to throw, and all that the service owes must happen.
+ * A service with system tables on two members, without clients. Each step is one action of a caller, a worker, the
+ * operator or a fault. Then the handlers stop throwing, and everything that is pending must happen.
  */
 export class SystemWorld implements Cluster {
   readonly plan: Plan;
@@ -66,7 +66,7 @@ export class SystemWorld implements Cluster {
     const actions = this.#actions().flatMap(([weight, act]) => Array<() => unknown>(weight).fill(act));
     for (let step = 0; step < STEPS; step++) {
       await this.#random.pick(actions)();
-      // A request that waits may be lost with its leader, and the next action may come between a trial and its entry.
+      // A waiting request may be lost with its leader, and the next action may come between a dry run and its entry.
       await this.#pass(this.#random.around(150), this.#random.oneOf(0, 1, 4, 4, 4));
     }
     await this.#settle();
@@ -172,7 +172,7 @@ export class SystemWorld implements Cluster {
     this.#leader.lead(true);
   }
 
-  /** Kills a member, and starts it with any release of the zones, mostly from a snapshot of this moment. */
+  /** Kills a member, and restarts it with any release of the zone data, usually from a current snapshot. */
   async #restart(): Promise<void> {
     if (this.#random.happens(0.8)) this.#snapshot = await snapshotOf(viewOf(this.#leader.state));
     if (this.#random.happens(0.5)) this.#elect();
@@ -191,7 +191,7 @@ export class SystemWorld implements Cluster {
     this.plan.calmAtUnixMs = this.nowMs + 1;
     for (let round = 0; round === 0 || !this.#witness.isSettled(this.nowMs); round++) {
       check(round < ROUNDS_MAX, "quiescence", () => "a timer, a job, a session's event or a migration is still owed");
-      // Only the operator ends the wait of a job without a handler.
+      // Without a handler `failed`, a failed job stays until the operator retries it.
       for (const { workId, state, throws } of this.#witness.jobs)
         if (state === "failed" && throws === undefined)
           this.#order({ type: "ChangeJobs", action: "Retry", workIds: [workId] });
