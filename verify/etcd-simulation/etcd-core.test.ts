@@ -515,7 +515,7 @@ describe("a leader that hands over", () => {
     harness.answers = true;
     harness.pass(limits.etcdRetryPauseMs);
     other.watch();
-    // This is much less than the time for which a silent leader is waited for.
+    // This is much shorter than the time for which members wait for a silent leader.
     other.pass(100);
     expect(successors()).toEqual([]);
     harness.watch();

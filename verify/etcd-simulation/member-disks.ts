@@ -13,7 +13,7 @@ import { ModelDisk } from "./model-disk.ts";
 import type { ModelStore } from "./model-store.ts";
 import { check } from "./oracle.ts";
 
-/** The present process of a member, as far as its disk depends on it. */
+/** What the model of disks needs to know about a member's present process. */
 export interface DiskUser {
   readonly memberId: string;
   readonly state: string;
@@ -21,13 +21,15 @@ export interface DiskUser {
   /** When the process ended; `undefined` while it is alive. */
   readonly endedAtMs: number | undefined;
   crash(): void;
-  /** Whether the member has this file, as far as it knows or finds out. `isThorough`: it reads the whole file. */
+  /** Whether the member has this file, as far as it knows or finds out. With `isThorough` it reads the whole file. */
   holds(digest: string, isThorough: boolean): boolean;
 }
 
 /**
- * The disks of all members, and the rules for them: each promise has its file, two members have what the log lacks, the log
- * is not cut on the word of a dead member or a bad file, and etcd never forgets a member's newest snapshot.
+ * The disks of all members. A member promises a snapshot file by a record in etcd. This class checks four rules:
+ *
+ * Each promised file exists. Two members have the entries that were cut from the log. The log is not cut on the promise
+ * of a dead member or a damaged file. etcd never forgets a member's newest snapshot.
  */
 export class MemberDisks {
   readonly #keys: StoreKeys;
@@ -35,7 +37,7 @@ export class MemberDisks {
   readonly #store: () => ModelStore;
   readonly #userOf: (memberId: string) => DiskUser | undefined;
   readonly #disks = new Map<string, ModelDisk>();
-  /** Members that have lost a promised file and have promised none since, with the process to which this happened. */
+  /** The members that have lost a promised file and have promised none since, each with the process that lost it. */
   readonly #robbed = new Map<string, DiskUser | undefined>();
   /** The index of the newest snapshot that each member's records have named, for each store. */
   readonly #newest = new WeakMap<ModelStore, Map<string, number>>();
@@ -59,7 +61,7 @@ export class MemberDisks {
     return user?.state === "running" ? user : undefined;
   }
 
-  /** Whether the members have so many copies that one may be lost. */
+  /** Whether there are enough copies for a fault to destroy one. */
   get mayLoseOne(): boolean {
     const { copies, goneIndex } = this.#present;
     return this.#robbed.size === 0 && (goneIndex === 0 || usableCopies(copies, goneIndex).length >= 2);
@@ -89,7 +91,7 @@ export class MemberDisks {
     this.damaged(memberId);
   }
 
-  /** Damages the file that a member promises without its knowledge, if there are enough copies. Returns its digest. */
+  /** Silently damages the file that a member promises, if there are enough copies. Returns the file's digest. */
   rot(memberId: string, nowMs: number): string | undefined {
     const record = ownRecord(this.#present.copies, memberId)?.record;
     const disk = this.of(memberId);
@@ -100,9 +102,9 @@ export class MemberDisks {
   }
 
   /**
-   * Checks the copies on which a transaction relies, if it cuts the log, and returns whether it does. No leader can know
-   * of a loss in the last moment. But it must know of those before `sinceMs`, when it last asked the holders.
-   * `probed`: the holders and digests for which it has asked. A newer file counts without a question.
+   * Returns whether a transaction cuts the log, and if so checks the copies on which it relies. A leader cannot know
+   * about a very recent loss. But it must know about losses before `sinceMs`, when it last probed the holders. `probed`
+   * has the holders and digests of those probes. A newer file is accepted without a probe.
    */
   checkCut({ compare, success: [first] }: Transaction, sinceMs: number, probed: ReadonlySet<string>): boolean {
     if (first?.type !== "put" || first.key !== this.#keys.snapshot) return false;
@@ -118,7 +120,7 @@ export class MemberDisks {
     return true;
   }
 
-  /** Checks, long after the last fault, that a member does not promise one of the files of whose loss it knows. */
+  /** Checks, long after the last fault, that a member no longer promises a file which it knows to be lost. */
   checkWithdrawn(memberId: string, lost: ReadonlySet<string>): void {
     const record = ownRecord(this.#present.copies, memberId)?.record;
     if (record?.type !== "copy" || record.isLost || this.of(memberId).files.has(record.digest)) return;
@@ -154,8 +156,8 @@ export class MemberDisks {
   }
 
   /**
-   * A promise that was true when it was sent can take effect after the loss of its file, and after the start of the
-   * next process. The others cannot tell this from a loss at that moment, so it counts as one.
+   * A promise that was true when it was sent can reach etcd after its file was lost, and even after the member has
+   * restarted. The other members cannot tell this from a loss at that moment, so it counts as one.
    */
   #promised(memberId: string, digest: string): void {
     const { files, lost, rottenAtMs } = this.of(memberId);

@@ -16,7 +16,7 @@ export interface Endpoint {
   isDown: boolean;
   /** The member has no contact with the others. Its requests take effect later or never, and it shows old data. */
   isIsolated: boolean;
-  /** The position in the history up to which the member shows it. */
+  /** The position in the store's history up to which this member has shown events. */
   shownPuts: number;
   /** The member follows the others without a vote, and answers nothing. */
   readonly isLearner: boolean;
@@ -333,7 +333,7 @@ export class ModelStream {
     this.#isPumping = true;
     this.#options.cluster.later(() => {
       this.#isPumping = false;
-      // TCP resends the data that a blackhole has swallowed, if the stream still exists when it ends.
+      // The events stay queued during a blackhole, because TCP resends them if the stream outlives it.
       if (this.#isOver || this.link.isBlackholed) return;
       this.#show();
       this.pump();

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { SnapshotFile } from "../../runtime/engine/etcd/store/copy-records.ts";
 
-/** A complete snapshot on a disk. */
+/** A complete snapshot file on a disk. */
 export interface ModelFile {
   readonly storeId: string;
   readonly index: number;

@@ -5,7 +5,7 @@ export interface Mutation {
   readonly name: string;
   /** Describes the bug. */
   readonly doc: string;
-  /** A world that has shown this bug. It is tried first, which saves the search while it still does. */
+  /** A seed that has shown this bug. It is tried first, which saves the search as long as it still shows the bug. */
   readonly seed?: number;
   readonly edits: readonly Edit[];
 }

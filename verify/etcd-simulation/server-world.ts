@@ -27,7 +27,7 @@ export interface DiskSettings {
   /** An entry of the store `storeId` that the member's previous process could not apply. */
   readonly refusedIndex?: number;
   readonly storeId?: string;
-  /** The same entry, if a member promises a snapshot that contains it. */
+  /** Equals `refusedIndex` if a member promises a snapshot that contains this entry, and is 0 otherwise. */
   readonly healsTo?: number;
 }
 

@@ -34,9 +34,11 @@ export class SimulatedServer {
   #isRestoring = false;
   #isSavingSnapshot = false;
   #leadership: Leadership = { role: "follower" };
-  /** Given once the member was asked to hand over. `term`: the one in which it led then. */
+  /** Set once the member was asked to hand over. `term` is the term in which it led at that time. */
   #handOver: { readonly term: number | undefined; isOver: boolean } | undefined;
-  /** The entry that this process must skip by a snapshot; 0 if none was offered at its start, or a fetch has failed. */
+  /**
+   * The entry that this process must skip by loading a snapshot. 0 if none was offered at its start, or a fetch failed.
+   */
   #healsTo: number;
   #isStopping = false;
   #isInviting = false;
@@ -46,12 +48,15 @@ export class SimulatedServer {
   /** The time of etcd's last answer, by the clock of the world. */
   answeredAtMs = 0;
   endedAtMs: number | undefined;
-  /** The files of whose loss the member was told. */
+  /** The files that the member knows to be lost. */
   readonly lostFiles: Set<string> = new Set();
-  /** When this member began to lead or last sent a probe, and the holders and digests of its probes since the last cut. */
+  /**
+   * When this member became leader or last sent a probe, and the holders and digests that it has probed since the last
+   * cut of the log.
+   */
   #askedAtMs = 0;
   readonly #probed = new Set<string>();
-  /** Since when every fetch has failed for want of space. */
+  /** The time since which every fetch has failed because the disk is full. */
   #fullSinceMs: number | undefined;
 
   constructor(
@@ -507,7 +512,7 @@ export class SimulatedServer {
       this.#isRestoring = false;
       const stored = this.#snapshots?.disk.files.get(file.digest);
       if (stored === undefined && this.lostFiles.has(file.digest)) {
-        // Another member has asked for the file meanwhile, which has shown the damage.
+        // Meanwhile another member has asked for the file, and that read has found the damage.
         this.#step({ type: "readFailed", failure: "the file is gone", isOwnDisk: false });
         return;
       }

@@ -56,7 +56,7 @@ class World implements ServerWorld {
   readonly #faults: readonly Fault[];
   /** Probability, after each call of a client, that the leader saves a snapshot. */
   readonly #snapshotting: number;
-  /** Where the snapshots are. In a migration each new process has a later setting than the ones before. */
+  /** Where snapshots are stored. In a migration, new processes move step by step from etcd to the members' disks. */
   readonly #keeping: "etcd" | "members" | "migration";
   readonly disks: MemberDisks = new MemberDisks(
     keys,
@@ -138,7 +138,7 @@ class World implements ServerWorld {
       () => "nothing was committed after the faults",
     );
     this.#isQuiet = true;
-    // No entry follows this loss, so no newer snapshot may cover up a promise that the member leaves.
+    // No entry follows this loss, so no newer snapshot can hide it if the member fails to withdraw its promise.
     const damaged = this.disks.rot("m0", this.#nowMs);
     if (damaged !== undefined) this.disks.reached("m0")?.holds(damaged, true);
     const endMs = this.#nowMs + QUIET_MAX_MS;
@@ -148,7 +148,10 @@ class World implements ServerWorld {
     if (this.#usesFollowers) this.#checkMoves();
   }
 
-  /** Without faults the invited member leads next, and the former leader after it. A withdrawn invitation changes nothing. */
+  /**
+   * Checks two handovers without faults: the invited member must lead next, and then the former leader again. A
+   * withdrawn invitation must change nothing.
+   */
   #checkMoves(): void {
     const first = this.#leader as SimulatedServer;
     const second = this.random.pick(this.#servers.filter((server) => server !== first));
@@ -287,7 +290,7 @@ class World implements ServerWorld {
     this.disks.put(keyValue);
   }
 
-  /** The settings of a member's next process. An operator goes on with the migration when all processes are new. */
+  /** The disk settings of a member's next process. A migration goes on only when all processes are new. */
   #diskOf(member: number): DiskSettings | undefined {
     if (this.#keeping === "etcd") return undefined;
     const disk = this.disks.of(`m${member}`);
@@ -297,7 +300,7 @@ class World implements ServerWorld {
     return { disk, inEtcd: this.#nowMs < 3_000 ? undefined : this.random.oneOf(undefined, false, false, true) };
   }
 
-  /** Every second process that has ended counts as one that could not apply its next entry. */
+  /** For every second restart, pretends that the previous process could not apply its next entry. */
   #refusalOf(member: number): Pick<DiskSettings, "refusedIndex" | "storeId" | "healsTo"> {
     const former = this.#serverOf.get(member);
     if (former?.storeId !== this.#storeId || this.#processes % 2 === 0) return {};
@@ -381,7 +384,7 @@ interface FaultTarget {
 
 interface Fault {
   readonly name: string;
-  /** How many times fewer worlds have this fault than others. */
+  /** How many times rarer this fault is than the others, in number of worlds. */
   readonly rarity?: number;
   readonly strike: (target: FaultTarget) => void;
 }

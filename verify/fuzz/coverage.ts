@@ -79,12 +79,12 @@ export class ModuleCounters {
 }
 
 /**
- * The code that the inputs of one target have reached: pairs of a counter and a rough number of passes. A loop that
+ * The code that the inputs of one target have reached, as pairs of a counter and a bucket of its count. A loop that
  * runs ten times is new after one that ran twice, but one that runs eleven times is not.
  */
 export class Coverage {
   readonly modules: readonly ModuleCounters[];
-  /** One bit for each rough number, for each counter. */
+  /** For each counter, one bit for each bucket that was seen. */
   readonly #seen: readonly Uint8Array[];
 
   constructor(modules: readonly ModuleCounters[]) {
@@ -98,8 +98,8 @@ export class Coverage {
   }
 
   /**
-   * Ends an execution. Records the reached code, and returns whether any of it is new. `bitOf` decides which numbers of
-   * passes differ.
+   * Ends an execution. Records the reached code, and returns whether any of it is new. `bitOf` maps a count to its
+   * bucket.
    */
   observe(bitOf: (count: number) => number = sizeBit): boolean {
     let isNew = false;
@@ -117,7 +117,7 @@ export class Coverage {
     return isNew;
   }
 
-  /** The rough numbers of all counters that were passed, for comparing two executions. */
+  /** The buckets of all counters above 0, for comparing two executions. */
   snapshot(): string {
     let text = "";
     for (const { hits } of this.modules) {
@@ -129,18 +129,18 @@ export class Coverage {
     return text;
   }
 
-  /** All rough numbers that were seen for each counter of a module; 0 if the code was never reached. */
+  /** All buckets that were seen for each counter of a module; 0 if the code was never reached. */
   seen(module: ModuleCounters): Uint8Array {
     return this.#seen[this.modules.indexOf(module)] ?? new Uint8Array(module.hits.length);
   }
 }
 
-/** One bit for every number of passes: only code that was never reached is new. */
+/** Puts all counts into one bucket, so that only code which was never reached is new. */
 export function anyCount(): number {
   return 1;
 }
 
-/** One of eight bits: for 1, 2, 3, up to 7, up to 15, up to 31, up to 127, and more. */
+/** The bit for one of eight buckets: 1, 2, 3, up to 7, up to 15, up to 31, up to 127, and more. */
 function sizeBit(count: number): number {
   if (count <= 3) return count === 0 ? 0 : 1 << (count - 1);
   if (count <= 7) return 8;

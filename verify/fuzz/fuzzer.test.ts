@@ -11,7 +11,7 @@ import { InstrumentedCode, type InstrumentedModule } from "./instrument.ts";
 import { INPUT_BYTES_MAX, mutated } from "./mutator.ts";
 import type { Target, WireFault } from "./targets.ts";
 
-/** Decoders with one fault each, and a correct decoder that accepts nothing. */
+/** Decoders with one bug each, and a correct decoder that accepts nothing. */
 const source = `
   export class Refused extends Error {
     constructor(offset) {

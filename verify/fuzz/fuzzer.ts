@@ -100,7 +100,7 @@ export class Fuzzer {
     }
   }
 
-  /** The rough numbers of all counters after an input, as text. */
+  /** The buckets of all counters after an input, as text. */
   #reached(input: Uint8Array): string | undefined {
     this.executions += 1;
     this.coverage.clear();

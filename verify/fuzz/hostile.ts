@@ -119,7 +119,7 @@ export function examineAttack(target: Target, decoded: Decoded, attack: Attack):
     const { path, message } = outcome.error;
     // If an entry of a map is missing, the error concerns the whole map.
     const blamed = attack.value === "left out" ? attack.at.slice(0, -1) : attack.at;
-    // Another good value of a field that decides makes the field wrong that depends on it.
+    // If the changed field selects another field's presence or type, the error may name that other field.
     const decides = attack.at.some((key) => target.traits.decidingFields.has(String(key)));
     const isTooLong = path.split(".").at(-1) === target.traits.lengthName;
     requireThat(

@@ -83,7 +83,7 @@ export function requireSameBytes(target: Target, decoded: Decoded, frame: Uint8A
   requireThat(!isOverlapping(frame, second.value), "two results share bytes");
   const tight = new Uint8Array(ODD_OFFSET + length).fill(FILLER);
   requireWritten(target, decoded, frame, tight, ODD_OFFSET, workMax);
-  // Enough space for the longest form, and written twice into the same memory.
+  // Also writes the message twice into one buffer that has space for its longest form.
   const roomy = new Uint8Array(ODD_OFFSET + 5 * length + 64).fill(FILLER);
   requireWritten(target, decoded, frame, roomy, ODD_OFFSET, workMax);
   requireWritten(target, decoded, frame, roomy, ODD_OFFSET + length, workMax);
@@ -116,8 +116,8 @@ function requireWritten(
 }
 
 /**
- * The number of steps that a call may take. No frame of the corpus takes more than 1,200 and 55 for each byte. The
- * limit is four times that.
+ * The number of steps that a call may take. No frame of the corpus takes more than 1,200 steps plus 55 for each byte.
+ * The limit is four times that.
  */
 export const WORK_BASE = 4_000;
 export const WORK_PER_BYTE = 200;

@@ -9,7 +9,7 @@ export interface Parser<Exports = never> {
   /** A path from the root of the repository. The module and those of its folder that it imports count their steps. */
   readonly module: string;
   readonly seeds: readonly (Uint8Array | string)[];
-  /** Pieces of inputs with a meaning. */
+  /** Tokens that the parser knows, for the mutator to insert. */
   readonly dictionary?: readonly (Uint8Array | string)[];
   /** Parses an input with the module's exports. It can check further guarantees, and throws if one is broken. */
   run(exports: Exports, input: Uint8Array): void;

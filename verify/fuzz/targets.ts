@@ -28,7 +28,7 @@ export interface Target {
   readonly work: Work;
   readonly modules: readonly ModuleCounters[];
   readonly seeds: readonly Uint8Array[];
-  /** Pieces of frames with a meaning: magic, versions, tags. */
+  /** Tokens for the mutator to insert: magic, versions, tags. */
   readonly dictionary: readonly Uint8Array[];
   readonly traits: Traits;
   decode(frame: Uint8Array): Decoded;
@@ -59,7 +59,7 @@ interface Traits {
   readonly ignorableFields: ReadonlySet<string>;
   /** The name of the header's length, which errors name if the whole frame is too long. */
   readonly lengthName: string | undefined;
-  /** Names of fields that say whether another is there, or what type it has. */
+  /** Names of fields that decide whether another field is present, or what type it has. */
   readonly decidingFields: ReadonlySet<string>;
   /** Names of fields with a constraint that only encoders check. */
   readonly encodeOnlyFields: ReadonlySet<string>;

@@ -10,7 +10,7 @@ import { failureOf, type WorldClient } from "./world.ts";
 
 const { members, seed, slots, isSoak, leaseMs, patienceMs }: ChurnSettings = JSON.parse(process.argv[2] ?? "");
 const random = new Random(seed);
-/** The age of each open call, in seconds in which this process has run. */
+/** The age of each open call in seconds, without the time in which this process was paused. */
 const openCalls = new Set<{ seconds: number }>();
 let isStopped = false;
 
@@ -50,12 +50,12 @@ class ChurnSession {
     this.#read(this.client).catch(failureOf);
   }
 
-  /** `expected` are the errors that the call asks for. */
+  /** Sends a command `Count`. `expected` has the errors that this call is meant to provoke. */
   async count(bytes = 0, notices = 0, options: CallOptions = {}, ...expected: readonly string[]): Promise<void> {
     const [serial, sentAt] = [++this.#serial, now()];
     const filling = new Uint8Array(bytes).fill(serial);
     const call = this.client.submit({ type: "Count", serial, notices, filling }, options);
-    // The buffer is the caller's again, and the handler refuses a changed one.
+    // The caller may reuse its buffer after `submit`. If the client had not copied it, the handler would refuse it.
     filling.fill(serial + 1);
     try {
       const answer = await watched(call);
@@ -121,7 +121,7 @@ class ChurnSession {
 }
 
 interface Act {
-  /** Its frequency in a normal run, and in the soak profile. */
+  /** The frequency of this act in a normal run, and in the soak profile. */
   readonly weights: readonly [number, number];
   run(churn: ChurnSession): Promise<unknown>;
 }
@@ -170,7 +170,7 @@ const acts: Readonly<Record<string, Act>> = {
       churn.isReading = true;
     },
   },
-  /** Leaves with calls under way, mostly for less than the lease. */
+  /** Disconnects while calls are pending, usually for less than the lease. */
   leave: {
     weights: [4, 24],
     async run(churn) {
@@ -233,7 +233,7 @@ process.on("message", (order: ChurnCommand) => {
 });
 await Promise.all(
   Array.from({ length: slots }, async () => {
-    // A pause of this process can outlast the time limit of `connect`, or the new session.
+    // Failures are expected: a pause of this process can outlast the time limit of `connect`, or the new session.
     while (!isStopped) await live().catch(failureOf);
   }),
 );

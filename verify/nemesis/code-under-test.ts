@@ -1,4 +1,4 @@
-/** What the service of a run can use. The servers inherit the choice by their environment. */
+/** Says which features the service of a run can use. The servers inherit the choice through their environment. */
 import { readFileSync } from "node:fs";
 
 export function chooseCode(changesFormat: boolean): void {

@@ -60,7 +60,7 @@ export class EtcdCluster implements AsyncDisposable {
     }
   }
 
-  /** The member that says that it leads, if no other one contradicts. */
+  /** The member that reports itself as leader, if no other member contradicts it. */
   async leader(): Promise<EtcdProcess | undefined> {
     const answers = await Promise.all(this.members.map(askStatus));
     return this.members.find((_, at) => answers[at]?.leads === true);

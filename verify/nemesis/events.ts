@@ -7,15 +7,15 @@ import type { Server } from "./server.ts";
 import type { Testbed } from "./testbed.ts";
 import type { World } from "./world.ts";
 
-/** Something that happens to the service. The nemesis starts the servers that it leaves down. */
+/** A fault or an operation that happens to the service. The nemesis restarts any servers that the event leaves down. */
 export interface Event {
   readonly name: string;
   readonly kind: EventKind;
-  /** How often it comes in one round of all events. Default: once. */
+  /** How often the event occurs in one round of all events. Default: once. */
   readonly times?: number;
-  /** Default: both. */
+  /** The engine on which the event can occur. Default: both. */
   readonly engine?: "lmdb" | "etcd";
-  /** Whether all servers and their state stay, so that the event does not disturb a measurement of memory. */
+  /** Whether the event keeps all servers and their state, so that it does not disturb a measurement of memory. */
   readonly keepsServers?: true;
   run(context: EventContext): Promise<void>;
 }
@@ -61,7 +61,7 @@ const clusterFault = { kind: "fault", engine: "etcd" } as const;
 const linkFault = { kind: "fault", keepsServers: true } as const;
 const etcdFault = { ...clusterFault, keepsServers: true } as const;
 
-/** The events of processes, links and clocks. Features add those of operators. */
+/** The faults of processes, links and clocks. Features add the events of operators. */
 export const commonEvents: readonly Event[] = [
   { name: "kill-leader", ...fault, times: 3, run: kill(leader) },
   { name: "kill-follower", ...clusterFault, run: kill(follower) },
@@ -116,7 +116,7 @@ function pause(choice: Choice<Server | EtcdProcess>): Run {
   };
 }
 
-/** The old leader keeps some of its callers, and then acts without knowing of its successor. */
+/** Keeps some callers connected to the old leader, which then acts without knowing that it was replaced. */
 function twoLeaders(isPaused: boolean): Run {
   return async (context) => {
     const { testbed, random, last } = context;
@@ -148,7 +148,7 @@ async function moveLeadership(context: EventContext): Promise<void> {
   await context.testbed.hawserUntilOk(["leader", context.testbed.urls, "--to", next.name]);
 }
 
-/** The service follows a step of seconds, and must not follow one of an hour. */
+/** Steps a wall clock. The service's time follows a step of seconds, and must not follow a step of an hour. */
 async function stepClock({ testbed, random, last, strikes }: EventContext): Promise<void> {
   const offsetMs = random.oneOf(1, -1) * random.oneOf(random.wholeBetween(1_000, 8_000), 3_600_000);
   const servers = random.oneIn(2) ? testbed.servers : [await testbed.leader()];
@@ -175,7 +175,7 @@ function isolateEtcd(choice: Choice<EtcdProcess>): Run {
   };
 }
 
-/** Breaks a share of a server's links for a while. Data that they have held is then lost, or arrives late. */
+/** Breaks some of a server's links for a while. Data that they have held back is then lost, or arrives late. */
 function breakLinks(
   mode: Parameters<TcpProxy["set"]>[0],
   choice: Choice<Server>,

@@ -30,7 +30,7 @@ export class Example {
   }
 }
 
-/** Exchanges what two entries of the journal say, by their `seq`. Their places and times stay. */
+/** Swaps the contents of two journal entries, given by their `seq`. Their positions and times stay. */
 export function swapEntries({ journal }: History, first: number, second: number): void {
   const [one, other] = [journal[first - 1]!, journal[second - 1]!];
   const what = ({ kind, op, n }: JournalEntry) => ({ kind, op, n });

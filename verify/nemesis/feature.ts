@@ -6,15 +6,18 @@ import type { Types } from "./generated/new/service.ts";
 import type { Finding, History } from "./history.ts";
 import type { World } from "./world.ts";
 
-/** A part of the service, with the callers that use it and the checks of what they see. `Seen` is their own record. */
+/**
+ * A part of the service, with the callers that use it and the checks of what they see. `Seen` is what these callers
+ * record.
+ */
 export interface Feature<Seen = unknown> {
   readonly handlers: SomeHandlers;
   nothingSeen(): Seen;
-  /** Starts the callers. The first event comes when all features have done so. */
+  /** Starts the callers. The first event comes when all features have started. */
   start(world: World, seen: Seen): Promise<void>;
-  /** Events that only this feature can cause or judge. */
+  /** Events that only this feature can cause or check. */
   events?(seen: Seen): readonly Event[];
-  /** Waits for all that the service still owes, after the last event and the last call. */
+  /** Waits until the service has finished everything that is pending, after the last event and the last call. */
   settle?(world: World, seen: Seen): Promise<void>;
   summary(seen: Seen, history: History): string;
   readonly checks: Readonly<Record<string, Check<Seen>>>;
@@ -23,7 +26,7 @@ export interface Feature<Seen = unknown> {
 }
 
 export interface Check<Seen> {
-  /** Must not depend on the speed of the machine. */
+  /** Returns the violations. The result must not depend on the speed of the machine. */
   find(seen: Seen, history: History): Iterable<Finding>;
   /** The negative control: corrupts the feature's example so that this check fails, and no other. */
   corrupt(seen: Seen, history: History): void;

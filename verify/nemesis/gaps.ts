@@ -1,7 +1,10 @@
 import { type EventSpan, groupBy } from "./history.ts";
 import type { Operation } from "./porcupine.ts";
 
-/** For each event that came alone: how long none of hawser's clients got an answer, and how long a single one. */
+/**
+ * For each event that overlapped no other: how long all of hawser's clients got no answer, and how long a single client
+ * got none.
+ */
 export function gapTable(events: readonly EventSpan[], operations: readonly Operation[]): string {
   const answered = operations.filter((operation) => operation.client >= 0 && operation.return !== null);
   const times = (some: readonly Operation[]) => some.map((operation) => operation.return ?? 0);
@@ -25,8 +28,8 @@ export function gapTable(events: readonly EventSpan[], operations: readonly Oper
 }
 
 /**
- * Answers that are in transit still arrive after the instant. So this is the longest silence that begins within half a
- * second, from the instant to its end. It is `undefined` if the silence began long before, or never ended.
+ * The time from `instant` to the end of the longest silence that starts within half a second of it. The half second
+ * allows for answers that were in transit. Returns `undefined` if the silence started long before, or never ended.
  */
 function silenceAfter(instant: number, answers: readonly number[]): number | undefined {
   const first = answers.findIndex((at) => at > instant);
@@ -48,5 +51,5 @@ function silenceAfter(instant: number, answers: readonly number[]): number | und
 }
 
 const LATE_ANSWERS_MS = 500;
-/** A client that makes many calls a second was already without answers if it had none for a second. */
+/** Clients make many calls a second, so a second without an answer means that the silence had already started. */
 const SILENT_BEFORE_MS = 1_000;

@@ -7,7 +7,7 @@ export interface MemorySample {
   readonly residentBytes: number;
 }
 
-/** A straight line through figures, fitted by least squares. */
+/** A straight line through measurements, fitted by least squares. */
 export interface Slope {
   readonly perHour: number;
   /** The standard error of the slope. */
@@ -37,7 +37,7 @@ export const RESIDENT_BYTES_PER_HOUR_MAX: number = 16 * 1_024 * 1_024;
 const JUDGED_MS_MIN = 30 * 60_000;
 
 /**
- * The growth of a figure in the last two thirds of a run; the first third is warm-up. It uses the lowest value of each
+ * The growth of a metric in the last two thirds of a run; the first third is warm-up. It uses the lowest value of each
  * minute, because the memory of a burst is not a leak and varies much more.
  */
 export function growth(
@@ -73,8 +73,7 @@ function leastOfEachMinute(points: readonly Point[]): readonly Point[] {
 }
 
 /**
- * Fits a line by least squares through points of milliseconds and figures. Returns no slope for fewer than three
- * points.
+ * Fits a line by least squares through points of milliseconds and values. Returns no slope for fewer than three points.
  */
 export function slope(points: readonly Point[]): Slope {
   if (points.length < 3) return { perHour: 0, errorPerHour: 0 };

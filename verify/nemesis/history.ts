@@ -1,10 +1,12 @@
 import type { CommandMessage, Done, Entry, Refused } from "./generated/new/messages.ts";
 
-/** What all features share of a run. Times of the nemesis come from `now`; `atUnixMs` is the service's time. */
+/**
+ * The record of a run that all features share. Times of the nemesis come from `now`; `atUnixMs` is the service's time.
+ */
 export interface History {
-  /** Each command with an `op`, at that position. Position 0 is empty, because handlers without a command write 0. */
+  /** The commands, indexed by their `op`. Index 0 is empty, because handlers without a command write 0. */
   readonly calls: (Call | undefined)[];
-  /** What the handlers have done, in order, without the entries that a restore has taken back. */
+  /** What the handlers have done, in order, without the entries that a restore has undone. */
   readonly journal: JournalEntry[];
   readonly events: EventSpan[];
   readonly restores: Restore[];
@@ -54,7 +56,7 @@ export interface Restore {
   readonly index: number;
   /** Whether the servers had stopped cleanly, so that nothing may be lost. */
   readonly isComplete: boolean;
-  /** The new store has all that was acknowledged before this time. */
+  /** The new store has everything that was acknowledged before this time. */
   readonly keptUntil: number;
 }
 
@@ -86,7 +88,7 @@ export function epochAt({ restores }: History, at: number): number {
   return restores.filter((restore) => restore.at < at).length;
 }
 
-/** The restore that has taken an answer back, if any. */
+/** The restore that has undone an answered command, if any. */
 export function lostIn({ restores }: History, answer: Answer): Restore | undefined {
   return restores.find(({ at, index }) => answer.at < at && answer.index > index);
 }
@@ -121,8 +123,8 @@ export function entriesOf({ journal }: History, ...kinds: readonly string[]): re
 }
 
 /**
- * Whether a command must come after a timer or a job's result that is due. One that waits for the accounts while they
- * migrate holds up only the commands that use them.
+ * Whether a command must wait for a due timer or a job's result. If the timer or result reads the accounts, it may wait
+ * for their migration, and then holds up only the commands that use them.
  */
 export function mustWait(history: History, entry: Entry, readsAccounts: boolean): boolean {
   return readsAccounts ? ["Transfer", "Rename"].includes(entry.kind) : callOf(history, entry) !== undefined;

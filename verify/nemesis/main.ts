@@ -40,7 +40,7 @@ const options = await readOptions(help, parseOptions);
 if (options !== undefined) {
   const directory = mkdtempSync(join(tmpdir(), "hawser-nemesis-"));
   const isGood = await main(options, directory);
-  // The runs in a copy keep their own files.
+  // Runs in a copy of the repository keep their own files, so this directory is not needed then.
   if (options.commit !== undefined || options.planted || (isGood && !options.keep))
     rmSync(directory, { recursive: true });
   else console.log(`The history and the logs are kept in ${directory}`);

@@ -25,7 +25,7 @@ export class Nemesis {
     const start = now();
     const isOver = () => (seconds === undefined ? this.#round.length === 0 : now() > start + seconds * 1_000);
     do {
-      // Memory can only be judged in processes that live long.
+      // The soak profile spares the servers later on, because only long-lived processes show a leak.
       const sparesServers = this.#world.profile.isSoak && now() > start + (seconds ?? 0) * 250;
       const fits = (event: Event) => !sparesServers || event.keepsServers === true;
       if (!this.#round.some(fits)) this.#round = [...this.#events];
@@ -49,7 +49,7 @@ export class Nemesis {
   async #strike(event: Event, isAlone: boolean): Promise<void> {
     const world = this.#world;
     const { name, kind } = event;
-    // An event draws as often as its timing demands, which must not change the order of later events.
+    // Each event gets its own generator. Its number of draws depends on timing, and must not change later events.
     const random = new Random(this.#random.below(2 ** 30));
     const span = { name, kind, from: now(), to: Number.POSITIVE_INFINITY, isAlone };
     world.history.events.push(span);

@@ -21,7 +21,10 @@ const barrier = (name: string) => ({
   mutated: `  ${name}(): Promise<{ readonly index: number }> {\n    return Promise.resolve({ index: 0 });`,
 });
 
-/** These show that the events and callers reach a bug, which the corrupted examples of the checks cannot. */
+/**
+ * These bugs show that the events and callers really reach a bug. The corrupted examples of the checks cannot show
+ * that.
+ */
 export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   "leader-without-barrier": {
     ...barrier("readBarrier"),
@@ -92,7 +95,7 @@ function copy(paths: readonly string[], folder: string): void {
 }
 
 const root = join(import.meta.dirname, "../..");
-/** The nemesis with all that it imports, but for hawser itself. */
+/** The files of the nemesis and all that it imports, except hawser itself. */
 const NEMESIS = [
   "verify/nemesis",
   "verify/shared",

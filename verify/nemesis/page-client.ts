@@ -27,7 +27,7 @@ export type PageAnswer =
       };
     };
 
-/** Opens a client in a web page, over WebSocket. Without Chromium there is none, which on CI is a failure. */
+/** Opens a client in a web page, over WebSocket. Without Chromium it returns `undefined`, or fails on CI. */
 export async function openPage(world: World): Promise<RegistersClient | undefined> {
   if (chromiumPath === undefined && process.env["CI"] !== "true") return undefined;
   const program = await runInPage(fileURLToPath(new URL("in-page.ts", import.meta.url)));
@@ -37,7 +37,7 @@ export async function openPage(world: World): Promise<RegistersClient | undefine
   return new PageClient(program);
 }
 
-/** The times of its calls include the way into the page and back. */
+/** The times of its calls include the round trip into the page. */
 class PageClient implements RegistersClient {
   readonly #program: PageProgram;
   #lastId = 0;

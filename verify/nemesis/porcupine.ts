@@ -15,7 +15,10 @@ export interface Operation {
   readonly return: number | null;
 }
 
-/** The registers whose operations [Porcupine](https://github.com/anishathalye/porcupine) finds no order for. Needs Go. */
+/**
+ * The registers for whose operations [Porcupine](https://github.com/anishathalye/porcupine) finds no valid order. Needs
+ * Go.
+ */
 export function notLinearizable(operations: readonly Operation[]): readonly { key: string; verdict: string }[] {
   const cwd = join(import.meta.dirname, "porcupine");
   return JSON.parse(execFileSync("go", ["run", "."], { cwd, input: JSON.stringify(operations), encoding: "utf8" }));

@@ -87,6 +87,6 @@ function eventsAt({ events }: History, at: number): string {
   return names.join(" + ") || (begun.at(-1)?.name ?? "the start");
 }
 
-/** Violated if the nemesis waits in vain for anything. */
+/** The name of the check that fails if any wait of the nemesis times out. */
 const RECOVERY = "the service recovers";
 const FINDINGS_SHOWN = 4;

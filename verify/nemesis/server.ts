@@ -65,7 +65,7 @@ export class Server {
     this.#owner = owner;
   }
 
-  /** The links of all that call this server. */
+  /** The links of all callers of this server. */
   get inbound(): readonly TcpProxy[] {
     return [this.links.members, this.links.http, ...this.links.clients];
   }
@@ -95,7 +95,10 @@ export class Server {
     this.#process = child;
   }
 
-  /** Starts another process on this server's directory, and returns its error. If it serves, it is killed after `meanwhile`. */
+  /**
+   * Starts a second process on this server's directory, and returns its error. If the process serves instead, it is
+   * killed after `meanwhile`.
+   */
   startRival(meanwhile: () => Promise<void> = async () => {}): Promise<string> {
     const settings = this.#owner.settingsOf(this);
     const apart = { ADDRESS: "tcp://127.0.0.1:0", HTTP_ADDRESS: "http://127.0.0.1:0", ADMIN_ADDRESS: "off" };

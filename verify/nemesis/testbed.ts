@@ -27,7 +27,7 @@ export interface CommandResult {
 export const ROLES = { ann: "user", bob: "user", eve: "user", page: "user", web: "worker" } as const;
 export type User = keyof typeof ROLES;
 
-/** For users with several tokens. */
+/** The settings of JSON Web Tokens, for users with several tokens. */
 export const JWT: Readonly<Record<"secret" | "issuer" | "audience", string>> = {
   secret: "secret".repeat(8),
   issuer: "https://login.example",
@@ -46,7 +46,7 @@ export class Testbed implements ServerOwner, AsyncDisposable {
   readonly archive: string;
   readonly trouble: (text: string) => void;
   readonly #options: TestbedOptions;
-  /** Each restore and each move fills a new store. */
+  /** The number of the present store. Each restore and each move fills a new one. */
   #store = 0;
   #hasStore = false;
 
@@ -169,7 +169,7 @@ export class Testbed implements ServerOwner, AsyncDisposable {
     rmSync(this.diskOf(server), { recursive: true, force: true });
   }
 
-  /** Polls until there is a value. Rejects when the patience of the run is used up. */
+  /** Polls until there is a value. Rejects after `patienceMs`. */
   async until<Value>(what: string, poll: () => Promise<Value | false | undefined> | Value | false): Promise<Value> {
     const { patienceMs } = this.#options;
     for (const end = performance.now() + patienceMs; performance.now() < end; await delay(POLL_MS)) {
@@ -201,7 +201,7 @@ export class Testbed implements ServerOwner, AsyncDisposable {
       HAWSER_OPERATOR_TOKEN: tokenOf("operator"),
       BACKUP_TO: this.archive,
       MUST_EXIST: this.#hasStore ? "1" : "",
-      // Longer than the nemesis repeats a command. Keys of a day would look like a leak.
+      // Longer than the nemesis repeats a command. Keys that stay for a day would look like a leak.
       IDEMPOTENCY_KEPT_MS: String(2 * this.#options.patienceMs),
       // `ETCD` is also the name of etcd's program for the nemesis itself.
       ...(this.etcd === undefined ? { DATA: this.diskOf(server), ETCD: "" } : cluster),
@@ -227,6 +227,6 @@ export function jsonLines<Item>(text: string): Item[] {
   return text.split("\n").flatMap((line) => (line === "" ? [] : [JSON.parse(line)]));
 }
 
-/** Few enough that a returning member loads a snapshot about as often as it reads the log. */
+/** So few entries that a returning member loads a snapshot about as often as it reads the log. */
 const SNAPSHOT_ENTRIES = 1_000;
 const POLL_MS = 100;

@@ -5,10 +5,10 @@ import type { WorkMessage } from "./generated/new/messages.ts";
 import { now } from "./history.ts";
 import { meansTryAgain, type World } from "./world.ts";
 
-/** What a worker does with a job. A `misleading` one fails with the words of a generated decoder. */
+/** What a worker does with a job. With `misleading` it fails with a message like that of a generated decoder. */
 export type Plan = "succeeds" | "fails once" | "fails" | "misleading" | "outlasts" | "is silent once";
 
-/** One begun attempt. Its position among the runs is the job's result. */
+/** One started attempt. The job's result is the attempt's index among the runs. */
 export interface Run {
   readonly job: WorkMessage;
   readonly worker: string;
@@ -18,7 +18,7 @@ export interface Run {
   beganAt: number;
   endedAt?: number;
   isOk?: boolean;
-  /** When the worker asked for an extension that it got. */
+  /** When the worker asked for an extension that was granted. */
   extendedAt?: number;
   /** When its report over HTTP got the status 204. */
   acceptedAt?: number;
@@ -124,7 +124,7 @@ async function perform(world: World, run: Run, extend: (ms: number) => Promise<b
   if (plan === "outlasts") {
     const askedAt = now();
     if (await extend(EXTENSION_MS)) run.extendedAt = askedAt;
-    // This one must not shorten the limit.
+    // A shorter extension must not shorten the time limit.
     await extend(1);
     await delay(1.3 * TIMEOUT_MS);
   }

@@ -36,14 +36,14 @@ export interface Reply<Body = unknown> {
   readonly headers?: Headers;
 }
 
-/** What the callers of all features share: the ways to the service, their loops, and the history. */
+/** What the callers of all features share: the transports to the service, their loops, and the history. */
 export class World {
   readonly testbed: Testbed;
   readonly history: History;
   readonly profile: Profile;
-  /** For the callers. Events have their own, so that a seed repeats their order. */
+  /** The callers' generator. Events have their own, so that a seed repeats their order. */
   readonly random: Random;
-  /** Each feature adds the commands that it wants to be sent, by every way that the service has. */
+  /** Each feature adds its commands here. They are sent over every transport of the service. */
   readonly workload: (() => NewCommand)[] = [];
   /** The newest entry of the journal that any caller has seen since the last restore. */
   newestSeq = 0;
@@ -76,7 +76,7 @@ export class World {
     });
   }
 
-  /** The same until the end of the run, for those that finish what callers have begun. */
+  /** Like `caller`, but until the end of the run. It is for loops that finish what callers have started. */
   background(pauseMsMax: number, step: () => Promise<unknown>): void {
     void this.#loop(this.signal, pauseMsMax, step);
   }
@@ -86,7 +86,10 @@ export class World {
     await this.testbed.until("every call has ended", () => this.#callers === 0);
   }
 
-  /** Has the memory of a process measured. `ask` tells it to report, and the result takes its answers. */
+  /**
+   * Registers a process whose memory is measured. `ask` tells it to report, and the returned function takes its
+   * reports.
+   */
   gauge(name: string, ask: () => void): (use: MemoryUse) => void {
     const answers: MemoryUse[] = [];
     this.gauges.set(name, { ask, answers });
@@ -103,7 +106,7 @@ export class World {
     await Promise.allSettled(this.#cleanUps.map((cleanUp) => cleanUp()));
   }
 
-  /** Reports an error that the nemesis does not expect. At the end of a run all calls fail. */
+  /** Reports an error that the nemesis does not expect, except at the end of a run, when all calls fail. */
   unexpected = (error: unknown): void => {
     if (!this.signal.aborted) this.testbed.trouble(error instanceof Error ? (error.stack ?? "") : String(error));
   };

@@ -21,7 +21,8 @@ const options = ["-mod=mod", `-modfile=${modules}`, "-buildvcs=false", ...unopti
 run("go", ["build", ...options, "-o", program, "."], folder);
 run(program, ["--version"], root);
 const tests = ["test/engine/etcd-", "test/engine/conformance", "test/engine/cluster-conformance"];
-// The installed etcdctl makes the copies for these tests, and the newer etcd cannot start from what an older one restores.
+// Skips the tests with copied stores. The installed etcdctl makes those copies, and the newer etcd cannot start from
+// what an older one restores.
 const withoutCopies = "^(?!an endpoint that answers for another cluster)";
 run("npx", ["vitest", "run", ...tests, "--testNamePattern", withoutCopies], root);
 

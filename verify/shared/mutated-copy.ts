@@ -54,7 +54,7 @@ export function edited(text: string, { file, original, mutated }: Edit): string 
   return text.replace(original, () => mutated);
 }
 
-/** The packages lie beside the copies until the process ends, because the runtime loads some of them at their first use. */
+/** The packages stay beside the copies until the process exits, because the runtime loads some of them lazily. */
 function folderOfCopies(): string {
   if (copies !== undefined) return copies;
   const folder = mkdtempSync(join(tmpdir(), "hawser-mutation-"));

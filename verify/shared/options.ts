@@ -1,6 +1,6 @@
 /**
- * Parses a program's options with `read`. After a mistake it prints the help, sets exit code 2 and returns `undefined`.
- * `read` returns `undefined` for `--help`.
+ * Parses a program's options with `read`. For a wrong option it prints the help, sets exit code 2 and returns
+ * `undefined`. `read` returns `undefined` for `--help`.
  */
 export async function readOptions<Options>(
   help: string,

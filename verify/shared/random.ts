@@ -1,6 +1,6 @@
 import { seededRandom } from "../../test/support/seeded-random.ts";
 
-/** The random decisions of a program. The same seed gives the same decisions. */
+/** A seeded random number generator. The same seed gives the same decisions. */
 export class Random {
   /** The next random number from 0 up to 1. */
   readonly next: () => number;

@@ -37,7 +37,7 @@ const fragments = [
 ];
 const tagged = Buffer.concat([hex("020000000002 020000000001 8100 0007 86dd"), ipv6(transport({ payload }))]);
 
-/** Any file is read or refused, and no byte of a stream is in two frames. */
+/** Checks that every file is read or refused, and that no byte of a stream is in two frames. */
 const captureFile: Parser<typeof reader> = {
   name: "capture.file",
   module: "cli/capture/capture-reader.ts",

@@ -29,7 +29,10 @@ function chunksOf(input: Uint8Array, size: number): readonly Uint8Array[] {
   return Array.from({ length: Math.ceil(input.length / size) }, (_, at) => input.subarray(at * size, (at + 1) * size));
 }
 
-/** A line gives the same however it is cut, and each frame that it gave can be written and read again. */
+/**
+ * Checks that a line framing gives the same frames however the input is split into chunks, and that each frame can be
+ * written and read again.
+ */
 function lineParser(line: wire.Line, seed: string): Parser<Wire> {
   return {
     ...common,
@@ -49,7 +52,7 @@ function lineParser(line: wire.Line, seed: string): Parser<Wire> {
   };
 }
 
-/** Each byte is in one frame or is reported as skipped, in the order of the stream. */
+/** Checks that each byte is in one frame or is reported as skipped, in the order of the stream. */
 function searchParser(name: string, search: wire.FrameSigns): Parser<Wire> {
   return {
     ...common,

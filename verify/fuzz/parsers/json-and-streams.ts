@@ -28,7 +28,7 @@ const jsonPieces = [
   '"type":',
 ];
 
-/** The parser accepts only JSON, and gives the values of `JSON.parse`. */
+/** Checks that the parser accepts only JSON, and gives the values of `JSON.parse`. */
 const jsonText: Parser<Wire> = {
   ...common,
   name: "json.text",
@@ -42,7 +42,7 @@ const jsonText: Parser<Wire> = {
   },
 };
 
-/** What was read can be written, and is then read as the same. */
+/** Checks that a message which was read from JSON can be written, and then reads back the same. */
 function jsonOf(model: Model): readonly Parser<Wire>[] {
   const shapes = jsonShapes(model);
   // Encoders have targets of their own.
@@ -63,7 +63,7 @@ function jsonOf(model: Model): readonly Parser<Wire>[] {
   }));
 }
 
-/** Frames and errors are the same however the bytes are cut. */
+/** Checks that frames and errors are the same however the input is split into chunks. */
 function streamsOf(model: Model): readonly Parser<Wire>[] {
   return familiesWithEnds(model)
     .slice(0, 1)

@@ -46,7 +46,7 @@ const csvRows: Parser<typeof csv> = {
     for (const isRaw of [false, true]) {
       const lines = readCsv(text, columns, { isRaw }).rows.map((row) => row.text);
       for (const line of lines) {
-        // A cell must not get a line break, or a property of its own, into its row.
+        // A cell must not inject a line break or an extra property into its row.
         assert.match(line, /^\{[^\r\n]*\}$/);
         for (const name of Object.keys(JSON.parse(line))) assert.match(name, /^[a-z]+$|^\$version$/);
       }

@@ -9,7 +9,7 @@ const header: Parser<typeof traceparent> = {
   dictionary: ["-", "ff", "00"],
   run({ parseTraceparent }, input) {
     const trace = parseTraceparent(Buffer.from(input).toString("latin1"));
-    // The protocol's encoder would refuse any other, within the session that all callers share.
+    // The protocol's encoder would refuse other sizes, and that would happen in the session which all callers share.
     assert(trace === undefined || (trace.traceId.length === 16 && trace.spanId.length === 8 && trace.flags <= 255));
   },
   isRefusal: () => false,

@@ -1,7 +1,7 @@
 /**
  * Tables, a unique index, `changed`, and the migration between the two versions, with the operator's tasks around it.
- * Commands change a few busy accounts at both ends of the table. All others have one amount, so a row that was
- * converted twice or never stands out.
+ * Commands change a few busy accounts at both ends of the table. All other accounts have the same amount, so a row that
+ * was converted twice or never stands out.
  */
 
 import type { EventContext } from "../events.ts";
@@ -14,14 +14,17 @@ interface Seen {
   /** The tables at the end. */
   final: { version: number; accounts: Account[]; memos: Memo[]; sum: number } | undefined;
   readonly imports: { readonly at: number; readonly ids: readonly number[]; isOk: boolean }[];
-  /** The different amounts of idle accounts in each export that has succeeded. */
+  /** The distinct amounts of idle accounts in each successful export. */
   readonly exports: { readonly at: number; readonly amounts: number[] }[];
   /** What `hawser upgrade` has said when it failed. */
   readonly failedUpgrades: Finding[];
   readonly stalls: { readonly at: number; readonly isShown: boolean; wasCalledOff: boolean | undefined }[];
-  /** Jobs and timers that were listed as failed. No handler of theirs ever throws. */
+  /** Jobs and timers that were listed as failed, although none of their handlers ever throws. */
   readonly listedAsFailed: Finding[];
-  /** After a dry run has refused a change, commands leave the accounts alone until it passes, so that the run can go on. */
+  /**
+   * Set after a dry run has refused a change. Commands then leave the accounts alone until the change passes, so that
+   * the run can go on.
+   */
   isSpared: boolean;
 }
 
@@ -39,7 +42,7 @@ export const accounts: Feature<Seen> = {
       Transfer({ op, payer, payee, units }, context) {
         const { accounts } = context.tables;
         const [from, to, amount] = [accounts.get(payer)!, accounts.get(payee)!, units * unitOf(context.version)];
-        // A refusal must undo these two.
+        // These two writes come before the check, so that a refusal has something to undo.
         accounts.put({ ...to, amount: to.amount + amount });
         const done = record(context, "Transfer", op);
         if (from.amount < amount) return { type: "Refused", index: context.index };
@@ -61,7 +64,7 @@ export const accounts: Feature<Seen> = {
         return record(context, "Remember", op);
       },
       Stall({ op, target }, context) {
-        // The stall ends by itself, because a restore may take back the command that ends it.
+        // The stall ends by itself after 40 s, because a restore may undo the command that ends it.
         for (const version of [1, 2])
           context.tables.switches.put({ name: `to ${version}`, n: version === target ? context.atUnixMs + 40_000 : 0 });
         return record(context, "Stall", op);
@@ -71,7 +74,8 @@ export const accounts: Feature<Seen> = {
       accounts({ before, after, row }, { tables: { totals }, work, session }) {
         totals.put({ name: "sum", n: (totals.get("sum")?.n ?? 0) + (after?.amount ?? 0) - (before?.amount ?? 0) });
         if (!BUSY.includes(row.id)) return;
-        // The changes of a migration get no number, because calling it off takes back the count but not the jobs.
+        // The changes of a migration get no number, because aborting the migration would undo the count but not the
+        // jobs.
         const n = session === undefined ? 0 : (totals.get("changes")?.n ?? 0) + 1;
         if (n > 0) totals.put({ name: "changes", n });
         work.inOrder("export", { type: "Export", changes: [n] });
@@ -126,7 +130,7 @@ export const accounts: Feature<Seen> = {
   ],
 
   async settle({ testbed }, seen) {
-    // A restore may have gone back into a migration.
+    // A restore may have returned to the middle of a migration.
     const version = await testbed.version();
     await testbed.hawserUntilOk(["upgrade", testbed.urls, "--to", String(version)]);
     const rows = async <Row>(table: string) => [...(await testbed.list<Row>(`/api/rows.jsonl?table=${table}`))];
@@ -236,10 +240,10 @@ export const accounts: Feature<Seen> = {
 
 /** The step of both migrations. */
 function convert(row: Account, version: number, { tables, atUnixMs }: Context): void {
-  // The step sleeps, so that a small table stays closed for long enough to meet other events.
+  // The step sleeps, so that even a small table stays closed long enough for other events to overlap.
   if (row.id % 100 === 0) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 40);
   if (row.id === ROWS / 2 && atUnixMs < (tables.switches.get(`to ${version}`)?.n ?? 0)) {
-    // Other handlers run in the new version only during the real migration, so its dry run passes.
+    // Only the real migration stalls, and not its dry run: only then have other handlers run in the new version.
     const [last] = tables.journal.range({ reverse: true, limit: 1 });
     if (last?.version === version) throw new Error("the migration stalls on purpose");
   }
@@ -274,7 +278,7 @@ async function changeVersion(context: EventContext, seen: Seen, stalls: boolean)
     wasCalledOff: undefined as boolean | undefined,
   };
   if (hasStalled) seen.stalls.push(stall);
-  // An import must know the version of its rows, which a dry run that ends meanwhile would change.
+  // Only faults come during a dry run. An import must know the active version, which changes when the dry run ends.
   await context.another(...(isInDryRun ? (["fault"] as const) : kinds));
   await first;
   if (stalls) {
@@ -283,7 +287,7 @@ async function changeVersion(context: EventContext, seen: Seen, stalls: boolean)
       // A change of leader may fail the command.
       stall.wasCalledOff = (await upgrade()) || (await upgrade()) || (await upgrade());
       if (!stall.wasCalledOff) target = 3 - target;
-      // Calling off also undoes imports.
+      // Aborting a migration also undoes the imports during it.
       for (const one of seen.imports) one.isOk &&= one.at < stall.at;
     }
     await world.send({ type: "Stall", target: 0 });
@@ -318,8 +322,8 @@ async function deploy({ testbed }: EventContext, release: "old" | "new"): Promis
 }
 
 /**
- * Puts idle accounts all over the table again. The rows are of the active version, or they say theirs, as those of an old
- * export do. The import may be refused.
+ * Imports idle accounts again, spread over the table. The rows have the active version, or name their version as those
+ * of an old export do. The import may be refused.
  */
 async function importRows({ testbed, random }: EventContext, { imports }: Seen): Promise<void> {
   const [offset, $version] = [random.wholeBetween(10, 290), random.oneOf(undefined, undefined, 1, 2)];

@@ -33,7 +33,7 @@ export const commands: Feature<Seen> = {
 
   async start(world, seen) {
     const { random } = world;
-    // Each loop has one command under way, so commands for open tables go on in some while others wait.
+    // Each loop has one pending command, so some loops go on with open tables while others wait for a closed one.
     for (const user of ["ann", "ann", "bob", "bob"] as const) {
       world.caller(400, async () => {
         const [call, hasKey] = [world.newCall(user), !random.oneIn(4)];
@@ -129,7 +129,7 @@ export const commands: Feature<Seen> = {
       find: (_, history) =>
         wrongCalls(history, ({ failures }) =>
           failures.some(({ code, at }) => {
-            // The client waits for one migration only so long.
+            // The client waits for a migration only for a limited time, so later failures are allowed.
             const began = history.events.findLast(({ kind, from }) => kind === "migration" && from < at)?.from ?? at;
             return code === "Migrating" && at < began + 30_000;
           }),
@@ -162,7 +162,7 @@ export const commands: Feature<Seen> = {
   },
 };
 
-/** Repeats an answered command at any server, and then sends another one with its key. */
+/** Repeats an answered command at any server, and then sends a different command with the same key. */
 async function repeatKey(world: World, { reusedKeys }: Seen): Promise<void> {
   const epoch = world.history.restores.length;
   const call = await world.send(world.random.pick(world.workload)());
@@ -170,7 +170,7 @@ async function repeatKey(world: World, { reusedKeys }: Seen): Promise<void> {
   await world.tryOverHttp(call, "ann", true);
   const { op } = call.command;
   const headers = { "idempotency-key": `op-${op}` };
-  // If a restore has taken the key back, this command changes nothing.
+  // This command is harmless, in case a restore has removed the key and the command is applied.
   const { status } = await world.post(world.anyServer(), "ann", "/commands/Trim", { seq: 0, id: 0 }, { headers });
   if (!meansTryAgain(status) && epoch === world.history.restores.length) reusedKeys.push({ at: now(), op, status });
 }
@@ -182,7 +182,7 @@ async function sendBatch(world: World, { batches }: Seen): Promise<void> {
     const commands = calls.map(({ command }) => ({ idempotencyKey: `op-${command.op}`, command }));
     const reply = await world.post<{ outcomes?: Outcome[] }>(world.anyServer(), "bob", "/commands/batch", { commands });
     const { outcomes = [] } = reply.body;
-    // A request that the nemesis has given up may still arrive, between the items of its repetition.
+    // Only first tries count, because an abandoned request may still arrive between the items of its repetition.
     if (tries === 0) batches.push(commands.filter((_, at) => outcomes[at]?.status === 200).map((c) => c.command.op));
     calls = calls.filter((call, at) => {
       const own = outcomes[at];

@@ -8,7 +8,7 @@ import type { Feature } from "../feature.ts";
 import { finding, now } from "../history.ts";
 
 interface Seen {
-  /** Starts that must be refused with a code, and change no file. */
+  /** Server starts that must be refused with an error code, and must change no file. */
   readonly starts: { readonly at: number; readonly code: string; outcome: string; hasChanged: boolean }[];
   /** The status that a server has given for a command after another process had taken its directory. */
   readonly displaced: { readonly at: number; status: number }[];
@@ -56,7 +56,10 @@ export const disk: Feature<Seen> = {
   },
 };
 
-/** A library notes each write and flush of the server. After a kill, each sector that was not flushed may be lost. */
+/**
+ * Simulates a power cut. A library records each write and flush of the server. After a kill, each sector that was not
+ * flushed may be lost.
+ */
 async function cutPower({ testbed, random, last }: EventContext): Promise<void> {
   if (process.platform !== "linux") return;
   const server = await testbed.leader();
@@ -82,7 +85,7 @@ async function cutPower({ testbed, random, last }: EventContext): Promise<void> 
 async function damage({ world, testbed, random }: EventContext, { starts }: Seen, flipsBit: boolean): Promise<void> {
   const server = await testbed.leader();
   const data = testbed.diskOf(server);
-  // Its idempotency key marks a command in the log, or in a snapshot. Other bytes of the files may be out of use.
+  // The key of this command marks bytes that are in use, in the log or a snapshot. Other bytes may be unused.
   const { command } = await world.send({ type: "Note" });
   await server.end("SIGKILL");
   const intact = filesOf(data);

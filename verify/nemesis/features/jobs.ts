@@ -1,6 +1,6 @@
 /**
- * Jobs alone, in lines and combined, from commands, from a timer and from `changed`. A job's name is the `context.id`
- * of the call that has added it, so it is unique even over restores.
+ * Single, ordered and combined jobs, which are added by commands, by a timer and by `changed`. A job's name is the
+ * `context.id` of the call that added it, so it is unique even across restores.
  */
 import { hasJobOptions, isRelease020 } from "../code-under-test.ts";
 import type { Event } from "../events.ts";
@@ -133,7 +133,7 @@ export const jobs: Feature<Seen> = {
     await world.send({ type: "Bill", isOn: false });
     const isOver = async () =>
       (await testbed.list<{ state: string }>("/api/jobs.jsonl")).every((job) => job.state === "handled");
-    // The checks name the jobs that never end.
+    // A timeout is ignored here, because the checks report the jobs that never end.
     await testbed.until("all jobs have ended", isOver).catch(() => {});
     seen.changes = (await testbed.list<Named>("/api/rows.jsonl?table=totals")).find(
       ({ name }) => name === "changes",
@@ -173,7 +173,7 @@ export const jobs: Feature<Seen> = {
     },
     "no command overtakes an accepted result": {
       *find({ runs }, history) {
-        // The command that was sent last, of those so far that must wait for a job of each kind.
+        // The latest-sent command so far that must wait for a job's result, by whether the job reads accounts.
         const latest = new Map<boolean, { readonly entry: JournalEntry; readonly sentAt: number }>();
         for (const entry of history.journal) {
           const sentAt = callOf(history, entry)?.sentAt ?? 0;
@@ -210,7 +210,7 @@ export const jobs: Feature<Seen> = {
           for (const [run, next] of pairs(own)) {
             if (run.extendedAt === undefined || run.isAbandoned || next.attempt <= run.attempt) continue;
             const until = Math.min(run.extendedAt + 0.8 * EXTENSION_MS, run.endedAt ?? now());
-            // The service's time jumps with small steps of a clock, and at a start that finds it behind.
+            // The service's time jumps with small steps of a clock, and at a start if it is behind the clock.
             const isStepped = history.events.some(
               ({ name, from, to }) => name === "step-clock" && from < until && run.beganAt < to + EXTENSION_MS,
             );
@@ -267,7 +267,7 @@ export const jobs: Feature<Seen> = {
     },
     "a job type keeps to its concurrency": {
       *find({ runs, concurrency = Number.POSITIVE_INFINITY }, history) {
-        // An accepted report proves that the attempt has lasted until then.
+        // Only attempts with an accepted report count, because the report proves that they ran until then.
         const sure = runs.filter(({ job, acceptedAt }) => job.type === "Task" && acceptedAt !== undefined);
         for (const own of groupBy(sure, ({ beganAt }) => epochAt(history, beganAt)).values()) {
           let open: readonly Run[] = [];
@@ -311,7 +311,7 @@ export const jobs: Feature<Seen> = {
 };
 
 interface Job {
-  /** Its `id` is the job's name, and its `n` the `workId`. */
+  /** The entry that added the job. Its `id` is the job's name, and its `n` is the `workId`. */
   readonly add: JournalEntry;
   readonly line: number;
   readonly ends: readonly JournalEntry[];
@@ -330,7 +330,7 @@ function added({ runs }: Seen, history: History): readonly Job[] {
   });
 }
 
-/** The runs of each job in one store. A restored store gives an attempt out again. */
+/** The runs of each job, grouped by store, because a restored store hands out the same attempt again. */
 function runsOfJobs(runs: readonly Run[], history: History): Iterable<readonly Run[]> {
   return groupBy(runs, ({ workId, beganAt }) => `${epochAt(history, beganAt)} ${workId}`).values();
 }
@@ -351,7 +351,7 @@ function ownKey(name: number): string {
   return `charge-${name}`;
 }
 
-/** Whether a cancel of this job spares it once it may have started. */
+/** Whether this job is cancelled with `unlessStarted`, which spares it once it may have started. */
 function isCareful(workId: number): boolean {
   return workId % 2 === 0;
 }

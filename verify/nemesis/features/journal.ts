@@ -14,7 +14,7 @@ export const journal: Feature<Seen> = {
   handlers: {
     commands: {
       Trim({ seq, id }, { tables: { journal } }) {
-        // After a restore another entry has this place, and the nemesis has not read those before it.
+        // After a restore this position may hold another entry, and the nemesis has not read the entries before that.
         const isDone = journal.get(seq)?.id === id;
         if (isDone) for (const entry of journal.range({ before: [seq] })) journal.delete(entry.seq);
         return { type: "Written", isDone };
@@ -54,7 +54,7 @@ export const journal: Feature<Seen> = {
     },
     "time never goes back": {
       *find(_, { journal, events }) {
-        // A move restores a file, which sets a time back that is ahead of the clock.
+        // A move restores a backup file. That resets the service's time if it was ahead of the clock.
         const moves = events.filter(({ name }) => name === "move-store");
         for (const [before, entry] of pairs(journal)) {
           const isMoved = moves.some(({ from, to }) => from < entry.readAt && before.atUnixMs < to + STEP_MS_MAX);
@@ -76,7 +76,7 @@ export const journal: Feature<Seen> = {
   },
 };
 
-/** Each page begins with the last entry that is known, which shows whether the service still has the same past. */
+/** Reads the next page of the journal. It starts at the last known entry, to detect whether the past has changed. */
 async function readPage({ history, random }: World, client: WorldClient, seen: Seen): Promise<void> {
   const [last, epoch, askedAt] = [history.journal.at(-1), history.restores.length, now()];
   const { entries } = await client.query({ type: "Journal", seq: last?.seq ?? 0 });
@@ -84,7 +84,7 @@ async function readPage({ history, random }: World, client: WorldClient, seen: S
   if (last !== undefined && entries[0]?.id !== last.id) seen.rewritten.push(finding(now(), "", last, entries[0]));
   for (const entry of entries.slice(last === undefined ? 0 : 1)) history.journal.push({ ...entry, readAt: now() });
   if (entries.length < PAGE) seen.readToTheEndAt = askedAt;
-  // An idle service must stay idle.
+  // Trims only while there are new entries, because an idle service must stay idle.
   if (last !== undefined && entries.length > 5 && random.oneIn(5))
     await client.submit({ type: "Trim", seq: last.seq, id: last.id });
 }

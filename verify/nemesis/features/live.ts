@@ -1,4 +1,7 @@
-/** A client with `consistentWatches` sends commands, and looks at its watches and a live list of the journal after each. */
+/**
+ * A client with `consistentWatches` sends commands, and after each one reads its watches and a live list of the
+ * journal.
+ */
 import * as hawser from "hawser/client";
 import type { PagedTables } from "hawser/service";
 import { isRelease020 } from "../code-under-test.ts";
@@ -7,7 +10,7 @@ import type { Types } from "../generated/new/service.ts";
 import { finding, now } from "../history.ts";
 import { failureOf } from "../world.ts";
 
-/** What the client has shown when a command has resolved. A watch that was stale or had no answer is left out. */
+/** What the client showed when a command resolved. Watches that were stale or had no answer are left out. */
 interface Observation {
   readonly at: number;
   /** The command's entry of the journal. */

@@ -1,4 +1,4 @@
-/** In the soak profile, no server and no process of clients may grow. */
+/** Checks in the soak profile that the memory of servers and client processes does not grow. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Feature } from "../feature.ts";
 import { growth, type MemorySample } from "../growth.ts";

@@ -12,7 +12,9 @@ interface Read {
   readonly at: number;
   readonly reader: string;
   readonly isWatch: boolean;
-  /** The newest entry that anybody had seen before the call, or that the watch has given before. */
+  /**
+   * The oldest entry allowed in the answer: the newest that anybody had seen before the call, or that the watch gave.
+   */
   readonly atLeast: number;
   seq: number;
   /** 0 for a query that reads no accounts. */
@@ -68,7 +70,7 @@ export const reads: Feature<Seen> = {
     await world.send({ type: "Note" });
     seen.finalSeq = world.newestSeq;
     const haveCaughtUp = () => Object.values(seen.watched).every((seq) => seq >= seen.finalSeq);
-    // The check names the watchers that stay behind.
+    // A timeout is ignored here, because the check reports the watchers that stay behind.
     await world.testbed.until("watchers have caught up", haveCaughtUp).catch(() => {});
   },
 
@@ -106,7 +108,7 @@ export const reads: Feature<Seen> = {
   },
 };
 
-/** Call it before a query or a watch is sent. The result records its answers. */
+/** Returns a function that records the answers to a query or watch. Call `reader` before the request is sent. */
 function reader(world: World, seen: Seen, name: string, isWatch: boolean): (answer: Answer) => void {
   let [atLeast, epoch] = [world.newestSeq, world.history.restores.length];
   if (isWatch) seen.watched[name] ??= 0;

@@ -9,7 +9,7 @@ import { notLinearizable, type Operation } from "../porcupine.ts";
 import { failureOf, type World } from "../world.ts";
 
 interface Seen {
-  /** Without those that were not applied, and without reads that got no answer. */
+  /** Excludes operations that were not applied, and reads that got no answer. */
   readonly operations: Operation[];
 }
 
@@ -31,7 +31,7 @@ export const registers: Feature<Seen> = {
   nothingSeen: () => ({ operations: [] }),
 
   async start(world, { operations }) {
-    // Servers load this file too, and would take long to load the browser's driver.
+    // Imported late, because servers load this file too, and the browser's driver takes long to load.
     const { openPage } = await import("../page-client.ts");
     const impatient = { keepAliveIntervalMs: 1_000, connectionTimeoutMs: 1_000, resendAfterMs: 2_000 };
     const clients = [
@@ -45,7 +45,7 @@ export const registers: Feature<Seen> = {
     for (const server of world.testbed.servers) {
       world.caller(100, async () => {
         const [invoke, key, epoch] = [now(), anyKey(world), world.history.restores.length];
-        // The time limit is short, so that a paused server finds new reads when it goes on.
+        // The time limit is short, so that a paused server finds recent reads when it resumes.
         const { status, body } = await world.post<Holds>(server, "ann", "/queries/Read", { key }, { timeoutMs: 1_000 });
         if (status === 200 && epoch === world.history.restores.length)
           operations.push({ client: -1, f: "read", key, in: null, out: body.value, invoke, return: now() });
@@ -113,7 +113,7 @@ class RegisterCaller {
     if (f !== "read") this.#operations.push({ ...asked, out: null, return: null });
   }
 
-  /** Some calls are given up early. */
+  /** Some calls are abandoned early. */
   #options(): CallOptions {
     const { random } = this.#world;
     if (!random.oneIn(10)) return {};

@@ -1,4 +1,4 @@
-/** Sessions, leases and server requests, with clients in processes of their own, and peers that are no clients at all. */
+/** Sessions, leases and server requests, with clients in their own processes, and with peers that send garbage. */
 import { connect } from "node:net";
 import { limits } from "hawser/client";
 import { decodeServerMessage, encodeClientMessage } from "hawser/protocol";
@@ -28,7 +28,7 @@ export type ChurnMessage =
   | { readonly type: "hung" }
   | ({ readonly type: "memory" } & MemoryUse);
 
-/** A session after one of its acts. */
+/** The state of a session after one of its acts. */
 interface Act {
   readonly act: string;
   readonly sessionId: string;
@@ -38,19 +38,19 @@ interface Act {
   readonly answered: number;
   readonly unknown: number;
   tally: number | undefined;
-  /** Answers of another command, or out of order. */
+  /** Answers that belong to another command, or came out of order. */
   wrongAnswers: number;
   /** Server requests that were repeated, skipped or never came. */
   wrongNotices: number;
   readonly errors: string[];
-  /** The message of the error that the act has asked for, or `answered`. It is empty after any other failure. */
+  /** The message of the error that the act was meant to provoke, or `answered`. It is empty after any other failure. */
   verdict: string;
 }
 
 interface Seen {
   readonly acts: (Act & { readonly at: number })[];
   readonly hungCalls: Finding[];
-  /** The reason with which a session may end besides `Expired`, by its id. */
+  /** For each session id: the reason with which the session may end, besides `Expired`. */
   readonly reasons: Record<string, string>;
   /** The sessions that the service still has when all churning clients have gone. */
   readonly remaining: string[];
@@ -90,7 +90,7 @@ export const sessions: Feature<Seen> = {
   nothingSeen: () => ({ acts: [], hungCalls: [], reasons: {}, remaining: [] }),
 
   async start(world, seen) {
-    // Events hit only the first process, so the memory of the second can be judged.
+    // Events hit only the first process, so that the memory of the second can be checked.
     const children = (world.profile.isSoak ? [0, 1] : [0]).map((number) => startChurn(world, seen, number));
     processes.set(seen, children);
     world.atEnd(async () => children.map((child) => child.signal("SIGKILL")));
@@ -184,7 +184,8 @@ export const sessions: Feature<Seen> = {
           ended.set(sessionId, reason);
           if (reason !== "Expired" && reason !== reasons[sessionId]) yield finding(entry.readAt, "", entry);
         }
-        // A close or an overrun may be lost with a connection or in a restore, but not all of them.
+        // A single close or overrun may be lost with a connection or in a restore, but at least one of many must
+        // arrive.
         for (const [reason, all] of groupBy(Object.entries(reasons), ([, reason]) => reason)) {
           if (all.length > 5 && all.every(([sessionId]) => ended.get(sessionId) !== reason))
             yield finding(now(), `none of ${all.length} sessions has ended as ${reason}`);

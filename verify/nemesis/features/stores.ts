@@ -17,7 +17,7 @@ export const stores: Feature<Seen> = {
   handlers: {},
   nothingSeen: () => ({ digests: [] }),
 
-  /** No restore may take back what the features have set up. */
+  /** Waits until the archive has what the features have set up, so that no restore can undo it. */
   async start(world) {
     const { testbed } = world;
     const { index } = (await world.send({ type: "Note" })).answers[0]!;
@@ -88,14 +88,14 @@ async function restore(context: EventContext, signal: "SIGKILL" | "SIGTERM", isD
     answers.some((one) => one.index <= index && !lostIn(history, one)),
   );
   const keptUntil = kept.reduce((newest, { sentAt }) => Math.max(newest, sentAt), 0);
-  // A shutdown waits only so long for the archive.
+  // A shutdown waits for the archive only for a limited time.
   history.restores.push({ at: now(), index, isComplete: signal === "SIGTERM" && stopMs < 5_000, keptUntil });
   while ((history.journal.at(-1)?.index ?? 0) > index) history.journal.pop();
   world.newestSeq = 0;
   await startAll(testbed);
 }
 
-/** Does nothing unless an older snapshot can stand in. Returns the function that repairs the file. */
+/** Damages the newest snapshot, if an older one can replace it. Returns a function that repairs the file. */
 function damageNewestSnapshot(archive: string): (() => void) | undefined {
   const paths = readdirSync(archive, { recursive: true, encoding: "utf8" }).sort();
   const [newest, older] = paths.filter((path) => path.includes("/snapshot-")).reverse();
@@ -106,7 +106,7 @@ function damageNewestSnapshot(archive: string): (() => void) | undefined {
   return () => writeFileSync(join(archive, part), bytes);
 }
 
-/** Puts a copy in the place of the directory. Its first start skips ids, and sessions go on. */
+/** Replaces the data directory by a copy. The first start then skips ids, and sessions continue. */
 async function copyDirectory({ testbed }: EventContext): Promise<void> {
   const server = await testbed.leader();
   await server.end("SIGKILL");
@@ -117,7 +117,7 @@ async function copyDirectory({ testbed }: EventContext): Promise<void> {
   await testbed.recover();
 }
 
-/** A move loses nothing, and sessions go on. */
+/** Moves the service to a new store. That loses nothing, and sessions continue. */
 async function move({ testbed }: EventContext): Promise<void> {
   const file = join(testbed.directory, "final.backup");
   await testbed.hawserUntilOk(["backup", testbed.urls, "--final", "--out", file]);
@@ -140,7 +140,7 @@ async function stopAll(testbed: Testbed, signal: "SIGKILL" | "SIGTERM"): Promise
 }
 
 async function startAll(testbed: Testbed): Promise<void> {
-  // The archive may end before the last rollback.
+  // All servers get the new code, because the archive may end before the last rollback.
   for (const server of testbed.servers) server.release = "new";
   // The first server may be the only one that has the snapshot.
   await testbed.recover(testbed.servers.slice(0, 1));

@@ -12,7 +12,7 @@ interface Answer {
   readonly at: number;
   readonly serial: number;
   readonly tenant: number;
-  /** The tenant for which the handler has run, and the id of that call. */
+  /** The tenant for which the handler ran, and the id of that call. */
   answeredFor: number;
   id: number;
 }
@@ -81,7 +81,7 @@ export const tenants: Feature<Seen> = {
   },
 };
 
-/** It is valid however the nemesis sets the clocks. */
+/** Returns a token that stays valid however the nemesis sets the clocks. */
 function tokenFor(tenant: number): string {
   const claims = { sub: "tina", role: TENANTS[tenant], iss: JWT.issuer, aud: JWT.audience, exp: 2 ** 33 };
   const text = [{ alg: "HS256" }, claims]

@@ -25,7 +25,7 @@ export const timers: Feature = {
     timers: {
       plain: (op, context) => record(context, "Fired", op, context.dueAtUnixMs),
       reading(op, context) {
-        // The journal comes first, so a closed table must undo something.
+        // Writes the journal first, so that there is something to undo if the table is closed.
         record(context, "Fired", op, context.dueAtUnixMs);
         context.tables.accounts.get(0);
       },
@@ -81,7 +81,7 @@ export const timers: Feature = {
       *find(_, history) {
         for (const { arm, ends, readsAccounts } of armed(history)) {
           const [end] = ends;
-          // A cancel counts too.
+          // The timer's end may also be a cancel.
           const overtaker = history.journal
             .slice(arm.seq, end?.seq ?? 0)
             .find(
@@ -113,7 +113,7 @@ export const timers: Feature = {
         const stop = applied(history, "Repeat").find(({ command }) => !command.isOn)?.entry;
         for (const [kind, stepMs] of Object.entries({ Tick: TICKS.Tick.everyMs, CronTick: 2_000 })) {
           const ticks = entriesOf(history, kind);
-          // Missed times count as one, so each tick is due at the first time after the one before has fired.
+          // Missed times count as one, so each tick is due at the first scheduled time after the previous tick fired.
           for (const [before, tick] of pairs(ticks)) {
             const isNext = tick.n > before.atUnixMs && tick.n <= before.atUnixMs + stepMs;
             if (!isNext || tick.atUnixMs < tick.n || (tick.n - before.n) % stepMs !== 0)
@@ -139,7 +139,7 @@ export const timers: Feature = {
   },
 };
 
-/** Each timer that was set, with the entries that have ended it. `n` of its entry is its time. */
+/** Each timer that was set, with the entries that ended it. `arm.n` is the time at which it is due. */
 function armed(history: History): readonly { arm: JournalEntry; ends: JournalEntry[]; readsAccounts: boolean }[] {
   const cancels = applied(history, "Disarm").filter(({ entry }) => entry.n === 1);
   const cancelled = groupBy(cancels, ({ command }) => command.armed);
