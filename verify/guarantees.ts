@@ -115,7 +115,7 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
     simulator: ["not started"],
   },
   "A job in an ordered queue": {
-    nemesis: ["jobs of a line run in order", "combined jobs have each part once, in order"],
+    nemesis: ["jobs of an ordered queue run in order", "combined jobs have each part once, in order"],
     simulator: ["ordered queues"],
   },
   "A granted extension holds": { nemesis: ["an extension holds"] },
@@ -123,7 +123,7 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
   "A job whose last attempt fails": { simulator: ["events kept"] },
 
   "Invalid bytes": {
-    nemesis: ["a call fails only for its own mistake", "no process fails"],
+    nemesis: ["a call fails only for its own bad input", "no process fails"],
     simulator: ["fair share"],
   },
   "A refusal names the limit": {
@@ -132,7 +132,7 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
   },
   "An error in your own functions": { nemesis: ["an error of a handler reaches its caller", "no process fails"] },
   "Only an error in `restore`": { nemesis: ["no process fails"] },
-  "Buffers are never shared": { nemesis: ["a call fails only for its own mistake"], simulator: ["honest outcome"] },
+  "Buffers are never shared": { nemesis: ["a call fails only for its own bad input"], simulator: ["honest outcome"] },
 
   "Each answer waits until": { nemesis: [kept, refusedStart] },
   "a kill or crash": { nemesis: [kept, once, inOrder, "what was read stays"] },

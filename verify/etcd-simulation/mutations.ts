@@ -300,7 +300,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "restores-too-early",
-    doc: "a snapshot is given to an application that is still at work on entries",
+    doc: "a snapshot is given to an application that is still applying entries",
     edits: [
       {
         file: "core/log-follower.ts",

@@ -62,7 +62,7 @@ export class Checks implements MemberChecks {
       check(
         isFull,
         "honest outcome",
-        () => `the answer to ${call.number} was forgotten although there was room for it`,
+        () => `the answer to ${call.number} was forgotten although the cache had space for it`,
       );
     }
     if (code === "ERR_INVALID_REQUEST") check(call.verb === "refuse", "honest outcome", told);

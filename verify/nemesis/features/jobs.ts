@@ -220,7 +220,7 @@ export const jobs: Feature<Seen> = {
       },
       corrupt: ({ runs }) => Object.assign(runs[0]!, { endedAt: 5_000 }),
     },
-    "jobs of a line run in order": {
+    "jobs of an ordered queue run in order": {
       *find(seen, history) {
         const inLines = added(seen, history).filter(({ line, ends }) => line > 0 && ends[0]?.kind !== "Cancel");
         for (const line of groupBy(inLines, (job) => job.line).values()) {

@@ -158,7 +158,7 @@ export const sessions: Feature<Seen> = {
       find: (seen) => wrongActs(seen, ({ wrongNotices }) => wrongNotices > 0),
       corrupt: ({ acts }) => Object.assign(acts[0]!, { wrongNotices: 1 }),
     },
-    "a call fails only for its own mistake": {
+    "a call fails only for its own bad input": {
       find: (seen) => wrongActs(seen, ({ errors }) => errors.length > 0),
       corrupt: ({ acts }) => acts[0]!.errors.push("ERR_INVALID_REQUEST: the filling has changed"),
     },

@@ -68,14 +68,14 @@ const bugs: readonly Mutation[] = [
   },
   {
     name: "report-of-other-kind",
-    doc: "a caller ends a job of a kind that it may not do",
+    doc: "a caller ends a job of a type that it may not run",
     file: "server/session-requests.ts",
     original: "capability === undefined ? [] : [capability]",
     mutated: "[]",
   },
   {
     name: "worker-of-other-kind",
-    doc: "a connection takes jobs of a kind that it may not do",
+    doc: "a connection takes jobs of a type that it may not run",
     file: "../service/service-guard.ts",
     original: "this.#jobTypes.has(name) && this.#allow",
     mutated: "false && this.#allow",

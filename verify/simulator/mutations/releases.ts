@@ -36,7 +36,7 @@ export const releaseMutations: readonly Mutation[] = [
   },
   {
     name: "work-not-in-digest",
-    doc: "a member that adds other work is not noticed while the work waits",
+    doc: "a member that adds a different job is not noticed while the job waits",
     file: "replicated/outcome-digest.ts",
     original: "this.#addBytes(WORK_ADDED, payload);",
     mutated: "",
@@ -71,7 +71,7 @@ export const releaseMutations: readonly Mutation[] = [
   },
   {
     name: "refused-changes-kept",
-    doc: "the sends and work of a refused command take effect",
+    doc: "the sends and jobs of a refused command take effect",
     file: requests,
     original: "this.#calls.drop();",
     mutated: "this.#calls.commit();",
@@ -79,14 +79,14 @@ export const releaseMutations: readonly Mutation[] = [
   {
     name: "work-takes-promised-place",
     seed: 50,
-    doc: "a send that has returned true is lost, because work has filled the outbox",
+    doc: "a send that has returned true is lost, because jobs have filled the outbox",
     file: staged,
     original: "this.#promised.set(change.session, (this.#promised.get(change.session) ?? 1) - 1);",
     mutated: "this.#promised.clear();",
   },
   {
     name: "new-rule-in-old-entry",
-    doc: "a refused command of format 1 loses its sends and work in a replay",
+    doc: "a refused command of format 1 loses its sends and jobs in a replay",
     file: calls,
     original: "const isStaged = this.#service.format > 1;",
     mutated: "const isStaged = true;",
@@ -152,7 +152,7 @@ export const releaseMutations: readonly Mutation[] = [
   },
   {
     name: "work-ids-repeat",
-    doc: "a restored store gives out the ids of lost work again",
+    doc: "a restored store gives out the ids of lost jobs again",
     file: "replicated/jobs/job-queue.ts",
     original: "this.#lastWorkId += count;",
     mutated: "",
@@ -160,7 +160,7 @@ export const releaseMutations: readonly Mutation[] = [
   {
     name: "migration-repeats-ids",
     seed: 23,
-    doc: "a change of version right after a restore gets the ids of lost calls and work",
+    doc: "a change of version right after a restore gets the ids of lost calls and jobs",
     file: replicated,
     original: "if (service.owedGap !== undefined) this.#skipIds(service.owedGap);",
     mutated: "",

@@ -20,7 +20,7 @@ const ofTables: readonly Mutation[] = [
   },
   {
     name: "refusal-keeps-actions",
-    doc: "the timers, work and sends of a refused command stay queued",
+    doc: "the timers, jobs and sends of a refused command stay queued",
     file: "../service/transactions.ts",
     original: "      context.discard();\n",
     mutated: "",
@@ -107,7 +107,7 @@ const ofTimers: readonly Mutation[] = [
   },
   {
     name: "alarm-ticks",
-    doc: "a leader writes an entry whenever it looks at the time",
+    doc: "a leader writes an entry whenever it checks the time",
     file: alarm,
     original: "this.#checkAt <= now) this.#check(now);",
     mutated: "this.#checkAt <= now) [this.#output.wake(), this.#check(now)];",
@@ -138,7 +138,7 @@ const ofWork: readonly Mutation[] = [
   },
   {
     name: "work-deadline-not-restored",
-    doc: "a member that restarts has forgotten the delays and time limits of work",
+    doc: "a member that restarts has forgotten the delays and time limits of jobs",
     file: "replicated/jobs/job-queue.ts",
     original: "this.#settle(job, until);",
     mutated: "job.until = until;",
@@ -308,7 +308,7 @@ const ofGroups: readonly Mutation[] = [
   },
   {
     name: "round-without-last-pass",
-    doc: "a round over several turns ends without a look at what has changed meanwhile",
+    doc: "a round over several ticks ends without checking what has changed meanwhile",
     file: watches,
     original: "if (isComplete && watches.length === 0)",
     mutated: "if (watches.length === 0)",

@@ -56,7 +56,7 @@ const bugs: readonly Mutation[] = [
   },
   {
     name: "cancel-leaves-head",
-    doc: "a line stands still after its head is cancelled",
+    doc: "an ordered queue stalls after its head is cancelled",
     file: jobs,
     original: "      this.#queues.release(workId, true);\n",
     mutated: "",
@@ -64,14 +64,14 @@ const bugs: readonly Mutation[] = [
   {
     name: "failure-frees-line",
     seed: 2,
-    doc: "a line goes on behind a job that has failed",
+    doc: "an ordered queue goes on behind a job that has failed",
     file: jobs,
     original: "if (handler?.failed === undefined) return;",
     mutated: "if (handler?.failed === undefined) return this.#queues.release(workId, true);",
   },
   {
     name: "line-runs-backwards",
-    doc: "the last job of a line becomes its head",
+    doc: "the last job of an ordered queue becomes its head",
     file: lines,
     original: "queued.first({ prefix: [line] })",
     mutated: "queued.first({ prefix: [line], reverse: true })",
@@ -99,7 +99,7 @@ const bugs: readonly Mutation[] = [
   },
   {
     name: "reserved-id-used-again",
-    doc: "the id of a job in a line is given out again",
+    doc: "the id of a job in an ordered queue is given out again",
     file: "replicated/staged-changes.ts",
     original: "else work.skipIds(1);",
     mutated: "",
@@ -138,21 +138,21 @@ const bugs: readonly Mutation[] = [
   {
     name: "order-replaces-present-row",
     seed: 9,
-    doc: "an order for new rows replaces a present one",
+    doc: "an admin command for new rows replaces an existing row",
     file: "../service/system/admin-commands.ts",
     original: "(onlyNew && stored !== undefined) || ",
     mutated: "",
   },
   {
     name: "system-rows-not-undone",
-    doc: "a handler that throws leaves its changes of lines and repetitions",
+    doc: "a handler that throws leaves its changes of ordered queues and repeating timers",
     file: database,
     original: "    this.#undo.add(",
     mutated: "    if (!table.isSystem) this.#undo.add(",
   },
   {
     name: "system-rows-not-in-snapshot",
-    doc: "a restart forgets failures, lines and repetitions",
+    doc: "a restart forgets failures, ordered queues and repeating timers",
     file: "../service/table-snapshots.ts",
     original: "rowsOf(system?.stored ?? [])",
     mutated: "[]",
@@ -180,7 +180,7 @@ const bugs: readonly Mutation[] = [
   },
   {
     name: "pass-skips-rows",
-    doc: "a pass begins behind the last key of the pass before it",
+    doc: "a migration step starts after the last key of the previous step",
     file: migrations,
     original: "const last = at === 0 ? lastKey(migration, table) : undefined;",
     mutated: "const last = at === 0 ? lastKey(migration, table) : migration.after && tree.minKey();",
@@ -196,7 +196,7 @@ const bugs: readonly Mutation[] = [
   },
   {
     name: "field-dropped-before-pass",
-    doc: "a row that is put before its pass loses a removed field",
+    doc: "a row that is put before its migration step loses a removed field",
     file: database,
     original: "versions?.stored(table, given as Row) ?? version",
     mutated: "version",

@@ -142,7 +142,7 @@ export class Ledger implements StateMachine {
     } else if (step === "cancel") {
       const workId = this.state.workIds.at(flaw === "cancel" ? -1 : 0);
       if (workId === undefined) return;
-      check(context.work.cancel(workId), "changes kept", () => `work ${workId} is gone before its end`);
+      check(context.work.cancel(workId), "changes kept", () => `job ${workId} is gone before its end`);
       this.state = { ...this.state, workIds: this.state.workIds.filter((each) => each !== workId) };
       outcomes.push(`end of ${workId}`);
     } else if (this.#facts.format > 1 && this.#lastContext !== undefined) {
@@ -154,7 +154,7 @@ export class Ledger implements StateMachine {
     const workId = work.add(WORKER, () => Buffer.from(`work ${text}`));
     if (workId === undefined) return;
     const floor = Math.max(this.state.lastWorkId, this.#facts.lost.lastWorkId);
-    check(workId > floor, "unique ids", () => `new work has the id ${workId}, after ${floor}`);
+    check(workId > floor, "unique ids", () => `a new job has the id ${workId}, after ${floor}`);
     this.state = { ...this.state, lastWorkId: workId, workIds: [...this.state.workIds, workId] };
     this.#entryEffects.outcomes.push(`work ${text}`);
   }

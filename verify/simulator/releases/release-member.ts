@@ -390,7 +390,7 @@ export class ReleaseMember {
     check(
       workIds.join() === expected.join(),
       "changes kept",
-      () => `${at} has the work [${workIds}], not [${expected}]`,
+      () => `${at} has the jobs [${workIds}], not [${expected}]`,
     );
     // A new leader reports the outcomes of unchecked entries, and a later check compares them.
     const unchecked = service.checks.unchecked.map(({ index }) => index);

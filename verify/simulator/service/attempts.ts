@@ -82,7 +82,7 @@ export class Attempts {
     const { job, failures, notBeforeUnixMs, running } = progress;
     if (running !== undefined) this.#returned(workId, progress, entry);
     check(attempt === failures + 1 && entry.atUnixMs >= notBeforeUnixMs, "attempts", () => {
-      return `attempt ${attempt} at work ${workId} begins at ${entry.atUnixMs}, after ${failures} failures and a pause until ${notBeforeUnixMs}`;
+      return `attempt ${attempt} at job ${workId} begins at ${entry.atUnixMs}, after ${failures} failures and a pause until ${notBeforeUnixMs}`;
     });
     const isTaken = !this.#workMax.has(sessionId);
     progress.running = { sessionId, isTaken, endsAtUnixMs: entry.atUnixMs + job.timeoutMs };
@@ -90,7 +90,7 @@ export class Attempts {
 
   #ended({ workId, attempt, outcome }: AttemptEnded, entry: Entry): void {
     const progress = this.#progress.get(workId);
-    const told = () => `attempt ${attempt} at work ${workId} is ${outcome}: ${JSON.stringify(progress)}`;
+    const told = () => `attempt ${attempt} at job ${workId} is ${outcome}: ${JSON.stringify(progress)}`;
     check(progress?.running !== undefined && attempt === progress.failures + 1, "attempts", told);
     const { job, running } = progress;
     const reports = reportsOn(workId, progress, entry);
@@ -122,7 +122,7 @@ export class Attempts {
       this.#replicated.limits.active.deadlinesPerEntryMax < this.#progress.size + entry.effects.length;
     const isOver =
       (entry.atUnixMs >= running.endsAtUnixMs && !mayLag) || (!running.isTaken && endOf(running, entry) !== undefined);
-    check(!isOver, "attempts", () => `work ${workId} runs beyond its time limit or its session`);
+    check(!isOver, "attempts", () => `job ${workId} runs beyond its time limit or its session`);
   }
 
   /**
@@ -134,9 +134,9 @@ export class Attempts {
     const isClosed = running?.isTaken === false && endOf(running, entry) === "ClientShutdown";
     const isTakenBack = entry.changesFormat || entry.ends?.some((end) => end.workId === workId && !end.counts) === true;
     check(isClosed || isTakenBack || reportsOn(workId, progress, entry).includes("Returned"), "attempts", () => {
-      return `an attempt at work ${workId} has ended, and is not counted`;
+      return `an attempt at job ${workId} has ended, and is not counted`;
     });
-    this.#world.count("piece returned");
+    this.#world.count("job returned");
     progress.running = undefined;
   }
 }

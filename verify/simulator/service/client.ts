@@ -219,7 +219,7 @@ export class ServiceClient extends SessionProcess {
     }
     if (this.role === "gateway") this.#taken.add(`${workId} ${attempt}`);
     const { behaviour } = decodeWorkMessage(payload).message;
-    this.world.note(() => `${this.name} starts attempt ${attempt} at work ${workId}: ${behaviour}`);
+    this.world.note(() => `${this.name} starts attempt ${attempt} at job ${workId}: ${behaviour}`);
     const result = encodeWorkResultMessage({ type: "JobDone", attempt }, 1);
     const fails = behaviour === "Flaky" && random.happens(0.6);
     const outcome: WorkOutcome = fails ? { type: "Failed", problem: "flaky" } : { type: "Done", result };
@@ -234,7 +234,7 @@ export class ServiceClient extends SessionProcess {
     }
     const isRepeated = [...this.#running].some((other) => other.workId === workId);
     check(!isRepeated && this.#running.size < (this.#workMax ?? 0), "worker's limit", () => {
-      return `${this.name} starts work ${workId} beside ${[...this.#running].map((other) => other.workId)}`;
+      return `${this.name} starts job ${workId} beside ${[...this.#running].map((other) => other.workId)}`;
     });
     this.#running.add(request);
     this.world.started?.(workId);

@@ -97,12 +97,12 @@ export class FairAttemptChecks {
       // The time of entries may run at half speed, and may not have moved since the attempt began.
       const isTooEarly = atUnixMs - this.#outageUnixMs < limits.workGraceMinMs / 2;
       check(!(begun.isTaken && isOverdue && isTooEarly && begun.atUnixMs < this.#outageUnixMs), "fair attempt", () => {
-        return `the time limit of work ${workId} ends ${atUnixMs - this.#outageUnixMs} ms after a change of leaders`;
+        return `the time limit of job ${workId} ends ${atUnixMs - this.#outageUnixMs} ms after a change of leaders`;
       });
     } else if (begun.index <= proposedAfter) {
       // A leader that applies slowly may propose an entry before it knows of the attempt.
       check(begun.isTold || !(begun.isTaken || (begun.isAlone && !isOverdue)), "fair attempt", () => {
-        return `an attempt at work ${workId} counts, and its leader has never sent it: ${JSON.stringify(begun)}`;
+        return `an attempt at job ${workId} counts, and its leader has never sent it: ${JSON.stringify(begun)}`;
       });
     }
     this.#world.count("attempt lost");

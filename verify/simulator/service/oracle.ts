@@ -211,9 +211,9 @@ export class ServiceOracle implements SessionOracle {
     for (let call = this.#calls[0]; call?.type === "done" || call?.type === "failed"; call = this.#calls[0]) {
       const { type, workId, attempt, reported } = call;
       const job = this.#state.jobs.get(workId);
-      check(job !== undefined, "attempts", () => `work ${workId} is ${type}, and has ended before`);
+      check(job !== undefined, "attempts", () => `job ${workId} is ${type}, and has ended before`);
       check(attempt === (reported ?? job.attemptsMax), "attempts", () => {
-        return `work ${workId} is ${type} in attempt ${attempt} of ${job.attemptsMax}, by a report of attempt ${reported}`;
+        return `job ${workId} is ${type} in attempt ${attempt} of ${job.attemptsMax}, by a report of attempt ${reported}`;
       });
       if (this.#run(call.again) || type === "failed") this.#state.jobs.delete(workId);
     }

@@ -151,7 +151,7 @@ export class ServiceWorld extends World {
       const { message } = decodeTablesMessage(chunk);
       const isRewritten =
         message.type === "Rows" && message.rows.every((row) => decodeRowMessage(row).version === version);
-      check(isRewritten, "rows rewritten", () => `version ${version} is in force, and some rows have another`);
+      check(isRewritten, "rows rewritten", () => `version ${version} is active, and some rows have another version`);
     }
   }
 }

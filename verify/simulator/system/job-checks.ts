@@ -119,7 +119,7 @@ export class JobChecks {
   #head(workId: number): Job {
     const job = this.#jobs.get(workId);
     check(job !== undefined, "events kept", () => `job ${workId} has ended, and is handled again`);
-    check(this.#isHead(job), "ordered queues", () => `job ${workId} passes an earlier one of the line ${job.line}`);
+    check(this.#isHead(job), "ordered queues", () => `job ${workId} overtakes an earlier job with the key ${job.line}`);
     return job;
   }
 

@@ -58,11 +58,11 @@ export class RowChecks {
       if ((item !== undefined && old !== undefined && onlyNew) || textOf(old) === textOf(item)) continue;
       count += 1;
       if (item === undefined) this.#items.delete(id);
-      else check(put(this.#items, item), "unique rows", () => `an order puts the duplicate ${textOf(item)}`);
+      else check(put(this.#items, item), "unique rows", () => `an admin command puts the duplicate ${textOf(item)}`);
       this.#unpassed.delete(id);
       this.#changedByOperator.add(id);
     }
-    check(count === changed, "admin commands", () => `an order changes ${count} rows, and says ${changed}`);
+    check(count === changed, "admin commands", () => `an admin command changes ${count} rows, and says ${changed}`);
   }
 
   compare(inspection: Inspection, version: number, isMigrating: boolean): void {
@@ -95,7 +95,7 @@ export class RowChecks {
     check(
       this.#unpassed.delete(id) || this.#changedByOperator.delete(id),
       "migrations",
-      () => `item ${id} is passed twice`,
+      () => `item ${id} is migrated twice`,
     );
     this.#items.set(id, after);
   }
@@ -112,7 +112,11 @@ export class RowChecks {
 
   #checkPassed(): void {
     this.#checkUndone();
-    check(this.#unpassed.size === 0, "migrations", () => `no pass has got the items [${[...this.#unpassed]}]`);
+    check(
+      this.#unpassed.size === 0,
+      "migrations",
+      () => `no migration step has got the items [${[...this.#unpassed]}]`,
+    );
     this.#changedByOperator.clear();
   }
 }
