@@ -70,7 +70,7 @@ async function measure(
     await untilReady();
     if (!isNew(await ask())) throw new Error("the answer is not that of the new code");
     const [elapsedMs, cpuAtAnswer] = [performance.now() - began, cpuMs()];
-    // A person needs a while for the next edit, in which the command loads its next process.
+    // Waits until `hawser dev` has preloaded its next process, as it would while a person makes the next edit.
     for (let [before, seconds] = [0, 0]; cpuMs() - before > 30 && seconds < 8; seconds++) {
       before = cpuMs();
       await delay(1_000);
@@ -81,7 +81,7 @@ async function measure(
   return { what, elapsedMs: middle("elapsedMs"), cpuMs: middle("cpuMs"), laterCpuMs: middle("laterCpuMs") };
 }
 
-/** Questions during the wait would add their own processor time. */
+/** Waits for the line `Ready`. Polling with requests would add their processor time. */
 async function untilReady(): Promise<void> {
   const timer = setTimeout(() => dev.kill(), 120_000);
   for (let line = await lines.next(); !String(line.value).startsWith("Ready"); line = await lines.next())

@@ -1,4 +1,6 @@
-/** `npm run bench -- keys` measures the lasting rate of keyed commands with the default limits. See bench/README.md. */
+/**
+ * `npm run bench -- keys` measures the sustained rate of keyed commands with the default limits. See bench/README.md.
+ */
 import { execFileSync, spawn } from "node:child_process";
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -20,5 +20,5 @@ export function factor(value: number): string {
   return value < 9.995 ? value.toFixed(2) : tenths(value);
 }
 
-/** Stands in the place of figures that are newer than the recording. */
+/** Is shown for a benchmark that is newer than the recording. */
 export const MISSING = "These figures are not recorded yet.";

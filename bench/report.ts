@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { benchmarks, type Measurements, type Name } from "./benchmarks.ts";
 
-/** Ends a benchmark: prints its tables, and hands its figures to `npm run bench -- all` if that has started it. */
+/** Ends a benchmark: prints its tables, and hands its results to `npm run bench -- all` if that has started it. */
 export function report<Each extends Name>(name: Each, measured: Measurements[Each]): void {
   const json = JSON.stringify(measured, rounded);
   const resultFile = process.env["HAWSER_BENCH_RESULT"];
@@ -11,12 +11,12 @@ export function report<Each extends Name>(name: Each, measured: Measurements[Eac
   console.log(`\n${show.result(measurements)}\n\n${show.details(measurements)}\n`);
 }
 
-/** Tells what a benchmark does now. */
+/** Prints what a benchmark is doing. */
 export function progress(text: string): void {
   console.error(`${(performance.now() / 1_000).toFixed(0)} s: ${text}`);
 }
 
-/** JSON would write `null` for a figure that was not measured, and a table would show that as 0. */
+/** JSON would write `null` for a result that was not measured, and a table would show that as 0. */
 function rounded(key: string, value: unknown): unknown {
   if (typeof value !== "number" || Number.isInteger(value)) return value;
   if (!Number.isFinite(value)) throw new Error(`the figure "${key}" is ${value}`);

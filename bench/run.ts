@@ -13,7 +13,7 @@ export function build(): void {
   npm("run", "--silent", "build");
 }
 
-/** Runs a benchmark, and returns its exit code. It writes its figures to `resultFile` too, if there is one. */
+/** Runs a benchmark, and returns its exit code. It writes its results to `resultFile` too, if there is one. */
 export function runBenchmark(name: Name, args: readonly string[], resultFile?: string): number {
   const conditions = benchmarks[name].runsBuild ? [] : ["--conditions=hawser-source"];
   const program = [...conditions, "--import", "tsx", join(import.meta.dirname, `${name}.ts`), ...args];
@@ -23,7 +23,7 @@ export function runBenchmark(name: Name, args: readonly string[], resultFile?: s
   return status;
 }
 
-/** Without enough descriptors, clients only report that they cannot connect. */
+/** Warns about a low limit of file descriptors, because clients would only report that they cannot connect. */
 function tellOfFewFiles(): void {
   if (process.platform !== "linux") return;
   const max = Number(/^Max open files +(\d+)/m.exec(readFileSync("/proc/self/limits", "utf8"))?.[1]);

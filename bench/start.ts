@@ -10,7 +10,7 @@ import { readOptions } from "./options.ts";
 import { report } from "./report.ts";
 import type { StartCost } from "./show/start.ts";
 
-/** A module that makes a process print what it has used, at its end. */
+/** A module that makes a process print its resource usage when it exits. */
 const METER = `data:text/javascript,process.on("SIGUSR2", () => process.exit()).on("exit", () => {
   const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage();
   console.error(JSON.stringify({ cpuMs: (userCPUTime + systemCPUTime) / 1000, mebibytes: maxRSS / 1024 }));

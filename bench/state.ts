@@ -29,7 +29,7 @@ async function measure(kind: "view" | "copy"): Promise<SnapshotMeasurements> {
     const beganAt = Date.now();
     await observer.ask({ kind: "begin" });
     const { from, until, grownBytes } = await server.ask({ kind: "snapshot" });
-    // The state machine gives its view before the engine is called.
+    // The period starts 100 ms early, because the state machine makes its view before the engine is called.
     const during = await observer.ask({ kind: "end", from: from - 100, until });
     const calm = await observer.ask({ kind: "end", from: beganAt, until: from - 1_000 });
     await observer.stop();

@@ -18,7 +18,7 @@ const RESULT = new Uint8Array(16);
 setFlagsFromString("--expose-gc");
 const collectGarbage: () => void = runInNewContext("gc");
 
-/** An empty command does nothing. Any other sets the timer that it names, at a time without a pattern within a day. */
+/** An empty command does nothing. Any other sets the timer that it names, to a pseudo-random time within a day. */
 const machine: StateMachine = {
   apply(command, { id, atUnixMs, timers }) {
     if (command.length > 0) timers.set(Buffer.from(command).toString(), atUnixMs + 1 + ((id * 2_654_435_761) % DAY_MS));

@@ -28,7 +28,7 @@ export async function longestPauseMs(run: () => Promise<unknown>): Promise<numbe
   return longestMs;
 }
 
-/** Linux brings this figure up to date when a process asks for its usage. */
+/** The processor time of this thread. Linux updates it when a process asks for its usage. */
 function threadMs(): number {
   process.cpuUsage();
   return Number.parseInt(readFileSync("/proc/thread-self/schedstat", "utf8"), 10) / 1e6;

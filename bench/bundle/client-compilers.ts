@@ -9,7 +9,7 @@ import { yamlOf } from "../many-messages/yaml.ts";
 /** Writes and compiles a schema, and returns the path of a client. */
 type CompileClient = (model: Model, folder: string) => Promise<string>;
 
-/** For libraries with a compiler. */
+/** The libraries that have a compiler. */
 export const clientCompilers: Readonly<Record<string, CompileClient | undefined>> = {
   hawser: (model, folder) => compileHawser(model, folder, 1),
   "hawser-two-versions": (model, folder) => compileHawser(model, folder, 2),

@@ -23,7 +23,7 @@ export interface Bar {
   readonly isOurs: boolean;
 }
 
-/** Draws the chart. The same figures always give the same bytes. */
+/** Draws the chart. The same results always give the same bytes. */
 export function drawBars(chart: BarChart): string {
   const { title, subtitle, description, groups, note } = chart;
   const axis = axisOf(chart);
@@ -79,7 +79,7 @@ function axisOf({ groups }: BarChart): Axis {
   return { xOf, ticks: decades.map((value) => ({ x: xOf(value), label: short(value) })) };
 }
 
-/** One line for each bar, so that a new figure changes one line. */
+/** Draws a bar as one line of SVG, so that a new measurement changes only one line. */
 function drawBar({ label, value, text: measurements, isOurs }: Bar, y: number, { xOf }: Axis): string {
   const kind = isOurs ? "ours" : "theirs";
   const middle = y + ROW_HEIGHT / 2 + 4;
@@ -109,7 +109,7 @@ function short(value: number): string {
 
 const WIDTH = 720;
 const MARGIN = 16;
-/** The left and right end of the bars. Names are on the left, and figures on the right. */
+/** The left and right end of the bars. Names are on the left, and values on the right. */
 const PLOT_LEFT = 250;
 const PLOT_RIGHT = 650;
 const HEAD_HEIGHT = 60;

@@ -1,4 +1,6 @@
-/** Runs a member in its own process: `server.child.ts NAME MEMBERS ETCD ANSWERER`. It tells its processor time in µs. */
+/**
+ * Runs a member in its own process, and reports its processor time in µs: `server.child.ts NAME MEMBERS ETCD ANSWERER`.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { httpApi } from "hawser/http";
 import { startServer } from "hawser/server";
@@ -10,10 +12,10 @@ import { answerRequests } from "../transport/requests.ts";
 const [, , memberId = "", membersJson = "", endpoint = "", answerer] = process.argv;
 const members: Record<string, string> = JSON.parse(membersJson);
 const engine = etcdEngine({ endpoints: [endpoint], memberId, prefix: `${answerer}/`, electionTimeoutMs: 10_000 });
-// Without this method a follower passes every query on.
+// Without this method a follower forwards every query to the leader.
 if (answerer === "leader") Object.assign(engine, { followerBarrier: undefined });
 const address = members[memberId] ?? "";
-// On a busy machine the follower would otherwise pass some queries on.
+// On a busy machine the follower would otherwise forward some queries.
 const limits = { followerWaitMaxMs: 10_000 };
 const server = await startServer({ memberId, members, address, engine, limits, stateMachine: tally(), onReport() {} });
 const http = httpApi({ server, api, user, requestsPerSecond: Number.POSITIVE_INFINITY });

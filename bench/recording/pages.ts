@@ -9,12 +9,12 @@ import { mainContests, worstLoss } from "../stores/headline.ts";
 import { storesCeilings, storesChart } from "../stores/tables.ts";
 import { type Recording, readRecording } from "./recording-file.ts";
 
-/** Brings every file that shows figures up to date with bench/figures.json. */
+/** Brings every file that shows results up to date with bench/figures.json. */
 export function writePages(root: string): void {
   for (const [file, text] of pagesOf(root, readRecording(root))) writeFileSync(join(root, file), text);
 }
 
-/** The files that show figures, each with the text that it has for this recording. */
+/** The files that show results, each with the text that it has for this recording. */
 export function pagesOf(root: string, recording: Recording): ReadonlyMap<string, string> {
   const filled = (file: string, parts: Parts) =>
     [file, fill(file, readFileSync(join(root, file), "utf8"), parts)] as const;
@@ -87,6 +87,6 @@ function fill(file: string, text: string, parts: Parts): string {
   return filled;
 }
 
-/** The benchmarks whose results have a place of their own. The others share a table. */
+/** The benchmarks whose results have their own place on the page. The others share a table. */
 const FIRST: readonly Name[] = ["stores", "codec"];
 const CHART = "charts/stores.svg";

@@ -14,7 +14,7 @@ export interface Plan<Name extends string> {
   readonly chosen: readonly Name[];
   /** Called once, before the first benchmark. */
   prepare(): void;
-  /** Runs a benchmark. It has succeeded if it has written its figures to the file, as JSON. */
+  /** Runs a benchmark. It has succeeded if it has written its results to the file, as JSON. */
   measure(name: Name, resultFile: string): void;
   tell(text: string): void;
 }
@@ -63,7 +63,9 @@ export function record<Name extends string>(root: string, plan: Plan<Name>): voi
   });
 }
 
-/** The recording of which some figures stay. The pages name one machine, so that must be this one. */
+/**
+ * The earlier recording, if some of its results stay. It must be from this machine, because the pages name only one.
+ */
 function earlierRecording(
   root: string,
   { names, chosen }: Plan<string>,
@@ -93,7 +95,7 @@ function thisMachine(): Machine {
   };
 }
 
-/** The host's name tells equal machines apart that share a folder. */
+/** Includes the host name, to tell apart identical machines that share a folder. */
 function idOf(machine: Machine): string {
   return createHash("sha256")
     .update(JSON.stringify([hostname(), machine]))

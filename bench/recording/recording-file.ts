@@ -7,7 +7,7 @@ export interface Recording<Measured = Partial<Measurements>> {
   /** The commit on which each benchmark has run. */
   readonly commits: Readonly<Record<string, string>>;
   readonly machine: Machine;
-  /** A benchmark that is newer than the recording has none. */
+  /** The measurements. A benchmark that is newer than the recording has none. */
   readonly figures: Measured;
 }
 

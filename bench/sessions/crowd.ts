@@ -6,7 +6,7 @@ import type { CrowdReturn } from "./requests.ts";
 
 /**
  * Many clients in one process. They use hawser's transport and codecs, but only do what is needed to begin, keep and
- * continue sessions. The same number of real clients would be slower than the server and distort the figures.
+ * continue sessions. The same number of real clients would be slower than the server and distort the results.
  */
 export class Crowd {
   readonly #address: string;

@@ -36,7 +36,7 @@ async function command(dueAt: number): Promise<void> {
   firstAnswerAt = Math.min(firstAnswerAt, now);
 }
 
-/** Excludes commands that were due before the client was back, because their times only show when it came back. */
+/** Excludes commands that were due before the client had reconnected, because their times only measure that delay. */
 async function end(from: number, until: number): Promise<CommandTimes> {
   clearInterval(pace);
   await client.submit(payload);

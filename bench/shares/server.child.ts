@@ -1,4 +1,7 @@
-/** Runs a server with both doors in its own process: `server.child.ts DIRECTORY`. A token is the name of its tenant. */
+/**
+ * Runs a server with HTTP and WebSocket in its own process: `server.child.ts DIRECTORY`. A token is the name of its
+ * tenant.
+ */
 import { httpApi } from "hawser/http";
 import { startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";

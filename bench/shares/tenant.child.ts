@@ -56,7 +56,7 @@ async function run(transport: TransportName): Promise<TenantTurn> {
   };
 }
 
-/** Resolves with false if the command was refused for lack of room. */
+/** Resolves with false if the command was refused because of overload. */
 async function submit(): Promise<boolean> {
   try {
     await client.submit({ type: "Raise" });

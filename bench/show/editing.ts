@@ -2,7 +2,7 @@ import { count, table, tenths } from "../markdown.ts";
 import type { Show } from "./show.ts";
 
 export interface EditingMeasurements {
-  /** A handler, the schema, and the start. */
+  /** The times after an edit of a handler, after an edit of the schema, and of the start. */
   readonly rows: readonly [EditMeasurements, EditMeasurements, EditMeasurements];
 }
 

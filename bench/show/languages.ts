@@ -75,7 +75,7 @@ function rowsOf(language: string, measurements: readonly Measurement[]): readonl
   });
 }
 
-/** Each figure of hawser, with that of the fastest other library for the same work. */
+/** Each measurement of hawser, with that of the fastest other library for the same work. */
 function pairsOf(measurements: readonly Measurement[]) {
   const others = measurements
     .filter(({ library }) => library !== "hawser")

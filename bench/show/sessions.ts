@@ -21,7 +21,7 @@ export interface ScaleMeasurements {
   readonly allBackAfterMs: number;
   /** From the first expired session to the last one, if all leases end together. */
   readonly expiryMs: number;
-  /** The commands of another client. A figure is missing if no command was due in its time. */
+  /** The commands of another client. A value is missing if no command was due in its period. */
   readonly calmP99Ms: number | undefined;
   readonly returnP99Ms: number | undefined;
   readonly expiryP99Ms: number | undefined;

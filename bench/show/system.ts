@@ -8,7 +8,7 @@ export interface SystemMeasurements {
   readonly migrations: readonly MigrationMeasurements[];
 }
 
-/** One system table with a number of rows. The other figures are for each row. */
+/** One system table with a number of rows. The other values are for each row. */
 export interface RetainedMeasurements {
   readonly what: string;
   readonly items: number;

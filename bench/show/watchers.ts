@@ -4,7 +4,7 @@ import type { Show } from "./show.ts";
 export interface WatchersMeasurements {
   readonly watchers: number;
   readonly cases: Readonly<Record<WatchCase, ChangeMeasurements>>;
-  /** Records from before `consistentWatches` lack it. */
+  /** Absent in recordings from before `consistentWatches`. */
   readonly ownWrites?: OwnWritesMeasurements;
 }
 

@@ -1,4 +1,4 @@
-/** The arrivals of an open loop: calls begin when they are due, whatever has become of earlier ones. */
+/** The arrivals of an open loop: calls start when they are due, whether or not earlier ones have ended. */
 import { Worker } from "node:worker_threads";
 import { randomNumbers } from "./random.ts";
 
@@ -11,9 +11,9 @@ export function poissonTimes(perSecond: number, durationMs: number, seed: number
   return Float64Array.from(times);
 }
 
-/** Both count from the time at which each call was due. */
+/** The delays of calls. Both count from the time at which each call was due. */
 export interface Delays {
-  /** Until the call began. This part of a latency is not the store's. */
+  /** The time until the call started. The store is not responsible for this part of the latency. */
   readonly latenessMs: Float64Array;
   /** Until the answer. */
   readonly latencyMs: Float64Array;

@@ -39,6 +39,6 @@ export class ClientProcess {
   }
 }
 
-/** Leaves room for an open loop with long keys. */
+/** Long enough for an open loop with long-lived keys. */
 const CALL_TIMEOUT_MS = 600_000;
 const STOP_TIMEOUT_MS = 5_000;

@@ -19,7 +19,7 @@ export interface ClientCalls {
   takeLatencies(): Promise<{ readonly p50Ms: number; readonly p99Ms: number }>;
   /** Operations begin when they are due, on one connection after the other. */
   pacedTurn(pace: Pace): Promise<PacedTurn>;
-  /** The same without a measurement. */
+  /** Like `pacedTurn`, but without a measurement. */
   leadIn(pace: Pace): Promise<void>;
   /** The percentiles of all paced turns since the last call. */
   takeTail(): Promise<TailPercentiles>;

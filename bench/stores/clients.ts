@@ -52,7 +52,7 @@ async function hawserBank(place: Place, accounts: number): Promise<Bank> {
   return (await hawser()).hawserBank(place, accounts, true);
 }
 
-/** All other stacks differ only in their server of hawser. */
+/** The clients of other stores. All remaining stacks use hawser's client, and differ only in their server. */
 const BANKS: Readonly<Record<string, (place: Place, accounts: number) => Promise<Bank>>> = {
   "hawser-no-keys": async (...args) => (await hawser()).hawserBank(...args, false),
   valkey: async (...args) => (await import("./clients/valkey.ts")).valkeyBank(...args),

@@ -54,7 +54,7 @@ export async function transfers(bank: Bank, { exponent, shortKeyMs }: TransferOp
         firstAt = performance.now();
       }
       if (!bank.hasNoKeys) expect("the answer to a repeated transfer", await transfer(key, 1, 2, 7), first);
-      // An overdraft by 1 would leave a balance that looks like `REFUSED`.
+      // Overdraws by 2, because an overdraft by 1 would leave a balance that equals `REFUSED`.
       expect("the answer to an overdraft", await transfer(nextKey(), 4, 3, ledger.balance(4) + 2), REFUSED);
       const balances = await bank.balances();
       for (const id of opening.keys()) expect(`the balance of account ${id}`, balances[id], ledger.balance(id));

@@ -1,4 +1,4 @@
-/** Finds cells in the figures, and their titles in the plan. */
+/** Finds cells in the results, and their titles in the plan. */
 import type { Cell, Position, StoresMeasurements } from "./measurements.ts";
 import { type Stack, type WorkloadName, workloads } from "./plan.ts";
 

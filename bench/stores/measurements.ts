@@ -16,7 +16,7 @@ export interface Position {
   readonly shape: string;
 }
 
-/** The figures of a closed loop. Processor times and flushes are those of one operation. */
+/** The results of a closed loop. Processor times and flushes are those of one operation. */
 export interface Cell extends Position {
   /** The median of the turns. */
   readonly perSecond: number;
@@ -31,7 +31,7 @@ export interface Cell extends Position {
   readonly flushes?: number;
 }
 
-/** The figures of an open loop. Times count from the moment at which a call was due. */
+/** The results of an open loop. Times count from the moment at which a call was due. */
 export interface Tail extends Position, TailPercentiles {
   /** The length of all turns together. */
   readonly seconds: number;
@@ -53,7 +53,7 @@ export interface TailPercentiles {
   readonly lateP99Ms: number;
 }
 
-/** The figures of `stack`, divided by those of the stack `other` in the same round. */
+/** The results of `stack`, divided by those of the stack `other` in the same round. */
 export interface Ratio extends Position {
   readonly other: string;
   readonly perSecond: Spread;

@@ -24,7 +24,7 @@ function timeOfTree(pid: number): number {
     threadsUs += Number(textOf(`${thread}/schedstat`).split(" ")[0]) / 1_000;
     descendantsUs += processorUs(textOf(`${thread}/children`).split(" ").filter(Boolean).map(Number));
   }
-  // The scheduler's figures are exact, but lack threads that have ended. The ticks have those.
+  // The scheduler's times are exact, but lack threads that have exited. The tick counts include those.
   return Math.max(threadsUs, (user + system) * TICK_US) + descendantsUs;
 }
 

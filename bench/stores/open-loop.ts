@@ -1,4 +1,4 @@
-/** Measures latencies at a fixed rate of arrivals, by turns that are long enough to hold snapshots. */
+/** Measures latencies at a fixed rate of arrivals, in turns that are long enough to include snapshots. */
 import { progress } from "../report.ts";
 import type { PacedTurn } from "./client.child.ts";
 import type { Tail } from "./measurements.ts";
@@ -47,8 +47,8 @@ interface MeteredTurn extends PacedTurn {
 }
 
 /**
- * A turn begins with load that does not count, for as long as a key lives. After that as many keys expire as arrive, and the
- * keys of the stack before have expired, so that its server is idle.
+ * A turn starts with unmeasured load, for as long as a key lives. After that, keys expire as fast as they arrive. The
+ * keys of the previous stack have expired too, so its server is idle.
  */
 async function meteredTurn(
   { client, server }: RunningStack,

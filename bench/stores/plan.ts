@@ -19,7 +19,7 @@ type RivalName = "valkey" | "postgres" | "sqlite" | "fastify-valkey" | "fastify-
 export interface Workload {
   readonly title: string;
   readonly shapes: readonly NamedShape[];
-  /** The first one is hawser's usual one, and ratios compare it with each other one. */
+  /** The first stack is hawser's usual one, and ratios compare it with each of the others. */
   readonly stacks: readonly Stack[];
   /** The share of the operations that need a flush. Default: all. */
   readonly commandShare?: number;
@@ -122,7 +122,7 @@ export const workloads: Readonly<Record<WorkloadName, Workload>> = {
   },
   backup: {
     title: "Transfers with a backup",
-    // A turn is just below two intervals of the backup, so that it causes as many files as a lasting load would.
+    // A turn is just below two intervals of the backup, so that it causes as many files as a sustained load would.
     shapes: [{ ...IN_FLIGHT, turns: { rounds: 5, turnMs: 1_900 } }],
     stacks: [
       { ...HAWSER, title: "none", server: "metered" },

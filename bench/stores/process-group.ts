@@ -19,7 +19,7 @@ export interface RunningStack {
   readonly client: ClientProcess;
 }
 
-/** Processes that run at the same time, and their data. Nothing of it outlives this process, however that ends. */
+/** Processes that run at the same time, and their data. None of them outlives this process, however it exits. */
 export class ProcessGroup {
   readonly #directory = mkdtempSync(join(tmpdir(), "hawser-stores-"));
   readonly #keepDirectory = removeWithThisProcess(this.#directory);
@@ -44,7 +44,7 @@ export class ProcessGroup {
     return { stack, server, client };
   }
 
-  /** You may call it twice. */
+  /** Stops the processes and removes their data. It may be called twice. */
   end(): Promise<void> {
     this.#ending ??= this.#end();
     return this.#ending;

@@ -3,7 +3,7 @@ import { median, percentile } from "../measure.ts";
 import { isOurs } from "./lookup.ts";
 import type { Cell, Ratio, Spread } from "./measurements.ts";
 
-/** The figures of one stack in one shape: of all its turns together, and of each. */
+/** The results of one stack in one shape: of all its turns together, and of each. */
 export interface Measured {
   readonly summary: Cell;
   readonly rounds: readonly Round[];

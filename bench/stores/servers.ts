@@ -19,7 +19,7 @@ export interface RunningServer {
   readonly pids: readonly number[];
   /** Only a server of hawser with metrics has this. */
   read?(): Promise<Readings>;
-  /** Resolves when the server has done the work that it begins by a timer, and not at once. */
+  /** Resolves when the server has finished the background work that it starts by a timer. */
   catchUp?(): Promise<void>;
 }
 
@@ -191,7 +191,7 @@ function start(site: Site, command: readonly string[], readyText: string, option
   });
 }
 
-/** PostgreSQL refuses to run as root. Returns the words that run a command as the new owner of the directory. */
+/** PostgreSQL refuses to run as root. Returns the prefix that runs a command as the new owner of the directory. */
 async function withoutRoot(directory: string): Promise<readonly string[]> {
   if (process.getuid?.() !== 0) return [];
   const idOf = async (flag: string) => Number((await run("id", [flag, "nobody"])).stdout);

@@ -1,4 +1,4 @@
-/** The recorded figures as Markdown, and as a chart. The words hold whichever stack is the faster one. */
+/** The recorded measurements as Markdown, and as a chart. The sentences are true whichever stack is faster. */
 import type { BarChart } from "../charts/bar-chart.ts";
 import { factor, table } from "../markdown.ts";
 import { CONTESTED, cellOf, fastest, isOurs, shapeTitle, stackTitle } from "./lookup.ts";
@@ -80,7 +80,7 @@ function ratioTable(ratios: readonly Ratio[]): string {
   return rows.length === 0 ? "" : table(heads, rows, 2);
 }
 
-/** All figures of some cells, which have the same workload and shape. */
+/** All results of some cells, which have the same workload and shape. */
 function detailTable(cells: readonly Cell[]): string {
   const [first] = cells;
   if (first === undefined) return "";

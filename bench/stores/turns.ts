@@ -19,8 +19,8 @@ export interface Effort {
 }
 
 /**
- * Node still compiles after tens of thousands of calls, and other code for each shape. All stacks warm up at the same time,
- * because a lone operation mostly waits for the disk.
+ * Node still compiles after tens of thousands of calls, and each shape needs other code. All stacks warm up at the same
+ * time, because a single operation mostly waits for the disk.
  */
 export async function warmUp(shape: NamedShape, players: readonly RunningStack[], { warmUpMs }: Effort): Promise<void> {
   await Promise.all(
@@ -70,7 +70,7 @@ export async function measureShape(
   return cells;
 }
 
-/** No stack always follows the same one. */
+/** Varies the order, so that no stack always follows the same other stack. */
 export function inOrderOf(round: number, players: readonly RunningStack[]): readonly RunningStack[] {
   return round % 2 === 0 ? players : players.toReversed();
 }
@@ -93,7 +93,10 @@ async function meteredTurn({ client, server }: RunningStack, turnMs: number): Pr
   return { ...turn, serverUs: timeOf(server) - usBefore, flushes: flushes() - flushesBefore };
 }
 
-/** So work after the last answer, such as a snapshot, counts for its own stack and disturbs no other. */
+/**
+ * Waits until the server is idle, so that work after the last answer, such as a snapshot, counts for its own stack and
+ * disturbs no other.
+ */
 async function untilCalm(server: RunningServer): Promise<void> {
   await server.catchUp?.();
   for (let waitedMs = 0; waitedMs < CALM_WAIT_MAX_MS; waitedMs += CALM_MS) {
@@ -127,7 +130,7 @@ function rounded(value: number): number {
   return Number(value.toPrecision(3));
 }
 
-/** Each call leaves a key, so a fast stack would otherwise begin with a much larger state. */
+/** Limits the warm-up. Each call leaves a key, so a fast stack would otherwise start with a much larger state. */
 const WARM_UP_CALLS_MAX = 200_000;
 const CALM_MS = 25;
 const CALM_SHARE = 0.3;

@@ -10,7 +10,7 @@ export function club(): StateMachine {
       commands: {
         Add({ kind, first, count }, { tables, timers, work }) {
           for (let id = first; id < first + count; id++) {
-            // The addresses have another order than the numbers, as they have in life.
+            // The addresses sort differently from the ids, as real ones do.
             const mail = `member-${(id * 7_919) % 1_000_003}-${id}@example.com`;
             if (kind === "Member") tables.byNumber.put({ id, mail, name: `Member ${id}` });
             else if (kind === "QueuedJob") work.inOrder("letters", { type: "Mail", to: mail });

@@ -1,4 +1,4 @@
-/** Measures one part in a process of its own, and prints a list of figures as JSON: `measure.child.ts PART ITEMS`. */
+/** Measures one part in a process of its own, and prints a list of results as JSON: `measure.child.ts PART ITEMS`. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -41,7 +41,7 @@ async function keep(what: keyof typeof KINDS): Promise<RetainedMeasurements> {
   const work = { Mail: () => Promise.reject(new Error("the provider is down")) };
   const worker = kind === "Job" ? await connect({ ...clientOptions, work, workConcurrency: BATCH }) : undefined;
   const emptyBytes = heapBytes();
-  // The head of a line is not queued.
+  // The first job of an ordered queue is not in the table of queued jobs, so one row may be missing.
   const addMs = await cpuMsOf(() =>
     add(kind, (count) => (server.serviceStatus().systemTables?.[metric] ?? 0) >= count - 1),
   );

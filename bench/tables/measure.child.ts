@@ -1,4 +1,4 @@
-/** Measures one kind of state in a process of its own, and prints the figures as JSON: `measure.child.ts KIND ROWS`. */
+/** Measures one kind of state in a process of its own, and prints the results as JSON: `measure.child.ts KIND ROWS`. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -69,7 +69,7 @@ export function killPeersAtExit(): void {
 }
 
 /**
- * Gives the server its own core, and the other processes the remaining ones. Otherwise the figures would depend on the
+ * Gives the server its own core, and the other processes the remaining ones. Otherwise the results would depend on the
  * scheduler. If this is impossible, the system decides.
  */
 function placement(script: string): readonly string[] {

@@ -139,7 +139,7 @@ func main() {
 }
 `;
 
-/** Each sends the frame in FRAME as the command Run, and prints the result's frame. */
+/** Each program sends the frame in FRAME as the command Run, and prints the result's frame. */
 const PYTHON_SEND = `
 import os
 from types import SimpleNamespace
@@ -169,7 +169,7 @@ func main() {
 }
 `;
 
-/** Each sends the frames in FRAMES as the command Run, and prints each result's frame, or what its error says. */
+/** Each program sends the frames in FRAMES as the command Run, and prints each result's frame or error. */
 const PYTHON_ERRORS = `
 import os
 from types import SimpleNamespace
@@ -332,7 +332,7 @@ test.each(["python", "go"] as const)(
       commands: { Run: ({ n }) => ({ type: n === 1 ? "Missing" : "Locked" }) },
       queries: {},
     });
-    // Three requests at once, perhaps a fourth that overdraws the rate, and the next one after more than half an hour.
+    // The rate allows three requests at once, perhaps a fourth that overdraws it, and the next after over half an hour.
     const limits = { requestsPerSecond: 1 / 2048, burstSeconds: 3 * 2048 };
     const options = { memberId: "a", address: "tcp://127.0.0.1:0", engine: memoryEngine(), onReport() {} };
     const server = await startServer({ ...options, stateMachine, authorize: () => ({ allow: true, limits }) });

@@ -43,7 +43,10 @@ flows:
   fetch: { ask: Fetch, answer: [Fetched] }
 `;
 
-/** These end the workers' own handlers. A job asks the proxy whether it may end, and some items then fail. */
+/**
+ * This code is appended to the workers' own handlers. A job asks the proxy whether it may end, and some items then
+ * fail.
+ */
 const PYTHON_JOB = `import http.client
         gate = http.client.HTTPConnection(os.environ["URLS"].removeprefix("http://"))
         gate.request("GET", f"/gate/{job.item}")
@@ -63,7 +66,7 @@ const GO_JOB = `gate, _ := http.NewRequestWithContext(ctx, "GET", os.Getenv("URL
 	}
 	return &stock.Fetched{Text: strings.Repeat("x", int(job.Count))}, nil`;
 
-/** Each sends notes of the LENGTHS with a patience of SECONDS, and prints what has become of each. */
+/** Each program sends notes of the LENGTHS with a time limit of SECONDS, and prints the outcome of each note. */
 const PYTHON_NOTES = `
 import os
 from generated import stock
@@ -181,7 +184,7 @@ async function startMember(timeoutMs: number) {
 
 const JSON_BODY = { "content-type": "application/json" };
 
-/** Gets the last word of a request's path, and answers in place of the member unless it calls `pass`. */
+/** Gets the last segment of a request's path, and answers in place of the member unless it calls `pass`. */
 type Fault = (route: string, response: ServerResponse, pass: (url?: string) => Promise<void>) => unknown;
 
 interface Setting {

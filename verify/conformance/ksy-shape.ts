@@ -53,7 +53,7 @@ export function upperCamel(id: string): string {
     .join("");
 }
 
-/** Attributes after a message only exist in refused frames. */
+/** Hides `surplus`, the bytes after a message, which exist only in refused frames. */
 function isShown({ id }: Attribute): boolean {
   return id !== "surplus";
 }

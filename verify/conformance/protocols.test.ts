@@ -20,7 +20,7 @@ import { upperCamel } from "./ksy-shape.ts";
 import { languages, writeReaders } from "./languages.ts";
 import { BuildError, run } from "./run-command.ts";
 
-/** Tests readers from Kaitai Struct with protocols that were there before hawser, and frames from their specifications. */
+/** Tests readers from Kaitai Struct with existing protocols, and with frames from their specifications. */
 const folder = mkdtempSync(join(tmpdir(), "hawser-kaitai-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 

@@ -3,7 +3,7 @@ import type { ClientMessage, ClientRequest, ServerMessage } from "hawser/protoco
 import type { Family, Library } from "../library.ts";
 import { messageOf } from "../plain.ts";
 
-/** A message whose values that JSON lacks are texts. */
+/** A message in which values that JSON cannot express are strings. */
 interface Fields {
   payload?: Uint8Array | string;
   result?: Uint8Array | string;

@@ -29,8 +29,9 @@ export const msgpackr: Library = {
 };
 
 /**
- * Capabilities are a Map, because the names in it are data: the library would take the keys of an object for a part of its structure, and
- * leave them out of the frame. Payloads are Buffers, which the library packs as bytes without a type.
+ * Capabilities are a Map, because the names in it are data: the library would treat the keys of an object as part of
+ * its structure, and leave them out of the frame. Payloads are Buffers, which the library packs as bytes without a
+ * type.
  */
 function own(message: ClientMessage | ServerMessage): Fields {
   return { type: message.type, ...withFields(fieldsOf(message), changes) };

@@ -19,7 +19,7 @@ export function frameOf({ encode, message }: Side): Buffer {
   return Buffer.from(encode(message as never));
 }
 
-/** The path of a value that is not in the other one, or is another one there. */
+/** The path of the first expected value that is missing or different in `found`. */
 function missingIn(found: unknown, expected: unknown): string | undefined {
   if (expected instanceof Uint8Array)
     return found instanceof Uint8Array && Buffer.compare(found, expected) === 0 ? undefined : "";

@@ -1,6 +1,6 @@
 /** How hawser's generated codec and a package for one protocol handle the same message. */
 export interface Contest {
-  /** The message for people: `PUBLISH, 128 bytes`. */
+  /** The label of the message, such as `PUBLISH, 128 bytes`. */
   readonly name: string;
   readonly hawser: Side;
   readonly rival: Side;

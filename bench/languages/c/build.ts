@@ -6,7 +6,7 @@ import { hawser, type Program, run } from "../build.ts";
 const here = import.meta.dirname;
 const nanopb = "generated/nanopb";
 
-/** For each library: its sources, what a program calls, and the macro that leaves the texts of errors out. */
+/** For each library: its sources, the functions that a program calls, and the macro that omits the texts of errors. */
 const libraries = {
   hawser: {
     sources: ["generated/bench.c"],
@@ -58,7 +58,7 @@ export function measureFlash(): readonly FlashMeasurement[] {
   );
 }
 
-/** Debian's packages have nanopb's library only for this processor. So apt fetches its sources, with lists of its own. */
+/** Fetches nanopb's sources by apt, with separate package lists. Debian has the library only for this processor. */
 function fetchNanopb(): void {
   if (existsSync(join(here, nanopb, "pb.h"))) return;
   const folder = join(here, nanopb);

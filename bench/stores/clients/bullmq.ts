@@ -20,8 +20,8 @@ export async function bullQueue(place: Place, { handle, completed }: JobHandlers
 }
 
 /**
- * A worker with free places fetches its jobs one after the other, each with a flush, while a full one gets the next job with each
- * completion. So a few small workers are several times as fast as one with a place for every job.
+ * A worker with free slots fetches its jobs one after the other, each with a flush, while a full one gets the next job
+ * with each completion. So a few small workers are several times as fast as one with a slot for every job.
  */
 const WORKERS = 4;
 const CONCURRENCY = 8;

@@ -16,7 +16,7 @@ import { gather } from "./gather.ts";
 /** Each transfer is a transaction. */
 export async function postgresBank(place: Place, accounts: number): Promise<Bank> {
   const admin = await connect(place, 1);
-  // Free room in each page lets an update leave the index alone.
+  // Free space in each page lets an update leave the index alone.
   await admin.unsafe(`
     create table accounts (id int primary key, balance bigint not null) with (fillfactor = 20);
     insert into accounts select id, ${OPENING_BALANCE} from generate_series(0, ${accounts - 1}) id;
@@ -36,8 +36,8 @@ export async function postgresBank(place: Place, accounts: number): Promise<Bank
 }
 
 /**
- * A table as a queue, with gathered commits. The worker takes rows by SKIP LOCKED, and a row that it has not deleted after five
- * minutes can be taken again. The producer wakes the worker within their process, which saves the cost of NOTIFY.
+ * A table as a queue, with group commit. The worker takes rows by SKIP LOCKED, and a row that it has not deleted after
+ * five minutes can be taken again. The producer wakes the worker within their process, which saves the cost of NOTIFY.
  */
 export async function postgresQueue(place: Place, { handle, completed }: JobHandlers): Promise<Queue> {
   const sql = await connect(place, 3);

@@ -6,7 +6,7 @@ import { gather } from "./gather.ts";
 
 type Call = Parameters<Transfer>;
 
-/** A lone transfer is a transaction. With more in flight, all that wait are one. */
+/** A single transfer is one transaction. With more in flight, all waiting transfers share a transaction. */
 export async function sqliteBank({ directory }: Place, accounts: number): Promise<Bank> {
   const db = open(join(directory, "bank.db"), accounts);
   const kept = db.prepare<[string], number>("select answer from answers where key = ?").pluck();

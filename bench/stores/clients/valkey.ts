@@ -35,7 +35,7 @@ export async function connectToDurableValkey(
   return client;
 }
 
-/** An overdraft is rare, so the script takes the amount first and gives it back then. That saves a call. */
+/** An overdraft is rare, so the script debits first and refunds after an overdraft. That saves a call. */
 const script = (keyLifetimeMs: number) => `
 local kept = redis.call('GET', KEYS[1])
 if kept then return tonumber(kept) end

@@ -30,7 +30,7 @@ const MACHINES: Readonly<Record<HawserSetup["state"], () => StateMachine>> = {
 
 const setup: HawserSetup = JSON.parse(process.argv[2] ?? "");
 const { memberId, members, state, store, metricsPort, shortKeyMs, archive } = setup;
-// No key of a day expires during a run, which can make more than the two million that fit by default.
+// Keys last a day, so none expires during a run, and a run can make more than the default's two million.
 Object.assign(limits, { idempotencyKeysBytesMax: 2 * 1_024 ** 3 });
 const metrics = metricsPort === undefined ? undefined : prometheus();
 const server = await startServer({
@@ -48,7 +48,7 @@ const server = await startServer({
 if (metrics !== undefined) {
   createServer((_, response) => response.end(JSON.stringify(readingsOf(metrics.figures())))).listen(metricsPort, HOST);
 }
-// The data is thrown away, so it needs no last snapshot. An exit, unlike the signal itself, lets Node write a profile.
+// The data is thrown away, so no last snapshot is needed. An exit, unlike the signal itself, lets Node write a profile.
 process.on("SIGTERM", () => process.exit(0));
 console.log("hawser is ready");
 await server.stopped;

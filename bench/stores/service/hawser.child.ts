@@ -34,7 +34,7 @@ const accounts = service({
 });
 
 await run(accounts, {
-  // A lone user can exceed the default. The requests are still counted.
+  // A single user can exceed the default rate. The requests are still counted.
   requestsPerSecond: 1_000_000,
   defaults: { httpJwtSecret: SECRET, httpJwtIssuer: ISSUER, httpJwtAudience: AUDIENCE, logLevel: "error" },
 });

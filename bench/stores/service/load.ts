@@ -84,7 +84,7 @@ class Model {
     return found;
   }
 
-  /** Returns the balance. Makes no text for a row that is right, because this runs within the measured time. */
+  /** Returns the balance. It builds no message for a correct row, because this runs within the measured time. */
   #compare(found: Account | undefined, id: number): number {
     const { tenant, name, currency } = this.#accounts[id]!;
     if (found?.id === id && found.tenant === tenant && found.name === name && found.currency === currency)

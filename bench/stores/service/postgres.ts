@@ -49,8 +49,8 @@ export async function postgresStore(place: Place, connections: number): Promise<
 }
 
 /**
- * Free room in each page lets an update leave the indexes alone. A transfer locks its rows in the order of their ids, so that no
- * two transfers deadlock.
+ * Free space in each page lets an update leave the indexes alone. A transfer locks its rows in the order of their ids,
+ * so that no two transfers deadlock.
  */
 const TABLES = `
   create table accounts (

@@ -9,7 +9,7 @@ export function tokenOf({ name, role, tenant }: User): Promise<string> {
     .sign(KEY);
 }
 
-/** The rivals' check. Like hawser, it verifies a token's signature once, and after that only looks at its end. */
+/** The rivals' check. Like hawser, it verifies a token's signature once, and after that only checks its expiry. */
 export async function userOf(token: string): Promise<User> {
   const { user, untilMs } = verified.get(token) ?? (await verify(token));
   if (untilMs <= Date.now()) throw new CallError("ERR_UNAUTHORIZED");

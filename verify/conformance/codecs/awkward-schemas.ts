@@ -11,8 +11,9 @@ import type { CheckedSchema } from "./schemas.ts";
 type Random = () => number;
 
 /**
- * Schemas whose names, docs and defaults mean something in Python, Go or Rust. Names come from a list, and from the code that is generated for
- * the schema before. What the rules refuse is left out, so all of it must work.
+ * Schemas whose names, docs and defaults have a special meaning in Python, Go or Rust. Names come from a list, and from
+ * the code that was generated for the previous schema. Anything that the rules refuse is left out, so all the rest must
+ * work.
  */
 export function awkwardSchemas(random: Random, count: number): readonly CheckedSchema[] {
   const protocols = shuffled(random, [
@@ -52,7 +53,7 @@ function awkwardDocument(random: Random, protocol: string, words: readonly strin
   const reasons: string[] = [];
   for (let tag = 1; tag <= 40 && Object.keys(schema.messages.client).length < 12; tag++) {
     const { types, values } = drawTypes(random, typeName, fieldName, doc);
-    // The rules want every type to be used, which the first two values see to.
+    // The rules require every type to be used, which the first two values ensure.
     const chosen = [...values.slice(0, 2), ...shuffled(random, values.slice(2)).slice(0, 5)];
     const fields = shuffled(random, chosen).map(([type, value], index) => {
       const field = { type, example: value, doc: doc() };

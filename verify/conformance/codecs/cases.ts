@@ -78,7 +78,7 @@ function isValid(
   // The interpreter checks constraints when it reads, so it knows nothing of `check: encode`.
   const isConstraint = error.code === "ERR_WIRE_OUT_OF_RANGE" || error.message.includes("a string like");
   if (error.code === "ERR_WIRE_NOT_IN_VERSION" || (isConstraint && hasEncoderChecks(document))) return false;
-  // Nor does it need to keep a length short that counts a held message with padding.
+  // The interpreter also does not check the length prefix of a nested message with padding.
   const holdsPadding = family.held !== undefined && hasPadding(family.held, version);
   if (holdsPadding && error.message.includes("its prefix can say at most")) return false;
   try {
@@ -223,11 +223,11 @@ function movedCases(
   return [{ ...common, columns: ["unwritable"], refusal: frame }];
 }
 
-/** For so many random messages of a family and version all fields are compared. The others are only written again. */
+/** All fields are compared for this many random messages of a family and version. The others are only written again. */
 const closelyMax = tries(30);
-/** So many of them are also written with each field too long. */
+/** This many of them are also written with each field too long. */
 const overfilledMax = tries(8);
-/** So many are tried with values of other types. */
+/** This many are tried with values of other types. */
 const variedMax = tries(2);
 const shortSizes = { bytes: 12, entries: 2 };
 
@@ -290,7 +290,10 @@ function overfilled(message: ValueRecord): readonly Value[] {
   });
 }
 
-/** A spoiled number can choose another type for a later field, whose value then lacks fields or is no scalar. Typed languages have no such values. */
+/**
+ * Whether a spoiled number has selected another type for a later field, whose value then lacks fields or is no scalar.
+ * Typed languages cannot express such values.
+ */
 function hasOtherType({ problem }: WireError): boolean {
   return /^is (?:missing|an object|an array)\b.*, expected /.test(problem) && !problem.endsWith(" says");
 }

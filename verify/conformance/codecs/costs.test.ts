@@ -8,7 +8,10 @@ import { run } from "../run-command.ts";
 import { lacks, writePackage } from "./language.ts";
 import { checkedSchema, root } from "./schemas.ts";
 
-/** No frame costs more than its size warrants. The tests count memory and calls, so a busy machine changes nothing. */
+/**
+ * Tests that the cost of a frame is bounded by its size. The tests count memory and calls, so a busy machine changes
+ * nothing.
+ */
 const folder = mkdtempSync(join(tmpdir(), "hawser-costs-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 

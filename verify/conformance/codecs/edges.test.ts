@@ -11,7 +11,10 @@ import { lacks, writePackage } from "./language.ts";
 import { runCodecs } from "./run-codecs.ts";
 import { type CheckedSchema, checkedSchema } from "./schemas.ts";
 
-/** What random messages seldom or never have: every byte of every encoding, values that are too deep, and cyclic ones. */
+/**
+ * Tests what random messages seldom or never have: every byte of every encoding, values that are too deep, and cyclic
+ * values.
+ */
 const folder = mkdtempSync(join(tmpdir(), "hawser-edges-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 

@@ -11,7 +11,10 @@ import { pythonTools } from "./python/tools.ts";
 const folder = mkdtempSync(join(tmpdir(), "hawser-flows-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** It has no versions, one call of each kind, and names that the generated files or their languages use. */
+/**
+ * A schema without versions, with one call of each kind, and with names that the generated files or their languages
+ * use.
+ */
 const awkward = `
 protocol: awkward
 doc: A service.
@@ -26,7 +29,7 @@ flows:
   import: { ask: Import, answer: [DoWork, None] }
 `;
 
-/** The tests spell out its frames, so it is no example, whose bytes can change. */
+/** The tests spell out this schema's frames, so they cannot use an example, whose bytes may change. */
 const tickets = `
 protocol: tickets
 doc: A ticket shop.

@@ -3,7 +3,7 @@ import type { Value, ValueRecord } from "../../../codegen/interpret/value.ts";
 import { fieldsOf } from "../../../codegen/model/measure.ts";
 import type { Part, SequenceStep, VersionModel } from "../../../codegen/model/model.ts";
 
-/** What the values in a message or struct know: its fields, its tag, and the fields around it. */
+/** The fields to which the values in a message or struct can refer: its own, its tag, and those around it. */
 export function knownFields(
   value: ValueRecord,
   step: SequenceStep,

@@ -19,7 +19,7 @@ import { python } from "./python/python.ts";
 import { rust } from "./rust/rust.ts";
 import type { CheckedSchema } from "./schemas.ts";
 
-/** Holds the generated codecs of all languages against the same cases. `isChosen` says which languages count. */
+/** Runs the same cases on the generated codecs of all languages. `isChosen` selects the languages. */
 export async function runCodecs(
   isChosen: (name: string) => boolean,
   schemas: readonly CheckedSchema[],
@@ -105,7 +105,7 @@ class Tally {
     if (problem !== undefined) this.failures.push(`${file} ${family.name} ${id}: ${shortened(problem)}`);
   }
 
-  /** Only a message that nobody may write can be beyond the types of a language. */
+  /** Skips a case that the language's types cannot express. That is a failure unless the message is invalid. */
   skip(schema: CheckedSchema, one: Case): void {
     if (one.columns.includes("unwritable")) this.skippedCases++;
     else this.add(schema, one, "the types of the language cannot hold it");
@@ -166,7 +166,7 @@ async function checkWith(
     written.push(one);
     const { frame, refusal, decodeOnly, isRounded } = one;
     const hex = frame === undefined ? undefined : Buffer.from(frame).toString("hex");
-    // A number without a name is an object in TypeScript alone, whose encoder names its property.
+    // Only TypeScript represents an unnamed number as an object, so only its errors have `.unknown` in their path.
     const isUnnamed = frame === undefined && hasUnnamedNumber(one.message) && !hasLookalikeStruct(schema);
     const path = isUnnamed ? refusal?.path.replace(/\.unknown$/, "") : refusal?.path;
     lines.push(
@@ -192,7 +192,7 @@ async function checkWith(
   }
 }
 
-/** A case for a language; `undefined` if its types rule out a message that nobody may write. */
+/** A case for a language; `undefined` if the message is invalid and the language's types cannot express it. */
 function expressed(language: CodecLanguage, schema: CheckedSchema, one: Case): object | undefined {
   try {
     return language.messageOf(schema, one);
@@ -236,7 +236,7 @@ function problemOf({ model }: CheckedSchema, codec: BuiltCodec, one: Case): stri
   return Buffer.compare(written, frame) === 0 ? undefined : `is written as ${Buffer.from(written).toString("hex")}`;
 }
 
-/** The reason often follows a long message. */
+/** Keeps the start and the end of a long text, because the reason often follows a long message. */
 function shortened(problem: string): string {
   return problem.length <= 1_000 ? problem : `${problem.slice(0, 500)} … ${problem.slice(-500)}`;
 }

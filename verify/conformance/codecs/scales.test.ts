@@ -12,7 +12,7 @@ import { lacks, writePackage } from "./language.ts";
 import { runCodecs } from "./run-codecs.ts";
 import { type CheckedSchema, checkedSchema } from "./schemas.ts";
 
-/** What random messages never have: values between the steps of a scale, and values that are no numbers. */
+/** Tests what random messages never have: values between the steps of a scale, and values that are no numbers. */
 const folder = mkdtempSync(join(tmpdir(), "hawser-scales-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -98,7 +98,7 @@ func main() {
     writeFileSync(join(folder, "main.go"), program);
     const { output, errors } = await run(folder, ["go", "run", "-trimpath", "."]);
     expect(output + errors).toBe("1625 <nil> 0.3\nERR_WIRE_OUT_OF_RANGE\n");
-    // The compiler for ARM fuses wherever the language allows it.
+    // Go's compiler for ARM fuses multiplications and additions wherever the language allows it.
     const { errors: assembly } = await run(folder, ["env", "GOARCH=arm64", "go", "build", "-gcflags=-S", "./signals"]);
     expect(assembly).toMatch(/\bFMULD\b/);
     expect(assembly.match(/\bFN?M(?:ADD|SUB)D\b.*/g)).toBeNull();

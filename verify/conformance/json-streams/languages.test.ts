@@ -138,7 +138,10 @@ function answerOf({ subject, kind, bytes, chunkSize, version }: Task): readonly 
   return [text instanceof WireError ? `${text.code} ${text.path}` : text];
 }
 
-/** Each language has its own order of a map's entries, and its own checks of the values of functions. */
+/**
+ * Compares two results loosely: each language has its own order of map entries, and its own checks of the values of
+ * functions.
+ */
 function isSame({ schema: { model }, family }: Subject, found: string, expected: string): boolean {
   if (found === expected) return true;
   const areErrors = [found, expected].map((line) => line.startsWith("ERR_"));

@@ -2,7 +2,9 @@ import { type CheckedSchema, checkedSchema } from "../codecs/schemas.ts";
 
 export const olderSchema = (): CheckedSchema => checkedSchema("verify/conformance/json-streams/older-messages.yaml", 0);
 
-/** Texts of messages that only one version can say, each with the code and path of its refusal if it has one. */
+/**
+ * JSON texts of messages that only one version can express, each with the code and path of its refusal if it has one.
+ */
 export const olderTexts: readonly (readonly [text: string, refusal?: string])[] = [
   ['{"type":"Place","isExpress":true}'],
   ['{"type":"Place","isExpress":true,"fee":1}'],

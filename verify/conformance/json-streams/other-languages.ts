@@ -18,7 +18,10 @@ export interface Task {
   /** The version of the JSON that a frame or a text gives, and of the text itself. */
   readonly version?: number;
   readonly bytes: Uint8Array;
-  /** 0 gives the stream at once, in Python by asyncio and in Rust by an iterator, and stops at the first error. Otherwise reading goes on up to the third. */
+  /**
+   * 0 gives the stream at once, in Python by asyncio and in Rust by an iterator, and stops at the first error. With
+   * other sizes, reading goes on up to the third error.
+   */
   readonly chunkSize?: number;
 }
 

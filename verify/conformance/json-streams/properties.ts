@@ -147,7 +147,10 @@ function isJson(text: string): boolean {
   }
 }
 
-/** JSON names a number of an enum also if the frame's version does not. This takes over such names from what was read back. */
+/**
+ * JSON writes the name of an enum's number even if the frame's version lacks that name. This copies such names from the
+ * value that was read back.
+ */
 function withNames(value: unknown, back: unknown, model: Model): unknown {
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value;
   if (typeof back === "string" && "unknown" in value) {

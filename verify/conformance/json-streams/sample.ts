@@ -155,7 +155,10 @@ export const jsonAnswers: readonly Answer[] = [
   [`[${",".repeat(4_200_000)}`.replaceAll(",", "0,"), "ERR_WIRE_TOO_LARGE json"],
 ];
 
-/** Streams in hexadecimal, each with the JSON of its messages and the error that follows them. A wait would end as a cut frame. */
+/**
+ * Streams in hexadecimal, each with the JSON of its messages and the error that follows them. If a reader waited for
+ * more bytes instead, it would report a cut frame.
+ */
 export const streamAnswers: readonly (readonly [family: string, hex: string, answers: readonly string[]])[] = [
   ["counted", "", []],
   ["counted", "cafe03000201 cafe020001", ['{"type":"Flag","value":true}', '{"type":"Payload","value":""}']],

@@ -175,7 +175,7 @@ test.each([
   }
   expect(copied / size).toBeGreaterThan(0.99);
   expect(copied / size).toBeLessThan(2.4);
-  // A measurer that read earlier bytes again would find these other ones.
+  // The earlier bytes are changed here, so a measurer that read them again would give a wrong length.
   const measure = frameMeasurer(stream.frameEnd);
   measure(frame.subarray(0, size / 2));
   expect(measure(Uint8Array.from(frame).fill(0, 0, size / 2 - 100))).toBe(frame.length);

@@ -10,7 +10,10 @@ export interface Program {
   readonly environment?: Readonly<Record<string, string>>;
 }
 
-/** Each generates a client from `openapi.json` in a folder, with the generator's default settings, and builds the program for it. */
+/**
+ * Each function generates a client from `openapi.json` in a folder, with the generator's default settings, and builds
+ * the program for it.
+ */
 export const generators: Readonly<Record<"java" | "go" | "python", (folder: string) => Promise<Program>>> = {
   async java(folder) {
     const tool = await mavenFiles("cli", folder, ["copy", `-Dartifact=${JAVA_GENERATOR}`]);

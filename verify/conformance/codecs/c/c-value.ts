@@ -73,7 +73,7 @@ export class CValues {
     const known = knownFields(value, step, around, this.#all);
     return this.#types.shapes.declared("record", shape).fields.map(({ name, shape: own, part }) => {
       let given = Object.hasOwn(value, name) ? value[name] : undefined;
-      // What vectors leave out is the default.
+      // A field that a vector leaves out has its default.
       if (given === undefined && !isAbsent(part, value, this.#version) && (part.default ?? null) !== null)
         given = new ExampleValues(this.#all).given(part.step, part.default ?? null);
       return given === undefined ? this.#zero(own) : this.#value(given, own, part.step, known);
@@ -148,7 +148,7 @@ function plainValue(value: Value, shape: Shape): string {
   if (kind === "bool" && typeof value === "boolean") return hex(Number(value));
   if (kind === "bytes" && value instanceof Uint8Array) return hexOf(value);
   if (kind === "text" && typeof value === "string") {
-    // Half a surrogate pair gets the bytes of its number, which are no UTF-8.
+    // Half a surrogate pair is encoded like a code point, which gives invalid UTF-8.
     return value
       .split(/(\p{Cs})/u)
       .map((part, at) => (at % 2 === 0 ? hexOf(Buffer.from(part)) : "eda080"))

@@ -44,7 +44,7 @@ export const emulatedC: readonly CodecLanguage[] = [
   cOn("C on PowerPC", { compiler: ["powerpc-linux-gnu-gcc", "-static", "-O2"], emulator: "qemu-ppc" }),
 ];
 
-/** C refuses patterns. It gets the rest of such a schema. */
+/** Removes the patterns from a schema, because the generator for C refuses them. */
 export function withoutPatterns(schema: CheckedSchema): CheckedSchema {
   let isChanged = false;
   const strip = (node: unknown): unknown => {
@@ -104,7 +104,7 @@ function problemOf(schema: CheckedSchema, one: Line, found: Answer): string | un
     if (one.message !== undefined && !isDeepStrictEqual(values.unordered(found.message), values.unordered(one.message)))
       return `is read as ${JSON.stringify(found.message)}, expected ${JSON.stringify(one.message)}`;
     const size = (one.hex ?? "").length / 2;
-    // Only readers of streams know of `maxSize`.
+    // Only readers of streams enforce `maxSize`.
     if (size > (found.frameMax ?? 0) && schema.model.maxSize === undefined)
       return `is larger than ${found.frameMax} bytes`;
   }

@@ -3,7 +3,7 @@ import type { Shape } from "../../../../codegen/plan/shapes.ts";
 /** The type of a schema's own function in C: a plain one, or a list of structs. */
 export type OwnType = Shape | { readonly item: string; readonly fields: Readonly<Record<string, Shape>> };
 
-/** No schema says these types, so the tests list them. */
+/** Schemas do not declare these types, so the tests list them. */
 export function ownType(name: string): OwnType {
   return ownTypes[name] ?? bytes;
 }

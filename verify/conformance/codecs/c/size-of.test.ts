@@ -4,7 +4,10 @@ import { lacks } from "../language.ts";
 import { runCodecs } from "../run-codecs.ts";
 import { checkedSchema } from "../schemas.ts";
 
-/** calls.h compares the size with the frame for every schema. This one has each way to write bytes before zeros that are left out. */
+/**
+ * calls.h compares the computed size with the frame for every schema. This schema has every way to write bytes before
+ * omitted zeros.
+ */
 test.skipIf(lacks("gcc", "--version"))(
   "the size of a frame in C leaves out the zeros that the encoder does",
   async () => {

@@ -124,7 +124,10 @@ function damagedStreams(turns: Stream["turns"], count: number, random: () => num
   });
 }
 
-/** With the sizes that its header names, a search gives what TypeScript gives. With smaller ones it still recovers. */
+/**
+ * Checks that a search with the sizes from the header gives the same as TypeScript, and still recovers with smaller
+ * sizes.
+ */
 async function checkSearchSizes(subject: Subject, program: Program, random: () => number): Promise<void> {
   const header = readFileSync(join(program.folder, program.header), "utf8");
   const [frameMax = 0, bytes = 0, candidates = 0] = ["FRAME_MAX", "SEARCH_BYTES", "SEARCH_CANDIDATES"].map((name) =>
@@ -149,7 +152,7 @@ async function checkSearchSizes(subject: Subject, program: Program, random: () =
   });
   expect(await foundBy(streams.map((one) => taskOf(one, candidates, bytes)))).toEqual(streams.map(foundByTypeScript));
 
-  // The port opens within one of many equal frames.
+  // The reader starts in the middle of one of many equal frames.
   const steady = streamOf([Uint8Array.of(0xff, 0xff, 0xff), ...new Array<Uint8Array>(300).fill(large)]);
   for (const found of await foundBy([1, 2, 3].map((count) => taskOf(steady, count, frameMax))))
     expect(found.slice(-50)).toEqual(new Array(50).fill(hex(large)));
@@ -162,7 +165,9 @@ async function checkSearchSizes(subject: Subject, program: Program, random: () =
   ]);
 }
 
-/** The reader gets back to frames that hold other frames, also with a buffer for only one of them. */
+/**
+ * Checks that the reader resynchronizes on frames that contain other frames, even with a buffer for only one of them.
+ */
 async function checkNested(subject: Subject, program: Program): Promise<void> {
   for (const { name, chunks, protocol, last } of nestedStreams) {
     if (protocol !== subject.schema.model.protocol) continue;

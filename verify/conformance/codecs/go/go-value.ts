@@ -53,7 +53,7 @@ export class GoValues {
     return Object.fromEntries(fields);
   }
 
-  /** What vectors leave out is the default. */
+  /** A field that a vector leaves out has its default. */
   #defaultOf({ step, default: given }: Part): Value | undefined {
     return given === undefined || given === null ? undefined : this.#defaults.given(step, given);
   }
@@ -70,7 +70,7 @@ export class GoValues {
   #value(value: Value, step: Step, known: ReadonlyMap<string, Known>): GoValue {
     const { all, names, family, typeOf } = this.#context;
     const base = baseOf(step, all);
-    // A value that is there and null is behind one more pointer than an absent one. In an interface it has the type of its case.
+    // A present null needs one more pointer than an absent value. In an interface it has the type of its case.
     const isChosen = base.kind === "choice" || (base.kind === "optional" && typeOf(step, family) === "any");
     if (value === null && !isChosen) return base.kind === "optional" ? { null: null } : null;
     if (base.kind === "optional" || base.kind === "scope" || base.kind === "lacking")
@@ -131,10 +131,10 @@ function spellingOf(model: Model): Spelling {
   return spelling;
 }
 
-/** Every case of a schema needs it. */
+/** A cache, because every case of a schema needs its spelling. */
 const spellings = new WeakMap<Model, Spelling>();
 
-/** A tag with a sign has its bits in an unsigned number. */
+/** A signed tag is stored as the bits of an unsigned number. */
 function unknownTag(tag: Value, union: Step): string {
   const isSigned = union.kind === "choice" && tagOf(union).isSigned;
   return String(isSigned ? BigInt.asUintN(64, BigInt(Number(tag))) : tag);

@@ -47,7 +47,7 @@ export const python: CodecLanguage = {
     ];
     const complaints = [
       await run(folder, [...ruff, ...sources]),
-      // The length of lines and the names come from the schema.
+      // Fewer rules apply to the packages, because their names and line lengths come from the schema.
       await run(folder, [...ruff, "--select=F", ...packages]),
       await run(folder, [...mypy, runtime, ...packages], { PYTHONPATH: tools }),
     ].flatMap(complaintsOf);

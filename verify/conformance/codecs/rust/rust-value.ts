@@ -20,7 +20,7 @@ export function rustTypesOf(model: Model): RustTypes {
   return types;
 }
 
-/** Every case of a schema needs its types. */
+/** A cache, because every case of a schema needs its types. */
 const known = new WeakMap<Model, RustTypes>();
 
 /** Turns messages into the fields that they have in Rust. */
@@ -58,7 +58,7 @@ export class RustValues {
     if (item?.kind !== "struct") throw new Error(`${keyOf(type)} is no struct`);
     const around = knownFields(value, step, outer, all);
     const fields = item.declared.fields.flatMap(({ name, part }, index) => {
-      // What vectors leave out is the default.
+      // A field that a vector leaves out has its default.
       const hasDefault =
         value[name] === undefined && !isAbsent(part, value, this.#version) && (part.default ?? null) !== null;
       const given = hasDefault ? new ExampleValues(all).given(part.step, part.default ?? null) : value[name];

@@ -30,7 +30,7 @@ export const rust: CodecLanguage = {
     );
     writeFileSync(join(folder, "codecs.rs"), codecsOf(modules));
     for (const file of ["check.rs", "values.rs"]) copyFileSync(join(import.meta.dirname, file), join(folder, file));
-    // Clippy spares public items some lints, which a module of a program would get.
+    // Clippy skips some lints for public items, but a program that has the code as a private module would get them.
     writeFileSync(join(folder, "clippy.toml"), "avoid-breaking-exported-api = false\n");
     const clippy = await run(folder, ["clippy-driver", "--edition=2021", "--crate-type=lib", "schemas.rs"]);
     if (clippy.status !== 0) throw new Error(`the codecs for Rust do not compile:\n${clippy.errors.slice(0, 8_000)}`);
