@@ -19,12 +19,12 @@ export function runBenchmark(name: Name, args: readonly string[], resultFile?: s
   const program = [...conditions, "--import", "tsx", join(import.meta.dirname, `${name}.ts`), ...args];
   const env = { ...process.env, HAWSER_BENCH_RESULT: resultFile };
   const status = spawnSync(process.execPath, program, { stdio: "inherit", env }).status ?? 1;
-  if (status === 1) tellOfFewFiles();
+  if (status === 1) warnOfLowFileLimit();
   return status;
 }
 
 /** Warns about a low limit of file descriptors, because clients would only report that they cannot connect. */
-function tellOfFewFiles(): void {
+function warnOfLowFileLimit(): void {
   if (process.platform !== "linux") return;
   const max = Number(/^Max open files +(\d+)/m.exec(readFileSync("/proc/self/limits", "utf8"))?.[1]);
   if (max < 11_000)

@@ -52,9 +52,9 @@ async function run(options: Options): Promise<void> {
 async function measure(group: ProcessGroup, { workload, stacks, shapes }: Contest, options: Options): Promise<void> {
   const paced = shapes.find(({ perSecond }) => perSecond !== undefined);
   const shortKeyMs = paced && options.effortOf(paced).shortKeyMs;
-  const players = await Promise.all(stacks.map((stack) => group.start(workload, stack, shortKeyMs)));
+  const runningStacks = await Promise.all(stacks.map((stack) => group.start(workload, stack, shortKeyMs)));
   for (const shape of options.sabotage ? [] : shapes) {
-    const able = players.filter(({ stack }) => hasShape(stack, shape));
+    const able = runningStacks.filter(({ stack }) => hasShape(stack, shape));
     if (able.length === 0) continue;
     const found = await resultsOf(workload, shape, able, options.effortOf(shape));
     if (options.hasAllCells) progress(`${workload}, ${shape.title}`);
@@ -63,17 +63,22 @@ async function measure(group: ProcessGroup, { workload, stacks, shapes }: Contes
     results.tails.push(...found.tails);
     results.ratios.push(...found.ratios);
   }
-  for (const { stack, client } of options.sabotage ? players : []) {
+  for (const { stack, client } of options.sabotage ? runningStacks : []) {
     await client.call("check");
     console.log(`${workload} on ${stack.name}, noticed: ${await client.call("sabotage")}`);
   }
 }
 
-async function resultsOf(workload: WorkloadName, shape: NamedShape, players: readonly RunningStack[], effort: Effort) {
-  await warmUp(shape, players, effort);
+async function resultsOf(
+  workload: WorkloadName,
+  shape: NamedShape,
+  runningStacks: readonly RunningStack[],
+  effort: Effort,
+) {
+  await warmUp(shape, runningStacks, effort);
   if (shape.perSecond !== undefined) {
-    return { cells: [], tails: await measureTails(shape, shape.perSecond, players, effort), ratios: [] };
+    return { cells: [], tails: await measureTails(shape, shape.perSecond, runningStacks, effort), ratios: [] };
   }
-  const measured = await measureShape(workload, shape, players, effort);
+  const measured = await measureShape(workload, shape, runningStacks, effort);
   return { cells: measured.map(({ summary }) => summary), tails: [], ratios: ratiosOf(measured) };
 }

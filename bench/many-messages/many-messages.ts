@@ -20,9 +20,9 @@ import {
  */
 export function manyMessages(): Model {
   const choices = new Choices();
-  const kinds = things.map((thing) => choices.thing(thing));
-  const client = kinds.flatMap((thing) => choices.messages(thing, requests, (name) => name + thing.name));
-  const server = kinds.flatMap((thing) => choices.messages(thing, answers, (name) => thing.name + name));
+  const kinds = things.map((object) => choices.object(object));
+  const client = kinds.flatMap((object) => choices.messages(object, requests, (name) => name + object.name));
+  const server = kinds.flatMap((object) => choices.messages(object, answers, (name) => object.name + name));
   return { types: usedTypes([...client, ...server]), client, server };
 }
 
@@ -40,7 +40,7 @@ class Choices {
   /** Types that all objects share. */
   readonly #shared: readonly NamedType[] = [...aliases, ...sharedStructures()];
 
-  thing(name: string): BusinessObject {
+  object(name: string): BusinessObject {
     const id = this.#pick([
       { base: "u53", more: `range: 1.., example: ${this.#integer(1, 90_000)}` },
       { base: "uuid", more: "example: 6f1c1f0a-92a4-4a7e-8a39-0c53c0e1b7d5" },
@@ -63,9 +63,9 @@ class Choices {
   }
 
   /** Five of the possible messages of an object. */
-  messages(thing: BusinessObject, verbs: readonly string[], nameOf: (verb: string) => string): readonly Message[] {
+  messages(object: BusinessObject, verbs: readonly string[], nameOf: (verb: string) => string): readonly Message[] {
     return this.#some(verbs, 5).map((verb) => {
-      const fields = distinct([...this.#head(thing, verb), ...this.#fields(this.#integer(0, 4))]);
+      const fields = distinct([...this.#head(object, verb), ...this.#fields(this.#integer(0, 4))]);
       const isNew = this.#happens(0.08);
       // The fields of a new message are not marked as newer.
       return { name: nameOf(verb), isNew, fields: isNew ? fields.map((each) => ({ ...each, isNew: false })) : fields };
@@ -73,30 +73,30 @@ class Choices {
   }
 
   /** The fields that the name of a message requires. */
-  #head(thing: BusinessObject, verb: string): readonly Field[] {
+  #head(object: BusinessObject, verb: string): readonly Field[] {
     const request = plainField("requestId", requestId);
-    const id = plainField(`${thing.name.toLowerCase()}Id`, thing.id);
+    const id = plainField(`${object.name.toLowerCase()}Id`, object.id);
     switch (verb) {
       case "Create":
       case "Found":
-        return [request, plainField("details", thing.details)];
+        return [request, plainField("details", object.details)];
       case "Change":
       case "Changed":
       case "Reported":
-        return [id, plainField("details", thing.details)];
+        return [id, plainField("details", object.details)];
       case "Import":
       case "Listed":
-        return [request, field("entries", { kind: "list", element: thing.details })];
+        return [request, field("entries", { kind: "list", element: object.details })];
       case "List":
       case "Watch":
-        return [request, field("states", { kind: "list", element: thing.state })];
+        return [request, field("states", { kind: "list", element: object.state })];
       case "Assign":
       case "Archived":
-        return [field("ids", { kind: "list", element: thing.id })];
+        return [field("ids", { kind: "list", element: object.id })];
       case "Refused":
-        return [request, plainField("problem", thing.problem)];
+        return [request, plainField("problem", object.problem)];
       case "Progressed":
-        return [id, plainField("state", thing.state)];
+        return [id, plainField("state", object.state)];
       default:
         return [request, id];
     }

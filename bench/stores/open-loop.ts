@@ -10,12 +10,12 @@ import { type Effort, inOrderOf, timeOf } from "./turns.ts";
 export async function measureTails(
   shape: NamedShape,
   perSecond: number,
-  players: readonly RunningStack[],
+  runningStacks: readonly RunningStack[],
   effort: Effort,
 ): Promise<Tail[]> {
-  const turns = new Map(players.map((running) => [running, [] as MeteredTurn[]]));
+  const turns = new Map(runningStacks.map((running) => [running, [] as MeteredTurn[]]));
   for (let round = 0; round < effort.rounds; round++) {
-    for (const running of inOrderOf(round, players)) {
+    for (const running of inOrderOf(round, runningStacks)) {
       turns.get(running)?.push(await meteredTurn(running, perSecond, round, effort));
     }
     progress(`${shape.title}: round ${round + 1}`);

@@ -22,9 +22,13 @@ export interface Effort {
  * Node still compiles after tens of thousands of calls, and each shape needs other code. All stacks warm up at the same
  * time, because a single operation mostly waits for the disk.
  */
-export async function warmUp(shape: NamedShape, players: readonly RunningStack[], { warmUpMs }: Effort): Promise<void> {
+export async function warmUp(
+  shape: NamedShape,
+  runningStacks: readonly RunningStack[],
+  { warmUpMs }: Effort,
+): Promise<void> {
   await Promise.all(
-    players.map(async ({ client }) => {
+    runningStacks.map(async ({ client }) => {
       await client.call("connect", shape);
       await client.call("turn", warmUpMs, WARM_UP_CALLS_MAX);
     }),
@@ -35,18 +39,18 @@ export async function warmUp(shape: NamedShape, players: readonly RunningStack[]
 export async function measureShape(
   workload: WorkloadName,
   shape: NamedShape,
-  players: readonly RunningStack[],
+  runningStacks: readonly RunningStack[],
   { rounds, turnMs }: Effort,
 ): Promise<Measured[]> {
-  const turns = new Map(players.map((running) => [running, [] as MeteredTurn[]]));
-  for (const { client, server } of players) {
+  const turns = new Map(runningStacks.map((running) => [running, [] as MeteredTurn[]]));
+  for (const { client, server } of runningStacks) {
     // The first turn after the warm-up does not count.
     await client.call("turn", turnMs, Number.MAX_SAFE_INTEGER);
     await client.call("takeLatencies");
-    await untilCalm(server);
+    await untilIdle(server);
   }
   for (let round = 0; round < rounds; round++) {
-    for (const running of inOrderOf(round, players)) {
+    for (const running of inOrderOf(round, runningStacks)) {
       turns.get(running)?.push(await meteredTurn(running, turnMs));
     }
   }
@@ -71,8 +75,8 @@ export async function measureShape(
 }
 
 /** Varies the order, so that no stack always follows the same other stack. */
-export function inOrderOf(round: number, players: readonly RunningStack[]): readonly RunningStack[] {
-  return round % 2 === 0 ? players : players.toReversed();
+export function inOrderOf(round: number, runningStacks: readonly RunningStack[]): readonly RunningStack[] {
+  return round % 2 === 0 ? runningStacks : runningStacks.toReversed();
 }
 
 export function timeOf({ pids }: RunningServer): number {
@@ -89,7 +93,7 @@ async function meteredTurn({ client, server }: RunningStack, turnMs: number): Pr
   const flushes = () => flushCount(server.place.directory) ?? Number.NaN;
   const [usBefore, flushesBefore] = [timeOf(server), flushes()];
   const turn = await client.call("turn", turnMs, Number.MAX_SAFE_INTEGER);
-  await untilCalm(server);
+  await untilIdle(server);
   return { ...turn, serverUs: timeOf(server) - usBefore, flushes: flushes() - flushesBefore };
 }
 
@@ -97,12 +101,12 @@ async function meteredTurn({ client, server }: RunningStack, turnMs: number): Pr
  * Waits until the server is idle, so that work after the last answer, such as a snapshot, counts for its own stack and
  * disturbs no other.
  */
-async function untilCalm(server: RunningServer): Promise<void> {
+async function untilIdle(server: RunningServer): Promise<void> {
   await server.catchUp?.();
-  for (let waitedMs = 0; waitedMs < CALM_WAIT_MAX_MS; waitedMs += CALM_MS) {
+  for (let waitedMs = 0; waitedMs < IDLE_WAIT_MAX_MS; waitedMs += IDLE_MS) {
     const usBefore = timeOf(server);
-    await delay(CALM_MS);
-    if (timeOf(server) - usBefore < CALM_MS * 1_000 * CALM_SHARE) return;
+    await delay(IDLE_MS);
+    if (timeOf(server) - usBefore < IDLE_MS * 1_000 * IDLE_SHARE) return;
   }
 }
 
@@ -132,6 +136,6 @@ function rounded(value: number): number {
 
 /** Limits the warm-up. Each call leaves a key, so a fast stack would otherwise start with a much larger state. */
 const WARM_UP_CALLS_MAX = 200_000;
-const CALM_MS = 25;
-const CALM_SHARE = 0.3;
-const CALM_WAIT_MAX_MS = 10_000;
+const IDLE_MS = 25;
+const IDLE_SHARE = 0.3;
+const IDLE_WAIT_MAX_MS = 10_000;

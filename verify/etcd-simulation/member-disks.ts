@@ -38,7 +38,7 @@ export class MemberDisks {
   readonly #userOf: (memberId: string) => DiskUser | undefined;
   readonly #disks = new Map<string, ModelDisk>();
   /** The members that have lost a promised file and have promised none since, each with the process that lost it. */
-  readonly #robbed = new Map<string, DiskUser | undefined>();
+  readonly #lostPromisedFile = new Map<string, DiskUser | undefined>();
   /** The index of the newest snapshot that each member's records have named, for each store. */
   readonly #newest = new WeakMap<ModelStore, Map<string, number>>();
 
@@ -64,7 +64,7 @@ export class MemberDisks {
   /** Whether there are enough copies for a fault to destroy one. */
   get mayLoseOne(): boolean {
     const { copies, goneIndex } = this.#present;
-    return this.#robbed.size === 0 && (goneIndex === 0 || usableCopies(copies, goneIndex).length >= 2);
+    return this.#lostPromisedFile.size === 0 && (goneIndex === 0 || usableCopies(copies, goneIndex).length >= 2);
   }
 
   /** Whether a fault has ever destroyed or damaged a file. */
@@ -79,7 +79,7 @@ export class MemberDisks {
 
   /** Notes that a file of this member was lost. */
   damaged(memberId: string): void {
-    this.#robbed.set(memberId, this.#userOf(memberId));
+    this.#lostPromisedFile.set(memberId, this.#userOf(memberId));
   }
 
   /** Kills a member and empties its disk, if there are enough copies. */
@@ -152,7 +152,7 @@ export class MemberDisks {
     if (!isCut || goneIndex === 0) return;
     const holders = usableCopies(copies, goneIndex).length;
     const missing = `${holders} members promise what the log no longer has, up to entry ${goneIndex}`;
-    check(holders + this.#robbed.size >= 2, "copies", () => missing);
+    check(holders + this.#lostPromisedFile.size >= 2, "copies", () => missing);
   }
 
   /**
@@ -161,9 +161,9 @@ export class MemberDisks {
    */
   #promised(memberId: string, digest: string): void {
     const { files, lost, rottenAtMs } = this.of(memberId);
-    const isGone = this.#robbed.has(memberId) && lost.has(digest) && !files.has(digest);
+    const isGone = this.#lostPromisedFile.has(memberId) && lost.has(digest) && !files.has(digest);
     if (isGone || rottenAtMs.has(digest)) this.damaged(memberId);
-    else this.#robbed.delete(memberId);
+    else this.#lostPromisedFile.delete(memberId);
   }
 
   #checkNewest(memberId: string, copies: readonly SeenCopy[]): void {
@@ -179,7 +179,10 @@ export class MemberDisks {
   /** Whether a member's record may still promise a lost file. A new process must correct it before it has started. */
   #isExcused(memberId: string): boolean {
     const user = this.#userOf(memberId);
-    return this.#robbed.has(memberId) && (user === this.#robbed.get(memberId) || user?.hasStarted !== true);
+    return (
+      this.#lostPromisedFile.has(memberId) &&
+      (user === this.#lostPromisedFile.get(memberId) || user?.hasStarted !== true)
+    );
   }
 
   get #present(): { readonly copies: readonly SeenCopy[]; readonly goneIndex: number; readonly isCut: boolean } {

@@ -98,7 +98,7 @@ export class ClientProcess extends SessionProcess {
   }
 
   restart(): void {
-    this.reborn();
+    this.startIncarnation();
     // Sometimes restarts with the previous token, like a program that makes a second client with a token which the
     // first client has replaced. Like every caller of the real `connect`, it makes no call before it has the session.
     const isOfSession = this.#saved !== undefined && this.#savedBefore?.sessionId === this.#saved.sessionId;

@@ -42,7 +42,7 @@ export class DeployedProcess extends SimulatedProcess implements ConnectionEnd {
     this.after(world.random.around(20), () => {
       this.#step({ type: "start" });
       this.#act();
-      this.#showLife();
+      this.#sendKeepAlives();
     });
   }
 
@@ -113,12 +113,12 @@ export class DeployedProcess extends SimulatedProcess implements ConnectionEnd {
   }
 
   /** Deployed clients with a session send three keep-alives in each lease. */
-  #showLife(): void {
+  #sendKeepAlives(): void {
     if (this.#core.hasEnded) return;
     if (this.#sessionId !== undefined) {
       this.link?.sendUp(encodeClientMessage({ type: "KeepAlive", timestamp: 0 }, 1));
     }
-    this.after(this.world.profile.serverSessionTimeoutMs / 3, () => this.#showLife());
+    this.after(this.world.profile.serverSessionTimeoutMs / 3, () => this.#sendKeepAlives());
   }
 
   #step(event: PeerEvent): void {

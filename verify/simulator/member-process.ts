@@ -203,7 +203,7 @@ export class MemberProcess extends SimulatedProcess {
   }
 
   restart(): void {
-    this.reborn();
+    this.startIncarnation();
     this.world.note(() => `${this.memberId} restarts from ${this.stored?.index ?? 0}`);
     this.#boot();
     this.world.after(this.world.random.around(100), () => this.learn(this.world.consensus.committedIndex));
@@ -342,7 +342,7 @@ export class MemberProcess extends SimulatedProcess {
   }
 
   /** Ends a connection whose user has lost its access. */
-  shutOut(connectionId: number): void {
+  revokeAccess(connectionId: number): void {
     const link = this.links.get(connectionId);
     if (link === undefined) return;
     this.world.note(() => `${this.memberId} shuts ${link.client.name} out`);

@@ -133,7 +133,7 @@ export abstract class SimulatedProcess {
   }
 
   /** Restarts the process, and cancels all its earlier events. */
-  reborn(): void {
+  startIncarnation(): void {
     this.incarnation += 1;
     this.isUp = true;
     this.#isPaused = false;

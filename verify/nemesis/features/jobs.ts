@@ -68,7 +68,7 @@ export const jobs: Feature<Seen> = {
         return record(context, "Add", op, line === 0 ? work.add(job, options) : work.inOrder(`${line}`, job, options));
       },
       Cancel({ op, workId }, context) {
-        const unlessStarted = hasJobOptions() && isCareful(workId);
+        const unlessStarted = hasJobOptions() && cancelsUnlessStarted(workId);
         return record(context, "Cancel", op, Number(context.work.cancel(workId, { unlessStarted })));
       },
       Bill({ op, isOn }, context) {
@@ -282,7 +282,10 @@ export const jobs: Feature<Seen> = {
     "a job that is cancelled as not started has never run": {
       find: (seen, history) =>
         added(seen, history)
-          .filter(({ add, ends }) => seen.concurrency !== undefined && isCareful(add.n) && ends[0]?.kind === "Cancel")
+          .filter(
+            ({ add, ends }) =>
+              seen.concurrency !== undefined && cancelsUnlessStarted(add.n) && ends[0]?.kind === "Cancel",
+          )
           .flatMap(({ runs }) => runs.map((run) => finding(run.beganAt, "", run))),
       corrupt: ({ runs }) =>
         runs.push({ ...runs[0]!, job: { ...runs[0]!.job, name: 6 } as Task, workId: 4, workKey: "4" }),
@@ -352,7 +355,7 @@ function ownKey(name: number): string {
 }
 
 /** Whether this job is cancelled with `unlessStarted`, which spares it once it may have started. */
-function isCareful(workId: number): boolean {
+function cancelsUnlessStarted(workId: number): boolean {
   return workId % 2 === 0;
 }
 

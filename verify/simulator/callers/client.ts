@@ -75,7 +75,7 @@ export class CallerClient extends SessionProcess {
   }
 
   restart(): void {
-    this.reborn();
+    this.startIncarnation();
     this.#boot();
   }
 

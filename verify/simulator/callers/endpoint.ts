@@ -52,7 +52,7 @@ export class Endpoint implements MemberEndpoint {
       },
     });
     this.#gated = new GatedConnections(gate, this.#stays, {
-      drop: (connectionId) => member.shutOut(connectionId),
+      drop: (connectionId) => member.revokeAccess(connectionId),
       step: (event) => member.step(event),
     });
     this.#countSeconds();

@@ -49,7 +49,7 @@ export class Ledger implements StateMachine {
 
   constructor(code: Code) {
     this.#code = code;
-    Object.assign(this, { [MIGRATOR]: NOTHING_TO_CARRY });
+    Object.assign(this, { [MIGRATOR]: EMPTY_MIGRATOR });
   }
 
   /** Begins an entry. The result is filled while the entry is applied. */
@@ -173,7 +173,7 @@ export class Ledger implements StateMachine {
 /**
  * A migrator without rows. It makes the leader ask for dry runs, which the member answers from the flaws of its code.
  */
-const NOTHING_TO_CARRY: Partial<Migrator> = { rowBytes: 0, unreadable: () => [], transcoding: () => undefined };
+const EMPTY_MIGRATOR: Partial<Migrator> = { rowBytes: 0, unreadable: () => [], transcoding: () => undefined };
 
 function works(context: ApplyContext): boolean {
   try {

@@ -73,7 +73,7 @@ export class ServiceClient extends SessionProcess {
   finish(): void {}
 
   restart(): void {
-    this.reborn();
+    this.startIncarnation();
     this.#boot();
   }
 

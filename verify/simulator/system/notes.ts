@@ -32,7 +32,7 @@ export type Note =
 export type Rule = number | "nightly";
 
 /** A note, with whether its transaction took effect, and whether that transaction was an admin command. */
-export type Noted = Note & { readonly isKept: boolean; readonly isOfOrder: boolean };
+export type Noted = Note & { readonly isKept: boolean; readonly isAdminCommand: boolean };
 
 /** What the checks know about an entry. */
 export interface Moment {

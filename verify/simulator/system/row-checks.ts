@@ -16,7 +16,7 @@ export class RowChecks {
   /** The calls and rows for which `changed` was called in this entry. */
   readonly #reported = new Set<string>();
   /** The items that the present migration has not reached yet. The step for items is its last one. */
-  #unpassed = new Set<number>();
+  #unmigrated = new Set<number>();
   /** The items that an operator has changed during a migration. The migration step may or may not get them. */
   readonly #changedByOperator = new Set<number>();
   /** The items from before the present migration. */
@@ -25,13 +25,13 @@ export class RowChecks {
 
   undoBegan(): void {
     this.#isUndoing = true;
-    this.#unpassed.clear();
+    this.#unmigrated.clear();
   }
 
   migrationBegan(): void {
     this.#checkPassed();
     this.#before = listOf(this.#items.values());
-    this.#unpassed = new Set(this.#items.keys());
+    this.#unmigrated = new Set(this.#items.keys());
     this.#changedByOperator.clear();
   }
 
@@ -40,7 +40,7 @@ export class RowChecks {
     if (note.type === "changed") this.#changed(note);
     if (note.type !== "put" && note.type !== "delete" && note.type !== "user") return;
     this.#checkUndone();
-    check(this.#unpassed.size === 0, "migrations", () => "a handler changes a table that is being migrated");
+    check(this.#unmigrated.size === 0, "migrations", () => "a handler changes a table that is being migrated");
     if (note.type === "delete") this.#items.delete(note.id);
     else if (note.type === "user") setOrDelete(this.#users, note.id, note.user);
     else check(put(this.#items, note.item) !== note.isDuplicate, "unique rows", () => JSON.stringify(note));
@@ -59,7 +59,7 @@ export class RowChecks {
       count += 1;
       if (item === undefined) this.#items.delete(id);
       else check(put(this.#items, item), "unique rows", () => `an admin command puts the duplicate ${textOf(item)}`);
-      this.#unpassed.delete(id);
+      this.#unmigrated.delete(id);
       this.#changedByOperator.add(id);
     }
     check(count === changed, "admin commands", () => `an admin command changes ${count} rows, and says ${changed}`);
@@ -79,7 +79,7 @@ export class RowChecks {
     check(stored(former).length === 0, "migrations", () => `${former} still has rows`);
   }
 
-  #changed({ callId, before, after, isOfOrder }: Noted & { type: "changed" }): void {
+  #changed({ callId, before, after, isAdminCommand }: Noted & { type: "changed" }): void {
     const { id } = (after ?? before) as Item;
     const call = `${callId} ${id}`;
     const isNet = textOf(before) === textOf(this.#followed.get(id)) && textOf(before) !== textOf(after);
@@ -88,12 +88,12 @@ export class RowChecks {
     });
     this.#reported.add(call);
     setOrDelete(this.#followed, id, after);
-    const isUndo = this.#isUndoing && !isOfOrder;
+    const isUndo = this.#isUndoing && !isAdminCommand;
     if (isUndo) setOrDelete(this.#items, id, after);
     // Only the migration step writes a count above 0.
     if (isUndo || after === undefined || after.passes === 0) return;
     check(
-      this.#unpassed.delete(id) || this.#changedByOperator.delete(id),
+      this.#unmigrated.delete(id) || this.#changedByOperator.delete(id),
       "migrations",
       () => `item ${id} is migrated twice`,
     );
@@ -113,9 +113,9 @@ export class RowChecks {
   #checkPassed(): void {
     this.#checkUndone();
     check(
-      this.#unpassed.size === 0,
+      this.#unmigrated.size === 0,
       "migrations",
-      () => `no migration step has got the items [${[...this.#unpassed]}]`,
+      () => `no migration step has got the items [${[...this.#unmigrated]}]`,
     );
     this.#changedByOperator.clear();
   }

@@ -105,7 +105,7 @@ export class Witness {
     const [receipt] = inspection.rows("receipts") as Iterable<unknown> as Iterable<Receipt>;
     const kept = new Set(receipt?.index === index ? receipt.notes : []);
     return this.#office.notes.map((note, place) => {
-      return { ...note, isKept: kept.has(place), isOfOrder: note.type === "changed" && note.callId === orderId };
+      return { ...note, isKept: kept.has(place), isAdminCommand: note.type === "changed" && note.callId === orderId };
     });
   }
 
