@@ -28,8 +28,10 @@ export interface DiskUser {
 /**
  * The disks of all members. A member promises a snapshot file by a record in etcd. This class checks four rules:
  *
- * Each promised file exists. Two members have the entries that were cut from the log. The log is not cut on the promise
- * of a dead member or a damaged file. etcd never forgets a member's newest snapshot.
+ * - Each promised file exists.
+ * - Two members have the entries that were cut from the log.
+ * - The log is not cut on the promise of a dead member or a damaged file.
+ * - etcd never forgets a member's newest snapshot.
  */
 export class MemberDisks {
   readonly #keys: StoreKeys;
