@@ -1,6 +1,6 @@
 import { stepsWithin } from "../model/bit-layout.ts";
-import { baseOf, sequencesOf, typeNamed } from "../model/measure.ts";
-import type { ChoiceStep, Model, NamedStep, Plain, Step, VersionModel } from "../model/model.ts";
+import { baseOf, layoutKey, sequencesOf, typeNamed } from "../model/measure.ts";
+import type { ChoiceStep, Model, NamedStep, Plain, SequenceStep, Step, VersionModel } from "../model/model.ts";
 import { stepSearch } from "../model/step-search.ts";
 import { valueFunction } from "./function-names.ts";
 import { depthsIn } from "./inherited.ts";
@@ -12,7 +12,7 @@ import { ownerName } from "./type-names.ts";
  * case with the same tag and bytes, so that programs of any version can forward it.
  */
 export interface OpenUnion {
-  /** Tags that an `unknown` value cannot have, because decoders of every version would read it as a named case. */
+  /** Tags that an `unknown` value cannot have: all versions name their case, or this version gives it another layout. */
   readonly refused: readonly Plain[];
   /**
    * The tags of the other cases. An `unknown` value can have one of them if the function `decoder` accepts its bytes.
@@ -34,18 +34,23 @@ export function openUnion(model: Model, version: VersionModel, step: Step): Open
   const usable = choice.keepsUnknown ? model.versions.filter((one) => standsAlone(union, one)) : [];
   const isUsable = usable.includes(version);
   const cases = choice.keepsInvalid ? [] : choice.cases;
-  const tags = cases.flatMap(({ is, step: one }) =>
-    isUsable && sequencesOf(one).some(({ type }) => type?.since !== since || type.removed !== undefined) ? is : [],
-  );
   const casesIn = (one: VersionModel) => sequencesOf(baseOf(union, one)).map(({ type }) => type?.name ?? "");
-  const writerVersions = (isUsable ? usable : [])
-    .toReversed()
-    .flatMap((one) => casesIn(one).map((found) => [found, one] as const));
+  const firstVersions = new Map(
+    (isUsable ? usable : []).toReversed().flatMap((one) => casesIn(one).map((found) => [found, one] as const)),
+  );
+  // Versions that lack a case hold it in its first layout. Those bytes would mean something else in a later layout.
+  const canBeUnknown = (own: SequenceStep) => {
+    const first = firstVersions.get(own.type?.name ?? "");
+    if (first === undefined || (own.type?.since === since && own.type.removed === undefined)) return false;
+    const written = sequencesOf(baseOf(union, first)).find(({ type }) => type?.name === own.type?.name);
+    return layoutKey(written as SequenceStep, first) === layoutKey(own, version);
+  };
+  const tags = cases.flatMap(({ is, step: one }) => (sequencesOf(one).some(canBeUnknown) ? is : []));
   return {
     refused: cases.flatMap(({ is }) => is).filter((tag) => !tags.includes(tag)),
     checked:
       tags.length === 0 ? undefined : { tags, decoder: valueFunction(model, version, union, { name, key: "" }).key },
-    writerVersions: new Map(writerVersions.filter(([found]) => !casesIn(version).includes(found))),
+    writerVersions: new Map([...firstVersions].filter(([found]) => !casesIn(version).includes(found))),
   };
 }
 

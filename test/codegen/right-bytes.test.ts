@@ -46,6 +46,22 @@ describe("with unknown: keep", () => {
     });
   });
 
+  test("the bytes of a case are refused in a version that has changed its layout", () => {
+    const changed = `{ versions: [byte, byte, byte], frame: { version: u8, tag: u8 }, types: {
+      Event: { union: u8, size: u8, unknown: keep, cases: { Boot: { tag: 1 }, Stop: { tag: 3, since: 2, fields: { n: u8 } },
+        Fault: { tag: 2, since: 2, fields: { code: { type: u6, before: { 3: { type: u4 } } }, fill: align<1> } } } } },
+      messages: { M: { tag: 1, fields: { event: Event } } } }`;
+    const { codec } = Examined.of(completed(changed))!.subjects[0]!;
+    const relayed = (event: object, version: number) =>
+      codec.decode(codec.encode(codec.decode(codec.encode({ type: "M", event }, 1)), version));
+    const [fault, stop] = [
+      { type: "Fault", code: 3 },
+      { type: "Stop", n: 7 },
+    ];
+    expect([relayed(fault, 2), relayed(stop, 3)]).toMatchObject([{ event: fault }, { event: stop }]);
+    expect(() => relayed(fault, 3)).toThrow("M.event.unknown is 2, which has a name");
+  });
+
   test("bytes that are not the fields of the later case are refused", () => {
     const message = { ...old, shape: { unknown: 2, bytes: Uint8Array.of(9) } };
     expect(() => subjectOf(name).codec.encode(message, 2)).toThrow(

@@ -221,6 +221,15 @@ export const rightBytes: Readonly<Record<string, RightBytes>> = {
       ["02 01 02 02 03 01 0005", { type: "M", colour: "Blue", shape: { type: "Line", to: [5] } }, 2],
     ],
   },
+  "the default of a field is the null of its named type": {
+    schema: `{ versions: [byte, byte], frame: { version: u8, tag: u8 }, types: { Speed: { type: "null<0xffff, u16>", example: 1 } },
+      messages: { M: { tag: 1, fields: { speed: { type: Speed, since: 2, default: null } } } } }`,
+    frames: [
+      ["01 01", { type: "M", speed: null }, 1],
+      ["02 01 ffff", { type: "M", speed: null }, 2],
+      ["02 01 0005", { type: "M", speed: 5 }, 2],
+    ],
+  },
   "a varint counts a held message with padding": {
     schema: `messages: { A: { tag: 1, fields: { text: string<u8>, fill: align<2> } }, M: { tag: 2, fields: { m: message<v32> } },
       B: { tag: 3, fields: { text: string<u8> } }, N: { tag: 4, fields: { size: length<v32>, l: "list<u8, message<v32>>" } } }`,

@@ -102,7 +102,7 @@ export function fieldValueProblems(
 ): ValueProblem[] {
   const { site, definition } = field;
   if (value === null) {
-    if (site.optional || definition.when !== undefined || site.type.kind === "null") return [];
+    if (site.optional || definition.when !== undefined || context.baseOf(site.type)?.type.kind === "null") return [];
     const message = `"${field.name}" is not optional, so it cannot be null`;
     return [{ rule: "E002", pointer, message, hint: `give it a value of ${typeText(site.type)}` }];
   }
@@ -336,7 +336,7 @@ function namedProblems(at: ValueSite, name: string, value: SchemaValue): ValuePr
   const chosen = "enum" in definition ? value : isMapping(value) ? value["type"] : undefined;
   if (typeof chosen !== "string") {
     const first = names[0] ?? "";
-    if ("enum" in definition) return [wrongKind(at, "the name of a value", value, `as ${first}`)];
+    if ("enum" in definition) return [wrongKind(at, "the name of a value", value, `write a name, such as ${first}`)];
     return [wrongKind(at, "a mapping with type and fields", value, `as { type: ${first} }`)];
   }
   const pointer = "enum" in definition ? at.pointer : child(at.pointer, "type");

@@ -56,7 +56,7 @@
 # example-wrong-type.yaml:110:40 E002 value: State is the name of a value, not 1
 #     |
 # 110 |         state: { type: State, example: 1 }
-#     |                                        ^ as On
+#     |                                        ^ write a name, such as On
 #
 # example-wrong-type.yaml:112:39 E002 value: "point" is not optional, so it cannot be null
 #     |
