@@ -120,13 +120,13 @@ function withTraits(text: string): string {
   const imports = Object.entries(traits).flatMap(([call, path]) =>
     text.includes(call) ? [`use core::${path} as _;\n`] : [],
   );
-  return text.replace(/^(?=(?:#\[.*\n)*use )|(?![\s\S])/m, imports.join(""));
+  return text.replace(BEFORE_IMPORTS, imports.join(""));
 }
 
 /** Adds `extern crate alloc` to a file that needs it, because only the root of a crate can import `alloc` for all files. */
 function withAlloc(text: string): string {
   return /\balloc::/.test(text) && !text.includes("extern crate alloc;")
-    ? text.replace(/^use /m, "extern crate alloc;\n\nuse ")
+    ? text.replace(BEFORE_IMPORTS, "extern crate alloc;\n\n")
     : text;
 }
 
@@ -146,3 +146,6 @@ function emitScales({ model, runtime }: CodecFile): readonly RustModule[] {
   ];
   return [{ name: "scales", text: fileText(apart([head, ...constants])), isPublic: true }];
 }
+
+/** The place before the first `use` and its attributes, or the end of a file that has none. */
+const BEFORE_IMPORTS = /^(?=(?:#\[.*\n)*use )|(?![\s\S])/m;

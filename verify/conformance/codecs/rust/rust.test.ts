@@ -136,6 +136,25 @@ fn main() {
   },
 );
 
+test.skipIf(lacks("cargo", "clippy", "--version"))(
+  "a module compiles if a type of the schema is called Vec",
+  async () => {
+    const schema = `protocol: imu
+doc: A sensor.
+frame: {}
+types: { Vec: { doc: A vector., struct: { x: { type: i16, example: 1, doc: Its length. } } } }
+messages: { m: { Samples: { doc: Samples., fields: { items: { type: "list<u8, Vec>", doc: All. } } } } }
+`;
+    const manifest = '[package]\nname = "app"\nedition = "2021"\n';
+    const [project] = await generated("src", "rust", {
+      "Cargo.toml": manifest,
+      "src/lib.rs": "pub mod imu;\n",
+      "meter.yaml": schema,
+    });
+    expect((await run(project, ["cargo", "clippy", "--quiet", "--", "-D", "warnings"])).errors).toBe("");
+  },
+);
+
 test("another folder gets a crate, and missing functions are named", async () => {
   const [project, warnings] = await generated("out", "rust", {});
   expect(warnings).toMatch(/Rust needs total; write them into \S*own\.rs or \S*functions\.rs/);
