@@ -11,11 +11,17 @@ import { child } from "../schema/schema-source.ts";
 import type { ProvenSchema } from "./failures.ts";
 
 /**
- * T005, V010, P002 and K021: warns of fields that do not behave as their definitions suggest. These are not errors,
+ * T005, V010, P002, K021 and N002: warns of fields and cases that do not behave as their definitions suggest. These are not errors,
  * because released schemas have them.
  */
 export function fieldWarnings({ source, text, file }: ProvenSchema, model: Model): readonly Diagnostic[] {
   const sink = new DiagnosticSink(text, file);
+  for (const { name, step } of model.all.types) {
+    if (step.kind !== "choice" || !step.keepsUnknown) continue;
+    if (!sequencesOf(step).some(({ type }) => type?.name === "Unknown")) continue;
+    const message = `C and Rust cannot be generated, because they call the unlisted cases of ${name} Unknown too`;
+    sink.report("N002", source.key(`/types/${name}/cases/Unknown`), message, "give the case another name", "warning");
+  }
   for (const version of model.versions) {
     for (const [pointer, parts, all, family] of sequencesIn(version)) {
       const padded = paddedMessages(version, family).map(({ name }) => name);

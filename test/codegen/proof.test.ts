@@ -117,6 +117,15 @@ test.each<[string, RegExp]>([
     fields('n: u4, all: "list<n, u3>"'),
     /^error K020 at all: M ends at a bit offset that differs .* \| .* fill: align<1>$/,
   ],
+  [
+    fields('n: u3, all: "list<n, i15>", pad: align<4>'),
+    /^error K020 at pad: .* \| fill the byte directly before "pad": fill: align<1>$/,
+  ],
+  [fields("a: { type: u8, when: rest }, pad: align<2>"), /^error T005 at pad: .* \| move both into a struct/],
+  [
+    fields("u: U", "types: { U: { union: u8, size: u8, unknown: keep, cases: { Unknown: { tag: 1 } } } }"),
+    /^warning N002 at Unknown: C and Rust cannot be generated/,
+  ],
   [fields("n: u4, length: length<u10>, m: u2"), /^error K020 at length: "length" counts bytes, but ends inside one/],
   [
     fields('all: "list[2, S]"', "frame: { tag: u8, byteOrder: little }, types: { S: { struct: { a: u4, b: u16 } } }"),

@@ -203,7 +203,7 @@ class BitRule {
     const where = first === undefined ? "its own presence bit" : `"${first.name}"`;
     const starts = `"${name}" (${step.notation ?? "by"}) starts inside a byte in version ${version.number}, after ${where}`;
     const hint = !this.#isPacked
-      ? fillHint(place)
+      ? fillHint(place, `directly before "${name}"`)
       : first === undefined
         ? "there, an optional value must be a number, enum, string or bytes"
         : "fill the byte before it: fill: align<1>";
@@ -249,8 +249,8 @@ function begin(sequence: FieldSequence): Progress {
   return { sequence, place: wholeByte, first: undefined, composite: undefined, hasProblem: false, inside: new Set() };
 }
 
-function fillHint({ bit }: BitPlace): string {
-  if (bit === undefined) return "fill the byte after it: fill: align<1>";
+function fillHint({ bit }: BitPlace, where = "after it"): string {
+  if (bit === undefined) return `fill the byte ${where}: fill: align<1>`;
   const missing = 8 - bit;
   return `${missing} more ${missing === 1 ? "bit fills" : "bits fill"} the byte: reserved: { type: u${missing}, value: 0, doc: ... }`;
 }

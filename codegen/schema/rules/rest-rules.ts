@@ -2,6 +2,7 @@ import { parameterizedTypes, type TypeExpression } from "../../model/type-expres
 import { typeText } from "../../model/type-notation.ts";
 import { type FieldSequence, fieldSequences, type SequenceEntry } from "./field-sequences.ts";
 import { type Field, type RuleContext, type TypeSite, visitType } from "./rule-context.ts";
+import { roles } from "./value-fields.ts";
 
 /**
  * T005, and V004 for fields that were added after a `rest`: a value that extends to the end of the frame, or of an
@@ -95,7 +96,11 @@ function checkAfterRest(context: RuleContext, { entries }: FieldSequence, index:
   if (entry?.field.definition.when !== "rest" || next === undefined || next.place === "tail") return;
   if (next.field.definition.when === "rest" || next.sites.every(({ type }) => isRest(context, type))) return;
   const message = `the message can end before "${entry.field.name}", so "${next.field.name}" cannot always follow`;
-  context.reportKey("T005", next.field.pointer, message, "write when: rest here too");
+  // Padding and checksums cannot have `when`.
+  const hint = roles.has(next.field.site.type.kind)
+    ? `move both into a struct, and give the field of that struct when: rest`
+    : "write when: rest here too";
+  context.reportKey("T005", next.field.pointer, message, hint);
 }
 
 function sizedHint(part: TypeExpression, rest: TypeExpression): string {
