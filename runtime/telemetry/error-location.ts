@@ -22,7 +22,9 @@ function isOfProgram(frame: string): boolean {
   return /:\d+:\d+\)?$/.test(frame) && !/(?:^|\()node:|[/\\](?:node_modules|generated)[/\\]/.test(frame);
 }
 
-/** The folder of hawser's runtime as stacks show it; `undefined` in a bundle, whose frames all have one file. */
+/** The folder of hawser's sources or package as stacks show it; `undefined` in a program's own bundle, whose frames all have one file. */
 function findOwnFolder(): string | undefined {
-  return /([^ (]+[/\\]runtime[/\\])telemetry[/\\]/.exec(framesOf(new Error("here"))[0] ?? "")?.[1];
+  return /[^ (]+[/\\](?:runtime[/\\](?=telemetry[/\\])|dist[/\\](?=chunks[/\\]runtime-))/.exec(
+    framesOf(new Error("here"))[0] ?? "",
+  )?.[0];
 }

@@ -27,7 +27,7 @@ export function loggedTimer(name: string): { readonly timer: string; readonly ke
 /** The log text that says that a failed handler's event is retained, and where an operator finds it. */
 export function keptAdvice({ workId }: { readonly workId?: number }): string {
   const [subject, command] = workId === undefined ? ["event", "timers"] : ["job", "jobs"];
-  return `the ${subject} is kept and tried again, and hawser ${command} --failed shows it`;
+  return `the ${subject} is stored and will be retried, and hawser ${command} --failed shows it`;
 }
 
 function partsOf(name: string): readonly unknown[] {

@@ -94,7 +94,8 @@ class Log<Event extends { readonly type: string }> {
   readonly #write = (event: Event): unknown => {
     const line = this.#lines[event.type as Event["type"]] as Line<Event>;
     const level = typeof line.level === "function" ? line.level(event) : line.level;
-    const leftOut = line.isFrequent === true ? this.#pass(event.type, level, line.subject?.(event)) : 0;
+    const leftOut =
+      line.isFrequent === true ? this.#admit(event.type, level, line.subject?.(event), line.source?.(event)) : 0;
     if (leftOut === undefined) return undefined;
     const { logger, fields, logSessionIds } = this.#options;
     const named = logSessionIds ? { ...sessionOf(event), ...line.identity?.(event) } : {};
@@ -104,10 +105,10 @@ class Log<Event extends { readonly type: string }> {
   };
 
   /** The number of similar events that were suppressed before this one; `undefined` if this one is suppressed too. */
-  #pass(type: string, level: Level, subject: Subject | undefined): number | undefined {
+  #admit(type: string, level: Level, subject: Subject | undefined, source: string | undefined): number | undefined {
     const now = this.#options.now();
-    // One event type has a rate limit per level and subject, so that a flood of minor events hides no severe one.
-    const name = `${type} ${level} ${subject}`;
+    // One event type has a rate limit per level, subject and source, so that a flood of minor events hides no severe one.
+    const name = `${type} ${level} ${subject} ${source}`;
     const gate = this.#gates.get(name) ?? { type, level, openAt: Number.NEGATIVE_INFINITY, linesLeft: 0, leftOut: 0 };
     this.#gates.set(name, gate);
     if (now >= gate.openAt) {
@@ -164,6 +165,8 @@ interface Line<Event> {
   readonly isFrequent?: true;
   /** Set if a frequent event is about one timer or job, which raises its rate limit. */
   readonly subject?: (event: Event) => Subject | undefined;
+  /** The name in the schema that a frequent event comes from. Each name has its own rate limit. */
+  readonly source?: (event: Event) => string | undefined;
 }
 
 /** `lost`: the log line is the only record of the event. `kept`: the service also stores the failure. */
@@ -281,6 +284,7 @@ const serverLines: Lines<ServerReport> = {
     },
     isFrequent: true,
     subject: (report) => (hasCaller(report) ? undefined : report.isKept ? "kept" : "lost"),
+    source: ({ request }) => request,
   },
   diverged: {
     level: "error",
@@ -316,7 +320,7 @@ const serverLines: Lines<ServerReport> = {
     level: ({ isLast }) => (isLast ? "error" : "warn"),
     message: ({ isKept }) =>
       isKept
-        ? "the last attempt at a job has failed; the job is kept, and hawser jobs --failed shows it"
+        ? "the last attempt at a job has failed; the job is stored, and hawser jobs --failed shows it"
         : "an attempt at a job has failed",
     fields: ({ workId, capability, attempt, isLast, problem }) => {
       return { workId, capability, attempt, isLast, problem: loggedText(problem) };

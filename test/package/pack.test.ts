@@ -149,6 +149,21 @@ describe("the chunks of the build", () => {
     expect(lines.findLast((each) => each.startsWith("// dist/"))).toBe("// dist/runtime/server/server.js");
   });
 
+  test("are never logged as the place of a program's bug", () => {
+    const program = `import { connect } from "hawser/client";
+      import { startService } from "hawser/run";
+      const stateMachine = { apply: async (command) => command, snapshot: () => [], restore: async () => {} };
+      const logger = { debug() {}, info() {}, warn() {}, error: (fields) => console.log(JSON.stringify(fields.error)) };
+      const started = await startService({ stateMachine, logger, settings: { data: "async-data", address: "tcp://127.0.0.1:0", adminAddress: "http://127.0.0.1:0" } });
+      const client = await connect({ members: { a: started.server.address } });
+      await client.submit(new Uint8Array(1)).catch(() => {});
+      await client.close();
+      await started.stop();`;
+    const logged = run(consumer, program);
+    expect(logged).toContain("must not be async");
+    expect(logged).not.toContain("chunks");
+  });
+
   test("let a server start from few files", () => {
     const program = `${LIST_SCRIPTS}
       import "hawser/client";

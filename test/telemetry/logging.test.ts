@@ -57,12 +57,29 @@ describe("a server's log", () => {
     });
     log.flush();
     expect(lines.map(({ message, leftOut }) => leftOut ?? message)).toEqual([
-      "a handler has thrown; the job is kept and tried again, and hawser jobs --failed shows it",
-      ...Array(9).fill("a handler has thrown; the event is kept and tried again, and hawser timers --failed shows it"),
+      "a handler has thrown; the job is stored and will be retried, and hawser jobs --failed shows it",
+      ...Array(9).fill(
+        "a handler has thrown; the event is stored and will be retried, and hawser timers --failed shows it",
+      ),
       "the state machine has a bug",
-      "the last attempt at a job has failed; the job is kept, and hawser jobs --failed shows it",
+      "the last attempt at a job has failed; the job is stored, and hawser jobs --failed shows it",
       1_491,
     ]);
+  });
+
+  test("lets no bug of one handler hide that of another", () => {
+    const { logger, lines } = keeping();
+    const log = serverLog({ logger, fields: {}, logSessionIds: false, now: () => 0 });
+    const bug = {
+      type: "stateMachineError",
+      call: "apply",
+      index: 7,
+      sessionId: "s1",
+      error: new TypeError("no"),
+    } as const;
+    for (const request of ["Buy", "Buy", "Sell"]) log({ ...bug, request });
+    log.flush();
+    expect(lines.map(({ request, leftOut }) => leftOut ?? request)).toEqual(["Buy", "Sell", 1]);
   });
 
   test("has the level, the words and the fields of what happens", () => {
