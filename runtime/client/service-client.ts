@@ -35,6 +35,7 @@ export async function connectService<Codec extends ClientCodec>(
     readonly codec: Codec;
     readonly commands: readonly string[];
     readonly queries: readonly string[];
+    readonly jobs: readonly string[];
     /** Passed only for a service with paged queries, so that the browser bundles of other services leave it out. */
     readonly subscribePages?: typeof subscribePages;
   },
@@ -44,6 +45,10 @@ export async function connectService<Codec extends ClientCodec>(
   const isWeb = addresses.some((address) => address.startsWith("ws"));
   if (token !== undefined && (!isWeb || options.transport !== undefined))
     throw wrongOption("token", "needs a URL that begins with http or ws, and no transport. Over tcp://, use curve");
+  // A worker for a misspelt job type would wait for ever.
+  const unknown = Object.keys(options.jobs ?? options.work ?? {}).find((type) => !calls.jobs.includes(type));
+  if (unknown !== undefined)
+    throw wrongOption("jobs", `has ${unknown}, but the service's job types are: ${calls.jobs.join(", ") || "none"}`);
   const client = await connect<Codec>({
     renewSession: true,
     consistentWatches: true,
@@ -74,8 +79,8 @@ export async function connectService<Codec extends ClientCodec>(
 
 /** A server has its WebSocket at `/hawser`, beside its HTTP API. */
 export function addressOf(url: unknown): string {
-  if (typeof url !== "string")
-    throw wrongOption("url", `is ${describe(url)}, it must be a text such as "https://host"`);
+  if (typeof url !== "string" || /^[^/]*:\d+$/.test(url))
+    throw wrongOption("url", `is ${describe(url)}, it must be a text such as "https://host" or "tcp://host:7000"`);
   return /^https?:/.test(url) ? `ws${url.slice("http".length).replace(/(?<=[^/])(\/hawser)?\/?$/, "")}/hawser` : url;
 }
 

@@ -34,6 +34,14 @@ async function deployed(text = tracker) {
   return { project, deployment, first, old, deploy, connect, next };
 }
 
+test("a client is refused a job type that the service lacks, and an address without a scheme", async () => {
+  const { first, connect } = await deployed();
+  await expect(connect(first, { jobs: { mail() {} } })).rejects.toThrow(
+    "has mail, but the service's job types are: Mail",
+  );
+  await expect(first.connect("127.0.0.1:1")).rejects.toThrow('such as "https://host" or "tcp://host:7000"');
+});
+
 test("a client needs only a URL, and a server warns of changes that are not released", async () => {
   const project = new Project(tracker);
   const run = async () => {
@@ -208,6 +216,14 @@ describe("a migration", () => {
     expect((await (await connect(third)).list()).issues).toStrictEqual([
       { id: 1, title: "a note", status: "Doing", size: 4, owner: "nobody" },
     ]);
+  });
+
+  test("that fails is named as its author named it", async () => {
+    const { deploy, next } = await deployed();
+    const up = () => JSON.parse("{");
+    await expect(deploy(await next(...moveNotes), { migrations: { ...migrations, moveNotes: up } })).rejects.toThrow(
+      "migrations.moveNotes fails at the row [ 1 ] of issues: SyntaxError",
+    );
   });
 
   test("is undone by a rollback, after which the old code starts", async () => {

@@ -5,6 +5,7 @@ import { withoutRemoved, withRemovedFields } from "../../wire/json/converted-val
 import { existsIn, type FamilyCodec, type ServiceDefinition, type TableDefinition } from "../definition.ts";
 import type { Context } from "../service-code.ts";
 import { type Row, rowIn } from "../stored-table.ts";
+import { namedStep } from "../system/migration-steps.ts";
 import type { ShortForm } from "./short-handlers.ts";
 
 type Step = (row: Row, context: Context) => unknown;
@@ -28,11 +29,13 @@ export function migrationsOf(
   const tableNamed = (name: string) => definition.tables.find((one) => one.name === name) as TableDefinition;
   const rows = new Rows(definition, shortForm);
   for (const [migration, { up, down }] of ownMigrations(shortForm, given)) {
-    const { since } = migration;
+    const { name, since } = migration;
     const [table, steps] = [tableNamed(migration.table), stepsOf(since)];
-    if (up !== undefined && existsIn(since - 1, table)) steps.up[table.name] = rows.step(table, up, since);
+    if (up !== undefined && existsIn(since - 1, table))
+      steps.up[table.name] = namedStep(`migrations.${name}`, rows.step(table, up, since));
     if (down === undefined) steps.down = undefined;
-    else if (steps.down && existsIn(since, table)) steps.down[table.name] = rows.step(table, down, since - 1);
+    else if (steps.down && existsIn(since, table))
+      steps.down[table.name] = namedStep(`migrations.${name}.down`, rows.step(table, down, since - 1));
   }
   for (const { table: name, since } of shortForm.replacedRows) {
     const table = tableNamed(name);

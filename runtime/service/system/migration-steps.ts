@@ -32,7 +32,9 @@ export function migrationStepsOf(
       const table = definition.tables.find((one) => one.name === name);
       const [before, active] = way === "up" ? [version - 1, version] : [version, version - 1];
       const versions = { version, active, from: schemaVersionOf(before), to: schemaVersionOf(active) };
-      return table && run ? [{ name: `migrations.${version}.${way}.${name}`, table, run, ...versions }] : [];
+      return table && run
+        ? [{ name: stepNames.get(run) ?? `migrations.${version}.${way}.${name}`, table, run, ...versions }]
+        : [];
     }),
   );
   const target = schemaVersionOf(to);
@@ -48,3 +50,11 @@ export function versionsBetween(migrations: object | undefined, from: number, to
     .map(Number)
     .filter((version) => Math.min(from, to) < version && version <= Math.max(from, to));
 }
+
+/** Gives a step the name under which its author knows it, if that is not its place in `migrations`. */
+export function namedStep<Step extends object>(name: string, step: Step): Step {
+  stepNames.set(step, name);
+  return step;
+}
+
+const stepNames = new WeakMap<object, string>();

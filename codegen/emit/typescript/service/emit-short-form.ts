@@ -260,7 +260,7 @@ class ShortService {
       "",
       "/** Connects to the service at a URL, or to the members of a cluster. It speaks the release that it was generated from. */",
       "export function connect(url: hawser.ServiceUrl, options?: hawser.ServiceClientOptions<Codec>): Promise<Client> {",
-      `  const calls = { commands: ${names(commands)}, queries: ${names(queries)}${pages} };`,
+      `  const calls = { commands: ${names(commands)}, queries: ${names(queries)}, jobs: ${names(jobs)}${pages} };`,
       "  return hawser.connectService(url, { codec, ...calls }, options) as Promise<Client>;",
       "}",
       "",
