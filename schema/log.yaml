@@ -149,7 +149,7 @@ types:
     unknown: reject
     values:
       KeyReused: { tag: 1, doc: "The idempotency key belongs to a command with other bytes." }
-      KeysFull: { tag: 2, doc: "There was no room for another idempotency key." }
+      KeysFull: { tag: 2, doc: "There was no capacity for another idempotency key." }
       AttemptOver: { tag: 3, doc: "The attempt had already ended, or was another worker's." }
 
   Attempt: { type: u32, since: 2, example: 2, doc: "Numbers the attempts at one job, from 1." }
@@ -237,7 +237,7 @@ types:
     since: 3
     doc: >-
       Gives jobs to a session that had a connection and free capacity when the leader wrote the entry. A job begins only
-      if it waits, the session exists and has room, and the limits of the job's type allow it.
+      if it waits, the session exists and has capacity, and the limits of the job's type allow it.
     struct:
       sessionId: SessionId
       isGateway: { type: bool, doc: "Whether the attempts outlive the session." }
@@ -291,7 +291,7 @@ types:
           sessions, before the latter.
       Limits:
         tag: 7
-        doc: These limits are in force from here on. A leader writes its own if they differ, so that members agree.
+        doc: These limits apply from here on. A leader writes its own if they differ, so that members agree.
         fields: { values: LimitValues }
       SkipIds:
         tag: 8
@@ -406,7 +406,7 @@ types:
         since: 2
         doc: The state that belongs to no session. It follows the start.
         fields:
-          version: { type: MachineVersion, doc: "The version in force, which has written the application's state." }
+          version: { type: MachineVersion, doc: "The active version, which has written the application's state." }
           lastId: { type: u53, example: 12, doc: "The id of the last call of the state machine." }
           newestAt: { type: Timestamp, doc: "The time of the last entry." }
           checkedIndex: { type: LogIndex, doc: "The last entry that a check has covered." }

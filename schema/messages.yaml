@@ -326,7 +326,7 @@ types:
       KeysFull:
         tag: 7
         since: 3
-        doc: The cluster has no room for another idempotency key. The command was not applied.
+        doc: The cluster has no capacity for another idempotency key. The command was not applied.
       Unsupported:
         tag: 8
         since: 3

@@ -198,7 +198,7 @@ messages:
 
     Rewriting:
       tag: 2
-      doc: Says that the rows are being written anew in the schema's version that is in force. It comes after all rows.
+      doc: Says that the rows are being rewritten in the schema's active version. It comes after all rows.
       fields:
         after: { type: Row, doc: "The last row that was looked at." }
 
@@ -211,7 +211,7 @@ messages:
         schema: { type: Text, doc: "The schema with its imports, without docs." }
         json: { type: Text, doc: "The shapes of rows, jobs and results in JSON." }
         layouts: { type: "list<u32, Layout>", doc: "Of each version of the schema." }
-        schemaVersion: { type: Version?, doc: "The version that is in force, if the schema has it." }
+        schemaVersion: { type: Version?, doc: "The active version, if the schema has it." }
 
     SystemRows:
       tag: 4

@@ -46,9 +46,7 @@ export class Refusal extends CommandError {
     { error, reason: ofProbe, position }: Readonly<Record<string, unknown>>,
   ) {
     const reason = escaped(String(error ?? ofProbe));
-    // Commands use the right methods, so this server has an older form of the path that does less.
-    const cause = status === 405 ? ". That server runs an earlier hawser, which cannot do this" : "";
-    super(`${origin} answers: ${reason}${cause}`);
+    super(`${origin} answers: ${reason}${HINTS[status ?? 0] ?? ""}`);
     this.status = status;
     this.reason = reason;
     this.position = typeof position === "number" ? position : undefined;
@@ -285,3 +283,9 @@ const PROBE_MS = 10_000;
 const STRAGGLER_MS = 2_000;
 const ELECTION_MS = 10_000;
 const ANSWER_BYTES_MAX = 1024 * 1024;
+
+const HINTS: Readonly<Record<number, string>> = {
+  401: ". This command takes it from HAWSER_OPERATOR_TOKEN or --token-file",
+  // Commands use the right methods, so this server has an older form of the path that does less.
+  405: ". That server runs an earlier hawser, which cannot do this",
+};

@@ -68,7 +68,7 @@ function rejectedOutcome(
       return problem(
         "unauthorized",
         `The server knows this client and does not let it have a session: "${visibleText(detail ?? "no reason was given")}"`,
-        "Ask the server's operator: its option authorize decides. Give --key the file of an authorized client.",
+        "Give --key the file of an authorized client. The server's option authorize decides, and a service with rules also needs the client's claims, for example in CALLER_CLAIMS.",
       );
     case "Overloaded":
       return problem(

@@ -6,7 +6,7 @@ import { type GenerateTask, generateFiles, parseTarget, targetOptions } from "./
 export const watchCommand: Command = {
   name: "watch",
   summary: "generate files after each change of a schema",
-  usage: `Generates files from a schema, and again after each change of it or of a file that it imports. Ends with Ctrl-C.
+  usage: `Generates files from a schema, and again after each change of it or of a file that it imports. Runs until Ctrl-C.
 
 Usage:
   hawser watch SCHEMA --out DIR [--emit NAME,…] [--wire-import MODULE] [--import-extension .js|.ts]

@@ -57,7 +57,7 @@ async function versionOf(source: OpenSource, options: ExportOptions): Promise<Ve
   const summary = (await source.tables()).find(({ name }) => name === table);
   if (summary?.isClosed !== true) return version;
   if (mayBeMixed || keyParts === summary.key.length) return MIXED_VERSION;
-  const cure = "Export it after the migration, ask for one row by its whole key, or give --mid-migration";
+  const cure = "Export it after the migration, ask for one row by its complete key, or give --mid-migration";
   throw new CommandError(`${midMigration(table)}. ${cure}`);
 }
 

@@ -84,7 +84,9 @@ async function run(subject: Subject, args: readonly string[], output: CommandOut
   const [action, ...others] = (["retry", "cancel", "drop", "split"] as const).filter((name) => values[name]);
   const parameters = parametersOf({ failed: values.failed });
   if (action === undefined) {
-    if (operands.length > 0) throw usageError(command, `a ${noun} is named only for --retry, --cancel or --drop`);
+    const flags = subject === JOBS ? "--retry, --cancel, --drop or --split" : "--retry, --cancel or --drop";
+    if (operands.length > 0)
+      throw usageError(command, `to change a ${noun}, add ${flags}; to list the ${list}, name none`);
     await printList({ command, source, values, name: list, parameters }, output);
     return 0;
   }

@@ -33,7 +33,7 @@ Options:
   --rows-version N    the version of the service whose values the rows have, whatever their "$version" says
   --last-id ID        moves context.id above this number instead of the keys. 0 leaves it as it is
   --encoding NAME     the encoding of a file that is neither UTF-8 nor UTF-16, such as windows-1252
-  --delete            deletes the row with this whole key
+  --delete            deletes the row with this complete key
   --csv               prints or reads CSV, with a column "$version". A FILE that ends in .csv or .tsv needs no --csv
   --delimiter CHAR    a comma, a semicolon, | or tab. Default: a comma, or what the file uses
   --decimal CHAR      the decimal mark: a point or a comma. Default: a point, or what the file's numbers show

@@ -48,7 +48,7 @@ async function reading<Result>(
     return await read(records);
   } catch (cause) {
     if (!(cause instanceof Error && "syscall" in cause)) throw cause;
-    const hint = HOST_AND_PORT.test(path) ? `. An admin endpoint needs its whole URL, such as http://${path}` : "";
+    const hint = HOST_AND_PORT.test(path) ? `. An admin endpoint needs its full URL, such as http://${path}` : "";
     throw new CommandError(`cannot read ${path}: ${reasonOf(cause)}${hint}`, { cause });
   }
 }

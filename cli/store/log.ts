@@ -88,7 +88,8 @@ async function sourceOf(store: SelectedStore | undefined, operands: readonly str
     throw usageError("log", "log needs one data directory, one backup, or --etcd");
   }
   const stats = await stat(path).catch((cause: unknown) => {
-    throw new CommandError(`cannot read ${path}: ${reasonOf(cause)}`, { cause });
+    const hint = path.includes("://") ? ". hawser log takes a data directory or a backup file, not a URL" : "";
+    throw new CommandError(`cannot read ${path}: ${reasonOf(cause)}${hint}`, { cause });
   });
   return stats.isDirectory() ? { kind: "directory", directory: path } : { kind: "backup", path };
 }

@@ -131,6 +131,10 @@ function describeName(name: string, error: ErrorObject, source: SchemaSource): S
     const hint = 'to keep other messages, add one like Unlisted: { unknown: keep, doc: "…" }';
     return { rule: "S014", span, message: '"unknown" is a key of a message, not of its family', hint };
   }
+  if (/^[a-z]\w*\?$/.test(name)) {
+    const hint = `to make a field optional, put the ? after its type, as in ${name.slice(0, -1)}: string?`;
+    return { rule: "S014", span, message: `"${name}" cannot be a name here`, hint };
+  }
   const upper = String(error.schema).startsWith("^[A-Z]");
   const suggestion = error.params["pattern"]?.startsWith("^[1-9]") ? undefined : camelCased(name, upper);
   const description = typeof error.parentSchema?.["description"] === "string" ? error.parentSchema["description"] : "";

@@ -427,7 +427,7 @@ export interface RequestFailureKeyReused {
 }
 
 /**
- * The cluster has no room for another idempotency key. The command was not applied.
+ * The cluster has no capacity for another idempotency key. The command was not applied.
  * Wire: tag 7, since version 3.
  */
 export interface RequestFailureKeysFull {

@@ -70,7 +70,8 @@ export async function identify(
   if (user === undefined) return undefined;
   try {
     const found = await user(visitor);
-    if (found === undefined || found === null) return { cause: "refused", reason: "the token is not valid" };
+    if (found === undefined || found === null)
+      return { cause: "refused", reason: `the token is not valid${visitor.token === "" ? ": none was given" : ""}` };
     const checked = checkedUser(found);
     return hasEnded(checked) ? { cause: "ended", reason: "the token has ended" } : checked;
   } catch (error) {

@@ -73,9 +73,10 @@ export class Routes {
 
   /** Throws a `Problem` if there is no such route, or if it takes another method. */
   find(method: string, target: string): Route {
-    const path = this.#partsOf(target).path;
+    const { path, version } = this.#partsOf(target);
     const route = this.#fixed.get(path) ?? this.#aboutAttempt(path);
-    if (route === undefined) throw new Problem(404, "ERR_NO_ROUTE", `there is no such route; ${this.#hint(path)}`);
+    if (route === undefined)
+      throw new Problem(404, "ERR_NO_ROUTE", `there is no such route; ${this.#hint(path, version)}`);
     const methods = METHODS[route.type] ?? POST;
     if (!methods.includes(method)) {
       const allow = methods.join(", ");
@@ -112,11 +113,12 @@ export class Routes {
   }
 
   /** Names the path of a flow that was asked for in the wrong folder or spelling. */
-  #hint(path: string): string {
+  #hint(path: string, version: number | undefined): string {
     const name = path.split("/")[2]?.toLowerCase();
     const flow = this.#flows.find(({ ask, name: own }) => ask.toLowerCase() === name || own.toLowerCase() === name);
     const folder = Object.entries(FOLDERS).find(([, { kind }]) => kind === flow?.kind)?.[0];
-    return flow ? `try ${this.#basePath}/${folder}/${flow.ask}` : `${this.#basePath}/openapi.json lists them`;
+    const place = version === undefined ? folder : `${folder}/v${version}`;
+    return flow ? `try ${this.#basePath}/${place}/${flow.ask}` : `${this.#basePath}/openapi.json lists them`;
   }
 }
 

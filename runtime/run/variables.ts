@@ -36,7 +36,7 @@ export function cleaned(text: string): string {
 export function shellProblem(text: string): string | undefined {
   if (/(^|\s)#/.test(text)) return "a comment must have a line of its own";
   if (/^(["'])(?!.*\1)/.test(text)) return "its quote is not closed";
-  if (/^~([/\\]|$)/.test(text)) return "no shell has replaced the ~: write the whole path";
+  if (/^~([/\\]|$)/.test(text)) return "no shell has replaced the ~: write the full path";
   return /^\$[A-Z]|\$[{(]\w/.test(text) ? "no shell has replaced the variable in it: write the value out" : undefined;
 }
 

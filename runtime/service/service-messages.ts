@@ -54,7 +54,7 @@ export class ServiceMessages {
         throw tooNew(cause as WireError, version);
       throw ownError(
         new TypeError(cause.message, { cause }),
-        `the answer does not fit the schema at ${Reflect.get(cause, "path")}`,
+        `the answer does not fit the schema at ${Reflect.get(cause, "path")}${expectationIn(cause)}`,
       );
     }
   }
@@ -163,7 +163,7 @@ export class ServiceMessages {
     const type = answer?.type ?? "nothing";
     if (this.answers(ask, type)) return false;
     if (this.#flows.get(ask.type)?.refusals.includes(type)) return true;
-    throw ownError(new TypeError(`${ask.type} was answered with ${type}, which is not in its flow`));
+    throw ownError(new TypeError(`${ask.type} returned ${type}, which is not among its answers or refusals`));
   }
 
   /** Whether messages of this type answer `ask`, and are not refusals. */
@@ -229,3 +229,8 @@ export function attempt<Result>(run: () => Result): Result | undefined {
 const HEAD_BYTES_MAX = 64;
 /** A rollback over more versions than this is not expected within the lifetime of idempotency keys. */
 const NEWER_VERSIONS = 8;
+
+/** The end of a codec's message that names the expected type. The value before it may be a caller's, so it is not logged. */
+function expectationIn({ message }: Error): string {
+  return /, expected an? [a-z ]+$/.exec(message)?.[0] ?? "";
+}

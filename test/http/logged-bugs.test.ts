@@ -46,7 +46,7 @@ async function lineOf(path: string, bug: Bug = () => 1): Promise<Record<string, 
 const at = expect.stringMatching(/logged-bugs\.test\.ts(\?vitest=\d+)?:\d/);
 
 test.each<[Bug, string | undefined]>([
-  [(_, { work }) => work.add({ type: "Job" }, { delay: 5_000 } as never), "work has no option delay"],
+  [(_, { work }) => work.add({ type: "Job" }, { delay: 5_000 } as never), "a job has no option delay"],
   [(text, { tables }) => tables.rows.get(text), "id of rows must be"],
   [(text, { tables }) => [...tables.rows.range({ limit: text as never })], "the limit of a range must be"],
   [(text) => JSON.parse(text), undefined],
@@ -59,7 +59,10 @@ test.each<[Bug, string | undefined]>([
 
 test("an answer that does not fit names its field, and not its value", async () => {
   const line = await lineOf("commands/Do", (text) => text);
-  expect(line).toMatchObject({ request: "Do", error: { message: "the answer does not fit the schema at Did.id" } });
+  expect(line).toMatchObject({
+    request: "Do",
+    error: { message: "the answer does not fit the schema at Did.id, expected an integer" },
+  });
 });
 
 test("an answer above the limit names its query, its size and the limit", async () => {

@@ -55,8 +55,9 @@ describe("a problem points at the short file, in its words", () => {
     ],
     [
       "service: s\nqueries: { Get: { returns: int } }",
-      "2:28 H001 an answer has fields, and int is the type of one | write { value: int }",
+      "2:28 H001 an answer needs named fields, and int is only a type | write { value: int }",
     ],
+    ["service: s\ncommands: { A: { args: { n?: string } } }", /put the \? after its type, as in n: string\?$/],
     [
       "service: s\ncommands: { A: { refuses: { why: string } } }",
       "2:27 H001 a refusal needs a name | write Name: { … }",

@@ -99,7 +99,8 @@ describe("hawser rows", () => {
     expect(await hawser("rows", club.directory, "users")).toMatchObject({ exitCode: 0, stdout: "", stderr: later });
     expect((await hawser("rows", club.directory, "users", "1", "--delete")).stderr).toContain("only a running service");
     const bare = club.url.replace("http://", "");
-    expect((await hawser("rows", bare)).stderr).toContain(`needs its whole URL, such as http://${bare}`);
+    expect((await hawser("rows", bare)).stderr).toContain(`needs its full URL, such as http://${bare}`);
+    expect((await hawser("log", club.url)).stderr).toContain("takes a data directory or a backup file, not a URL");
     expect((await hawser("rows", join(club.directory, "absent"))).stderr).not.toContain("URL");
     const cut = fileWith(readFileSync(await backupOf(club)).subarray(0, -1));
     expect(await hawser("rows", cut, "users")).toMatchObject({ exitCode: 2, stdout: "" });

@@ -189,7 +189,7 @@ test.each<[string, Own, string]>([
   [
     "rows that would stay in a table from in between",
     { migrations: { 2: { up: { users: byMail } } } },
-    "version 3 of the schema lacks people, and no later pass gets its rows",
+    "version 3 of the schema lacks people, and no later migration step gets its rows",
   ],
   [
     "a versionChanged that would miss what the pass of a skipped version writes",

@@ -88,7 +88,7 @@ describe("a command that is undone leaves no rows, timers, work or server reques
     [
       "an answer of another flow",
       () => ({ type: "Foreign" }),
-      "Run was answered with Foreign, which is not in its flow",
+      "Run returned Foreign, which is not among its answers or refusals",
     ],
     ["an answer that cannot be encoded", () => ({ type: "Done", text: 7 }), "text"],
     ["an answer that is too long", () => ({ type: "Done", text: "x".repeat(limits.payloadBytesMax) }), "the limit is"],
@@ -307,7 +307,7 @@ describe("a mistake gets a message that names it", () => {
     [{ timers: { plain: nothing, mixed: nothing, old: nothing } }, "timers.old is not in the schema"],
     [{ queries: { Read: 1 } }, "queries.Read is 1, it must be a function"],
     [{ work: { Job: { done: nothing } } }, "work.Job must be an object with a method failed()"],
-    [{ work: { Job: { done: nothing, failed: nothing, attempts: 3 } } }, "work.Job: work has no option attempts"],
+    [{ work: { Job: { done: nothing, failed: nothing, attempts: 3 } } }, "work.Job: a job has no option attempts"],
     [{ work: { Job: { done: nothing, failed: nothing, attemptsMax: 0 } } }, "attemptsMax"],
     [{ sessionEnd: nothing }, 'there is no option "sessionEnd"'],
     [{ changed: { notes: nothing } }, "changed needs systemTables in the schema"],

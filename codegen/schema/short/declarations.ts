@@ -276,7 +276,11 @@ export class Declarations {
       const type = this.types.get(written);
       if (/^[A-Z]\w*$/.test(written) && (type?.kind ?? "struct") === "struct" && !own(this.#file.imported, written))
         return [this.#answer(type?.kind === "struct" ? type : { ...this.#declared(written, at), fields: [] }, at)];
-      this.#reportValue(at, `an answer has fields, and ${written} is the type of one`, `write { value: ${written} }`);
+      this.#reportValue(
+        at,
+        `an answer needs named fields, and ${written} is only a type`,
+        `write { value: ${written} }`,
+      );
       return [];
     }
     if (Object.keys(written).some((name) => /^[A-Z]/.test(name)))

@@ -40,7 +40,12 @@ export function withCurrentNames(history: SchemaDocument, today: Declarations, n
 function ownerGroups({ tables, timers, messages }: SchemaDocument, today: Declarations): readonly Group[] {
   const never = () => false;
   return [
-    { owner: "tables", today: today.tables, released: tables, loss: ", and the old rows are deleted" },
+    {
+      owner: "tables",
+      today: today.tables,
+      released: tables,
+      loss: ", and the old rows are deleted unless a migration copies them",
+    },
     { owner: "timers", today: today.timers, released: timers as Record<string, TimerDefinition> },
     ...callKinds.flatMap((kind) => [
       {
@@ -102,7 +107,13 @@ function fieldGroups({ types, messages }: SchemaDocument, today: Declarations): 
     const isAlike = ({ form }: Field, gone: string) =>
       kindOf(form.type, (name) => Reflect.get(today.types.get(name) ?? {}, "form")?.type) ===
       kindOf(released[gone]?.type ?? "", (name) => Reflect.get(own(types, name) ?? {}, "type"));
-    groups.push({ owner, today: fields, released, isAlike, loss: ", and the old values are dropped" });
+    groups.push({
+      owner,
+      today: fields,
+      released,
+      isAlike,
+      loss: ", and the old values are dropped unless a migration copies them",
+    });
   };
   for (const type of today.types.values()) {
     const old = own(types, type.name);

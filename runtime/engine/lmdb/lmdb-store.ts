@@ -423,7 +423,7 @@ export class LmdbStore {
 
   #absent(): EngineError {
     const advice =
-      "check that its disk is mounted, restore it from a backup, or start once without mustExist to create a new service";
+      "check that its disk is mounted, restore it from a backup, or start once without mustExist (the setting MUST_EXIST) to create a new service";
     return new EngineError("ERR_STORE_REPLACED", `data directory ${this.#directory} has no store; ${advice}`);
   }
 

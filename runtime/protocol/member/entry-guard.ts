@@ -122,7 +122,7 @@ export class EntryGuard {
       return new EngineError("ERR_RESTORE_UNFINISHED", `a restore into this store has not finished: ${advice}`);
     }
     const own = oldestVersion === version ? `version ${version}` : `the versions ${oldestVersion} to ${version}`;
-    const keep = `keep the former behaviour and set oldestVersion: ${objection.version}`;
+    const keep = `keep the former behaviour and set oldestVersion: ${objection.version} (in the short form, upgrade: "manual")`;
     // A release of hawser that has only format 1 stores no snapshot at a stop, and its programs may have a `version` of
     // their own.
     const remedy =

@@ -182,7 +182,10 @@ export class VersionChanges {
     const { oldestVersion, version: newest, formatMax } = abilities;
     const version = wanted ?? newest;
     if (!isVersion(version) || !canRun(abilities, version)) {
-      const own = formatMax === 1 ? "logFormatMax is 1" : `its state machine has ${oldestVersion} to ${newest}`;
+      const own =
+        formatMax === 1
+          ? "logFormatMax is 1"
+          : `its code supports ${oldestVersion === newest ? `only version ${newest}` : `the versions ${oldestVersion} to ${newest}`}`;
       throw new InvalidArgumentError(`this member cannot run version ${version}: ${own}`);
     }
     this.#member.assertLeader();

@@ -219,7 +219,9 @@ export class MachineCalls {
 
 function deadContext(): TypeError {
   return ownError(
-    new TypeError("a context works only during the call that received it; send and add work before you return"),
+    new TypeError(
+      "a context works only during the call that received it; send requests and add jobs before you return",
+    ),
   );
 }
 

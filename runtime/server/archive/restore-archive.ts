@@ -96,7 +96,7 @@ class Course {
       if (record.type === "Limits") this.#limits = record.values;
       if (record.type !== "Version" || record.version === this.#version) continue;
       const versions = `${Math.min(record.version, this.#version)} and ${Math.max(record.version, this.#version)}`;
-      const problem = `Entry ${index} changes the version after the snapshot, so only code with both versions ${versions} can start this state. Set oldestVersion, or restore the state before it with --at ${index - 1}.`;
+      const problem = `Entry ${index} changes the version after the snapshot, so only code with both versions ${versions} can start this state. Set oldestVersion (in the short form, upgrade: "manual"), or restore the state before it with --at ${index - 1}.`;
       // Fails before the store is filled, because a filled store is not restored again, and neither release could start
       // it.
       if (this.#version < (this.#oldestVersion ?? 0)) throw new EngineError("ERR_STATE_MACHINE_VERSION", problem);

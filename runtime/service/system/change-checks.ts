@@ -6,7 +6,9 @@ import type { SystemRules } from "./system-rules.ts";
 /** The problems that block a version change, whatever the rows contain. */
 export function changeProblems({ code, database, system }: Transactions, from: number, to: number): readonly string[] {
   if (system?.migrations.isPassing || database.keepsOrder)
-    return [`the migration to version ${from} has not ended: let code with oldestVersion: ${from} run until it has`];
+    return [
+      `the migration to version ${from} has not ended: let code that supports that version (oldestVersion, or upgrade: "manual") run until it has`,
+    ];
   // Old rows of a removed table must be gone first. Commands have changed their copies since, so a deleted row would
   // reappear.
   const versions = [

@@ -52,7 +52,7 @@ function parsed(expression: string): Parsed {
   } catch (cause) {
     throw ownError(
       new TypeError(`${shown(expression)} is no cron expression: ${(cause as Error).message}`, { cause }),
-      "the value of cron is no cron expression",
+      "the value of cron is not a cron expression",
     );
   }
   cache.set(expression, made);

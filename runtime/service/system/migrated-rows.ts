@@ -94,7 +94,7 @@ function storedVersion(
   if (ahead === undefined && inTarget === undefined) {
     if (!isWriter || existsIn(target, table.definition)) return undefined;
     throw new Error(
-      `version ${target} of the schema lacks ${name}, and no later pass gets its rows: add one, or ${STEP_BY_STEP}`,
+      `version ${target} of the schema lacks ${name}, and no later migration step gets its rows: add one, or ${STEP_BY_STEP}`,
     );
   }
   const lostIn = (version: number, versions: readonly number[]) => {
@@ -114,7 +114,7 @@ function storedVersion(
   if (refusing !== undefined) return refusing;
   const before = ahead ? ` before ${ahead.name} gets it` : "";
   const advice =
-    ahead?.version === migrationStep.version ? "set its new fields in that pass, or after it" : STEP_BY_STEP;
+    ahead?.version === migrationStep.version ? "set its new fields in that migration step, or after it" : STEP_BY_STEP;
   throw new Error(
     `${rowName(table, row)} would lose its ${lostIn(target, needed)}${before}, because no version holds all its fields: ${advice}`,
   );

@@ -34,7 +34,10 @@ export class OrderedQueues {
 
   add(line: string, capability: string, payload: Uint8Array): WorkId {
     if (typeof line !== "string" || line.length > LINE_LENGTH_MAX || !line.isWellFormed())
-      throw ownError(new TypeError(`the name of a line must be a text of at most ${LINE_LENGTH_MAX} characters`));
+      throw ownError(
+        new TypeError(`the name of a line must be a text of at most ${LINE_LENGTH_MAX} characters`),
+        `the ordering key of a job must be a string of at most ${LINE_LENGTH_MAX} characters`,
+      );
     const isBusy = this.#tables.heads.get(line) !== undefined;
     if (!isBusy) this.#checkCapacity(payload.length);
     const workId = systemCallsOf(this.#calls.context).reserveWorkId();

@@ -11,7 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	chance "math/rand/v2"
+	random "math/rand/v2"
 	"net"
 	"net/http"
 	"os"
@@ -73,7 +73,7 @@ type Members struct {
 func FromEnvironment() *Members {
 	urls := strings.Split(cmp.Or(os.Getenv("URLS"), "http://127.0.0.1:8080"), ",")
 	m := &Members{URLs: urls, Token: strings.TrimSpace(os.Getenv("TOKEN"))}
-	m.next.Store(chance.Uint32N(uint32(len(urls))))
+	m.next.Store(random.Uint32N(uint32(len(urls))))
 	return m
 }
 
@@ -142,7 +142,7 @@ func (t *tries) settle(problem *Error) {
 
 // waitAfter pauses before the next attempt. It returns false if there is no time for one.
 func (t *tries) waitAfter(ctx context.Context, problems ...*Error) bool {
-	pause := chance.N(t.pause)
+	pause := random.N(t.pause)
 	t.pause = min(2*t.pause, 2*time.Second)
 	for _, problem := range problems {
 		t.isUnknown = t.isUnknown || problem.Outcome == "unknown"

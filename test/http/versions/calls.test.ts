@@ -88,6 +88,7 @@ const asOld = { id: "x", label: "12", shelf: "none", state: "Open" };
 test("an old caller has the old names and the substitutes, and its handler keeps the field that it lacks", async () => {
   const { url, call } = await start();
   await call("commands/v2/Put", { item: held });
+  expect((await call("commands/v1/put", {})).body?.["detail"]).toContain("try /commands/v1/Put");
   const found = await call("queries/v1/Find", { label: "12" });
   expect(found.body).toEqual({ type: "Found", items: [asOld] });
   expect(found.headers.get("newer-version")).toBe("2");

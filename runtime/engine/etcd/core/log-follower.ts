@@ -501,7 +501,7 @@ type State =
 function noStore(key: string): EngineError {
   const problem = `etcd has no store (the key ${key} is missing), and mustExist is set`;
   const advice =
-    "Restore etcd, or correct the endpoints or the prefix. To create an empty service, start without mustExist";
+    "Restore etcd, or correct the endpoints or the prefix. To create an empty service, start without mustExist (the setting MUST_EXIST)";
   return new EngineError("ERR_STORE_REPLACED", `${problem}. ${advice}`);
 }
 

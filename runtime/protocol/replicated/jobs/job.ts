@@ -38,11 +38,11 @@ export interface JobPlan {
 /** Checks the options of a job, and fills in the defaults. */
 export function planOf(options: WorkOptions): JobPlan {
   if (typeof options !== "object" || options === null)
-    throw ownError(new TypeError("the options of work must be an object"));
+    throw ownError(new TypeError("the options of a job must be an object"));
   for (const name in options) {
     if (!Object.hasOwn(RANGES, name))
       throw ownError(
-        new TypeError(`work has no option ${name}, only ${Object.keys(RANGES).join(", ")}. ${MORE_OPTIONS}`),
+        new TypeError(`a job has no option ${name}, only ${Object.keys(RANGES).join(", ")}. ${MORE_OPTIONS}`),
       );
   }
   const retryAfterMs = numberOf(options, "retryAfterMs") ?? 1_000;
@@ -92,7 +92,7 @@ function numberOf(options: WorkOptions, name: keyof WorkOptions): number | undef
   const wanted = `${isTime ? "a number" : "a whole number"} from ${least} to ${most}`;
   throw ownError(
     new RangeError(`${name} of work must be ${wanted}, not ${typeof given === "number" ? given : typeof given}`),
-    `${name} of work must be ${wanted}`,
+    `${name} of a job must be ${wanted}`,
   );
 }
 
@@ -107,4 +107,4 @@ const RANGES: Readonly<Record<keyof WorkOptions, readonly [number, number]>> = {
 };
 
 const MORE_OPTIONS =
-  "In a service, work.add also takes key, and the handler of a job priority, concurrency, attemptsPerSecond, combine, combineMax and splitOnFailure";
+  "In a service you can also give key when you add a job, and priority, concurrency, attemptsPerSecond, combine, combineMax and splitOnFailure beside its handler";
