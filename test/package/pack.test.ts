@@ -152,7 +152,7 @@ describe("the chunks of the build", () => {
   test("are never logged as the place of a program's bug", () => {
     const program = `import { connect } from "hawser/client";
       import { startService } from "hawser/run";
-      const stateMachine = { apply: async (command) => command, snapshot: () => [], restore: async () => {} };
+      const stateMachine = { apply: async (command) => command, query: (query) => query, snapshot: () => [], restore: async () => {} };
       const logger = { debug() {}, info() {}, warn() {}, error: (fields) => console.log(JSON.stringify(fields.error)) };
       const started = await startService({ stateMachine, logger, settings: { data: "async-data", address: "tcp://127.0.0.1:0", adminAddress: "http://127.0.0.1:0" } });
       const client = await connect({ members: { a: started.server.address } });
