@@ -114,7 +114,7 @@ Clients are served: a session was opened and closed, in … ms.
     expect(stdout).toContain(
       '\n✗ unauthorized\n  The server knows this client and does not let it have a session: "not',
     );
-    expect(stdout).toContain("\n  What to do: Ask the server's operator");
+    expect(stdout).toContain("\n  What to do: Give --key the file of an authorized client.");
     expect(stdout).toMatch(/\n\nClients are not served here\.\n$/);
   });
 
