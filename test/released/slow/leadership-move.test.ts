@@ -24,6 +24,7 @@ describeWithReleasedSources(commit8c7fee1, "a member of 8c7fee1", (sources) => {
           address: members[memberId],
           engine: etcdEngine({ endpoints, memberId }),
           stateMachine: stock(1),
+          logFormatMax: 2,
           limits: { leadershipMoveTimeoutMs: 60_000 },
           onReport() {},
         });

@@ -24,6 +24,8 @@ describeWithReleasedSources(commit8c7fee1, "a member of 8c7fee1 and one of today
         const folder = name === "old" ? sources() : join(import.meta.dirname, "..");
         const process = new ServiceProcess([...sourceFlags, join(folder, "programs/stock/stock-member.child.ts")], {
           VERSION: String(version),
+          // A new store would start in format 3, which the old member cannot read.
+          ...(version === 1 && { LOG_FORMAT_MAX: "2" }),
           ETCD: endpoints.join(),
           MEMBERS: `old=${members.old},new=${members.new}`,
           MEMBER: name,

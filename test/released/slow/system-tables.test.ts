@@ -32,6 +32,8 @@ describeWithReleasedSources(commit8c7fee1, "a service of 8c7fee1", (sources) => 
         const process = new ServiceProcess([...sourceFlags, programs[code]], {
           ...store,
           VERSION: String(code === "old" ? before : since),
+          // Otherwise `hawser upgrade` would also switch to format 3, which the old code cannot read.
+          LOG_FORMAT_MAX: "2",
           HTTP_ADDRESS: "http://127.0.0.1:0",
           HTTP_WORKERS: "worker",
           ADMIN_ADDRESS: "http://127.0.0.1:0",

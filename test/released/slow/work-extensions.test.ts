@@ -21,6 +21,7 @@ describeWithReleasedSources(commit8c7fee1, "an extension of a time limit meets 8
       const folder = code === "old" ? sources() : join(import.meta.dirname, "..");
       const settings = {
         VERSION: "1",
+        LOG_FORMAT_MAX: "2",
         DATA,
         ADDRESS: "tcp://127.0.0.1:0",
         HTTP_ADDRESS: "http://127.0.0.1:0",

@@ -21,6 +21,7 @@ describeWithReleasedSources(commit8c7fee1, "the key of a job outlives a run of 8
     );
     const process = new ServiceProcess(["--max-old-space-size=256", ...sourceFlags, program], {
       VERSION: "1",
+      LOG_FORMAT_MAX: "2",
       HTTP_ADDRESS: "http://127.0.0.1:0",
       HTTP_WORKERS: "worker",
       ADMIN_ADDRESS: "http://127.0.0.1:0",
@@ -45,7 +46,7 @@ describeWithReleasedSources(commit8c7fee1, "the key of a job outlives a run of 8
     const directory = mkdtempSync(join(tmpdir(), "hawser-key-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     for (let count = 0; count < starts; count++) {
-      const options = { memberId: "node-1", address: "tcp://127.0.0.1:0", onReport() {} };
+      const options = { memberId: "node-1", address: "tcp://127.0.0.1:0", logFormatMax: 2, onReport() {} } as const;
       await using server = await startServer({ ...options, engine: lmdbEngine({ directory }), stateMachine: stock(1) });
       await (await clientOf({ "node-1": server.address })).close();
     }
