@@ -122,12 +122,15 @@ const notInKsy: readonly { readonly subjects: RegExp; readonly ids: RegExp }[] =
   { subjects: /^zmtpcurve_/, ids: /^command\.(?:Initiate|Ready|Message)\.box\/length/ },
   { subjects: /^words_/, ids: /\.(?:text|end)\/length|\.numbers\/count/ },
   { subjects: /^(?:zraft_v1_server|shop_v1|signed_v1)/, ids: /\.(?:leaderId|note|name)\/utf8/ },
-  { subjects: /^zraft_v[23]_server/, ids: /(?:serverTime|firstIndex|(?<!WatchAnswer\.|WorkRequest\.)logIndex)\/safe/ },
+  { subjects: /^zraft_v[2-4]_server/, ids: /(?:serverTime|firstIndex|(?<!WatchAnswer\.|WorkRequest\.)logIndex)\/safe/ },
   {
     subjects: /^hawserlog_v\d_snapshot/,
-    ids: /\.(?:lowestPendingRequestId|owedGap|restoreIndex|firstIndex|until|failedCount)\/safe/,
+    ids: /\.(?:lowestPendingRequestId|owedGap|restoreIndex|firstIndex|until|failedCount|uncertainUpTo)\/safe/,
   },
-  { subjects: /^hawserlog_v2_(?:log|store)/, ids: /LogEntry\.epoch\/(?:range|safe)|\.(?:diverged|refused)Index\/safe/ },
+  {
+    subjects: /^hawserlog_v[23]_(?:log|store)/,
+    ids: /LogEntry\.epoch\/(?:range|safe)|\.(?:divergedIndex|refusedIndex|concurrency)\/safe/,
+  },
   { subjects: /^signed_/, ids: /^one\.Flags\.number\/(?:range|not|safe)/ },
   { subjects: /^numbers_/, ids: /^both\.Perhaps\.(?!port)\w+\/(?:range|not|safe)|\.opaques?(?:\[0\])?\/range/ },
   { subjects: /^bits/, ids: /^both\.Every\.[iu](?:16|53)\/|\/utf8|\.huge\/enum/ },
