@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { createServer, type ServerResponse } from "node:http";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -198,12 +198,13 @@ async function startProxied({ timeoutMs = 600_000, bodyBytesMax = Infinity, faul
   const member = await startMember(timeoutMs);
   const requests: { route: string; query: URLSearchParams; body: string }[] = [];
   const held = new Map<string, ServerResponse>();
+  const isTooLong = ({ headers }: IncomingMessage) => Number(headers["content-length"]) > bodyBytesMax;
   const proxy = createServer(async (request, response) => {
     const { pathname, searchParams: query } = new URL(request.url ?? "", member.url);
     const route = pathname.split("/").at(-1) ?? "";
     if (pathname.startsWith("/gate/")) return route.startsWith("held") ? held.set(route, response) : response.end();
     // As nginx does, it refuses a long body without reading it.
-    if (Number(request.headers["content-length"]) > bodyBytesMax)
+    if (isTooLong(request))
       return response.writeHead(413, { "content-type": "text/html", connection: "close" }).end("too large");
     const body = await buffer(request);
     requests.push({ route, query, body: body.toString() });
@@ -220,6 +221,10 @@ async function startProxied({ timeoutMs = 600_000, bodyBytesMax = Infinity, faul
       }
     }
     return fault ? fault(route, response, pass) : pass();
+  });
+  proxy.on("checkContinue", (request, response) => {
+    if (!isTooLong(request)) response.writeContinue();
+    proxy.emit("request", request, response);
   });
   await once(proxy.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void proxy.close().closeAllConnections());

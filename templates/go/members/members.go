@@ -35,6 +35,7 @@ const (
 // The default client keeps only two connections, so many goroutines would open one for each call.
 var client = &http.Client{Transport: &http.Transport{
 	Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: 1024, IdleConnTimeout: time.Minute,
+	ExpectContinueTimeout: time.Second,
 }}
 
 // wallClock also advances while this machine is suspended, unlike the clock of timeouts.
@@ -226,6 +227,10 @@ func (m *Members) once(ctx context.Context, url string, header http.Header, cont
 	request.Header, request.ContentLength = header.Clone(), content.Size()
 	// Without this, net/http repeats a request with a key by itself, and hides that its outcome is unknown.
 	request.GetBody = nil
+	// A proxy may refuse a long body and hang up. If the body were under way, net/http could miss that answer.
+	if request.ContentLength > batchBytesMax {
+		request.Header.Set("Expect", "100-continue")
+	}
 	if m.Token != "" {
 		request.Header.Set("Authorization", "Bearer "+m.Token)
 	}
