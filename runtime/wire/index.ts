@@ -10,7 +10,7 @@ export * from "./encodings.ts";
 export * from "./ends.ts";
 export * from "./integers.ts";
 export type { Removals } from "./json/converted-values.ts";
-export { type JsonCheck, type JsonCodec, type JsonOptions, jsonCodec } from "./json/json-codec.ts";
+export { type JsonCheck, type JsonCodec, type JsonOptions, jsonCodec, type ToJsonOptions } from "./json/json-codec.ts";
 export { type JsonLimits, parseJson, RoundedNumber } from "./json/parse-json.ts";
 export type * from "./json/shapes.ts";
 export * from "./odd-integers.ts";

@@ -29,6 +29,7 @@ export interface ClientSessionOptions {
   readonly members: readonly Member[];
   /** The application's capabilities. */
   readonly capabilities: Capabilities;
+  /** @internal Lets the session fall back to a version of the schema that the server has. */
   readonly codec?: VersionedParts | undefined;
   /** The newest version of the protocol that this client speaks. */
   readonly protocolVersionMax: ProtocolVersion;

@@ -315,7 +315,7 @@ export class ReplicatedState {
     return guardOf(this.#stateMachine);
   }
 
-  /** `undefined` unless `service()` has made the state machine, and the state machine has the active version. */
+  /** @internal `undefined` unless `service()` has made the state machine, and the state machine has the active version. */
   get callVersions(): CallVersions | undefined {
     const machine = this.#stateMachine;
     const { version } = this.service;
