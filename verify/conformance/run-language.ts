@@ -122,7 +122,10 @@ const notInKsy: readonly { readonly subjects: RegExp; readonly ids: RegExp }[] =
   { subjects: /^zmtpcurve_/, ids: /^command\.(?:Initiate|Ready|Message)\.box\/length/ },
   { subjects: /^words_/, ids: /\.(?:text|end)\/length|\.numbers\/count/ },
   { subjects: /^(?:zraft_v1_server|shop_v1|signed_v1)/, ids: /\.(?:leaderId|note|name)\/utf8/ },
-  { subjects: /^zraft_v[2-4]_server/, ids: /(?:serverTime|firstIndex|(?<!WatchAnswer\.|WorkRequest\.)logIndex)\/safe/ },
+  {
+    subjects: /^zraft_v[2-4]_server/,
+    ids: /(?:serverTime|firstIndex|(?<!WatchAnswer\.|WatchesCurrent\.|WorkRequest\.)logIndex)\/safe/,
+  },
   {
     subjects: /^hawserlog_v\d_snapshot/,
     ids: /\.(?:lowestPendingRequestId|owedGap|restoreIndex|firstIndex|until|failedCount|uncertainUpTo)\/safe/,
