@@ -28,6 +28,16 @@ test("timers fire once, never early, by time and then by name", () => {
   ]);
 });
 
+test("a snapshot that is restored into a running state replaces its timers", () => {
+  const { stage, submit } = opened();
+  submit(["set", "kept", 20]);
+  const [index, records] = [stage.replicated.appliedIndex, [...stage.replicated.snapshot()]];
+  submit(["set", "dropped", 10]);
+  stage.replicated.restore(index, records);
+  stage.wake(100);
+  expect(stage.news()).toEqual(["fired kept"]);
+});
+
 test("a command does not see a timer that is overdue", () => {
   const { stage, submit } = opened();
   submit(["set", "a", 10]);
