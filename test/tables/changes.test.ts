@@ -295,3 +295,13 @@ describe("a test", () => {
     expect(await counts(machine)).toMatchObject({ subs: 2, plans: 0 });
   });
 });
+
+test("the growth of a row that versionChanged rewrites is counted once", async () => {
+  const start = newStore();
+  const old = await start(release(first));
+  for (const id of [1, 2, 3]) await old.submit({ type: "Bill", invoice: { id, state: "Open" } });
+  await old.stop();
+  withLimits({ tablesBytesMax: 3 * 75 - 1 });
+  const cancel: Migration = (_, { tables }) => tables.invoices.put({ ...tables.invoices.get(3), state: "Void" });
+  await expect(start(release(second, {}, cancel))).rejects.toMatchObject(refused("the tables would grow to 225 bytes"));
+});

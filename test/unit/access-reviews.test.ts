@@ -157,3 +157,11 @@ test("a caller that arrives after the stop starts no checks, which would keep th
   await stays.review();
   expect(again).not.toHaveBeenCalled();
 });
+
+test("a review resolves only when the tokens have been checked", async () => {
+  const { stays, keep, endings } = begin();
+  keep("ann", () => new Promise((resolve) => setTimeout(resolve, 100, { cause: "refused" })));
+  const reviewed = stays.review().then(endings);
+  await vi.advanceTimersByTimeAsync(100);
+  expect(await reviewed).toEqual({ ann: "unproven" });
+});
