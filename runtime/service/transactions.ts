@@ -35,7 +35,7 @@ export class Transactions implements Transactor {
   get context(): ApplyContext {
     if (this.#context !== undefined) return this.#context;
     throw ownError(
-      new TypeError("timers, jobs and send can only be used during the call of a handler; use them before you return"),
+      new TypeError("timers, jobs and send work only during the call of a handler; use them before you return"),
     );
   }
 
