@@ -372,7 +372,8 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   N001: { topic: "name clash", summary: "All generated TypeScript types have different names." },
   N002: {
     topic: "reserved name",
-    summary: "Generated code can use each name. A field can have the name of a reserved word, such as `class`.",
+    summary:
+      "Generated code can use each name. A field can have the name of a reserved word, such as `class`. `check` warns of a case `Unknown` in a union with `unknown: keep`.",
   },
   N003: { topic: "name case", summary: "Names in one place differ in more than case." },
 
