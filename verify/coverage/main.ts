@@ -1,10 +1,10 @@
 /** `npm run verify -- coverage` lists the lines of the product that no test and no simulator runs. See verify/README.md. */
-import { gatePlan } from "../runs/gate-plan.ts";
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { gatePlan } from "../runs/gate-plan.ts";
 import { type Plan, runPlan } from "../runs/steps.ts";
 import { readOptions } from "../shared/options.ts";
 import { changedLines } from "./changed-lines.ts";
