@@ -302,7 +302,7 @@ function unsafeInteger(highHalf: number, lowHalf: number, offset: number, path: 
 }
 
 function badSafeInteger(path: string, offset: number, value: unknown): Error {
-  if (!Number.isInteger(value)) return invalidValue(path, offset, value, "an integer");
+  if (!Number.isInteger(value)) return noInteger(path, offset, value);
   return outOfRange(path, offset, value, safeLimit(value as number));
 }
 
@@ -312,8 +312,12 @@ function safeLimit(sign: number): string {
 }
 
 function badInteger(path: string, offset: number, value: unknown, min: number, max: number): Error {
-  if (typeof value !== "number" || !Number.isInteger(value)) return invalidValue(path, offset, value, "an integer");
+  if (typeof value !== "number" || !Number.isInteger(value)) return noInteger(path, offset, value);
   return outOfRange(path, offset, value, value < min ? `the smallest is ${min}` : `the largest is ${max}`);
+}
+
+function noInteger(path: string, offset: number, value: unknown): Error {
+  return invalidValue(path, offset, value, typeof value === "bigint" ? "a number and not a bigint" : "an integer");
 }
 
 function bigintOutOfRange(path: string, offset: number, value: bigint, min: bigint, max: bigint): Error {

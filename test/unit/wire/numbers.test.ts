@@ -107,6 +107,10 @@ describe("values that do not fit", () => {
     expect(() => wire.writeI64(wire.targetOf(target), 0, 1 as unknown as bigint, "X.n")).toThrow(
       "X.n is 1, expected a bigint",
     );
+    for (const write of [wire.writeU8, wire.writeI32, wire.writeU53])
+      expect(() => write(wire.targetOf(target), 0, 1n as unknown as number, "X.n")).toThrow(
+        "X.n is 1, expected a number and not a bigint",
+      );
   });
 });
 

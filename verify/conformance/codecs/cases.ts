@@ -292,9 +292,10 @@ function overfilled(message: ValueRecord): readonly Value[] {
 
 /**
  * Whether a spoiled number has selected another type for a later field, whose value then lacks fields or is no scalar.
- * Typed languages cannot express such values.
+ * Typed languages cannot express such values, and no other language tells a number from a bigint.
  */
 function hasOtherType({ problem }: WireError): boolean {
+  if (problem.endsWith(" a bigint")) return true;
   return /^is (?:missing|an object|an array)\b.*, expected /.test(problem) && !problem.endsWith(" says");
 }
 
