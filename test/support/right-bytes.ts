@@ -492,4 +492,28 @@ export const rightBytes: Readonly<Record<string, RightBytes>> = {
       messages: { M: { tag: 1, fields: { spare: { type: u4, value: 0 }, n: u12 } } } }`,
     frames: [["5001 0123", { type: "M", n: 0x123 }]],
   },
+  "constants and a count of whole bytes start inside a byte": {
+    schema: `{ frame: { tag: u8, bitOrder: little }, messages: { M: { tag: 1, fields: {
+      a: u4, c: { type: u16, value: 258 }, d: { type: i8, value: -2 }, n: u16, e: { type: i4, value: -3 }, x: "list<n, u8>" } } } }`,
+    frames: [["01 2110e01f00d0 07", { type: "M", a: 1, x: [7] }]],
+  },
+  "a tag and a constant of 64 bits start inside a byte": {
+    schema: `{ frame: { header: { a: u4, t: tag<i16> } }, messages: { M: { tag: -2, fields: { c: { type: i64, value: -3 }, b: u4, d: { type: u32, value: 0xfffffffe } } } } }`,
+    frames: [["1fffefffffffffffffffd2 fffffffe", { type: "M", a: 1, b: 2 }]],
+  },
+  "conditions name signed numbers that start inside a byte of a struct": {
+    schema: `{ types: { B: { struct: { p: u2, q: i2 } }, S: { struct: { a: u4, c: i16le, b: u4, inner: B, d: i4 } } },
+      messages: { M: { tag: 1, fields: { s: S, x: { type: u8, when: s.c=-2 }, y: { type: u8, when: s.d=-1 }, z: { type: u8, when: s.inner.q=1 } } } } }`,
+    frames: [
+      [
+        "01 1fffe2 5f 07 08 09",
+        { type: "M", s: { a: 1, c: -2, b: 2, inner: { p: 1, q: 1 }, d: -1 }, x: 7, y: 8, z: 9 },
+      ],
+    ],
+  },
+  "a little-endian tag and a condition follow a flag": {
+    schema: `{ versions: [bit], frame: { header: { a: bit, t: tag<u16le> } },
+      messages: { M: { tag: 258, fields: { c: u16le, x: { type: u8, when: c=1 } } } } }`,
+    frames: [["810080800380", { type: "M", a: true, c: 1, x: 7 }]],
+  },
 };

@@ -1,5 +1,6 @@
-import { fixedBits, writtenOrder } from "../../model/measure.ts";
-import type { BytesStep, Extent, FloatStep, NumberStep } from "../../model/model.ts";
+import { fixedBits } from "../../model/measure.ts";
+import type { Extent } from "../../model/model.ts";
+import { BitPosition, isPartial, type ShiftedForm } from "./bit-position.ts";
 import { docPart, type KsyAttribute, withCondition } from "./ksy.ts";
 import type { KsyFile } from "./ksy-file.ts";
 import { fieldId } from "./names.ts";
@@ -15,92 +16,54 @@ import { validNumber, validPrefix } from "./valid.ts";
  */
 export class BitAttributes {
   readonly #file: KsyFile;
-  /** Number of bits so far that do not belong to whole bytes. */
-  #bitCount = 0;
-  /** Whether a flag of a bit-packed version has occurred. From there on all values are read bit by bit. */
-  #isPacked = false;
-  /** Which bit of a byte comes first. */
-  #order: "big" | "little" = "big";
-  /**
-   * Whether a type has set that order explicitly. Otherwise, as in released readers, a number of another byte order is
-   * returned as its bytes.
-   */
-  #isOwnOrder = false;
+  readonly position: BitPosition;
 
   constructor(file: KsyFile) {
     this.#file = file;
+    this.position = new BitPosition(file.version);
   }
 
-  /** Whether the next value begins within a byte. */
-  get isWithinByte(): boolean {
-    return this.#bitCount % 8 !== 0;
-  }
-
-  /** Whether a value has to be read bit by bit. */
-  isShifted(value: PlacedValue): boolean {
-    const { step, presence } = value;
-    const isFlag = presence?.kind === "prefix" ? presence.number.bits === 1 : isPartial(step);
-    return isFlag || this.#bitCount % 8 !== 0 || (this.#isPacked && this.canRead(value));
-  }
-
-  /** Whether Kaitai can read a value at an unaligned position. */
-  canRead({ step }: PlacedValue): boolean {
-    return (
-      isSimple(step) && (fixedBits(step) !== undefined || (step.kind === "bytes" && step.extent.kind === "prefix"))
-    );
-  }
-
-  attributes(value: PlacedValue): KsyAttribute[] {
-    const { presence, step } = value;
-    if (step.kind === "number" && isPartial(step)) {
-      if (this.#bitCount % 8 === 0) this.#isOwnOrder = false;
-      this.#isOwnOrder ||= writtenOrder(step) !== "";
-      this.#bitCount += step.bits;
-      this.#order = step.order;
-    }
-    this.#isPacked ||= this.#file.version.packing === "bit";
-    if (presence?.kind !== "prefix") return this.#value(value);
-    this.#bitCount++;
+  /** The attributes of the value that the position has just passed. */
+  attributes(value: PlacedValue, form: ShiftedForm): KsyAttribute[] {
+    const attributes = this.#value(value, form);
+    if (value.presence?.kind !== "prefix") return attributes;
     const has = fieldId(value.name, "has");
     const doc = `Whether ${fieldId(value.name)} is there.`;
-    return [{ id: has, doc, type: "b1" }, ...this.#value(value).map((one) => withCondition(one, has))];
+    return [{ id: has, doc, type: "b1" }, ...attributes.map((one) => withCondition(one, has))];
   }
 
   /** The zero bits that fill the last byte. */
   padding(): KsyAttribute[] {
-    const bitCount = -this.#bitCount & 7;
-    if (bitCount === 0) return [];
+    const { bitsLeft } = this.position;
+    if (bitsLeft === 0) return [];
     const doc = "Up to the end of the byte.";
-    return [{ id: "zero_bits", doc, type: `b${bitCount}`, valid: bitCount === 1 ? false : 0 }];
+    return [{ id: "zero_bits", doc, type: `b${bitsLeft}`, valid: bitsLeft === 1 ? false : 0 }];
   }
 
-  #value(value: PlacedValue): KsyAttribute[] {
+  #value(value: PlacedValue, form: ShiftedForm): KsyAttribute[] {
     const { name, step, checks, doc, composite, presence } = value;
     const isOptional = presence !== undefined;
     const named = { id: fieldId(name), ...docPart(doc) };
     if (step.kind === "bytes" && step.extent.kind === "prefix") return this.#sized(value, step.extent);
     const bits = fixedBits(step);
-    if (bits === undefined || !isSimple(step)) throw new Error(`a ${step.kind} does not begin within a byte`);
-    if (step.kind === "number" && isPartial(step))
-      return [{ ...named, ...numberAttribute(this.#file, step, { checks, isOptional, enumName: composite?.name }) }];
-    const isWhole = step.kind !== "bytes" && (bits === 8 || step.order === this.#order || this.#isOwnOrder);
-    if (step.kind === "number" && step.value === "name" && isWhole)
-      return [{ ...named, type: this.#type(bits), ...enumPart(this.#file, step, composite?.name ?? "") }];
-    if (isWhole && bits < 64) {
-      const type = this.#type(bits);
-      const valid = step.kind === "number" && !step.isSigned ? validNumber({ type, isOptional }, checks) : undefined;
-      return [{ ...named, type, ...(valid === undefined ? {} : { valid }) }];
-    }
-    if (isWhole) {
+    if (bits === undefined) throw new Error(`a ${step.kind} does not begin within a byte`);
+    if (form.kind === "bytes") return [{ ...named, type: this.#type(8), repeat: "expr", "repeat-expr": bits / 8 }];
+    if (form.kind === "halves") {
       const halves = (["high", "low"] as const).map((half) => ({ id: fieldId(name, half), type: this.#type(32) }));
-      const [first, ...others] = this.#order === "little" ? halves.toReversed() : halves;
+      const [first, ...others] = this.position.order === "little" ? halves.toReversed() : halves;
       return first === undefined ? [] : [{ id: first.id, ...docPart(doc), type: first.type }, ...others];
     }
-    return [{ ...named, type: this.#type(8), repeat: "expr", "repeat-expr": bits / 8 }];
+    const type = this.#type(bits);
+    if (step.kind !== "number") return [{ ...named, type }];
+    if (isPartial(step))
+      return [{ ...named, ...numberAttribute(this.#file, step, { checks, isOptional, enumName: composite?.name }) }];
+    if (step.value === "name") return [{ ...named, type, ...enumPart(this.#file, step, composite?.name ?? "") }];
+    const valid = step.isSigned ? undefined : validNumber({ type, isOptional }, checks);
+    return [{ ...named, type, ...(valid === undefined ? {} : { valid }) }];
   }
 
   #type(bits: number): string {
-    return `b${bits}${this.#order === "little" ? "le" : ""}`;
+    return `b${bits}${this.position.order === "little" ? "le" : ""}`;
   }
 
   #sized({ name, checks, doc }: PlacedValue, { number }: Extract<Extent, { kind: "prefix" }>): KsyAttribute[] {
@@ -109,7 +72,7 @@ export class BitAttributes {
     // A signed length is never negative, and C++ limits the length of arrays.
     const max = number.isSigned ? 2n ** BigInt(size * 8 - 1) - 1n : size === 4 ? countMax : undefined;
     const bytes = { id: fieldId(name), ...docPart(doc), type: this.#type(8), repeat: "expr" } as const;
-    if (size === 1 || number.order === this.#order) {
+    if (size === 1 || number.order === this.position.order) {
       const valid = validPrefix(checks, "length", { min: undefined, max });
       // C# compares its counter with an optional length only if the length has a narrow type.
       const count = `${id}.as<u${size}>`;
@@ -131,15 +94,6 @@ export class BitAttributes {
     }));
     return [...parts, { ...bytes, "repeat-expr": count }];
   }
-}
-
-function isSimple(step: PlacedValue["step"]): step is NumberStep | FloatStep | BytesStep {
-  return step.kind === "number" || step.kind === "float" || step.kind === "bytes";
-}
-
-/** Whether a number takes no whole bytes. */
-function isPartial(step: PlacedValue["step"]): boolean {
-  return step.kind === "number" && step.coding === "fixed" && step.bits % 8 !== 0;
 }
 
 /** The greatest first byte of a number whose sign bit is 0. */

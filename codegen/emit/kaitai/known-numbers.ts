@@ -1,7 +1,10 @@
 import type { Values } from "../../model/conditions.ts";
 import { type BaseStep, baseOf, fieldsOf } from "../../model/measure.ts";
 import type { Decider, NumberStep, Part, Plain, Scale, VersionModel } from "../../model/model.ts";
+import { BitPosition, type ShiftedForm } from "./bit-position.ts";
 import { fieldId, UniqueNames } from "./names.ts";
+import { placedPart } from "./placed-value.ts";
+import { movingStretches } from "./stretches.ts";
 
 /** An attribute that later ones use. */
 interface Known {
@@ -9,9 +12,12 @@ interface Known {
   readonly step: BaseStep;
   /** Whether the attribute is a value of an enum. */
   readonly isNamed: boolean;
-  /** Whether the number is wrapped in a type as its `value`, and is read as unsigned bits. */
-  readonly isWrapped?: boolean;
+  /** Absent if the number is not read bit by bit. */
+  readonly form?: BitsForm | undefined;
 }
+
+/** A `wrapped` number is the `value` of a type, and is read as unsigned bits. */
+type BitsForm = ShiftedForm | { readonly kind: "wrapped" };
 
 /** The attributes of a type and of the types around it, for expressions. */
 export class KnownNumbers {
@@ -83,7 +89,7 @@ export class KnownNumbers {
   ): string {
     const decider = this.#decider(by, version);
     const number = numberOf(decider);
-    if (is === undefined) return isBit(decider.step) && !decider.isWrapped ? decider.path : `${number} != 0`;
+    if (is === undefined) return isBit(decider.step) && !isWrapped(decider) ? decider.path : `${number} != 0`;
     const terms = [
       ...is.map((one) => `${number} ${isNot ? "!=" : "=="} ${JSON.stringify(one)}`),
       ...ranges.map(({ min, max }) => `${isNot ? "not " : ""}(${number} >= ${min} and ${number} <= ${max})`),
@@ -94,9 +100,11 @@ export class KnownNumbers {
   #decider({ part, path = [], decider }: Decider, version: VersionModel): Found {
     const found = this.#find(part);
     if (decider === undefined) return found;
+    const field = path.reduce((outer, name) => fieldIn(outer, name, version), found);
     const step = baseOf(decider, version);
-    const isNamed = step.kind === "number" && hasEnum(step) && !step.keepsUnknown && !isOwnNumber(step);
-    return { ...found, step, isNamed, path: [found.path, ...idsAlong(found.step, path, version)].join(".") };
+    const isPlain =
+      field.form === undefined ? step.kind === "number" && !isOwnNumber(step) : field.form.kind === "bits";
+    return { ...field, step, isNamed: step.kind === "number" && hasEnum(step) && !step.keepsUnknown && isPlain };
   }
 
   #find(name: string): Found {
@@ -108,48 +116,87 @@ export class KnownNumbers {
   }
 }
 
-/** The attributes that lead from a struct to the value at a path. */
-function idsAlong(step: BaseStep, [name, ...rest]: readonly string[], version: VersionModel): readonly string[] {
-  if (name === undefined) return [];
-  const field = step.kind === "sequence" ? fieldsOf(step).find((part) => part.name === name) : undefined;
-  if (step.kind !== "sequence" || field === undefined) return [name, ...rest].map((one) => fieldId(one));
-  return [...bodiesAround(field, step.parts), fieldId(name), ...idsAlong(baseOf(field.step, version), rest, version)];
-}
-
-/**
- * The `body` attributes that enclose a field. The fields after a length, and an inlined struct with a length, each go into
- * such an attribute with a type of its own.
- */
-function bodiesAround(field: Part, parts: readonly Part[]): readonly string[] {
-  const names = new UniqueNames();
-  for (const [index, part] of parts.entries()) {
-    if (part === field) break;
-    const { name, role, step } = part;
-    if (role?.kind === "length") return [names.take("body"), ...bodiesAround(field, parts.slice(index + 1))];
-    if (name !== undefined || step.kind !== "scope" || step.step.kind !== "sequence") continue;
-    const id = names.take("body");
-    if (fieldsOf(step.step).includes(field)) return [id, ...bodiesAround(field, step.step.parts)];
-  }
-  return [];
-}
-
 /** An attribute, with the path to it from the current type. */
 type Found = Known & { readonly path: string };
 
-function numberOf({ path, step, isNamed, isWrapped }: Found): string {
+/** The attribute for a field of a struct. */
+function fieldIn(struct: Found, name: string, version: VersionModel): Found {
+  const { step } = struct;
+  const field = step.kind === "sequence" ? fieldsOf(step).find((part) => part.name === name) : undefined;
+  if (step.kind !== "sequence" || field === undefined) return { ...struct, path: `${struct.path}.${fieldId(name)}` };
+  const { bodies, parts } = typeAround(field, step.parts);
+  return {
+    ...struct,
+    path: [struct.path, ...bodies, fieldId(name)].join("."),
+    step: baseOf(field.step, version),
+    form: isWrapped(struct) ? struct.form : formIn(parts, field, version),
+  };
+}
+
+/**
+ * The `body` attributes that enclose a field, and the parts of the innermost one. The fields after a length, and an
+ * inlined struct with a length, each go into such an attribute with a type of its own.
+ */
+function typeAround(field: Part, parts: readonly Part[]): { bodies: readonly string[]; parts: readonly Part[] } {
+  const names = new UniqueNames();
+  const within = (id: string, inner: readonly Part[], found = typeAround(field, inner)) => ({
+    ...found,
+    bodies: [id, ...found.bodies],
+  });
+  for (const [index, part] of parts.entries()) {
+    if (part === field) break;
+    const { name, role, step } = part;
+    if (role?.kind === "length") return within(names.take("body"), parts.slice(index + 1));
+    if (name !== undefined || step.kind !== "scope" || step.step.kind !== "sequence") continue;
+    const id = names.take("body");
+    if (fieldsOf(step.step).includes(field)) return within(id, step.step.parts);
+  }
+  return { bodies: [], parts };
+}
+
+/** How the type with these parts reads one of them. */
+function formIn(all: readonly Part[], field: Part, version: VersionModel): BitsForm | undefined {
+  const parts = all.flatMap(function own(part): readonly Part[] {
+    return part.name === undefined && part.step.kind === "sequence" ? part.step.parts.flatMap(own) : [part];
+  });
+  const moving = movingStretches(parts, version).flatMap((stretch) => stretch.parts);
+  if (moving.includes(field)) return { kind: "wrapped" };
+  const position = new BitPosition(version);
+  for (const part of parts) {
+    if (part.name === undefined || part.step.kind === "lacking" || moving.includes(part)) continue;
+    const value = placedPart(part, version);
+    const form = position.isShifted(value) ? position.pass(value) : undefined;
+    if (part === field) return form;
+  }
+  return undefined;
+}
+
+function isWrapped({ form }: Known): boolean {
+  return form?.kind === "wrapped";
+}
+
+function numberOf(found: Found): string {
+  const { path, step, isNamed, form } = found;
   if (step.kind !== "number") return path;
-  if (isOwnNumber(step) && !isWrapped) return `${path}.value`;
-  const own = isWrapped ? `${path}.value` : path;
-  const number = (isNamed && !isWrapped) || isBit(step) ? `${own}.to_i` : own;
+  if (form === undefined && isOwnNumber(step)) return `${path}.value`;
+  const own = form === undefined ? path : bitsOf(path, step, form);
+  const number = (isNamed && !isWrapped(found)) || isBit(step) ? `${own}.to_i` : own;
   // Kaitai reads the bits of a signed number without its sign.
-  return (isWrapped ? step.isSigned : isSignless(step))
+  return form !== undefined && step.isSigned
     ? `(${number} >= ${2 ** (step.bits - 1)} ? ${number} - ${2 ** step.bits} : ${number})`
     : number;
 }
 
-/** Whether a signed number is read as its bits. */
-export function isSignless({ isSigned, coding, bits }: NumberStep): boolean {
-  return isSigned && coding === "fixed" && bits % 8 !== 0;
+/** The expression for the bits of a number, without its sign. */
+function bitsOf(path: string, { bits }: NumberStep, form: BitsForm): string {
+  if (form.kind === "bits") return path;
+  if (form.kind === "wrapped") return `${path}.value`;
+  if (form.kind === "halves") return `(${path}_high.as<s8> * ${2 ** 32} + ${path}_low.as<s8>)`;
+  const terms = Array.from({ length: bits / 8 }, (_, weight) => {
+    const index = form.order === "little" ? weight : bits / 8 - 1 - weight;
+    return `${path}[${index}].as<s${bits < 32 ? 4 : 8}>${weight === 0 ? "" : ` * ${256n ** BigInt(weight)}`}`;
+  });
+  return `(${terms.join(" + ")})`;
 }
 
 /** Whether all targets can name the numbers of an enum. */

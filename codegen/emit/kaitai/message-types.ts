@@ -1,9 +1,9 @@
-import { bitAfter } from "../../model/bit-layout.ts";
+import { type BitPlace, bitAfter, orderAt, placeAfter, wholeByte } from "../../model/bit-layout.ts";
 import { layoutKey, sequencesOf, unlistedCase } from "../../model/measure.ts";
 import type { BytesStep, ChoiceStep, NumberStep, Part, Plain, SequenceStep } from "../../model/model.ts";
 import { snakeCase } from "../../model/naming.ts";
 import { hasPadding } from "../../model/step-search.ts";
-import { isEnumTag, isOwnNumber, isSignless, KnownNumbers } from "./known-numbers.ts";
+import { isEnumTag, isOwnNumber, KnownNumbers } from "./known-numbers.ts";
 import { innerMessage, type KsyAttribute, type KsyType, surplus } from "./ksy.ts";
 import type { KsyFile } from "./ksy-file.ts";
 import { UniqueNames, valueId } from "./names.ts";
@@ -22,17 +22,17 @@ export interface MessagePlace {
  * The type of a frame's message: its tag, then its fields. Also creates the types of messages inside other messages.
  */
 export function messageTypes(file: KsyFile, choice: ChoiceStep, place: MessagePlace): string {
-  const tags = new Tags(file, choice);
-  const isShared = place.beforeTag.length > 0 || (tags.step.kind === "number" && tags.step.bits % 8 !== 0);
+  const start = place.beforeTag.reduce((at, { step }) => placeAfter(step, at, file.version), wholeByte);
+  const tags = new Tags(file, choice, start);
   const any = file.type("any message", "any_message", () => {
     const known = place.known.inner(place.isSized);
-    const type = isShared ? sharedTag(file, tags, choice, { ...place, known }) : tagged(file, tags, choice, known);
+    const type = tags.isShared ? sharedTag(file, tags, choice, { ...place, known }) : tagged(file, tags, choice, known);
     return place.isSized ? { ...type, seq: [...type.seq, ...surplusIn(file)] } : type;
   });
   const { held } = file.family;
   if (held !== undefined) {
     file.type("inner message", innerMessage, () => {
-      const { seq } = tagged(file, tags, held, KnownNumbers.apart());
+      const { seq } = tagged(file, new Tags(file, choice, wholeByte), held, KnownNumbers.apart());
       return { doc: "A nested message, which cannot contain messages itself.", seq: [...seq, ...surplusIn(file)] };
     });
   }
@@ -122,13 +122,18 @@ class Tags {
   readonly isNamed: boolean;
   /** Whether the tag has a type of its own, with the number as its `value`. */
   readonly isOwn: boolean;
+  /** Whether the tag shares a byte with other fields. Then it is read as unsigned bits. */
+  readonly isShared: boolean;
+  readonly #start: BitPlace;
+  /** Whether these bits have the bytes of the tag in reverse, as they do for a little-endian tag after a flag. */
+  readonly #isSwapped: boolean;
   readonly #file: KsyFile;
   readonly #ids = new Map<Plain, string>();
 
   /** Whether a message has all unlisted tags. Targets cannot represent unknown values of an enum. */
   readonly #isOpen: boolean;
 
-  constructor(file: KsyFile, choice: ChoiceStep) {
+  constructor(file: KsyFile, choice: ChoiceStep, start: BitPlace) {
     const { by, cases } = choice;
     this.#isOpen = unlistedCase(choice) !== undefined;
     if (by.kind !== "prefix") throw new Error("messages have a tag of their own");
@@ -136,8 +141,11 @@ class Tags {
     this.step = by.tag;
     this.#file = file;
     const tags = cases.flatMap(({ is }) => is);
-    const isSmall = tags.every(isEnumTag) && !this.#isOpen;
-    this.isOwn = by.tag.kind === "number" && isOwnNumber(by.tag);
+    this.#start = start;
+    this.isShared = start.bit !== 0 || (by.tag.kind === "number" && by.tag.bits % 8 !== 0);
+    this.#isSwapped = start.isAfterFlag && by.tag.kind === "number" && by.tag.order === "little";
+    const isSmall = tags.every(isEnumTag) && !this.#isOpen && !this.#isSwapped;
+    this.isOwn = by.tag.kind === "number" && isOwnNumber(by.tag) && !this.isShared;
     this.isNamed = by.tag.kind === "number" && !this.isOwn && isSmall && tags.length > 0;
     if (!this.isNamed) return;
     const names = new UniqueNames();
@@ -160,7 +168,11 @@ class Tags {
 
   #asRead(tag: Plain): Plain {
     const { step } = this;
-    return step.kind === "number" && isSignless(step) && Number(tag) < 0 ? Number(tag) + 2 ** step.bits : tag;
+    if (step.kind !== "number" || !this.isShared) return tag;
+    const bits = BigInt.asUintN(step.bits, BigInt(tag));
+    if (!this.#isSwapped) return Number(bits);
+    const bytes = Buffer.from(bits.toString(16).padStart(step.bits / 4, "0"), "hex");
+    return Number.parseInt(bytes.reverse().toString("hex"), 16);
   }
 
   attributes({ cases }: ChoiceStep): readonly KsyAttribute[] {
@@ -176,7 +188,8 @@ class Tags {
     const encoding = this.#isOpen ? "ISO-8859-1" : "ASCII";
     const { step } = this;
     if (step.kind === "number") {
-      const type = numberType(this.#file, step);
+      const order = orderAt(step, this.#start, this.#file.version);
+      const type = this.isShared ? `b${step.bits}${order === "little" ? "le" : ""}` : numberType(this.#file, step);
       if (this.isOwn && !this.#isOpen)
         return [{ id: "tag", type, valid: { expr: tags.map((tag) => `_.value == ${tag}`).join(" or ") } }];
       // Without tags, `valid` is a range that no number is in, and Kaitai cannot compare an enum with that.

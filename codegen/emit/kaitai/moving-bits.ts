@@ -38,7 +38,7 @@ export class MovingBits {
     const attributes = this.#present(value);
     const has = fieldId(name, "has");
     const condition = presence?.kind === "part" && this.#known.condition(presence, presence, this.#file.version);
-    this.#known.add(name, { id: fieldId(name), step, isNamed: false, isWrapped: true });
+    this.#known.add(name, { id: fieldId(name), step, isNamed: false, form: { kind: "wrapped" } });
     if (presence?.kind !== "prefix")
       return condition ? attributes.map((one) => withCondition(one, condition)) : attributes;
     const flag = { id: has, doc: `Whether ${fieldId(name)} is there.`, type: this.#numberType(presence.number) };

@@ -1,16 +1,18 @@
-import { type BitPlace, bitFormOf, orderAt, placeAfter, wholeByte } from "../../model/bit-layout.ts";
+import { orderAt, wholeByte } from "../../model/bit-layout.ts";
 import { bodyOf } from "../../model/frame.ts";
-import type { ChoiceStep, Part, Presence, Role, Scale, VersionModel } from "../../model/model.ts";
-import { constantBytes } from "../constant-bytes.ts";
+import type { ChoiceStep, Part, Presence, Scale, VersionModel } from "../../model/model.ts";
 import { BitAttributes } from "./bit-attributes.ts";
-import { isOwnNumber, type KnownNumbers, scaledText } from "./known-numbers.ts";
-import { type KsyAttribute, surplus, withCondition, withDoc } from "./ksy.ts";
+import { canShift, type ShiftedForm } from "./bit-position.ts";
+import { type KnownNumbers, scaledText } from "./known-numbers.ts";
+import { type KsyAttribute, surplus, withCondition } from "./ksy.ts";
 import type { KsyFile, Owner } from "./ksy-file.ts";
 import { messageTypes } from "./message-types.ts";
 import { MovingBits, toWholeByte } from "./moving-bits.ts";
-import { fieldId, UniqueNames, valueId } from "./names.ts";
+import { fieldId, UniqueNames } from "./names.ts";
 import { dependsOnPlainBytes, hidesUsedField, type PlacedValue, placedPart, whyEndIsUnknown } from "./placed-value.ts";
+import { withRole } from "./roles.ts";
 import { sizeOf } from "./sizes.ts";
+import { inLastByte, movingStretches, type Stretch } from "./stretches.ts";
 import { rawAttribute, trimmedNote, ValueAttributes } from "./value-attributes.ts";
 
 /** The attributes of a message, struct or case, in the order of its parts. */
@@ -96,9 +98,9 @@ export class Sequence {
     const value = placedPart(part, version);
     const id = fieldId(value.name);
     this.#known.add(value.name, { id, step: value.step, isNamed: false });
-    const isShifted = this.#bits.isShifted(value);
+    const isShifted = this.#bits.position.isShifted(value);
     const why =
-      isShifted && !this.#bits.canRead(value)
+      isShifted && !canShift(value.step)
         ? withinByte
         : whyEndIsUnknown(part.step, version, this.#known.position === undefined);
     this.#isClosed = why !== undefined;
@@ -108,22 +110,17 @@ export class Sequence {
       this.seq.push(rawAttribute(value, why));
       return;
     }
-    const constant = this.#bits.isWithinByte ? constantContents(value.step, part.role) : undefined;
-    const attributes = isShifted ? this.#shifted(value) : this.#whole(value);
-    if (constant !== undefined) {
-      // `contents` would skip to the next byte, so each byte is compared.
-      const valid = { expr: `_ == [${constant.join(", ")}][_index]` };
-      this.seq.push(...attributes.map((one) => (one.id === id ? { ...one, valid } : one)));
-      return;
-    }
+    const isWithinByte = this.#bits.position.bitsLeft !== 0;
+    const form = isShifted ? this.#bits.position.pass(value) : undefined;
+    const attributes = form === undefined ? this.#whole(value) : this.#shifted(value, form);
     const isNamed = attributes.some((one) => one.id === id && one.enum !== undefined);
-    this.#known.add(value.name, { id, step: value.step, isNamed });
-    this.seq.push(...attributes.map((one) => (one.id === id ? this.#withRole(one, value, part.role) : one)));
+    this.#known.add(value.name, { id, step: value.step, isNamed, form });
+    this.seq.push(...attributes.map((one) => withRole(one, value, part.role, { form, isWithinByte })));
   }
 
-  #shifted(value: PlacedValue): KsyAttribute[] {
+  #shifted(value: PlacedValue, form: ShiftedForm): KsyAttribute[] {
     const { presence } = value;
-    const attributes = this.#bits.attributes(value);
+    const attributes = this.#bits.attributes(value, form);
     if (presence === undefined || presence.kind === "prefix") return attributes;
     return attributes.map((one) => withCondition(one, this.#condition(presence)));
   }
@@ -144,35 +141,6 @@ export class Sequence {
 
   #condition(presence: Exclude<Presence, { kind: "prefix" }>): string {
     return presence.kind === "rest" ? "not _io.eof" : this.#known.condition(presence, presence, this.#file.version);
-  }
-
-  /** Adds the validation or doc for a field that the encoder computes. */
-  #withRole(attribute: KsyAttribute, { step, doc }: PlacedValue, role: Role | undefined): KsyAttribute {
-    if (role?.kind === "check") {
-      const note = `By the function ${role.function}, which Kaitai Struct does not have: not checked.`;
-      return withDoc(attribute, doc === undefined ? note : `${doc}\n\n${note}`);
-    }
-    if (role?.kind === "magic") return { id: attribute.id, contents: [...Buffer.from(role.value)] };
-    if (role?.kind === "version") return { ...attribute, valid: role.value };
-    if (role?.kind !== "constant") return attribute;
-    const contents = constantContents(step, role);
-    if (contents !== undefined) {
-      const { id, doc: own } = attribute;
-      return { id, ...(own === undefined ? {} : { doc: own }), contents };
-    }
-    if (step.kind !== "number") return attribute;
-    const named = step.names?.findIndex(({ name }) => name === role.value) ?? -1;
-    if (named !== -1 && attribute.enum !== undefined) {
-      const unique = new UniqueNames();
-      const ids = step.names?.map(({ name }) => unique.take(valueId(name))) ?? [];
-      return { ...attribute, valid: `${attribute.enum}::${ids[named]}` };
-    }
-    const number = step.names?.[named]?.number ?? Number(role.value);
-    if (isOwnNumber(step) && Number.isSafeInteger(number))
-      return { ...attribute, valid: { expr: `_.value == ${number}` } };
-    if (attribute.type === "b1" || attribute.type === "b1le" || attribute.type === "b1be")
-      return { ...attribute, valid: number === 1 };
-    return Number.isSafeInteger(number) ? { ...attribute, valid: number } : attribute;
   }
 
   /** The fields after a length get their own type, so that no reader goes beyond that length. */
@@ -232,47 +200,6 @@ export class Sequence {
 const afterPlainBytes = `From here on these are plain bytes. ${dependsOnPlainBytes}`;
 const withinByte = "They begin within a byte, where Kaitai Struct reads only numbers.";
 
-/** The parts between two byte boundaries. */
-interface Stretch {
-  readonly parts: readonly Part[];
-  /** A text or another value of whole bytes is among them, after a flag of a bit-packed version. */
-  readonly isShifted: boolean;
-  readonly isMoving: boolean;
-  readonly end: BitPlace;
-}
-
-function stretchesOf(parts: readonly Part[], version: VersionModel): readonly Stretch[] {
-  const stretches: Stretch[] = [];
-  for (const part of parts) {
-    const open = stretches.at(-1)?.end.bit === 0 ? undefined : stretches.pop();
-    const place = open?.end ?? wholeByte;
-    const form = part.name === undefined ? "whole" : bitFormOf(part.step, place, version);
-    stretches.push({
-      parts: [...(open?.parts ?? []), part],
-      isShifted: open?.isShifted === true || form === "shifted",
-      isMoving: open?.isMoving === true || form === "bitwise",
-      end:
-        part.step.kind === "lacking"
-          ? place
-          : part.name === undefined
-            ? wholeByte
-            : placeAfter(part.step, place, version),
-    });
-  }
-  return stretches;
-}
-
-/** The stretches that have a struct, a list, a condition or a choice. */
-function movingStretches(parts: readonly Part[], version: VersionModel): readonly Stretch[] {
-  return stretchesOf(parts, version).filter(({ isMoving }) => isMoving);
-}
-
-/** The parts after the last byte boundary, if they end inside a byte. */
-function inLastByte(parts: readonly Part[], version: VersionModel): readonly Part[] {
-  const last = stretchesOf(parts, version).at(-1);
-  return last === undefined || last.end.bit === 0 ? [] : last.parts;
-}
-
 /**
  * Moves the header fields that share a byte with the body into the body. The body (the fields before a trailer) is a
  * substream of whole bytes.
@@ -283,12 +210,4 @@ function withSharedByteInBody(parts: readonly Part[], version: VersionModel): re
   if (body?.step.kind !== "scope" || shared.length === 0) return parts;
   const step = { ...body.step, step: { kind: "sequence", parts: [...shared, ...(bodyOf(body) ?? [])] } } as const;
   return [...parts.slice(0, at - shared.length), { ...body, step }, ...parts.slice(at + 1)];
-}
-
-/** The bytes of a constant with a fixed size. */
-function constantContents(step: PlacedValue["step"], role: Role | undefined): readonly number[] | undefined {
-  if (role?.kind !== "constant" || step.kind !== "bytes" || step.extent.kind !== "fixed") return undefined;
-  const contents = new Uint8Array(step.extent.count).fill(step.fill ?? 0);
-  contents.set(constantBytes(role.value));
-  return [...contents];
 }
