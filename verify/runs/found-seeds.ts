@@ -1,7 +1,7 @@
 import type { Step } from "./steps.ts";
 
 /**
- * Seeds that have found a bug, which the gate runs from then on. Add the command that the search has printed, in the commit
+ * Seeds that have found a bug, which the full run repeats from then on. Add the command that the search has printed, in the commit
  * that fixes the bug. Cut it down to the one world or file of tests that failed, and describe the bug in a comment.
  */
 export const foundSeeds: readonly Step[] = [

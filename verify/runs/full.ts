@@ -4,6 +4,7 @@
  */
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { foundSeeds } from "./found-seeds.ts";
 import { StoredProgress, sourcesOf } from "./progress.ts";
 import { type Plan, runPlan } from "./steps.ts";
 
@@ -35,6 +36,7 @@ const plan: Plan = {
     "npx --yes knip@6.44.2",
     "npx tsc -p bench",
     "npx tsc -p site",
+    ...foundSeeds,
   ],
 };
 

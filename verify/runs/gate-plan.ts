@@ -3,7 +3,6 @@
  * its searches are bounded by counts, so a change fails only for what it has changed. It must stay below ten minutes on
  * two cores: what does not fit belongs to the full run.
  */
-import { foundSeeds } from "./found-seeds.ts";
 import type { Plan } from "./steps.ts";
 
 /** These have most constructs. The full run takes all schemas, and compiles random ones. */
@@ -14,8 +13,10 @@ const schemas = [
 ];
 
 export const gatePlan: Plan = {
-  alone: ["npm test", "npx vitest run --project gate"],
+  alone: ["npm test"],
   together: [
+    // These tests often wait for etcd, so the other steps run beside them.
+    "npx vitest run --project gate",
     "npm run lint",
     "npm run verify -- simulate --seed 1 --seeds 30",
     `npm run verify -- conformance --only typescript,python,go ${schemas.map((file) => `--schema ${file}`).join(" ")}`,
@@ -23,6 +24,5 @@ export const gatePlan: Plan = {
     "npm run verify -- protocol",
     "npm run verify -- conformance --only rust,c --schema schema/messages.yaml",
     "npm run verify -- simulate-etcd --seed 1 --seeds 100",
-    ...foundSeeds,
   ],
 };
