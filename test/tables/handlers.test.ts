@@ -302,6 +302,15 @@ describe("a mistake gets a message that names it", () => {
     expect(() => kept?.work.add({ type: "Job" })).toThrow("only during the call of a handler");
   });
 
+  test("a table that is used after its query", async () => {
+    let kept: ServiceQueryContext<Types>["tables"]["notes"] | undefined;
+    await (await start()).read(({ tables }) => {
+      kept = tables.notes;
+      return kept.size;
+    });
+    expect(() => kept?.get(1)).toThrow("only during the call of a handler");
+  });
+
   test.each<[object, string]>([
     [{ commands: {} }, "the handler commands.Run is missing"],
     [{ timers: { plain: nothing, mixed: nothing, old: nothing } }, "timers.old is not in the schema"],

@@ -44,6 +44,7 @@ import { arrow, formatServerMessage, formatValue, parseClientMessage, versionOf,
  *     store NAME              the next entry gives the store this identity
  *     stand 10s               time passes while the process stands still
  *     turn                    watches are served until none is due; each run of a query is shown
+ *     watchErrors             shows the count behind the metric of failed watches
  *     clock 10s, clock -10s   the wall clock jumps
  *     clock set               an operator sets the time of entries to the wall clock
  *     lead TERM               the engine makes this member the leader
@@ -297,6 +298,8 @@ export function serverConversation(): (command: string) => readonly string[] {
         return [];
       case "sessions":
         return Array.from(endpoint.sessions(now), (status) => `${formatInstant(now)} ${formatStatus(status)}`);
+      case "watchErrors":
+        return [`${formatInstant(now)} ${endpoint.tally.watchErrors} errors of watches`];
       case "lead":
         return step({ type: "leadership", leadership: { role: "leader", term: Number(argument) } });
       case "follow":
