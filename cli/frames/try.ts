@@ -104,10 +104,10 @@ async function tryFrames(
   const { tryFrame } = await import("../../codegen/try/try-frame.ts");
   const model = lowerSchema(document);
   const functions = await ownFunctions(schema, model.functions);
-  const trials = frames.map((frame) => tryFrame(frame, model, functions));
-  if (isJson) output.print(JSON.stringify({ frames: trials.map(jsonOf) }, undefined, 2));
-  else output.print(report(trials, output.paint));
-  return trials.some(({ difference }) => difference !== undefined) ? 1 : 0;
+  const results = frames.map((frame) => tryFrame(frame, model, functions));
+  if (isJson) output.print(JSON.stringify({ frames: results.map(jsonOf) }, undefined, 2));
+  else output.print(report(results, output.paint));
+  return results.some(({ difference }) => difference !== undefined) ? 1 : 0;
 }
 
 async function readFrames(file: string, chunks: AsyncIterable<Uint8Array>): Promise<FramesFile> {
@@ -129,21 +129,21 @@ function textOf(bytes: Uint8Array, file: string): string {
   }
 }
 
-function report(trials: readonly FrameResult[], paint: CommandOutput["paint"]): string {
-  const familyWidth = trials.reduce((width, { family }) => Math.max(width, family.length), 0);
-  const messageWidth = trials.reduce((width, { message = "" }) => Math.max(width, message.length), 0);
-  const lines = trials.flatMap(({ frame, family, message = "", difference }) => {
+function report(results: readonly FrameResult[], paint: CommandOutput["paint"]): string {
+  const familyWidth = results.reduce((width, { family }) => Math.max(width, family.length), 0);
+  const messageWidth = results.reduce((width, { message = "" }) => Math.max(width, message.length), 0);
+  const lines = results.flatMap(({ frame, family, message = "", difference }) => {
     const sign = difference === undefined ? paint("added", "✓") : paint("error", "✗");
     const what = `${family.padEnd(familyWidth)}  ${paint("name", message)}${" ".repeat(messageWidth - message.length)}`;
     const line = `${sign} ${what}  ${frame.name}`;
     return difference === undefined ? [line] : [line, `    ${differenceText(difference)}`];
   });
-  const wrong = trials.filter(({ difference }) => difference !== undefined).length;
+  const wrong = results.filter(({ difference }) => difference !== undefined).length;
   const verdict =
     wrong === 0
-      ? paint("added", `${countText(trials.length, "frame")}, no difference`)
-      : paint("error", `${countText(trials.length, "frame")}, ${wrong} with a difference`);
-  return [...lines, "", ...otherNames(trials), verdict].join("\n");
+      ? paint("added", `${countText(results.length, "frame")}, no difference`)
+      : paint("error", `${countText(results.length, "frame")}, ${wrong} with a difference`);
+  return [...lines, "", ...otherNames(results), verdict].join("\n");
 }
 
 function differenceText({ path, problem, byte }: NonNullable<FrameResult["difference"]>): string {
@@ -151,9 +151,9 @@ function differenceText({ path, problem, byte }: NonNullable<FrameResult["differ
 }
 
 /** The fields whose names in the file differ from those in the schema, each once. */
-function otherNames(trials: readonly FrameResult[]): string[] {
+function otherNames(results: readonly FrameResult[]): string[] {
   const names = new Set(
-    trials.flatMap(({ renamed }) =>
+    results.flatMap(({ renamed }) =>
       [...renamed].map(([path, name]) => `  ${path.replaceAll(/\[.*?\]/g, "[]")} is ${name}`),
     ),
   );

@@ -196,7 +196,7 @@ test("the first command of a new store may have the fields of the newest version
   expect((await post(`${url}/commands/Deposit`, { ...deposit, note: "rent" })).status).toBe(200);
 });
 
-test("JSON is passed on in the version of the schema that is in force", async () => {
+test("JSON is passed on in the active version of the schema", async () => {
   const { url } = await startBank({}, { stateMachine: bank({ version: 1 }) });
   expect((await post(`${url}/commands/Deposit`, deposit)).status).toBe(200);
   expect((await post(`${url}/commands/Deposit`, { ...deposit, note: "rent" })).body).toMatchObject({

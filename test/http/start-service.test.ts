@@ -154,7 +154,7 @@ test("a logger that throws does not fail the start", async () => {
   expect(warnings).toHaveBeenCalledOnce();
 });
 
-test("without users a proxy's request gets 403 at both doors, unless the server is insecure", async () => {
+test("without users a proxy's request gets 403 over both transports, unless the server is insecure", async () => {
   async function statuses(settings: SettingValues): Promise<unknown[]> {
     const { httpAddress } = await start(settings);
     const forwarded = { "x-forwarded-for": "192.0.2.7" };

@@ -195,7 +195,7 @@ describe.each([
     await expect.poll(() => shop.ends).toEqual([end]);
   });
 
-  test("of the new release works after the way back", async () => {
+  test("of the new release works after the rollback", async () => {
     const shop = await startShop(second);
     await shop.add("a");
     await shop.server.upgrade({ version: 1 });
@@ -468,7 +468,7 @@ test("a job that waits for a new worker outlives its time limit and a restart", 
   await expect.poll(() => [...before.ends, ...after.ends]).toEqual(["x done"]);
 });
 
-test("the key of a job differs between stores, and is the same at both doors and after a restart", async () => {
+test("the key of a job differs between stores, and is the same over both transports and after a restart", async () => {
   const keyOverHttp = async ({ url }: Shop) => (await post(`${url}/work/Charge`)).headers.get("work-key");
   const directory = newDirectory();
   const [one, other] = [await startShop(first, { directory }), await startShop(first)];

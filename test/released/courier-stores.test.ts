@@ -80,7 +80,7 @@ test.each(["killed", ...archives])("the log of courier-%s has each kind", async 
   expect(content.timers).toContainEqual(expect.objectContaining({ kind: "migration", state: "failed" }));
 });
 
-/** With mended handlers and after more than a year, everything that was owed happens once. */
+/** With fixed handlers and after more than a year, everything that was owed happens once. */
 async function expectToGoOn({ connect, order, look }: Depot, content: CourierContent): Promise<void> {
   const retryTimers = () => order("timers/retry", ...content.timers.map(({ name }) => name));
   // The order ends the wait for the report of the overdue attempt.

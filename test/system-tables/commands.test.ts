@@ -182,7 +182,7 @@ describe("hawser rows", () => {
     expect(await put('{"id":900,"mail":"taboo"}')).toMatch(/^FILE, line 602: .*not this one/);
   });
 
-  test("mends a row only if it is as it was, and leaves present rows alone with --new", async () => {
+  test("fixes a row only if it is as it was, and leaves present rows alone with --new", async () => {
     const { url } = await serve(built);
     const put = (mail: string, ...more: string[]) =>
       hawser("rows", url, "users", "--put", fileWith(linesOf([{ id: 1, mail }])), ...more);

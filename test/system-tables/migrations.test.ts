@@ -31,7 +31,7 @@ test("rows get a new key in batches, forwards and back, while other tables are u
   expect(await session.query({ type: "Read", table: "users" })).toMatchObject({ n: 5 });
 });
 
-test("the way back waits until the removed table is empty, so that no deleted row returns", async () => {
+test("the rollback waits until the removed table is empty, so that no deleted row returns", async () => {
   const { machine, run, rows } = await club({ migrations: { 2: { up, down } } });
   await machine.upgrade(2, { wait: false });
   await machine.advance(2);
@@ -110,7 +110,7 @@ describe("the trial refuses", () => {
     ]);
   });
 
-  test("a way back that loses a field, unless that is accepted", async () => {
+  test("a rollback that loses a field, unless that is accepted", async () => {
     const counts = (row: Record<string, unknown>, { tables }: Parameters<NonNullable<Passes<Types>["users"]>>[1]) =>
       tables.counts.put(row);
     const { machine, run } = await club({ migrations: { 2: { up, down: { ...down, counts } } } }, []);
@@ -120,7 +120,7 @@ describe("the trial refuses", () => {
     await machine.upgrade(1, { acceptLoss: true });
   });
 
-  test("an index that becomes unique while rows are alike, unless a pass mends them", async () => {
+  test("an index that becomes unique while rows are alike, unless a migration step fixes them", async () => {
     const later = await build(schemaOf(2).replace("unique: true", "unique: true, since: 2"));
     for (const mends of [false, true]) {
       const passes: Passes<Types> = {
@@ -136,7 +136,7 @@ describe("the trial refuses", () => {
   });
 });
 
-test("a migration that stops after its trial loses no row, and goes on when an operator has mended it", async () => {
+test("a migration that stops after its dry run loses no row, and goes on when an operator has fixed it", async () => {
   const users: Passes<Types>["users"] = (row, { tables }) => {
     if (row["mail"] === "b" && tables.counts.size > 0) throw new Error("not b");
     tables.people.put(row);

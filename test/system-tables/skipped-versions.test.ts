@@ -87,7 +87,7 @@ describe.each([
     expect(jobs().map(({ piece }) => Reflect.get(Object(piece), "from"))).toEqual([..."abcde"]);
   });
 
-  test("a way back says that a field from in between would be lost", async () => {
+  test("a rollback says that a field from in between would be lost", async () => {
     const counts = edit(() => ({ note: "dear" }));
     const { machine } = await upgraded({ 2: { up: {}, down: {} }, 3: { up: {}, down: { counts } } });
     for (const version of down.slice(0, -1)) await machine.upgrade(version);
@@ -118,7 +118,7 @@ describe("a row keeps a removed field until its pass", () => {
     expect([column(rows("counts"), "fresh"), rows("counts")[4]?.["paid"]]).toEqual(["abcde", 1]);
   });
 
-  test("if an operator mends it", async () => {
+  test("if an operator fixes it", async () => {
     const counts: Pass = (row, context) =>
       row["old"] === "e" && context.atUnixMs > START ? JSON.parse("{") : toFresh(row, context);
     const { machine, operator, rows } = await club({ migrations: { 3: { up: { counts } } } });
@@ -149,7 +149,7 @@ describe("a row keeps a removed field until its pass", () => {
   }
 });
 
-test("an operator's row is refused if the version in force would drop one of its values", async () => {
+test("an operator's row is refused if the active version would drop one of its values", async () => {
   const { machine, operator, rows } = await club({ migrations: { 3: { up: { people() {}, counts: toFresh } } } });
   await expect(operator.put("counts", count(0, { old: "a", fresh: "x" }))).rejects.toThrow(
     "the row [ 0 ] of counts would lose its fresh, because version 1 of the schema has no place for it",
@@ -210,7 +210,7 @@ test.each<[string, Own, string]>([
   expect(column(rows("counts"), "old")).toBe("abcde");
 });
 
-test("a way back waits until a table from in between is empty, so that no deleted row returns", async () => {
+test("a rollback waits until a table from in between is empty, so that no deleted row returns", async () => {
   const people: Pass = ({ id }, { tables }) => tables.counts.put(count(Number(id) + 5));
   const { machine, rows } = await club(
     {

@@ -98,7 +98,7 @@ describe("a start with another schema", () => {
   });
 });
 
-test("code that gives the version in force another version of the schema is refused, and its advice migrates", async () => {
+test("code that gives the active version another version of the schema is refused, and its advice migrates", async () => {
   const start = newStore();
   const former = await start(first, {}, { version: 2 });
   await former.run(({ tables }) => tables.users.put({ id: 1, mail: "a" }));
@@ -200,7 +200,7 @@ describe("a migration on a server", () => {
     Array.from({ length: to - from }, (_, at) => ({ id: from + at, mail: `m${from + at}` }));
   const limits = { rowsRewrittenPerEntryMax: 10 };
 
-  test("can be tried, keeps watches, and lets the old code start after the way back", async () => {
+  test("can be tried, keeps watches, and lets the old code start after the rollback", async () => {
     const start = newStore();
     const old = await start(first);
     await old.run(({ tables }) => users(0, 100).map(tables.users.put));
@@ -255,7 +255,7 @@ describe("a migration on a server", () => {
     expect([server.status().version, rows("people").length]).toEqual(text === undefined ? [2, 21] : [1, 0]);
   });
 
-  test("that stops is reported by upgrade, refuses code without it, and ends with mended code", async () => {
+  test("that stops is reported by upgrade, refuses code without it, and ends with fixed code", async () => {
     const start = newStore();
     const old = await start(first);
     await old.run(({ tables }) => users(0, 30).map(tables.users.put));

@@ -92,7 +92,7 @@ describe("a handler that throws", () => {
   });
 });
 
-test("upgrade rejects if the migration stalls, and goes on when the row is mended", async () => {
+test("upgrade rejects if the migration stalls, and goes on when the row is fixed", async () => {
   const { machine, run } = await club({
     timers: { tick: (_, { tables }) => tables.counts.put(count(1, { mail: "m" })) },
     migrations: {

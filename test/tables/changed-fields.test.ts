@@ -11,7 +11,7 @@ const bills = [0, 1].map((kind) => ({ invoice: { id: kind, state: "Open", kind }
 
 test.each([
   ["a condition", "when: kind=1", 1],
-  // Version 1 would turn an absent value into the default, so this field refuses the way back.
+  // Version 1 would turn an absent value into the default, so this field refuses the rollback.
   ["when: rest", "when: rest", 2],
 ])("a new field with %s takes the JSON of old callers, and their keys", async (_, when, back) => {
   const start = newStore();
@@ -32,7 +32,7 @@ test.each([
   }
 });
 
-test("a value in a new field with a condition still refuses the way back", async () => {
+test("a value in a new field with a condition still refuses the rollback", async () => {
   const built = await withField("days: { type: N, when: kind=1, since: 2, default: 5, ignorable: true }", 2);
   const running = await newStore()(release(built, { oldestVersion: 1 }));
   await running.submit({ type: "Bill", invoice: { id: 1, state: "Open", kind: 1, days: 6 } });

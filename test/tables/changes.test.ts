@@ -98,7 +98,7 @@ describe.each<[string, Migration, string, string[]?]>([
   });
 });
 
-test("a mended migration runs after a failed one, and a later release finds its rows", async () => {
+test("a fixed migration runs after a failed one, and a later release finds its rows", async () => {
   const start = await storeWith("ann", "bob", "cy");
   await expect(start(release(second, {}, throwsAtBob))).rejects.toThrow("no plan");
   const mended = await start(release(second));
@@ -214,7 +214,7 @@ test("a new store of a later version has a backup before its first command", asy
   expect(await verifyBackup(server.backup())).toMatchObject({ version: 2 });
 });
 
-describe("the way back", () => {
+describe("the rollback", () => {
   test("is refused for a row with a new value, also one that arrives during the trial", async () => {
     const running = await newStore()(rolling());
     await using client = await running.clientOf(2);

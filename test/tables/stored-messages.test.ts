@@ -21,7 +21,7 @@ describe("waiting work", () => {
     expect(await latest.counts()).toMatchObject({ invoices: 1 });
   });
 
-  test("of version 2 is done by the old release after the way back", async () => {
+  test("of version 2 is done by the old release after the rollback", async () => {
     const start = newStore();
     const running = await start(rolling());
     await running.submit({ type: "Order", n: 7 });
@@ -32,7 +32,7 @@ describe("waiting work", () => {
     expect(await old.counts()).toMatchObject({ invoices: 1 });
   });
 
-  test("of a new kind refuses the way back until it has ended, or the handler cancels it", async () => {
+  test("of a new kind refuses the rollback until it has ended, or the handler cancels it", async () => {
     let cancelled = 0;
     const running = await newStore()(release(second, { oldestVersion: 1 }, (_, { work }) => work.cancel(cancelled)));
     for (const n of [1, 2]) await running.submit({ type: "Cancel", n });
@@ -66,7 +66,7 @@ test.each([
 describe("an idempotency key", () => {
   const bill = { invoice: { id: 1, state: "Open" } };
 
-  test("gives its first answer after the way back, also for a command that the newer version has changed", async () => {
+  test("gives its first answer after the rollback, also for a command that the newer version has changed", async () => {
     const start = newStore();
     const running = await start(rolling());
     const ordered = await running.post("/commands/Order", { n: 1 }, "order");
@@ -102,7 +102,7 @@ describe("an idempotency key", () => {
     }
   });
 
-  test("with an answer that the older version lacks refuses the way back, unless the loss is accepted", async () => {
+  test("with an answer that the older version lacks refuses the rollback, unless the loss is accepted", async () => {
     const running = await newStore()(rolling());
     await running.post("/commands/Cancel", { n: 1 }, "cancel");
     await running.work("Refund");
@@ -128,7 +128,7 @@ describe("an idempotency key", () => {
 });
 
 describe("over HTTP", () => {
-  test("a member that starts lets a command wait until it knows the version in force", async () => {
+  test("a member that starts lets a command wait until it knows the active version", async () => {
     const start = newStore();
     const old = await start(release(first));
     await old.submit({ type: "Order", n: 1 });

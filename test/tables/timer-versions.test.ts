@@ -53,7 +53,7 @@ test("a timer can be set only in its versions, and fires after them", async () =
   expect(fired).toEqual(new Set(["old", "fresh"]));
 });
 
-test("the way back is refused while a timer of a newer kind waits, and that timer still fires", async () => {
+test("the rollback is refused while a timer of a newer kind waits, and that timer still fires", async () => {
   const fired = new Set<string>();
   const timers = { old: () => fired.add("old"), fresh: () => fired.add("fresh") };
   const machine = testMachine(() => alarms(timers, { oldestVersion: 1 }), { codec: clientCodec(1), version: 1 });

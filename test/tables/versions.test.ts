@@ -197,13 +197,13 @@ test("many rows are written anew over several entries, and a restore in between 
   await machine.advance(100);
   expect(now()).toBe("1v2 1v2 1v2 3v2 3v2 3v2");
   expect(machine.figures.timers).toBe(0);
-  // The way back takes one entry, because the old code may start right after it.
+  // The rollback takes one entry, because the old code may start right after it.
   await machine.upgrade(1);
   expect(now()).toBe("1v1 1v1 1v1 2v1 2v1 2v1");
   await restore(users(first), chunksOf(made[0] as ReturnType<typeof users>));
 });
 
-test("a row that the older version cannot hold refuses the way back, and no row changes", async () => {
+test("a row that the older version cannot hold refuses the rollback, and no row changes", async () => {
   const made = users(second, { oldestVersion: 1 });
   const machine = testMachine(() => made, { codec: second.clientCodec(2), twin: false });
   const session = await machine.session();

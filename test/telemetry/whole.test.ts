@@ -272,7 +272,7 @@ describe("what servers and clients do is seen", () => {
     await expect(gone).rejects.toMatchObject({ code: "ERR_CONNECT_TIMEOUT" });
   });
 
-  test("limits, strangers and nonsense", async () => {
+  test("limits, unknown peers and invalid input", async () => {
     const watch = new Watch();
     const server = await watch.serve({
       authorize: ({ capabilities }) => capabilities["denied"] === undefined,

@@ -38,7 +38,7 @@ import { arrow, formatServerMessage, formatValue, parseClientMessage, versionOf,
  *     rules throw|deny|pass   from now on the rules of such a service have a bug, admit no worker, or allow everything
  *     keys BYTES              comes next: the room for idempotency keys
  *     user 1 NAME [TENANT]    connection 1 stands, and is that of a user
- *     extensions              comes next: the version in force lets workers extend their time limits
+ *     extensions              comes next: the active version lets workers extend their time limits
  *     versions                comes next: jobs have the versions 1 and 2 of a schema, in which their bytes are the same
  *     limits NAME=NUMBER…     comes next: the concurrency or attemptsPerSecond of its jobs
  *     store NAME              the next entry gives the store this identity

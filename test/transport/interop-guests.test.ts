@@ -47,7 +47,7 @@ const silentGuestsAtOnce = 500;
 const silentGuestBytesMax = 64 * 1024;
 
 describe.each(["zmtp", "zeromq"] as const)("a %s server", (name) => {
-  test("strangers are shown out, and clients are served meanwhile", async () => {
+  test("unknown peers are disconnected, and clients are served meanwhile", async () => {
     const { child, port, neighbours, before } = await populated();
     const guests = Object.entries(strangers).flatMap(([what, arrive]) =>
       Array.from({ length: strangersOfEachKind }, () => ({ what, socket: watched(arrive(port)) })),

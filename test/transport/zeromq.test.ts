@@ -76,7 +76,7 @@ describe("guests that are no peers", () => {
     ]),
   };
 
-  test.each(Object.entries(strangers))("a stranger that %s", async (_name, bytes) => {
+  test.each(Object.entries(strangers))("an unknown peer that %s", async (_name, bytes) => {
     await visit(bytes, async (port) => {
       const guest = tcpConnect(port, "127.0.0.1");
       // The server may close the connection.

@@ -67,9 +67,9 @@ export function clusterOf(answers: readonly EndpointStatus[]): number | undefine
     status instanceof Error ? [] : [{ endpoint, id: status.clusterId }],
   );
   const [first] = ids;
-  const stranger = ids.find(({ id }) => id !== first?.id);
-  if (first === undefined || stranger === undefined) return first?.id;
-  const problem = `the endpoints ${first.endpoint} and ${stranger.endpoint} belong to different etcd clusters`;
+  const foreign = ids.find(({ id }) => id !== first?.id);
+  if (first === undefined || foreign === undefined) return first?.id;
+  const problem = `the endpoints ${first.endpoint} and ${foreign.endpoint} belong to different etcd clusters`;
   throw new EngineError("ERR_STORE_UNSUITABLE", `${problem}: name members of one cluster only`);
 }
 

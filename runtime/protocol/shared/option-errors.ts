@@ -15,32 +15,32 @@ export function wrongOption(
   problem: string | MessageBuilder,
   options?: ErrorOptions,
 ): InvalidArgumentError {
-  const wording: MessageBuilder = typeof problem === "string" ? (name) => `${name} ${problem}` : problem;
+  const buildMessage: MessageBuilder = typeof problem === "string" ? (name) => `${name} ${problem}` : problem;
   const make = (message: string) => new InvalidArgumentError(message, options);
   // The checks of options also check arguments, which they call "the capability" or the like.
-  return option.includes(" ") ? make(wording(option, theOption)) : aboutOption(option, wording, make);
+  return option.includes(" ") ? make(buildMessage(option, theOption)) : aboutOption(option, buildMessage, make);
 }
 
 /** Like `wrongOption`, for an error of any class. */
 export function aboutOption<Made extends Error>(
   option: string,
-  wording: MessageBuilder,
+  buildMessage: MessageBuilder,
   make: (message: string) => Made,
 ): Made {
-  const error = Object.assign(make(wording(option, theOption)), { option });
-  wordings.set(error, wording);
+  const error = Object.assign(make(buildMessage(option, theOption)), { option });
+  builders.set(error, buildMessage);
   return error;
 }
 
 /** The error's message with other names for options. `nameOf` returns `undefined` for an option that keeps its name. */
 export function withOptionNames(error: Error, option: string, nameOf: (option: string) => string | undefined): string {
-  const [wording, name] = [wordings.get(error), nameOf(option)];
-  if (wording === undefined) return name === undefined ? error.message : `${name}: ${error.message}`;
-  return withoutSecrets(wording(name ?? option, (other) => nameOf(other) ?? theOption(other)));
+  const [buildMessage, name] = [builders.get(error), nameOf(option)];
+  if (buildMessage === undefined) return name === undefined ? error.message : `${name}: ${error.message}`;
+  return withoutSecrets(buildMessage(name ?? option, (other) => nameOf(other) ?? theOption(other)));
 }
 
 export function theOption(option: string): string {
   return `the option ${option}`;
 }
 
-const wordings = new WeakMap<Error, MessageBuilder>();
+const builders = new WeakMap<Error, MessageBuilder>();

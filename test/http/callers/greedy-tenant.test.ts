@@ -14,7 +14,7 @@ import { api } from "./generated/http.ts";
 const SET_ITEM = { type: "SetItem", tenant: "acme", item: "tea", price: 1n, count: 1 } as const;
 
 describe("a greedy tenant beside a modest one", () => {
-  test("gets half of the total burst at both doors, and is told when to return", async () => {
+  test("gets half of the total burst over both transports, and is told when to return", async () => {
     const { ask, open, metrics } = await start({
       admission: { total: { requestsPerSecond: 0.001, burstSeconds: 19_000 } },
     });
@@ -99,7 +99,7 @@ describe("the rates that `authorize` gives", () => {
   /** So many requests pass, and no more come within a test. */
   const only = (count: number) => ({ requestsPerSecond: 0.001, burstSeconds: 1_000 * count - 500 });
 
-  test("hold for that user at both doors, and for no other of its tenant", async () => {
+  test("hold for that user over both transports, and for no other of its tenant", async () => {
     const given: Record<string, Rates> = { "acme.bob": only(3), "acme.cy": only(100) };
     const { ask, open } = await start({ authorize: ({ user = "" }) => ({ allow: true, limits: given[user] }) });
     const bob = await open("acme.bob");

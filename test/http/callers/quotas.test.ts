@@ -86,7 +86,7 @@ test("a watch that waits for a change ends when its caller is shut out", async (
   expect(await events.next()).toMatchObject({ status: 403 });
 });
 
-test("a tenant has one rate for all its users and doors, and the refusal leaves others alone", async () => {
+test("a tenant has one rate for all its users and transports, and the refusal leaves others alone", async () => {
   const { url, open } = await start({ admission: { perClient: { requestsPerSecond: 0.01, burstSeconds: 1000 } } });
   const eve = await open("Admin.acme.eve");
   for (let count = 0; count < 6; count++) await eve.query({ type: "GetCustomer", tenant: "acme", customer: "ann" });

@@ -120,7 +120,7 @@ describe("jobs", () => {
     expect(machine.tables.notes.get("Mail")).toEqual(note("Mail", "max", "mailer"));
   });
 
-  test("a kept result of a worker who is dismissed meanwhile gives the job to another", async () => {
+  test("a stored result of a worker who is dismissed meanwhile gives the job to another", async () => {
     const { machine, as, boss, mend } = await keptResult();
     await boss.submit({ type: "Dismiss", user: "max" });
     await mend();
@@ -129,7 +129,7 @@ describe("jobs", () => {
     expect(machine.tables.notes.get("Mail")).toMatchObject({ user: "mia" });
   });
 
-  test("the way back is refused while a kept result has claims that the older version cannot say", async () => {
+  test("the rollback is refused while a stored result has claims that the older version cannot say", async () => {
     const { machine, mend } = await keptResult(2, "window");
     await expect(machine.upgrade(1)).rejects.toThrow("the worker's identity for job 1 does not fit version 1");
     await mend();
@@ -137,7 +137,7 @@ describe("jobs", () => {
     await machine.upgrade(1);
   });
 
-  test("a kept result follows the way back if its claims can", async () => {
+  test("a stored result follows the rollback if its claims can", async () => {
     const { machine, mend } = await keptResult(2);
     await machine.upgrade(1);
     await mend();

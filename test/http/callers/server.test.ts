@@ -361,7 +361,7 @@ describe("the list of workers", () => {
 });
 
 describe("a change of version", () => {
-  test("gives open connections the claims of the version in force, and keeps their sessions", async () => {
+  test("gives open connections the claims of the active version, and keeps their sessions", async () => {
     const { server, open } = await start();
     const ann = await open("ann.clerk");
     const { sessionId } = ann;

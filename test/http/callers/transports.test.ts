@@ -109,7 +109,7 @@ async function start() {
       .sign(signing.privateKey);
   }
 
-  /** One caller at one door. Each method resolves with the type of the answer, or rejects with an error that has a `code`. */
+  /** One caller on one transport. Each method resolves with the type of the answer, or rejects with an error that has a `code`. */
   function enter(door: Door, name: Name, token: string, more: object = {}) {
     const { address, httpAddress } = addresses;
     const headers = { authorization: `Bearer ${token}` };
@@ -180,7 +180,7 @@ async function start() {
   };
 }
 
-test("door by caller by action, and the log replays without the tokens", async () => {
+test("transport by caller by action, and the log replays without the tokens", async () => {
   const { enter, jwt, order, root, killAndStart, reload, log } = await start();
   const [seen, expected]: [string[], string[]] = [[], []];
   for (const door of doors) {
@@ -207,7 +207,7 @@ test("door by caller by action, and the log replays without the tokens", async (
   expect(log().filter(({ level }) => level === "error")).toEqual([]);
 });
 
-test("access that is taken away ends at every door", async () => {
+test("access that is taken away ends on every transport", async () => {
   const { enter, jwt, listed, root, reload, keysOf } = await start();
   const getAnn = { type: "GetCustomer", ...ann };
   /** The codes with which open watches end, once `change` has happened. */

@@ -148,7 +148,7 @@ test("a service without caller and without an API ends the WebSockets of a withd
   await expect(answers.next()).rejects.toMatchObject({ code: "ERR_UNAUTHORIZED" });
 });
 
-describe("the log says for each door who can do what without proof", () => {
+describe("the log says for each listener who can do what without proof", () => {
   async function lines(settings: SettingValues, options: Partial<StartServiceOptions> = withoutCaller()) {
     const { log } = await startMirror(settings, options);
     return log
@@ -166,7 +166,7 @@ describe("the log says for each door who can do what without proof", () => {
     ]);
   });
 
-  test("a door that leads past the users is a warning", async () => {
+  test("a listener that bypasses the users is a warning", async () => {
     expect(await lines(secret, { ...withoutCaller(), onRequest: () => {} })).toEqual([
       `warn tcp://here ${everything}`,
       "info http://here needs a token; without that every program of this machine can call the program's own routes",

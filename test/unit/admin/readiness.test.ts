@@ -17,7 +17,7 @@ test("a follower is ready while one of its members leads", () => {
   expect(readinessOf({ ...following, isLedByStranger: false })).toEqual({ ready: true, reason: null });
 });
 
-test("it is not while a stranger leads", () => {
+test("it is not while an unknown member leads", () => {
   const { ready, reason } = readinessOf({ ...following, isLedByStranger: true });
   expect(ready).toBe(false);
   expect(reason).toMatch(/another service that uses the same prefix, or the option members lacks it$/);

@@ -47,7 +47,7 @@ export class KnownCluster {
       this.#observer?.onForeign(message);
     }
     const lasting = [...this.#foreignEndpoints].filter(([, sinceMs]) => now - sinceMs >= limits.etcdSilenceMaxMs);
-    if (2 * lasting.length > this.#endpointCount) this.#observer?.outvoted(lasting.map(([stranger]) => stranger));
+    if (2 * lasting.length > this.#endpointCount) this.#observer?.outvoted(lasting.map(([foreign]) => foreign));
     // The other cluster may have applied the request, and may be the one that survives.
     return new EtcdRequestError({ outcome: "unknown", reason: "unavailable", message });
   }

@@ -331,8 +331,8 @@ export class EtcdCore {
     this.#known.check(view, mark);
     if (view.cut !== undefined && this.#options.snapshots === undefined) {
       const problem = "the members of this service keep snapshots on their own disks, and none are in etcd";
-      const wording: MessageBuilder = (_, the) => `${problem}; give this member ${the("snapshots")} as well`;
-      throw aboutOption("snapshots", wording, (message) => new EngineError("ERR_STORE_VERSION", message));
+      const buildMessage: MessageBuilder = (_, the) => `${problem}; give this member ${the("snapshots")} as well`;
+      throw aboutOption("snapshots", buildMessage, (message) => new EngineError("ERR_STORE_VERSION", message));
     }
     const { leader, head = 0, hosts } = view;
     if (hosts !== undefined) this.#hosts.seen(hosts, leader?.memberId !== undefined);

@@ -288,11 +288,11 @@ export class SnapshotFiles {
 
   /** A text that changes when a program writes, replaces or deletes one of the files; `undefined` if there is none. */
   async #fingerprintOf(digest: string): Promise<string | undefined> {
-    const stamps = this.#pathsOf(digest).map(async (path) => {
+    const fingerprints = this.#pathsOf(digest).map(async (path) => {
       const { ino, size, ctimeNs } = await stat(path, { bigint: true });
       return `${ino} ${size} ${ctimeNs}`;
     });
-    return Promise.all(stamps).then(String, () => undefined);
+    return Promise.all(fingerprints).then(String, () => undefined);
   }
 
   async #lose(stored: StoredFile): Promise<undefined> {

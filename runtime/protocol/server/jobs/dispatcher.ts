@@ -430,8 +430,8 @@ export class Dispatcher implements JobLeader {
     if (lease.state === "cancelled") return { workId, attempt, capability: cancelNotice, payload: NOTHING, timeout: 0 };
     const isWanted = this.#leases.get(workId) === lease && !this.#ending.has(lease);
     const isBarred = session.ending || isDismissed(replicated, session, capability);
-    const wording = isWanted && !isBarred ? this.#readers.transcodeFor(session, job) : undefined;
-    const isReadable = wording !== undefined && !this.#readers.lacksKeys(worker, job);
+    const transcoded = isWanted && !isBarred ? this.#readers.transcodeFor(session, job) : undefined;
+    const isReadable = transcoded !== undefined && !this.#readers.lacksKeys(worker, job);
     worker.isSilent ||= isBarred;
     if (isWanted && lease.state === "sent" && !isBarred) {
       lease.isRepeated = true;
@@ -445,9 +445,10 @@ export class Dispatcher implements JobLeader {
       this.#leases.hold(lease, lease.workerEndsAt);
       this.#setState(lease, way === "pulled" ? "unconfirmed" : "sent");
     }
-    if (!lease.isRepeated) lease.guess = this.#readers.transcoded.hasNamed(session, capability) ? undefined : wording;
+    if (!lease.isRepeated)
+      lease.guess = this.#readers.transcoded.hasNamed(session, capability) ? undefined : transcoded;
     const timeout = Math.min(Math.round(lease.workerEndsAt - now), TIMEOUT_MAX_MS);
-    const content = { workId, attempt, capability, payload: (wording as TranscodedJob).payload, timeout };
+    const content = { workId, attempt, capability, payload: (transcoded as TranscodedJob).payload, timeout };
     const keys = replicated.jobPort?.keysOf(workId);
     return keys === undefined ? content : { ...content, ...keys };
   }

@@ -81,7 +81,7 @@ if (cluster !== undefined) {
 if (data !== directory) rmSync(data, { recursive: true });
 process.exit(); // Otherwise the clients would search for their server for ever.
 
-/** `failsSnapshots`: the way back to an older version stores a snapshot, which would replace the log. */
+/** `failsSnapshots`: the rollback to an older version stores a snapshot, which would replace the log. */
 async function start(version: number, idempotencyKeptMs: number, failsSnapshots = false) {
   const engine = cluster
     ? etcdEngine({ endpoints: cluster.endpoints, memberId: "a" })
