@@ -410,8 +410,9 @@ export class FrameReader {
       this.#inGroup(present, index, path, () => {
         const at = this.#cursor.byte;
         const base = baseOf(part.step, this.#version);
-        // Decoders check a varint before they look for the fields after it.
-        const following = base.kind === "number" && fixedBits(base) === undefined ? undefined : runs[index + 1];
+        // Decoders check a varint or a length before they look for the fields after it.
+        const isAlone = part.role?.kind === "length" || (base.kind === "number" && fixedBits(base) === undefined);
+        const following = isAlone ? undefined : runs[index + 1];
         const place = { path: `${path}.${name}`, doc: part.doc, unit: part.unit };
         const { value: found, number } = this.#read(part.step, place, names, following);
         const read = { value: found, number, at, computedAs: part.role?.kind === "used" ? place.path : undefined };

@@ -54,6 +54,10 @@ export const foundSeeds: readonly Step[] = [
   "npm run verify -- schemas --seed 156996 --count 1",
   // The vectors took the length around a list for its count, and divided by the size of an element that can take no bytes.
   "npm run verify -- schemas --seed 204685 --count 1",
+  // The harness gave a bigint to a case of 40 bits.
+  "npm run verify -- schemas --seed 49 --count 1 --languages go",
+  // The interpreter reported missing bytes after an invalid length, and decoders the length.
+  "npm run verify -- schemas --seed 400482 --count 1",
   // An import read 3,154e22 as 3154e22. The model of histories did not accept a removed field that is absent.
   "HAWSER_SEED=672756673 HAWSER_EFFORT=2 npx vitest run test/system-tables/csv test/short-form/histories -t delimiter|672756673003",
 ];

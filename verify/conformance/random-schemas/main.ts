@@ -51,7 +51,8 @@ else if (options !== undefined) {
     const smallest = shrink(schema, (one) => faultOf(one)?.kind === kind);
     console.log(`${brief(smallest)}\n${faultOf(smallest)?.detail}\n`);
   }
-  const compiled = languages === undefined ? [] : await compiledFaults(batch, languages.split(","), options.seed);
+  // The messages of a schema do not depend on its batch, so `--seed N --count 1` repeats a fault.
+  const compiled = languages === undefined ? [] : await compiledFaults(batch, languages.split(","), 1);
   // One cause makes many cases of a schema fail.
   const firsts = new Map(compiled.toReversed().map((fault) => [/^.*?p\d+/s.exec(fault)?.[0] ?? fault, fault]));
   for (const fault of [...firsts.values()].reverse()) console.log(fault);
