@@ -492,6 +492,15 @@ export const rightBytes: Readonly<Record<string, RightBytes>> = {
       messages: { M: { tag: 1, fields: { spare: { type: u4, value: 0 }, n: u12 } } } }`,
     frames: [["5001 0123", { type: "M", n: 0x123 }]],
   },
+  "a type contains itself in an optional list and in an optional map": {
+    schema: `{ types: { K: { type: string<u8> }, T: { depth: 2, struct: { items: "list<u8, T>?", named: "map<u8, K, T>?", n: u8 } } }, messages: { M: { tag: 1, fields: { t: T } } } }`,
+    frames: [
+      [
+        "01 01 01 000002 00 01",
+        { type: "M", t: { items: [{ items: undefined, named: undefined, n: 2 }], named: undefined, n: 1 } },
+      ],
+    ],
+  },
   "constants and a count of whole bytes start inside a byte": {
     schema: `{ frame: { tag: u8, bitOrder: little }, messages: { M: { tag: 1, fields: {
       a: u4, c: { type: u16, value: 258 }, d: { type: i8, value: -2 }, n: u16, e: { type: i4, value: -3 }, x: "list<n, u8>" } } } }`,

@@ -74,7 +74,7 @@ export function unnamedExpression(step: Step, context: ValueContext): string {
       return guarded(
         base.item,
         list,
-        `fc.constant(${isNullable(base.extent) ? "null" : base.key ? "{}" : "[]"})`,
+        `fc.constant(${isNullable(base.extent) ? "null" : base.key ? "{}" : "[] as never[]"})`,
         context,
       );
     }
