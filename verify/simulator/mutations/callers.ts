@@ -24,7 +24,6 @@ const bugs: readonly Mutation[] = [
   },
   {
     name: "rule-for-first-answer",
-    seed: 7,
     doc: "a watch meets its rule only before its first answer",
     file: "server/watches/watches.ts",
     original: "this.#parts.replicated.guard && this.#ruleReads.note(",
@@ -32,7 +31,6 @@ const bugs: readonly Mutation[] = [
   },
   {
     name: "watch-outlives-row",
-    seed: 26,
     doc: "a watch whose access a row takes away stays open until its answer changes",
     file: "server/watches/watches.ts",
     original: "this.#ruleReads.take(changes)",
@@ -89,7 +87,6 @@ const bugs: readonly Mutation[] = [
   },
   {
     name: "removal-as-outage",
-    seed: 13,
     doc: "a removed user stays connected",
     file: "../access/gate.ts",
     original: 'found.cause !== "undecided"',
@@ -125,7 +122,6 @@ const bugs: readonly Mutation[] = [
   },
   {
     name: "renewed-in-other-tenant",
-    seed: 90,
     doc: "a client whose session has expired goes on in another tenant",
     file: "client/client-session.ts",
     original: "isOtherCaller(identity, this.#identity)",

@@ -11,7 +11,6 @@ export const clientMutations: readonly Mutation[] = [
   },
   {
     name: "server-request-twice",
-    seed: 30,
     doc: "a client accepts a repeated server request twice",
     file: "client/server-request-inbox.ts",
     original: "if (requestId !== this.#deliveredId + 1 || ",
@@ -26,7 +25,6 @@ export const clientMutations: readonly Mutation[] = [
   },
   {
     name: "request-ids-not-reserved",
-    seed: 8,
     doc: "a process that continues a session reuses request ids of the previous process",
     file: "client/request-id-reserve.ts",
     original: "    return this.#savingBefore;\n",
@@ -41,7 +39,6 @@ export const clientMutations: readonly Mutation[] = [
   },
   {
     name: "impatient-handshakes",
-    seed: 23,
     doc: "a client reconnects before the time that the server has set",
     file: "client/client-session.ts",
     original: "this.#route.delays(retryAfterMs,",
@@ -49,7 +46,6 @@ export const clientMutations: readonly Mutation[] = [
   },
   {
     name: "call-cuts-servers-pause",
-    seed: 81,
     doc: "a new call shortens the pause that a server has set",
     file: "client/client-route.ts",
     original: "shortenedMs: Math.max(askedMs, shortMs),",
@@ -57,7 +53,6 @@ export const clientMutations: readonly Mutation[] = [
   },
   {
     name: "call-waits-for-backoff",
-    seed: 96,
     doc: "a new call waits for the end of a long backoff",
     file: "client/client-session.ts",
     original: "state.soonestAt < state.at)",
@@ -65,7 +60,6 @@ export const clientMutations: readonly Mutation[] = [
   },
   {
     name: "silence-unnoticed",
-    seed: 18,
     doc: "a call that waits does not make the client look for another leader",
     file: "client/client-session.ts",
     original: "this.#calls.size > 0) this.#search.waiting(now);",
@@ -73,7 +67,6 @@ export const clientMutations: readonly Mutation[] = [
   },
   {
     name: "slow-leader-left",
-    seed: 6,
     doc: "a client leaves a silent leader for any member that answers",
     file: "client/leader-search.ts",
     original: 'if (answer?.reason === "SessionExpired") {',
@@ -81,7 +74,6 @@ export const clientMutations: readonly Mutation[] = [
   },
   {
     name: "long-frame-unheard",
-    seed: 52,
     doc: "the parts of a long frame do not count as signs of life",
     file: "client/client-session.ts",
     original: " && this.#noteContact(this.#state.version)) this.#calls.progressed",
@@ -89,7 +81,6 @@ export const clientMutations: readonly Mutation[] = [
   },
   {
     name: "renewal-repeats-commands",
-    seed: 6,
     doc: "a command that the old session may have applied is sent in the new one",
     file: "client/client-calls.ts",
     original: "? call.extras?.idempotencyKey === undefined :",
@@ -97,7 +88,6 @@ export const clientMutations: readonly Mutation[] = [
   },
   {
     name: "renewal-keeps-inbox",
-    seed: 42,
     doc: "a new session's server requests are taken for repetitions of the old session's",
     file: "client/client-session.ts",
     original: "    this.#inbox = new ServerRequestInbox(false, this.#output, this.#limits);\n",
@@ -105,7 +95,6 @@ export const clientMutations: readonly Mutation[] = [
   },
   {
     name: "old-token-believed",
-    seed: 32,
     doc: "a second client with the same token reuses the request ids of the first",
     file: "client/client-session.ts",
     original: "this.#options.firstFreeId?.(sessionId) ?? 0",

@@ -6,8 +6,6 @@ export interface Mutation extends Edit {
   readonly name: string;
   /** Describes the bug for the table in verify/README.md. */
   readonly doc: string;
-  /** A seed that has shown this bug. It is tried first, which saves the search as long as it still shows the bug. */
-  readonly seed?: number;
   /** The only world that can show the bug, so that the others are skipped. */
   readonly world?: keyof typeof singleWorlds;
 }

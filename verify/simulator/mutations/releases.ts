@@ -28,7 +28,6 @@ export const releaseMutations: readonly Mutation[] = [
   },
   {
     name: "recipients-not-in-digest",
-    seed: 29,
     doc: "a member that sends to another session is not noticed",
     file: "replicated/outcome-digest.ts",
     original: "this.#add(SENT, continuedCrc32(textBytes.subarray(0, written), 0));",
@@ -78,7 +77,6 @@ export const releaseMutations: readonly Mutation[] = [
   },
   {
     name: "work-takes-promised-place",
-    seed: 50,
     doc: "a send that has returned true is lost, because jobs have filled the outbox",
     file: staged,
     original: "this.#promised.set(change.session, (this.#promised.get(change.session) ?? 1) - 1);",
@@ -121,7 +119,6 @@ export const releaseMutations: readonly Mutation[] = [
   },
   {
     name: "migration-by-later-code",
-    seed: 22,
     doc: "code replays the change to a version that it no longer has",
     file: rules,
     original: "record.version !== activeVersion &&",
@@ -129,7 +126,6 @@ export const releaseMutations: readonly Mutation[] = [
   },
   {
     name: "old-note-counts",
-    seed: 21,
     doc: "an upgrade believes what a member said before it got older code",
     file: roll,
     original: "note.index >= index && ",
@@ -137,7 +133,6 @@ export const releaseMutations: readonly Mutation[] = [
   },
   {
     name: "majority-upgrades",
-    seed: 3,
     doc: "an upgrade does not wait for all members",
     file: roll,
     original: "return { unable, silent, withoutFormat3:",
@@ -159,7 +154,6 @@ export const releaseMutations: readonly Mutation[] = [
   },
   {
     name: "migration-repeats-ids",
-    seed: 23,
     doc: "a change of version right after a restore gets the ids of lost calls and jobs",
     file: replicated,
     original: "if (service.owedGap !== undefined) this.#skipIds(service.owedGap);",
@@ -167,7 +161,6 @@ export const releaseMutations: readonly Mutation[] = [
   },
   {
     name: "second-restore-repeats-ids",
-    seed: 19,
     doc: "two restores of one backup give out the same ids",
     file: "shared/id-gap.ts",
     original: "const GAP_PER_MS = 1_000;",
@@ -196,7 +189,6 @@ export const releaseMutations: readonly Mutation[] = [
   },
   {
     name: "server-request-not-seen",
-    seed: 31,
     doc: "a client trusts a store that has lost a server request which it has had",
     file: "client/client-session.ts",
     original: "this.#saw(state, message.logIndex);\n        this.#inbox",

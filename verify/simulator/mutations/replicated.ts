@@ -4,7 +4,6 @@ import type { Mutation } from "./mutation.ts";
 export const replicatedMutations: readonly Mutation[] = [
   {
     name: "dedup-off",
-    seed: 37,
     doc: "a command that comes twice is applied twice",
     file: "replicated/numbered-requests.ts",
     original: "const known = session.lookup(requestId);",
@@ -26,7 +25,6 @@ export const replicatedMutations: readonly Mutation[] = [
   },
   {
     name: "expiry-not-overtaken",
-    seed: 328,
     doc: "a session expires although a record of its client reached the log first",
     file: "replicated/replicated-state.ts",
     original: "if (session.activeIndex > record.unlessActiveAfter)",
@@ -34,7 +32,6 @@ export const replicatedMutations: readonly Mutation[] = [
   },
   {
     name: "snapshot-without-answers",
-    seed: 12,
     doc: "a member that restarts has forgotten which commands were applied",
     file: "replicated/replicated-state.ts",
     original: "        session?.remember([{ requestId, index, result, refusal, failure, firstIndex }]);",
@@ -49,7 +46,6 @@ export const replicatedMutations: readonly Mutation[] = [
   },
   {
     name: "snapshot-without-owners",
-    seed: 190,
     doc: "a member that restarts has forgotten the owners of sessions",
     file: "replicated/state-view.ts",
     original: "      owner: session.owner,\n",
@@ -57,7 +53,6 @@ export const replicatedMutations: readonly Mutation[] = [
   },
   {
     name: "snapshot-of-two-moments",
-    seed: 30,
     doc: "a snapshot that is written while commands go on has sessions as they are later",
     file: "replicated/state-view.ts",
     original: "this.#unread.set(session, copyOf(session));",

@@ -19,7 +19,6 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "ambiguous-means-refused",
-    seed: 41,
     doc: "a client is told that a command is not in the log although this is uncertain",
     file: "server/session-requests.ts",
     original: ' || failure.type === "ambiguous") return;',
@@ -27,7 +26,6 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "barrier-off",
-    seed: 72,
     doc: "a query is answered at once, from the entries that this member has applied",
     file: "server/session-requests.ts",
     original:
@@ -37,7 +35,6 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "barrier-shared-in-flight",
-    seed: 233,
     doc: "a query uses a read barrier that began before the query arrived",
     file: "server/pending-reads.ts",
     original: "    this.#waiting.push(read);\n",
@@ -53,7 +50,6 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "expiry-by-a-deposed-leader",
-    seed: 204,
     doc: "a leader ends a session after its lease, before the log contains the end",
     file: "server/server-endpoint.ts",
     original: '      this.#requests.end(session, { type: "ExpireSession", sessionId, unlessActiveAfter });',
@@ -62,7 +58,6 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "continued-while-ending",
-    seed: 372,
     doc: "a session is continued although its end is already proposed",
     file: "server/server-handshakes.ts",
     original: "    } else if (session.ending) {",
@@ -91,7 +86,6 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "acknowledgement-ahead-ignored",
-    seed: 28,
     doc: "a new leader ignores acknowledgements of server requests that only its predecessor has sent",
     file: "server/server-request-delivery.ts",
     original: "if (requestId > lastId || ",
@@ -99,7 +93,6 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "end-in-doubt-forgotten",
-    seed: 930,
     doc: "a session is continued although an earlier proposal of its end may still enter the log",
     file: "server/server-endpoint.ts",
     original:
@@ -122,7 +115,6 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "no-means-yes",
-    seed: 10,
     doc: "a client that was refused gets its session",
     file: "server/server-handshakes.ts",
     original: 'decision.type === "no"',
@@ -130,7 +122,6 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "failure-means-yes",
-    seed: 10,
     doc: "a client gets a session although no decision was possible",
     file: "server/server-endpoint.ts",
     original: "this.#handshakes.authorizationFailed(event.authorizationId, event.error, this.#now);",
@@ -152,7 +143,6 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "rates-begin-anew-with-a-connection",
-    seed: 64,
     doc: "a client's use of its rate is forgotten with its last connection",
     file: "server/client-accounts.ts",
     original: "if (client.account.connections === 0) this.#rest(client.account, now);",
@@ -160,7 +150,6 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "rates-begin-anew-with-a-decision",
-    seed: 129,
     doc: "a client that gets its own rates gets a whole new burst",
     file: "server/token-bucket.ts",
     original: "this.#tokens = allowance.burst - taken;",
@@ -175,7 +164,6 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "standstill-unnoticed",
-    seed: 62,
     doc: "after a pause, a leader counts the time of the pause against leases",
     file: "server/stall-detector.ts",
     original: "return isHarmful(unheardMs, this.#leaseMs) ? unheardMs : 0;",
@@ -183,7 +171,6 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "backlog-unnoticed",
-    seed: 177,
     doc: "a leader ends sessions whose messages have arrived but are not processed yet",
     file: "server/server-endpoint.ts",
     original: "this.#live.checkStall(event.isBehind ?? false, this.#now);",
@@ -198,7 +185,6 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "follower-keeps-own-time",
-    seed: 175,
     doc: "a member that has started with a wrong clock ignores the time of the entries that it follows",
     file: "server/entry-clock.ts",
     original: " || unixMs > latestUnixMs",

@@ -159,7 +159,6 @@ const ofWork: readonly Mutation[] = [
   },
   {
     name: "handlers-outlive-session",
-    seed: 73,
     doc: "the handlers of an ended session are not stopped",
     file: clientWork,
     original: "for (const job of this.#running) this.#stop(job, error);\n    for (const all",
@@ -188,7 +187,6 @@ const ofFairAttempts: readonly Mutation[] = [
     file: leaderWork,
     original: "return attempts.length > 0 && attempts.every(isUnsent);",
     mutated: "return false;",
-    seed: 102,
   },
 ];
 
@@ -247,7 +245,6 @@ const ofWatches: readonly Mutation[] = [
   },
   {
     name: "callers-share-answers",
-    seed: 11,
     doc: "the callers of one gateway get each other's private answers",
     file: "server/watches/answer-cache.ts",
     original: "return caller === undefined ? sessionId :",
@@ -262,7 +259,6 @@ const ofWatches: readonly Mutation[] = [
   },
   {
     name: "watch-skips-barrier",
-    seed: 11,
     doc: "the first answer of a watch skips the read barrier",
     file: watches,
     original: 'reads.add({ type: "watch", sessionId, watch });',

@@ -17,7 +17,6 @@ const bugs: readonly Mutation[] = [
   },
   {
     name: "failure-meets-limit",
-    seed: 17,
     doc: "a failure is lost when the timers are full",
     file: failures,
     original: "systemCallsOf(context).keepTimer(name,",
@@ -25,7 +24,6 @@ const bugs: readonly Mutation[] = [
   },
   {
     name: "failed-timer-forgets-time",
-    seed: 5,
     doc: "a timer that throws twice forgets when it was due",
     file: timers,
     original: "failed?.dueAt ?? context.dueAtUnixMs",
@@ -33,7 +31,6 @@ const bugs: readonly Mutation[] = [
   },
   {
     name: "session-end-passes-beginning",
-    seed: 18,
     doc: "the end of a session does not wait for a beginning that has thrown",
     file: timers,
     original: "if (failed !== undefined) return this.#tables.failedTimers.put({ ...failed, events });",
@@ -48,7 +45,6 @@ const bugs: readonly Mutation[] = [
   },
   {
     name: "retry-repeats-result",
-    seed: 9,
     doc: "a retry gives a worker the job whose `done` has thrown",
     file: jobs,
     original: "if (job.throws > 0) system.keepTimer(",
@@ -63,7 +59,6 @@ const bugs: readonly Mutation[] = [
   },
   {
     name: "failure-frees-line",
-    seed: 2,
     doc: "an ordered queue goes on behind a job that has failed",
     file: jobs,
     original: "if (handler?.failed === undefined) return;",
@@ -113,7 +108,6 @@ const bugs: readonly Mutation[] = [
   },
   {
     name: "skipped-hour-skips-timer",
-    seed: 2,
     doc: "a time in a skipped hour never comes",
     file: "../service/system/cron.ts",
     original: "if (isFixedTime && local < later.from",
@@ -121,7 +115,6 @@ const bugs: readonly Mutation[] = [
   },
   {
     name: "zone-never-written",
-    seed: 2,
     doc: "no leader writes the rules of a zone into the log",
     file: "member/admin-commands.ts",
     original: "this.#system?.wantedZone ?? this.#outdated.at(-1)",
@@ -129,7 +122,6 @@ const bugs: readonly Mutation[] = [
   },
   {
     name: "drop-ends-repetition",
-    seed: 12,
     doc: "a timer no longer repeats after an operator has dropped its failure",
     file: timers,
     original: 'action === "Drop" ? this.#tables.schedules.get(name) : undefined',
@@ -137,7 +129,6 @@ const bugs: readonly Mutation[] = [
   },
   {
     name: "order-replaces-present-row",
-    seed: 9,
     doc: "an admin command for new rows replaces an existing row",
     file: "../service/system/admin-commands.ts",
     original: "(onlyNew && stored !== undefined) || ",
@@ -187,7 +178,6 @@ const bugs: readonly Mutation[] = [
   },
   {
     name: "batch-passes-row-again",
-    seed: 2,
     doc: "a batch begins with the last row of the one before it",
     file: migrations,
     original: "for (let pair = tree.nextHigherPair(last);",
@@ -203,7 +193,6 @@ const bugs: readonly Mutation[] = [
   },
   {
     name: "tables-open-before-events",
-    seed: 7,
     doc: "the tables open although timers and results still wait for them",
     file: migrations,
     original: "if (migrationStep === undefined && this.#tables.waiting.size > 0) {",
@@ -218,7 +207,6 @@ const bugs: readonly Mutation[] = [
   },
   {
     name: "undo-stops-early",
-    seed: 55,
     doc: "calling off a migration takes back only its last batch",
     file: "../service/system/undo-log.ts",
     original: "return undoLog.size + undoTimers.size > 0;",
@@ -226,7 +214,6 @@ const bugs: readonly Mutation[] = [
   },
   {
     name: "restart-opens-tables",
-    seed: 6,
     doc: "a member that starts during a migration has no closed tables",
     file: migrations,
     original: "    this.#failures = failures;\n    this.#closeTables();",
