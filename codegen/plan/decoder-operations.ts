@@ -151,7 +151,16 @@ export type ReadOperation = Readonly<
   /** Fails for the first field that does not fit before `end`. */
   | { op: "need"; at: Offset; end: Offset; fields: readonly FixedField[] }
   /** Computes the end of `length` bytes that start at `from`. Fails unless they and the `following` fields fit. */
-  | (Read & { op: "span"; into: Local; from: Offset; length: Local; end: Offset; following: readonly FixedField[] })
+  | (Read & {
+      op: "span";
+      into: Local;
+      from: Offset;
+      length: Local;
+      end: Offset;
+      following: readonly FixedField[];
+      /** No later operation reads `into`. Go and Rust refuse such a variable. */
+      isUnused?: boolean;
+    })
   /** Finds the offset of a terminator. */
   | (Read & { op: "find"; into: Local; byte: number; end: Offset })
   /**

@@ -501,6 +501,11 @@ export const rightBytes: Readonly<Record<string, RightBytes>> = {
       ],
     ],
   },
+  "a length counts only bytes that decoders ignore": {
+    schema: `{ frame: { tag: u8, trailing: ignore }, types: { S: { struct: { l: length<u8> } } },
+      messages: { M: { tag: 1, fields: { s: { type: S, inline: true } } } } }`,
+    frames: [["01 00", { type: "M" }]],
+  },
   "constants and a count of whole bytes start inside a byte": {
     schema: `{ frame: { tag: u8, bitOrder: little }, messages: { M: { tag: 1, fields: {
       a: u4, c: { type: u16, value: 258 }, d: { type: i8, value: -2 }, n: u16, e: { type: i4, value: -3 }, x: "list<n, u8>" } } } }`,

@@ -98,7 +98,9 @@ class Printer {
         const error = `wire::truncated_content(${path}, ${at}, ${range}, ${length}, ${terms.parts(one.following)})`;
         return [
           ...this.#failIf(`wire::distance(${range}) < ${plus(length, sizeOf(one.following))}`, error),
-          ...this.#define(one.into, terms.value({ kind: "advance", from: one.from, length: one.length })),
+          ...(one.isUnused
+            ? []
+            : this.#define(one.into, terms.value({ kind: "advance", from: one.from, length: one.length }))),
         ];
       }
       case "find":
