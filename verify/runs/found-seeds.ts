@@ -56,6 +56,8 @@ export const foundSeeds: readonly Step[] = [
   "npm run verify -- schemas --seed 204685 --count 1",
   // The harness gave a bigint to a case of 40 bits.
   "npm run verify -- schemas --seed 49 --count 1 --languages go",
+  // The Python program did not expect a double to be rounded when a changed selector chooses a case of 32 bits.
+  "npm run verify -- schemas --seed 509038 --count 1 --languages python",
   // The interpreter reported missing bytes after an invalid length, and decoders the length.
   "npm run verify -- schemas --seed 400482 --count 1",
   // An import read 3,154e22 as 3154e22. The model of histories did not accept a removed field that is absent.
