@@ -53,7 +53,8 @@ export function fieldWarnings({ source, text, file }: ProvenSchema, model: Model
         }
         const step = part.step.kind === "lacking" ? part.step.step : undefined;
         const choice = step?.kind === "optional" ? step.step : step;
-        if (choice?.kind === "choice" && choice.by.kind === "part" && (part.default ?? null) !== null) {
+        const hasDefault = part.default !== undefined && (part.default !== null || choice === step);
+        if (choice?.kind === "choice" && choice.by.kind === "part" && hasDefault) {
           const message = `readers of a version without "${part.name}" see its default, also where "${choice.by.part}" chooses another type; only TypeScript has such a default`;
           warn(
             "V010",

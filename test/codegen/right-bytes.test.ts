@@ -32,6 +32,20 @@ test.each(Object.entries(rightBytes))("%s", (name, { frames }) => {
   }
 });
 
+test("a version without a field with by gives its default of null, which Rust and C cannot express", () => {
+  const examined = Examined.of(
+    completed(`{ versions: [byte, byte], frame: { version: u8, tag: u8 }, types: { N: { type: "null<255, u8>", example: 1 } },
+      messages: { M: { tag: 1, fields: { k: u8, x: { type: N, by: k, cases: { 2: bool }, since: 2, default: null } } } } }`),
+  )!;
+  const { codec, json } = examined.subjects[0]!;
+  const message = { type: "M", k: 1, x: null };
+  expect(codec.decode(Uint8Array.of(1, 1, 1))).toStrictEqual(message);
+  expect([1, 2].map((version) => hexOf(codec.encode(message, version)))).toEqual(["010101", "020101ff"]);
+  expect(() => codec.encode({ ...message, x: 3 }, 1)).toThrow("M.x");
+  expect(json.toJson(codec.decode(Uint8Array.of(1, 1, 2)))).toBe('{"type":"M","k":2}');
+  for (const language of ["rust", "c"] as const) expect(() => examined.files(language)).toThrow("cannot express");
+});
+
 describe("with unknown: keep", () => {
   const name = "a number of an enum and a tag of a union get a name";
   const [old, named] = (rightBytes[name]?.frames ?? []).map(([, message]) => message);

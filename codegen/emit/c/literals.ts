@@ -28,6 +28,7 @@ export class CLiterals {
         : `{(const ${types.itemText(shape)}[]){${items.join(", ")}}, ${items.length}}`;
     switch (literal.kind) {
       case "none":
+        if (shape.kind === "chosen") throw cannotExpress("C", null);
         return "{.has_value = false}";
       case "some":
         return `{true, ${slot(types.value(shape), literal.of)}}`;

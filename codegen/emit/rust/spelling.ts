@@ -94,6 +94,7 @@ export class Spelling {
     const of = "of" in type ? type.of : type;
     switch (literal.kind) {
       case "none":
+        if (literal.shape.kind === "chosen") throw cannotExpress("Rust", null);
         return this.std("None");
       case "some":
         return `${this.std("Some")}(${this.literal(literal.of, of)})`;

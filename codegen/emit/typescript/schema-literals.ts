@@ -16,7 +16,7 @@ export function literalText(literal: Literal, shapes: Shapes, isRounded = true):
       .filter(([, text]) => text !== "undefined");
   switch (literal.kind) {
     case "none":
-      return shape.kind === "option" && shape.none === "null" ? "null" : "undefined";
+      return shape.kind === "chosen" || (shape.kind === "option" && shape.none === "null") ? "null" : "undefined";
     case "some":
       return inner(literal.of);
     case "name":
