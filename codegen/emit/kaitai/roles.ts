@@ -57,7 +57,9 @@ function withBits(
     return withContents(attribute, form.order === "big" ? bytes.toReversed() : bytes, true);
   }
   const number = Number(half === undefined ? value : half === "high" ? value >> 32n : value & 0xffff_ffffn);
-  return Number.isSafeInteger(number) ? { ...attribute, valid: bits === 1 ? number === 1 : literal(number) } : attribute;
+  return Number.isSafeInteger(number)
+    ? { ...attribute, valid: bits === 1 ? number === 1 : literal(number) }
+    : attribute;
 }
 
 /** Kaitai's compiler for JavaScript takes a number beyond 31 bits only as an expression. */
