@@ -29,7 +29,7 @@ const shownOutWithinMs = { zeromq: 20_000, zmtp: 120_000 };
 const crowdTimeoutsMs = { zeromq: 12_000, zmtp: 45_000 };
 
 const random = seededRandom(7);
-const strangers: Readonly<Record<string, (port: number) => Socket>> = {
+const badPeers: Readonly<Record<string, (port: number) => Socket>> = {
   "random bytes": (port) => saying(port, Buffer.from(Array.from({ length: 5_000 }, () => random() * 256))),
   "half a greeting": (port) => saying(port, greeting.subarray(0, 32)),
   "a greeting and no more": (port) => saying(port, greeting),
@@ -41,7 +41,7 @@ const strangers: Readonly<Record<string, (port: number) => Socket>> = {
     return socket;
   },
 };
-const strangersOfEachKind = 50;
+const peersOfEachKind = 50;
 const silentGuests = 5_000;
 const silentGuestsAtOnce = 500;
 const silentGuestBytesMax = 64 * 1024;
@@ -49,8 +49,8 @@ const silentGuestBytesMax = 64 * 1024;
 describe.each(["zmtp", "zeromq"] as const)("a %s server", (name) => {
   test("unknown peers are disconnected, and clients are served meanwhile", async () => {
     const { child, port, neighbours, before } = await populated();
-    const guests = Object.entries(strangers).flatMap(([what, arrive]) =>
-      Array.from({ length: strangersOfEachKind }, () => ({ what, socket: watched(arrive(port)) })),
+    const guests = Object.entries(badPeers).flatMap(([what, arrive]) =>
+      Array.from({ length: peersOfEachKind }, () => ({ what, socket: watched(arrive(port)) })),
     );
     const staying = (): readonly string[] => [
       ...new Set(guests.filter(({ socket }) => !socket.closed).map(({ what }) => what)),

@@ -61,7 +61,7 @@ function frame(opcode: number, length: number): Buffer {
 const [text, binary, ping] = [1, 2, 9];
 
 describe("a peer that asks for no WebSocket is closed at once", () => {
-  const strangers: Readonly<Record<string, string | Buffer>> = {
+  const badPeers: Readonly<Record<string, string | Buffer>> = {
     "random bytes": Buffer.from(Array.from({ length: 5_000 }, (_, index) => (index * 7_919 + 13) & 0xff)),
     "a TLS hello": Buffer.from("16030100c8010000c40303", "hex"),
     "a page": "GET / HTTP/1.1\r\nHost: localhost\r\n\r\n",
@@ -73,7 +73,7 @@ describe("a peer that asks for no WebSocket is closed at once", () => {
     "endless headers": upgrade.replace("\r\n\r\n", `\r\nX: ${"x".repeat(100_000)}\r\n\r\n`),
   };
 
-  test.each(Object.entries(strangers))("%s", async (_name, bytes) => {
+  test.each(Object.entries(badPeers))("%s", async (_name, bytes) => {
     const { server, bystander, port } = await listen();
     for (let round = 0; round < 10; round++) {
       const guest = guestAt(port);

@@ -42,7 +42,7 @@ const subjects: readonly Subject[] = [
 
 describeWithLibzmq("guests at a port of libzmq", () => {
   describe.each(subjects)("with $mechanism", (subject) => {
-    test.each(Object.entries(strangers(subject)))("closed at once: %s", async (_name, bytes) => {
+    test.each(Object.entries(badPeers(subject)))("closed at once: %s", async (_name, bytes) => {
       Object.assign(limits, { handshakeTimeoutMs: neverMs });
       const { server, bystander, port } = await listen(subject);
       await Promise.all(Array.from({ length: 10 }, () => closed(guestAt(port, bytes))));
@@ -91,7 +91,7 @@ interface Subject {
   readonly other: Buffer;
 }
 
-function strangers({ own, other }: Subject): Readonly<Record<string, Buffer>> {
+function badPeers({ own, other }: Subject): Readonly<Record<string, Buffer>> {
   return {
     "random bytes": random,
     "an HTTP request": Buffer.from("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n"),

@@ -54,7 +54,7 @@ test("the reaper has taken all closed sockets when the wait for it ends", async 
 });
 
 describe("guests that are no peers", () => {
-  const strangers: Readonly<Record<string, Buffer>> = {
+  const badPeers: Readonly<Record<string, Buffer>> = {
     "says nothing": Buffer.alloc(0),
     "sends random bytes": Buffer.from(Array.from({ length: 5_000 }, (_, index) => (index * 7_919 + 13) & 0xff)),
     "sends an HTTP request": Buffer.from("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n"),
@@ -76,7 +76,7 @@ describe("guests that are no peers", () => {
     ]),
   };
 
-  test.each(Object.entries(strangers))("an unknown peer that %s", async (_name, bytes) => {
+  test.each(Object.entries(badPeers))("an unknown peer that %s", async (_name, bytes) => {
     await visit(bytes, async (port) => {
       const guest = tcpConnect(port, "127.0.0.1");
       // The server may close the connection.

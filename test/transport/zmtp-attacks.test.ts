@@ -36,7 +36,7 @@ const random = Buffer.from(Array.from({ length: 5_000 }, (_, index) => (index * 
 const signature = greeting.subarray(0, 10);
 
 describe("a peer that sends something other than ZMTP 3 is closed at once", () => {
-  const strangers: Readonly<Record<string, Buffer>> = {
+  const badPeers: Readonly<Record<string, Buffer>> = {
     "random bytes": random,
     "an HTTP request": Buffer.from("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n"),
     "a TLS hello": Buffer.from("16030100c8010000c40303", "hex"),
@@ -55,7 +55,7 @@ describe("a peer that sends something other than ZMTP 3 is closed at once", () =
     rubbish: Buffer.alloc(5_000, 0xa5),
   };
 
-  test.each(Object.entries(strangers))("%s", async (_name, bytes) => {
+  test.each(Object.entries(badPeers))("%s", async (_name, bytes) => {
     // The timeout is long, so the test only passes if the server recognizes the bytes.
     const { server, bystander, port } = await listen(60_000);
     for (let round = 0; round < 10; round++) {
