@@ -1,6 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { jobState } from "hawser/service";
 import { describe, expect, test } from "vitest";
+import type { AnyMessage } from "../support/build-service.ts";
 import { mail } from "../support/club.ts";
 import { until } from "../support/until.ts";
 import { combining, type PostOffice, sms, startPostOffice, withJobs } from "./post-office.ts";
@@ -141,6 +142,15 @@ const cases: readonly Case[] = [
       const worker = await startWorker(office);
       await office.run(({ work }) => work.add(mail("ann"), { key: 'bill "ann", 2030/01' }));
       expect((await worker.next()).workKey).toBe('bill "ann", 2030/01');
+    },
+  },
+  {
+    name: "a server that refuses an entry keeps the keys and priorities of jobs",
+    async run(startWorker) {
+      const priority = ({ to }: AnyMessage) => (to === "urgent" ? 1 : 0);
+      const office = await startPostOffice(withJobs({ priority }), { refuseEntries: [1_000] });
+      await office.run(({ work }) => ["usual", "urgent"].map((to) => work.add(mail(to), { key: to })));
+      expect((await (await startWorker(office)).next()).workKey).toBe("urgent");
     },
   },
   {

@@ -1,5 +1,5 @@
 import { isHook } from "../../protocol/replicated/machine-versions.ts";
-import { hasSystemTables, MIGRATOR, migratorOf } from "../../protocol/replicated/migrator.ts";
+import { hasSystemTables, migratorOf } from "../../protocol/replicated/migrator.ts";
 import type { ApplyContext, StateMachine } from "../../protocol/replicated/state-machine.ts";
 import { entryRefusedError } from "../../protocol/replicated/state-machine-report.ts";
 
@@ -12,21 +12,14 @@ import { entryRefusedError } from "../../protocol/replicated/state-machine-repor
 export function refusingEntries(stateMachine: StateMachine, indexes: readonly number[]): StateMachine {
   if (indexes.length === 0) return stateMachine;
   const refused = new Set(indexes);
-  const { snapshotView, timerFired, workDone, workFailed } = stateMachine;
+  const { timerFired, workDone, workFailed } = stateMachine;
   migratorOf(stateMachine)?.system?.refuseEntries(refused);
   const isHidden = ({ index, version }: ApplyContext) => refused.has(index) && !hasSystemTables(stateMachine, version);
-  return {
-    ...servicePartsOf(stateMachine),
-    version: stateMachine.version,
-    oldestVersion: stateMachine.oldestVersion,
+  return overriding(stateMachine, {
     apply(command, context) {
       if (refused.has(context.index)) throw entryRefusedError(context.index);
       return stateMachine.apply(command, context);
     },
-    query: (query, context) => stateMachine.query(query, context),
-    snapshot: (context) => stateMachine.snapshot(context),
-    ...(snapshotView && { snapshotView: (context) => snapshotView.call(stateMachine, context) }),
-    restore: (chunks, context) => stateMachine.restore(chunks, context),
     sessionCreated(session, context) {
       if (!isHidden(context)) return stateMachine.sessionCreated?.(session, context);
     },
@@ -52,18 +45,19 @@ export function refusingEntries(stateMachine: StateMachine, indexes: readonly nu
         if (!isHidden(context)) return workFailed.call(stateMachine, payload, problem, context);
       },
     }),
-  };
+  });
 }
 
-/** What a server and its HTTP API read of a state machine that `service()` has made. */
-function servicePartsOf(machine: StateMachine): object {
-  const migrator = migratorOf(machine);
-  if (migrator === undefined) return {};
-  const parts = ["definition", "schemaVersionOf", "tableMemory", "tableSizes", "reworded", "isVersionedField"].map(
-    (name) => {
-      const part: unknown = Reflect.get(machine, name);
-      return [name, typeof part === "function" ? part.bind(machine) : part];
+/**
+ * Passes on every other member, because a server reads many parts of a service, and a missing one changes its behaviour
+ * silently. The proxy's target is not the machine itself, whose members may be frozen.
+ */
+function overriding(machine: StateMachine, overrides: Partial<StateMachine>): StateMachine {
+  return new Proxy(overrides as StateMachine, {
+    get(_, name) {
+      if (Object.hasOwn(overrides, name)) return Reflect.get(overrides, name);
+      const member: unknown = Reflect.get(machine, name);
+      return typeof member === "function" ? member.bind(machine) : member;
     },
-  );
-  return { ...Object.fromEntries(parts), [MIGRATOR]: migrator };
+  });
 }
