@@ -39,10 +39,11 @@ export interface HttpApiOptions {
   /** The path below which the routes are: `/api`. Default: none. */
   readonly basePath?: string | undefined;
   /**
-   * The version of the schema for JSON callers whose path names none. Set it to the version that they were written for. Default: each
-   * call gets a version that holds its fields, if possible the active one.
+   * The version of the schema for JSON callers whose path names none. Set it to the version that they were written for.
+   * With `"guess"` each call gets a version that holds its fields, if possible the active one. Either value also opens the
+   * paths with a version. Default: the oldest release in the short form; otherwise the server guesses, and has no such paths.
    */
-  readonly jsonVersion?: number | undefined;
+  readonly jsonVersion?: number | "guess" | undefined;
   /**
    * The greatest rate of one caller's requests. Ten seconds' worth of them may come at once. `Infinity` removes the limit.
    * Default: 10,000.
@@ -60,7 +61,7 @@ export interface HttpApiOptions {
    * - `map-order`: a command with an idempotency key keeps the order of its maps.
    * - `rates`: the server's `admission.perClient` and the `limits` of `authorize` do not count HTTP requests.
    * - `workers`: the list `workers` does not apply to WebSocket.
-   * - `no-batches`: each call has one path, so there is no `/commands/batch`, and no path with a version.
+   * - `no-batches`: there is no `/commands/batch`.
    */
   readonly legacy?: readonly string[] | undefined;
   /** @internal How the text of a 403 response names the options `user`, `tls` and `proxies`. */
@@ -85,7 +86,11 @@ export type CheckedHttpApiOptions = {
     keyof HttpApiOptions,
     "requestLogger" | "jsonVersion" | "legacy" | "nameOption"
   >]: Key extends "user" ? FindUser | undefined : NonNullable<HttpApiOptions[Key]>;
-} & Pick<HttpApiOptions, "requestLogger" | "jsonVersion"> & {
+} & Pick<HttpApiOptions, "requestLogger"> & {
+    /** @internal `undefined` if the server guesses. */
+    readonly jsonVersion: number | undefined;
+    /** @internal The versions that a path may name. */
+    readonly pathVersions: readonly number[];
     /** @internal */
     readonly legacy: readonly LegacyBehaviour[];
     /** @internal */
@@ -110,9 +115,12 @@ export function checkHttpApiOptions(options: HttpApiOptions): CheckedHttpApiOpti
   const { jsonVersion = api.definition.shortForm && api.definition.versions[0] } = options;
   if (jsonVersion !== undefined && api.versions === undefined)
     throw wrongOption("jsonVersion", "needs newer generated code: run hawser generate");
-  if (jsonVersion !== undefined && !api.definition.versions.includes(jsonVersion)) {
+  if (jsonVersion !== undefined && jsonVersion !== "guess" && !api.definition.versions.includes(jsonVersion)) {
     const versions = api.definition.versions.join(", ");
-    throw wrongOption("jsonVersion", `is ${describe(jsonVersion)}, it must be a version of the schema: ${versions}`);
+    throw wrongOption(
+      "jsonVersion",
+      `is ${describe(jsonVersion)}, it must be "guess" or a version of the schema: ${versions}`,
+    );
   }
   const access = { ...checkAdmissionRules(options), insecure: flag("insecure", options.insecure) };
   if (workers.length > 0 && access.user === undefined) {
@@ -125,7 +133,9 @@ export function checkHttpApiOptions(options: HttpApiOptions): CheckedHttpApiOpti
   return {
     server,
     api,
-    jsonVersion,
+    jsonVersion: jsonVersion === "guess" ? undefined : jsonVersion,
+    // A released service may be behind a proxy that forbids commands by their paths, and does not know further ones.
+    pathVersions: jsonVersion === undefined ? [] : api.definition.versions,
     requestLogger,
     legacy,
     nameOption: options.nameOption,

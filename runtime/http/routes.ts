@@ -60,11 +60,7 @@ export class Routes {
     const { version } = this.#partsOf(target);
     if (version === undefined) return undefined;
     if (this.#versions.length === 0)
-      throw new Problem(
-        404,
-        "ERR_NO_ROUTE",
-        "paths with a version need newer generated code, and are off with no-batches",
-      );
+      throw new Problem(404, "ERR_NO_ROUTE", "paths with a version need the server's option jsonVersion");
     if (this.#versions.includes(version)) return version;
     const served = `this server has ${this.#versions.join(", ")}`;
     if (version < (this.#versions.at(-1) ?? 1)) throw tooOld(`version ${version} is retired; ${served}`);

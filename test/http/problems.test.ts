@@ -3,7 +3,6 @@ import { formatOfBody } from "../../runtime/http/headers.ts";
 import { LateCommands } from "../../runtime/http/late-commands.ts";
 import { problemOf } from "../../runtime/http/problem.ts";
 import { answerQuery } from "../../runtime/http/queries.ts";
-import { Routes } from "../../runtime/http/routes.ts";
 import { RequestError, SessionError } from "../../runtime/protocol/shared/errors.ts";
 
 const failed = (code: RequestError["code"], message = "") => new RequestError(code, "not-applied", message);
@@ -36,12 +35,6 @@ test.each([
   ["APPLICATION/JSON", "json"],
 ])("a body of the type %s is read as %s", (type, format) => {
   expect(formatOfBody({ "content-type": type }, false)).toBe(format);
-});
-
-test("a path with a version has no route if the generated code has no versions", () => {
-  expect(() => new Routes([], "", false, []).versionOf("/commands/v1/Add")).toThrow(
-    expect.objectContaining({ status: 404, code: "ERR_NO_ROUTE" }),
-  );
 });
 
 test("a query that a follower refuses is not sent to the leader", async () => {

@@ -1,4 +1,5 @@
 import { connect } from "hawser/client";
+import type { HttpApiOptions } from "hawser/http";
 import { limits } from "hawser/server";
 import { type Handlers, service, type WithCallVersion } from "hawser/service";
 import { testService } from "hawser/testing";
@@ -73,7 +74,10 @@ function oldService() {
   return service(old.definition, { ...handlers, commands });
 }
 
-async function start({ api, definition }: BuiltService<Types> = fresh, options: { jsonVersion?: number } = {}) {
+async function start(
+  { api, definition }: BuiltService<Types> = fresh,
+  options: Pick<HttpApiOptions, "jsonVersion"> = { jsonVersion: "guess" },
+) {
   const warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
   onTestFinished(() => warnings.mockRestore());
   const deployment = new Deployment();
@@ -126,7 +130,13 @@ test("the option jsonVersion serves paths without a version, and the start asks 
   expect((await call("queries/Find", { label: "12" })).body?.["items"]).toEqual([asOld]);
   const document = await (await fetch(`${url}/openapi.json`)).text();
   expect([document.includes('"/commands/Put"'), document.includes("note")]).toEqual([true, false]);
-  await expect(start(fresh, { jsonVersion: 3 })).rejects.toThrow("it must be a version of the schema: 1, 2");
+  await expect(start(fresh, { jsonVersion: 3 })).rejects.toThrow('it must be "guess" or a version of the schema: 1, 2');
+});
+
+test("a service in the long form has paths with a version only on request, because its proxy may not know them", async () => {
+  const { call } = await start(fresh, {});
+  expect(await call("commands/v2/Put", { item: held })).toMatchObject({ status: 404, body: { code: "ERR_NO_ROUTE" } });
+  expect((await call("commands/Put", { item: held })).status).toBe(200);
 });
 
 test("a version has the same document in each release", async () => {
@@ -134,7 +144,7 @@ test("a version has the same document in each release", async () => {
     (await fetch(`${url}/openapi.v${version}.json`)).json() as Promise<{ paths: object }>;
   const { url } = await start();
   const earlier = new Deployment();
-  await earlier.deploy(oldService(), { api: old.api });
+  await earlier.deploy(oldService(), { api: old.api, jsonVersion: 1 });
   expect(await documentOf(url, 1)).toEqual(await documentOf(earlier.url, 1));
   expect(Object.keys((await documentOf(url, 2)).paths)).toContain("/commands/v2/Wipe");
   expect(await documentOf(earlier.url, 2)).toMatchObject({ status: 400, code: "ERR_VERSION_TOO_NEW" });
@@ -157,7 +167,10 @@ test("a new refusal tells an old caller that it is too old, and one that has fal
   const machine = await testService(() => service(fresh.definition, handlers), { codec: old.clientCodec() });
   await expect((await machine.session()).submit(put)).rejects.toMatchObject({ cause: "Outdated" });
 
-  await deployment.deploy(service(fresh.definition, handlers, { oldestVersion: 1 }), { api: fresh.api });
+  await deployment.deploy(service(fresh.definition, handlers, { oldestVersion: 1 }), {
+    api: fresh.api,
+    jsonVersion: 1,
+  });
   await deployment.server.upgrade({ version: 1 });
   expect((await call("commands/v2/Put", newer)).body).toMatchObject({ code: "ERR_VERSION_TOO_NEW" });
   await using ahead = await connect({ members: deployment.members, codec: fresh.clientCodec() });
@@ -177,7 +190,7 @@ test("in a test a newer codec falls back to older code", async () => {
 test("before the upgrade a newer worker gets jobs, and the old code starts again with timers whose enum has grown", async () => {
   const deployment = new Deployment();
   const call = (path: string, body?: unknown) => post(`${deployment.url}/${path}`, body);
-  await deployment.deploy(oldService(), { api: old.api });
+  await deployment.deploy(oldService(), { api: old.api, jsonVersion: 1 });
   await call("commands/v1/Put", { item: asOld });
   await deployment.deploy(service(fresh.definition, handlers, { oldestVersion: 1 }), {
     api: fresh.api,
@@ -185,7 +198,7 @@ test("before the upgrade a newer worker gets jobs, and the old code starts again
   });
   expect((await call("work/v2/Ship")).body).toEqual({ type: "Ship", item: { id: "x", name: "12", state: "Open" } });
   expect((await call("work/v2/Ship/1/1/done")).status).toBe(204);
-  await deployment.deploy(oldService(), { api: old.api });
+  await deployment.deploy(oldService(), { api: old.api, jsonVersion: 1 });
   expect((await call("queries/v1/Find", { label: "" })).status).toBe(200);
 });
 

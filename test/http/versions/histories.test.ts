@@ -250,7 +250,7 @@ class World {
         },
       },
     };
-    await this.#deployment.deploy(service(definition, handlers, { oldestVersion: 1 }), { api });
+    await this.#deployment.deploy(service(definition, handlers, { oldestVersion: 1 }), { api, jsonVersion: "guess" });
     this.#release = release;
   }
 }
