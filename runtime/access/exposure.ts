@@ -106,7 +106,8 @@ export function strayProblem(socketAddress: string | undefined, serverAddress: s
   return `${problem}: give it the address at which clients reach your HTTP server`;
 }
 
-function isForwarded(headers: IncomingHttpHeaders): boolean {
+/** Whether a request has the headers of a proxy. */
+export function isForwarded(headers: IncomingHttpHeaders): boolean {
   const named = headers["x-forwarded-for"] ?? headers["x-forwarded-host"] ?? headers["x-forwarded-proto"];
   return (named ?? headers.forwarded ?? headers["via"] ?? headers["x-real-ip"]) !== undefined;
 }

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from "node:http";
-import { exposureProblem } from "../access/exposure.ts";
+import { isForwarded } from "../access/exposure.ts";
 import { warn } from "../shell/call-safely.ts";
 import { type Logger, safeLogger } from "../telemetry/logging.ts";
 import { type Answer, refusal } from "./http-answer.ts";
@@ -17,7 +17,8 @@ export class ForwardedRequests {
 
   /** Takes a request for data that needs no token. Returns its refusal, or `undefined` if it may be answered. */
   judge(request: IncomingMessage): Answer | undefined {
-    if (!isForwarded(request)) return undefined;
+    // nginx adds no headers by default, but it forwards in HTTP/1.0.
+    if (!isForwarded(request.headers) && request.httpVersion !== "1.0") return undefined;
     if (!this.#hasWarned) {
       this.#hasWarned = true;
       const effect = this.#refuses
@@ -31,13 +32,6 @@ export class ForwardedRequests {
       ? refusal(403, `the request comes through a proxy, and the endpoint has no token: ${REMEDY}`)
       : undefined;
   }
-}
-
-/** Whether a request has a proxy's headers, by the HTTP API's check. nginx adds none by default, so its HTTP/1.0 counts too. */
-function isForwarded({ headers, httpVersion }: IncomingMessage): boolean {
-  const unprotected = { user: undefined, proxies: 0, insecure: false };
-  const problem = exposureProblem({ ...headers, host: "localhost" }, { address: "127.0.0.1" }, unprotected);
-  return problem !== undefined || httpVersion === "1.0";
 }
 
 const REMEDY = "set HAWSER_ADMIN_TOKEN, or the option token of startAdminEndpoint";

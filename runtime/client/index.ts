@@ -57,7 +57,7 @@ export {
   type ServiceClient,
   type ServiceClientOptions,
   type ServiceUrl,
-  withTodaysShape,
+  withCurrentShape,
 } from "./service-client.ts";
 export { type TabSession, tabSession } from "./tab-session.ts";
 export type { Subscription, WatchState } from "./watches.ts";

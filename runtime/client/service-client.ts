@@ -88,7 +88,7 @@ export function addressOf(url: unknown): string {
  * Makes decoded messages match the client's release. Decoders return the fields of all releases, and an older server
  * can send values that this release has replaced.
  */
-export function withTodaysShape<Codec extends ClientCodec>(codec: Codec, removals: Removals): Codec {
+export function withCurrentShape<Codec extends ClientCodec>(codec: Codec, removals: Removals): Codec {
   const upTo = { fields: Number.POSITIVE_INFINITY, values: Number.POSITIVE_INFINITY };
   const parts = (["result", "queryResult", "work"] as const).flatMap((family) => {
     const part = codec[family];

@@ -85,7 +85,7 @@ export class TestJobs {
       }
     }
     for (const { workId, capability } of this.#choice?.jobs ?? []) this.#follow(workId, capability);
-    for (const taker of this.#choice?.slotGroups ?? []) this.#scheduler.wake(taker);
+    for (const slotGroup of this.#choice?.slotGroups ?? []) this.#scheduler.wake(slotGroup);
     this.#choice = undefined;
     for (const [workId, capability] of work.moved) this.#follow(workId, capability);
     for (const all of this.#clients.values()) for (const slots of all.values()) this.#scheduler.wake(slots);
@@ -93,11 +93,11 @@ export class TestJobs {
 
   /** Lets a session take a job in each entry, as a gateway does, until the returned function is called. */
   ask(sessionId: SessionId, capability: string): () => void {
-    const taker = { sessionId, isGateway: true, room: 1, accepts: () => true, acceptsNew: () => false };
-    this.#scheduler.join(taker, [capability]);
+    const slotGroup = { sessionId, isGateway: true, room: 1, accepts: () => true, acceptsNew: () => false };
+    this.#scheduler.join(slotGroup, [capability]);
     return () => {
-      taker.room = 0;
-      this.#scheduler.leave(taker);
+      slotGroup.room = 0;
+      this.#scheduler.leave(slotGroup);
     };
   }
 

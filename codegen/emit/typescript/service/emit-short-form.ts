@@ -228,7 +228,7 @@ class ShortService {
     const names = (calls: readonly Call[]) => literal(calls.map(({ ask }) => ask.name));
     const pages = queries.some((call) => this.#hasPages(call)) ? ", subscribePages: hawser.subscribePages" : "";
     const removals = removalsText(this.#model, this.#document, ["result", "queryResult", "work"]);
-    const all = removals ? `hawser.withTodaysShape(clientCodec(), ${removals})` : "clientCodec()";
+    const all = removals ? `hawser.withCurrentShape(clientCodec(), ${removals})` : "clientCodec()";
     const results = `workResult: { ...all.workResult, soleAnswers: ${soleAnswers(jobs)} }`;
     const part = (name: string, calls: readonly Call[], text: string) =>
       calls.length === 0 ? [] : `readonly ${name}: ${text};`;

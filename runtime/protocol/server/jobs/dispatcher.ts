@@ -279,7 +279,7 @@ export class Dispatcher implements JobLeader {
     const left = jobs.filter((job) => job.stage === "Waiting" && replicated.work.get(job.workId) === job);
     for (const { workId, capability } of left) this.#scheduler.follow(workId, capability);
     if (left.length === 0) return;
-    for (const taker of slotGroups) this.#scheduler.wake(taker);
+    for (const slotGroup of slotGroups) this.#scheduler.wake(slotGroup);
     // Backs off, because the same choice would fail again at once.
     if (left.length === jobs.length && slotGroups.every(({ room }) => room > 0))
       this.#restsUntil ??= now + limits.retryAfterMs;
@@ -296,7 +296,7 @@ export class Dispatcher implements JobLeader {
   }
 
   #connectedFor(capability: string): readonly WorkerSlots[] {
-    const workers = this.#scheduler.takersOf(capability) as readonly WorkerSlots[];
+    const workers = this.#scheduler.slotGroupsOf(capability) as readonly WorkerSlots[];
     return workers.filter(({ session }) => session.connection !== undefined);
   }
 

@@ -3,13 +3,13 @@ import type { SessionId, WorkId, WorkOutcome } from "../../../../generated/proto
 import { Deadlines } from "../../collections/deadlines.ts";
 import type { Job } from "../../replicated/jobs/job.ts";
 import { isolationOf } from "../../replicated/jobs/job-isolation.ts";
-import { backoffMs } from "../../shared/doubling.ts";
 import { recallNotice } from "../../shared/job-notices.ts";
 import { hasJobKeys } from "../../shared/versions.ts";
 import type { LiveSession } from "../live-session.ts";
 import type { JobParts } from "./job-leader.ts";
-import { JobTranscoder, refusedJobsMin, type TranscodedJob } from "./job-transcoding.ts";
+import { JobTranscoder, type TranscodedJob } from "./job-transcoding.ts";
 import type { Lease } from "./leases.ts";
+import { otherPollsMax, overtakenMax, refusedJobsMin, retryPauseMs } from "./refused-jobs.ts";
 import type { Reading, WorkerSlots } from "./worker-slots.ts";
 
 /**
@@ -178,14 +178,14 @@ export class JobReaders implements Reading {
     const doneCount = polls.doneCounts.get(version) ?? 0;
     if (doneCount !== (problems.doneCount ?? doneCount)) problems.overtakenCount += 1;
     problems.doneCount = doneCount;
-    if (problems.overtakenCount >= OVERTAKEN_MAX) return false;
+    if (problems.overtakenCount >= overtakenMax) return false;
     const isUnread = !this.transcoded.versionsOf(job).some((other) => read.includes(other));
     const idleCount = this.#workersOf(job.capability).reduce((sum, one) => sum + (one.isGateway ? one.limit : 0), 0);
     // The next poll may be that of a newer worker.
-    if (isUnread && problems.otherPolls++ < Math.min(idleCount, OTHER_POLLS_MAX)) return true;
+    if (isUnread && problems.otherPolls++ < Math.min(idleCount, otherPollsMax)) return true;
     problems.otherPolls = 0;
     problems.unnamedRead = read;
-    this.retries.set(job.workId, now + backoffMs(problems.tries++, FIRST_RETRY_MS, RETRY_MAX_MS));
+    this.retries.set(job.workId, now + retryPauseMs(problems.tries++));
     // A refused JSON field says nothing about other jobs.
     if (read.length > 0) {
       polls.read = read;
@@ -279,8 +279,3 @@ function getsKeys({ way, session }: WorkerSlots): boolean {
 
 const UNCOUNTED: LoggedOutcome = { type: "Returned", mayHaveRun: true };
 const NOBODY: readonly SessionId[] = [];
-const FIRST_RETRY_MS = 1_000;
-const RETRY_MAX_MS = 300_000;
-const OTHER_POLLS_MAX = 8;
-/** If half of the workers are old, one job in 65,000 meets one of them this often in a row. */
-const OVERTAKEN_MAX = 16;

@@ -5,6 +5,7 @@ import type { StateMachine } from "../../replicated/state-machine.ts";
 import type { PollVersions } from "../../shared/job-notices.ts";
 import { askedWorkVersions } from "../../shared/negotiation.ts";
 import type { LiveSession } from "../live-session.ts";
+import { refusedJobsMin } from "./refused-jobs.ts";
 
 /** A job, transcoded for a worker. `version`: that of the schema; `undefined` if the state machine has none. */
 export interface TranscodedJob {
@@ -256,12 +257,6 @@ export class JobTranscoder {
     return this.versionsOf(attempt).length === 0 ? { payload: attempt.payload, version: undefined } : undefined;
   }
 }
-
-/**
- * Workers that name no versions must refuse this many different jobs before the leader concludes anything about other
- * jobs.
- */
-export const refusedJobsMin = 3;
 
 /** Matches `frame.version is 2, expected 1`, including the form in which Python's `repr` shows it. */
 const WRONG_VERSION = /frame\.version(?: |', \d+, ')is (\d+), expected (\d+(?:, \d+)*)/;

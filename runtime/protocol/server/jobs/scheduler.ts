@@ -26,11 +26,11 @@ export interface SchedulerParts {
   readonly replicated: ReplicatedState;
   readonly entryUnixMs: () => number;
   /**
-   * A grouping key: jobs with the same key are accepted by the same takers. It is called when a taker has refused a
+   * A grouping key: jobs with the same key are accepted by the same slot groups. It is called when a slot group has refused a
    * job.
    */
   groupOf(job: Job): string;
-  /** Called when a job type first appears, so that takers for it can join. */
+  /** Called when a job type first appears, so that slot groups for it can join. */
   typeAdded(capability: string): void;
   priorityFailed(job: Job, error: unknown): void;
 }
@@ -75,7 +75,7 @@ export class Scheduler {
     return this.#types.has(capability);
   }
 
-  takersOf(capability: string): readonly SlotGroup[] {
+  slotGroupsOf(capability: string): readonly SlotGroup[] {
     return Array.from(this.#types.get(capability)?.typeSlots ?? [], ({ slots }) => slots.slotGroup);
   }
 
@@ -83,9 +83,9 @@ export class Scheduler {
     const slots: Slots = { slotGroup, typeSlots: [], chosen: [], freed: 0, choiceCount: 0 };
     this.#slots.set(slotGroup, slots);
     for (const capability of capabilities) {
-      const seat = { slots, type: this.#typeOf(capability), hasTurn: false };
-      slots.typeSlots.push(seat);
-      seat.type.typeSlots.add(seat);
+      const candidate = { slots, type: this.#typeOf(capability), hasTurn: false };
+      slots.typeSlots.push(candidate);
+      candidate.type.typeSlots.add(candidate);
     }
     const first = slots.typeSlots[0]?.type;
     if (first !== undefined) {
@@ -95,13 +95,13 @@ export class Scheduler {
     this.wake(slotGroup);
   }
 
-  /** Removes a taker. Its `room` must allow no jobs from now on. */
+  /** Removes a slot group. Its `room` must allow no jobs from now on. */
   leave(slotGroup: SlotGroup): void {
     const { typeSlots = [], choiceCount = 0 } = this.#slots.get(slotGroup) ?? {};
     if (typeSlots[0] !== undefined) typeSlots[0].type.leftChoices += choiceCount % FAIR_EVERY;
-    for (const seat of typeSlots) {
-      const { type } = seat;
-      type.typeSlots.delete(seat);
+    for (const candidate of typeSlots) {
+      const { type } = candidate;
+      type.typeSlots.delete(candidate);
       // Workers that come and go would otherwise pile up in the round-robin queue of an idle type.
       if (type.turns.size > 2 * type.typeSlots.size)
         for (const other of type.turns.takeAll()) if (type.typeSlots.has(other)) type.turns.push(other);
@@ -110,12 +110,12 @@ export class Scheduler {
     this.#slots.delete(slotGroup);
   }
 
-  /** Notes that a taker may have more free slots, or may accept more jobs. */
+  /** Notes that a slot group may have more free slots, or may accept more jobs. */
   wake(slotGroup: SlotGroup): void {
-    for (const seat of this.#slots.get(slotGroup)?.typeSlots ?? []) {
-      if (!seat.hasTurn) seat.type.turns.push(seat);
-      seat.hasTurn = true;
-      this.#markReady(seat.type);
+    for (const candidate of this.#slots.get(slotGroup)?.typeSlots ?? []) {
+      if (!candidate.hasTurn) candidate.type.turns.push(candidate);
+      candidate.hasTurn = true;
+      this.#markReady(candidate.type);
     }
   }
 
@@ -172,7 +172,7 @@ export class Scheduler {
 
   /**
    * Chooses the jobs that start in the next entry. When that entry is applied or has failed, call `follow` for each chosen
-   * job and `wake` for each taker.
+   * job and `wake` for each slot group.
    */
   choose(now: number): Choice {
     if (this.#ready.size + this.#offeredUntil.size + this.#touched.size === 0) return NO_CHOICE;
@@ -193,13 +193,13 @@ export class Scheduler {
       if (type.limits !== undefined) limited.add(type);
       return record;
     };
-    for (const stirred of this.#ready) {
+    for (const ready of this.#ready) {
       while (jobs.length < CHOICES_MAX) {
-        const seat = this.#nextTypeSlots(stirred, now);
-        if (seat === undefined) break;
-        stirred.turns.push(stirred.turns.shift() as TypeSlots);
-        const job = this.#take(seat.slots, now);
-        (recordOf(seat.slots, this.#typeOf(job.capability)).workIds as WorkId[]).push(job.workId);
+        const candidate = this.#nextTypeSlots(ready, now);
+        if (candidate === undefined) break;
+        ready.turns.push(ready.turns.shift() as TypeSlots);
+        const job = this.#take(candidate.slots, now);
+        (recordOf(candidate.slots, this.#typeOf(job.capability)).workIds as WorkId[]).push(job.workId);
         jobs.push(job);
       }
     }
@@ -216,17 +216,17 @@ export class Scheduler {
   }
 
   /**
-   * The next seat in round-robin order that can get a job of its type. If there is none, the type is skipped until
+   * The next slots in round-robin order that can get a job of its type. If there is none, the type is skipped until
    * `#markReady` marks it again.
    */
   #nextTypeSlots(type: JobType, now: number): TypeSlots | undefined {
     const { turns } = type;
     for (let left = this.#mayBegin(type, now) ? turns.size : 0; left > 0; left--) {
-      const seat = turns.first as TypeSlots;
-      seat.hasTurn = freeSlotsOf(seat.slots) > 0;
-      if (seat.hasTurn && this.#firstFor(seat) !== undefined) return seat;
+      const candidate = turns.first as TypeSlots;
+      candidate.hasTurn = freeSlotsOf(candidate.slots) > 0;
+      if (candidate.hasTurn && this.#firstFor(candidate) !== undefined) return candidate;
       turns.shift();
-      if (seat.hasTurn) turns.push(seat);
+      if (candidate.hasTurn) turns.push(candidate);
     }
     this.#ready.delete(type);
     return undefined;
@@ -236,9 +236,9 @@ export class Scheduler {
   #take(slots: Slots, now: number): Job {
     const isFair = ++slots.choiceCount % FAIR_EVERY === 0;
     let best: { readonly type: JobType; readonly item: WaitingJob } | undefined;
-    for (const seat of slots.typeSlots) {
-      const { type } = seat;
-      const item = this.#mayBegin(type, now) ? this.#firstFor(seat) : undefined;
+    for (const candidate of slots.typeSlots) {
+      const { type } = candidate;
+      const item = this.#mayBegin(type, now) ? this.#firstFor(candidate) : undefined;
       if (item === undefined) continue;
       const byPriority = best === undefined ? -1 : isFair ? 0 : item.atUnixMs - best.item.atUnixMs;
       const order = byPriority || type.lastTurn - (best?.type.lastTurn ?? 0) || item.name - (best?.item.name ?? 0);
@@ -274,18 +274,18 @@ export class Scheduler {
     return false;
   }
 
-  /** For each type that is in use and has no waiting job, returns the next seat with a free slot. */
+  /** For each type that is in use and has no waiting job, returns the next slots that are not all taken. */
   #offers(now: number): readonly TypeSlots[] {
     const typeSlots: TypeSlots[] = [];
     for (const [type, until] of this.#offeredUntil) {
       if (until < now) this.#offeredUntil.delete(type);
       const { turns, waiting, name } = type;
       for (let left = waiting.size === 0 ? turns.size : 0; left > 0; left--) {
-        const seat = turns.first as TypeSlots;
-        seat.hasTurn = freeSlotsOf(seat.slots) > 0;
-        if (seat.hasTurn && seat.slots.slotGroup.acceptsNew(name)) typeSlots.push(seat);
+        const candidate = turns.first as TypeSlots;
+        candidate.hasTurn = freeSlotsOf(candidate.slots) > 0;
+        if (candidate.hasTurn && candidate.slots.slotGroup.acceptsNew(name)) typeSlots.push(candidate);
         // A worker that takes no offers keeps its turn, and gets the next job in an entry of its own.
-        if (seat.hasTurn) break;
+        if (candidate.hasTurn) break;
         turns.shift();
       }
       type.offered = typeSlots.at(-1)?.type === type ? typeSlots.at(-1)?.slots.slotGroup : undefined;
@@ -331,7 +331,7 @@ export class Scheduler {
   }
 }
 
-/** The decisions that begin attempts, with the jobs and the takers that they name. */
+/** The decisions that begin attempts, with the jobs and the slot groups that they name. */
 export interface Choice extends Omit<JobDecisions, "ends"> {
   readonly jobs: readonly Job[];
   readonly slotGroups: readonly SlotGroup[];
@@ -345,7 +345,7 @@ class JobType {
   readonly limits: JobLimits | undefined;
   readonly waiting: WaitingJobs = new WaitingJobs();
   readonly typeSlots: Set<TypeSlots> = new Set();
-  /** The seats that may have a free slot, in round-robin order. */
+  /** The slots that may be free, in round-robin order. */
   readonly turns: Fifo<TypeSlots> = new Fifo();
   /** A sequence number that shows when this type last got a slot. */
   lastTurn = 0;
@@ -369,7 +369,7 @@ class JobType {
   }
 }
 
-/** What the scheduler knows of a taker. `chosen` and `freed` are like those of a type. */
+/** What the scheduler knows of a slot group. `chosen` and `freed` are like those of a type. */
 interface Slots {
   readonly slotGroup: SlotGroup;
   readonly typeSlots: TypeSlots[];
@@ -378,7 +378,7 @@ interface Slots {
   choiceCount: number;
 }
 
-/** A taker's place in one job type. */
+/** A slot group's place in one job type. */
 interface TypeSlots {
   readonly slots: Slots;
   readonly type: JobType;

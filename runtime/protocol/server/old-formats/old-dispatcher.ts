@@ -4,12 +4,12 @@ import type { Job } from "../../replicated/jobs/job.ts";
 import { extensionIn } from "../../replicated/jobs/job-extensions.ts";
 import { isolationOf } from "../../replicated/jobs/job-isolation.ts";
 import type { RunningAttempt, StateEffect } from "../../replicated/state-effect.ts";
-import { backoffMs } from "../../shared/doubling.ts";
 import { cancelNotice, readsIn, recallNotice } from "../../shared/job-notices.ts";
 import { askedWorkVersions, leaderOwner, takesNotices } from "../../shared/negotiation.ts";
 import { isDismissed, type JobContent, JobDelivery, overNotice } from "../jobs/job-delivery.ts";
 import type { JobLeader, JobParts } from "../jobs/job-leader.ts";
-import { JobTranscoder, refusedJobsMin, type TranscodedJob } from "../jobs/job-transcoding.ts";
+import { JobTranscoder, type TranscodedJob } from "../jobs/job-transcoding.ts";
+import { otherPollsMax, overtakenMax, refusedJobsMin, retryPauseMs } from "../jobs/refused-jobs.ts";
 import type { LiveSession } from "../live-session.ts";
 import { GracePeriods } from "./grace-periods.ts";
 import { LeaderSession } from "./leader-session.ts";
@@ -448,7 +448,7 @@ export class OldDispatcher implements JobLeader {
     const doneCount = this.#doneByUnnamed.get(`${version} ${capability}`) ?? 0;
     const { count = 0, doneCount: before = doneCount } = problems.overtaken ?? {};
     problems.overtaken = { count: doneCount === before ? count : count + 1, doneCount };
-    return problems.overtaken.count >= OVERTAKEN_MAX;
+    return problems.overtaken.count >= overtakenMax;
   }
 
   #idlePolls(capability: string): number {
@@ -456,7 +456,7 @@ export class OldDispatcher implements JobLeader {
     for (const worker of this.#parts.replicated.work.routes.takersOf(capability)) {
       if (worker.way === "pulled" && !this.owns(worker.load.sessionId)) count += worker.wanted;
     }
-    return Math.min(count, OTHER_POLLS_MAX);
+    return Math.min(count, otherPollsMax);
   }
 
   /** What a session gets for an attempt. `isNew`: the attempt has not waited for a connection. */
@@ -637,10 +637,7 @@ export class OldDispatcher implements JobLeader {
     const backlog = this.#backlogs.get(capability);
     if (backlog !== undefined) backlog.parkedCount += 1;
     // Only another try shows whether a worker that names no versions has been replaced.
-    const retryMs =
-      problems.unnamedRead === undefined
-        ? Number.POSITIVE_INFINITY
-        : backoffMs(problems.parkings, FIRST_RETRY_MS, RETRY_MAX_MS);
+    const retryMs = problems.unnamedRead === undefined ? Number.POSITIVE_INFINITY : retryPauseMs(problems.parkings);
     const restMs = Math.max((endsAtUnixMs - entryUnixMs()) * PARKED_PART, limits.retryAfterMs);
     problems.parkings += 1;
     problems.otherPolls = 0;
@@ -817,15 +814,6 @@ const LATE_TRIES_MAX = 3;
  * for that.
  */
 const PARKED_PART = 0.9;
-/**
- * When a worker that names no versions cannot decode a job: how soon the job is offered again, and to how many polls at a
- * time.
- */
-const FIRST_RETRY_MS = 1_000;
-const RETRY_MAX_MS = 300_000;
-const OTHER_POLLS_MAX = 8;
-/** If half of the workers are old, one job in 65,000 meets one of them this often in a row. */
-const OVERTAKEN_MAX = 16;
 /**
  * The leader takes this many jobs from the queue for each job that it has just parked, and returns those that can be read.
  */
