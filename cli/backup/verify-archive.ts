@@ -24,9 +24,9 @@ export async function verifyArchive(archive: Archive, output: CommandOutput): Pr
   if (!(newest instanceof Error))
     output.print(`The newest state is that after entry ${newest.logs.at(-1)?.to ?? newest.snapshot.index}.`);
   else if (isKnown) output.print(`The newest state cannot be restored: ${newest.message}`);
-  if (damages.length > 0)
+  if (damages.length > 0 || all.some(({ snapshot }) => snapshot === undefined))
     output.print(
-      "A restore past a damaged snapshot needs code that can apply all entries since an older one. --check names a change of version among them.",
+      "A restore past a damaged or missing snapshot needs code that can apply all entries since an older one. --check names a change of version among them.",
     );
   if (damages.length === 0 && !isKnown)
     throw new CommandError(`${unread.length} chains were not verified: repeat the command with their key`);

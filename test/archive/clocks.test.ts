@@ -115,6 +115,8 @@ test("after a start with a clock that was ahead, each time gives what the servic
   const later = await moment();
   await runs("f");
   expect(await restored("--at", iso(afterRepair))).toBe("a,b,c");
+  // Only the snapshot of that start is sure to fit its code.
+  expect(await restore(at("archive"), "--check", "--at", iso(afterRepair))).toEqual(saying(0, " in 000002-"));
   expect(await restored("--at", iso(afterRestart))).toBe("a,b,c,d");
   expect(await restored("--at", iso(later))).toBe("a,b,c,d,e");
   expect(await restore(at("archive"), "--check", "--at", iso(whileWrong))).toEqual(saying(2, "whose clock was ahead"));

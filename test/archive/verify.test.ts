@@ -1,10 +1,11 @@
 import { randomUUID } from "node:crypto";
-import { renameSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { Readable } from "node:stream";
 import { limits, type ServerReport } from "hawser/server";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { Archive } from "../../runtime/server/archive/archive.ts";
 import { checkChain } from "../../runtime/server/archive/check-chain.ts";
+import { ArchiveKeeper } from "../../runtime/server/archive/keeper.ts";
 import type { Chain } from "../../runtime/server/archive/names.ts";
 import { checkContinuousBackup } from "../../runtime/server/archive/options.ts";
 import { Shipper } from "../../runtime/server/archive/shipper.ts";
@@ -193,4 +194,56 @@ test("a member that saw the store begin warns of an empty archive when it first 
   unixMs += 86_400_000;
   shipper.setLeading(true);
   await until(() => reports.some((report) => report.type === "backupWarning" && report.kind === "was_empty"));
+});
+
+test("a file whose key id is damaged is replaced like any other", async () => {
+  await threeChains(KEY);
+  vi.stubEnv("HAWSER_BACKUP_KEY", KEY);
+  for (const path of files().filter((path) => /\/000003-.*\/(part|snapshot)-/.test(path))) {
+    const bytes = readFileSync(path);
+    writeFileSync(path, bytes.with(12, (bytes[12] ?? 0) ^ 1));
+    expect(await restored()).toContain("a,b,c,d,e,f,g,h,i");
+    writeFileSync(path, bytes);
+  }
+});
+
+describe("deleted chains that come back", () => {
+  async function afterDeletion() {
+    await threeChains();
+    renameSync(at("archive"), at("deleted"));
+    const running = await start("data");
+    await running.ship("j");
+    const undelete = () => cpSync(at("deleted"), at("archive"), { recursive: true });
+    return { ...running, undelete };
+  }
+
+  test("are not taken for the newest state", async () => {
+    const { stop, undelete } = await afterDeletion();
+    await stop();
+    undelete();
+    expect(await restore(at("archive"), "--check")).toEqual(saying(2, "has later entries than 000003"));
+  });
+
+  test("get a successor from a running leader", async () => {
+    Object.assign(limits, { archiveLookMs: 10 });
+    const { stop, undelete } = await afterDeletion();
+    undelete();
+    await until(() => files().some((path) => /\/000004-.*\/snapshot-/.test(path)));
+    await stop();
+    expect(await restored()).toContain("i,j");
+  });
+});
+
+test("the last intact snapshot outlives its retention while the later ones are damaged", async () => {
+  await threeChains();
+  for (const path of parts().slice(1)) writeFileSync(path, "cut");
+  const options = { to: at("archive"), keepDays: 1, allowSameDisk: true, verifyBytesPerSecond: 1 };
+  const checked = checkContinuousBackup(options) as NonNullable<ReturnType<typeof checkContinuousBackup>>;
+  const time = () => ({ unixMs: Date.now() + 5 * 86_400_000, differs: false });
+  const keeper = new ArchiveKeeper(checked, { dataDirectory: undefined, time, warn() {}, damaged() {} });
+  cleanup(() => keeper.end());
+  Object.assign(limits, { archiveClockDoubtMs: 0 });
+  const [chains, before] = [await checked.archive.chains(), files()];
+  await keeper.check({ ...(chains[0] as Chain), number: 4 }, chains);
+  expect(files()).toEqual(before);
 });

@@ -3,11 +3,19 @@ import { EngineError } from "../../engine/consensus.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { directoryPlace } from "./directory-place.ts";
-import { type Chain, type ChainFiles, chainsIn, filesIn, PART_PREFIX, SNAPSHOT_PREFIX } from "./names.ts";
+import {
+  type Chain,
+  type ChainFiles,
+  chainsIn,
+  filesIn,
+  PART_PREFIX,
+  SNAPSHOT_PREFIX,
+  type SnapshotFile,
+} from "./names.ts";
 import type { OnRetry, Place } from "./place.ts";
 import { S3Error } from "./s3-connection.ts";
 import { s3Place } from "./s3-place.ts";
-import { DamagedFileError, seal, unseal } from "./sealing.ts";
+import { DamagedFileError, isForeign, seal, unseal } from "./sealing.ts";
 
 /**
  * The chains and files of a continuous backup. A failure of the backing storage rejects with `ERR_STORE_UNAVAILABLE`.
@@ -57,9 +65,8 @@ export class Archive {
     return new Set(names.map((name) => `${chain.name}/${name}`));
   }
 
-  async hasSnapshot(chain: Chain): Promise<boolean> {
-    const names = await this.#place.files(chain.name, SNAPSHOT_PREFIX).catch(this.#unavailable);
-    return filesIn(chain, names).snapshot !== undefined;
+  async snapshotOf(chain: Chain): Promise<SnapshotFile | undefined> {
+    return filesIn(chain, await this.#place.files(chain.name, SNAPSHOT_PREFIX).catch(this.#unavailable)).snapshot;
   }
 
   async write(path: string, content: ContentMessage): Promise<void> {
@@ -73,7 +80,10 @@ export class Archive {
     const bytes = await this.#place.read(path).catch((cause) => this.#unavailable(cause, `cannot give ${path}`));
     if (bytes === undefined) throw new DamagedFileError(path, "is missing");
     this.readBytes += bytes.length;
-    const content = await unseal(path, bytes, this.#key);
+    const content = await unseal(path, bytes, this.#key).catch(async (error) => {
+      if (!isForeign(error) || !(await this.#opensOtherFile(path))) throw error;
+      throw new DamagedFileError(path, "has another key or format than the other files of its chain", error);
+    });
     if (content.type !== type) throw new DamagedFileError(path, "has another content than its name says");
     return content as ContentMessage & { readonly type: Type };
   }
@@ -102,6 +112,19 @@ export class Archive {
 
   close(): void {
     this.#place.close();
+  }
+
+  /** All files of a chain have one key and format, so a single file that differs is damaged. */
+  async #opensOtherFile(path: string): Promise<boolean> {
+    const [folder = "", name] = path.split("/");
+    const names = await this.#place.files(folder).catch(this.#unavailable);
+    const other = names.find((one) => one !== name && /^(log|part|snapshot)-/.test(one) && !one.endsWith(".new"));
+    const bytes = other && (await this.#place.read(`${folder}/${other}`).catch(this.#unavailable));
+    if (!bytes) return false;
+    return unseal(`${folder}/${other}`, bytes, this.#key).then(
+      () => true,
+      () => false,
+    );
   }
 
   /** Storage that only forbids deleting still takes backups, so its error must not sound like an outage. */

@@ -1,10 +1,8 @@
 /** Reads every file of a chain, and says which are damaged. */
-import { EngineError } from "../../engine/consensus.ts";
-import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { ahead } from "./ahead.ts";
 import type { Archive } from "./archive.ts";
 import { type ChainFiles, type LogFile, logPath, partPathsOf, snapshotPath } from "./names.ts";
-import { DamagedFileError } from "./sealing.ts";
+import { DamagedFileError, isForeign } from "./sealing.ts";
 
 export interface Damage {
   /** The file, or the chain if files without a known name are lost. */
@@ -42,7 +40,6 @@ export async function checkChain(
     else if (error instanceof DamagedFileError) damages.push(error);
     else if (isForeign(error)) foreign.push({ path, problem: error.message });
     else throw error;
-    // All files of a chain have one key and format, so a single file that differs is damaged.
     if (soundCount === 0 && foreign.length === Math.min(2, reads.length))
       return { damages: [], unreadable: foreign[0]?.problem ?? "" };
     await afterFile();
@@ -60,10 +57,6 @@ function reading(path: string, type: Parameters<Archive["read"]>[1]) {
       () => ({ path }),
       (error: unknown) => ({ path, error }),
     );
-}
-
-function isForeign(error: unknown): error is Error {
-  return error instanceof InvalidArgumentError || (error instanceof EngineError && error.code === "ERR_STORE_VERSION");
 }
 
 function holesIn(logs: readonly LogFile[]): Damage[] {

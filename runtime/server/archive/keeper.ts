@@ -1,6 +1,7 @@
 import { stat } from "node:fs/promises";
 import { limits } from "../limits.ts";
 import { checkInBackground } from "./background-check.ts";
+import { checkChain } from "./check-chain.ts";
 import type { Chain } from "./names.ts";
 import type { CheckedContinuousBackup } from "./options.ts";
 import { expiredChains } from "./retention.ts";
@@ -26,6 +27,9 @@ export class ArchiveKeeper {
   readonly #member: KeepingMember;
   readonly #warnings: BackupWarnings;
   readonly #ending = new AbortController();
+  /** The chains whose snapshots were found damaged before a removal, and the last one that was found intact. */
+  readonly #unsound = new Set<string>();
+  #sound: string | undefined;
   #isChecking = false;
   #emptyAt = Number.NEGATIVE_INFINITY;
   /** The service's time minus the monotonic one, and since when it has stayed so. */
@@ -63,7 +67,7 @@ export class ArchiveKeeper {
     const earlier = chains.filter(({ number }) => number < own.number);
     const spans = { keepMs, doubtMs: limits.archiveClockDoubtMs };
     let removedCount = 0;
-    for (const chain of await expiredChains(earlier, time, spans, (one) => archive.hasSnapshot(one))) {
+    for (const chain of await expiredChains(earlier, time, spans, (one) => this.#hasSoundSnapshot(one))) {
       if (await archive.remove(chain)) removedCount += 1;
       // One check removes only a few chains, so that a new snapshot does not wait for a long clean-up.
       if (removedCount === CHAINS_REMOVED_MAX) break;
@@ -72,6 +76,20 @@ export class ArchiveKeeper {
 
   end(): void {
     this.#ending.abort();
+  }
+
+  /** Reads the snapshot that is about to replace older ones. One with another key cannot be checked, and counts as sound. */
+  async #hasSoundSnapshot(chain: Chain): Promise<boolean> {
+    const { archive, verifyBytesPerSecond } = this.#options;
+    const snapshot = await archive.snapshotOf(chain);
+    if (snapshot === undefined || this.#unsound.has(chain.name)) return false;
+    if (verifyBytesPerSecond === 0 || this.#sound === chain.name) return true;
+    const check = await checkChain(archive, { chain, snapshot, logs: [] }, 0, () =>
+      this.#ending.signal.throwIfAborted(),
+    );
+    if (check?.damages.length === 0) this.#sound = chain.name;
+    else this.#unsound.add(chain.name);
+    return this.#sound === chain.name;
   }
 
   #steadyMs(unixMs: number, differs: boolean): number {

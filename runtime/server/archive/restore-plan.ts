@@ -60,6 +60,7 @@ export async function planRestore(
     throw new InvalidArgumentError("the archive has no state for that entry or time; --list shows what it has");
   }
   if (wanted.chain === undefined) await refuseRivals(chains, end.chain, filesOf);
+  if ((wanted.chain ?? wanted.index ?? wanted.atUnixMs) === undefined) await refuseLater(chains, end, filesOf);
   const position = chains.indexOf(end.chain);
   // The next chain may repeat the entries of a damaged file.
   const usable = chains.slice(damaged.size === 0 ? position : Math.max(0, position - 1));
@@ -148,6 +149,19 @@ async function refuseRivals(chains: readonly Chain[], chosen: Chain, filesOf: Fi
   }
 }
 
+/**
+ * Refuses an end behind which a chain with a lower number continues. A leader that finds the archive empty numbers its chains
+ * from 1 again, and the former files may come back. A restore from an entry with a wrong clock can look the same.
+ */
+async function refuseLater(chains: readonly Chain[], end: End, filesOf: FilesOf): Promise<void> {
+  for (const chain of chains.slice(chains.indexOf(end.chain) + 1)) {
+    if (chain.beganAtUnixMs + SECOND_MS <= end.atUnixMs) continue;
+    const files = await filesOf(chain);
+    const isLater = (files.snapshot?.index ?? 0) >= end.index && (tipOf(files)?.index ?? 0) > end.index;
+    if (isLater) throw ambiguous(`${chain.name} has later entries than ${end.chain.name}, which has a higher number`);
+  }
+}
+
 /** Follows the entries back from `end` to a snapshot that is not later than `untilUnixMs`. */
 async function leadingTo(
   end: End,
@@ -158,11 +172,13 @@ async function leadingTo(
   const trail = new Trail(end);
   const snapshots: SnapshotFile[] = [];
   const known: Point[] = [];
+  // Only the last file is cut by time. A snapshot before that file is earlier, even if its clock was ahead.
+  const isEarlier = ({ index, atUnixMs }: Point) => atUnixMs <= untilUnixMs || index < (trail.logs[0]?.from ?? 0);
   for (const chain of chains) {
     const files = await filesOf(chain);
     trail.extend(files);
     known.push(...files.logs, ...(files.snapshot === undefined ? [] : [files.snapshot]));
-    if (files.snapshot !== undefined && files.snapshot.atUnixMs <= untilUnixMs) snapshots.push(files.snapshot);
+    if (files.snapshot !== undefined && isEarlier(files.snapshot)) snapshots.push(files.snapshot);
     const snapshot = snapshots.find((one) => trail.has(one));
     if (snapshot === undefined) continue;
     const after = trail.logs.filter(({ to }) => to > snapshot.index).reverse();

@@ -34,6 +34,11 @@ export async function unseal(path: string, bytes: Uint8Array, key: string | unde
   }
 }
 
+/** Whether `unseal` has refused a file for its key or its format. */
+export function isForeign(error: unknown): error is Error {
+  return error instanceof InvalidArgumentError || (error instanceof EngineError && error.code === "ERR_STORE_VERSION");
+}
+
 export function damagedArchive(problem: string, cause?: unknown): EngineError {
   return new EngineError("ERR_BACKUP_DAMAGED", `the archive cannot be used: ${problem}`, { cause });
 }

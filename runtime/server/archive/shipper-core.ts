@@ -31,8 +31,11 @@ export interface StoredParts {
   readonly byteLength: number;
 }
 
-/** `rival`: another server writes to the archive. `loss`: files of this chain are gone. */
-export type Finding = "rival" | "loss" | undefined;
+/**
+ * `rival`: another server writes to the archive. `loss`: files of this chain are gone. `renumber`: an earlier chain of this
+ * server has a higher number.
+ */
+export type Finding = "rival" | "loss" | "renumber" | undefined;
 
 /** `look`: check the archive, and if all is well, remove old chains. */
 export type Task =
@@ -302,6 +305,8 @@ class Term {
     if (finding === "loss") {
       this.#hasLoss = true;
       this.unsafeSince ??= this.openedAt;
+      this.wantsChain = true;
+    } else if (finding === "renumber") {
       this.wantsChain = true;
     } else if (finding === "rival") {
       this.#rivalSeenAt = now;

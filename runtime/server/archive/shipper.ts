@@ -239,6 +239,8 @@ export class Shipper {
       await this.#member.confirm();
       return "rival";
     }
+    // Deleted chains have come back. A restore takes the highest number, so the next chain must be above them.
+    if (chains.some(({ name, number }) => number >= own.number && name !== own.name)) return "renumber";
     await this.#keeper?.check(own, chains);
     return undefined;
   }
