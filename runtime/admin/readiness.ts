@@ -28,7 +28,7 @@ export function readinessOf(status: ServerStatus): Readiness {
 /** The member stays ready, because it serves the unlocked tables, and all members have the same stall. */
 function migrationProblem({ isMigrationStalled = false }: ServerStatus): string | undefined {
   return isMigrationStalled
-    ? "a migration has stalled, so its tables are locked: hawser timers --failed shows why, and hawser upgrade --to cancels it"
+    ? "a migration has stalled, so its tables are locked: hawser timers --failed shows why, and hawser upgrade says how to repair or cancel it"
     : undefined;
 }
 

@@ -23,6 +23,14 @@ export class ServiceJobs implements JobPort {
     return false;
   }
 
+  jobsWithPartKeys(): readonly WorkId[] {
+    const tables = this.#current.calls.system?.tables;
+    if (tables === undefined) return [];
+    const combined = Array.from(tables.jobParts.all(), ({ line }) => tables.heads.get(line)?.workId ?? []).flat();
+    const split = Array.from(tables.jobDetails.all(), ({ workId, isSplit }) => (isSplit ? workId : [])).flat();
+    return [...combined, ...split];
+  }
+
   schedulingOf(capability: string): JobScheduling {
     const { handlers, messages } = this.#current.calls.code;
     const handler = Object.hasOwn(handlers.work ?? {}, capability) ? handlers.work?.[capability] : undefined;

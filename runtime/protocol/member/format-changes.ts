@@ -2,6 +2,7 @@ import type { ServiceRecord } from "../../../generated/log/messages.ts";
 import { EngineError } from "./engine-errors.ts";
 import type { GroupCommit } from "./group-commit.ts";
 import type { MemberContext } from "./member-context.ts";
+import type { Notes } from "./member-notes.ts";
 import type { Procedure } from "./procedures.ts";
 import type { Roll } from "./roll-call.ts";
 import type { Snapshots } from "./snapshots.ts";
@@ -50,16 +51,30 @@ export function upgradesFormat(member: MemberContext, version: number, wanted: 2
   );
 }
 
-/** Why the log cannot go back to format 2; `undefined` if it can. */
-export function rollbackRefusal({ replicated: { jobPort, service } }: MemberContext): EngineError | undefined {
-  if (service.format < 3 || jobPort === undefined) return undefined;
-  const option = jobPort.optionOfFormat3;
-  if (option === undefined && !jobPort.hasCustomKeys) return undefined;
-  const problem =
-    option === undefined
-      ? "jobs with custom keys are unfinished: let them finish or cancel them, and run code that adds no more"
-      : `${option} needs format 3: run code without it on all members first`;
+/** Why the log cannot go back to format 2; `undefined` if it can. `notes`: those of the other members, if they were asked. */
+export function rollbackRefusal(member: MemberContext, notes: Notes = new Map()): EngineError | undefined {
+  const problem = member.replicated.service.format < 3 ? undefined : rollbackProblem(member, notes);
+  if (problem === undefined) return undefined;
   return new EngineError("ERR_STATE_MACHINE_VERSION", `the log cannot go back to format 2, because ${problem}`);
+}
+
+function rollbackProblem(
+  { replicated: { jobPort, work }, memberIds }: MemberContext,
+  notes: Notes,
+): string | undefined {
+  if (jobPort === undefined) return undefined;
+  if (jobPort.optionOfFormat3 !== undefined)
+    return `${jobPort.optionOfFormat3} needs format 3: run code without it on all members first`;
+  if (jobPort.hasCustomKeys)
+    return "jobs with custom keys are unfinished: let them finish or cancel them, and run code that adds no more";
+  // In format 2 the next attempt would have other idempotency keys than the last one.
+  const started = jobPort.jobsWithPartKeys().find((workId) => work.get(workId)?.begun !== 0 || work.mayHaveRun(workId));
+  if (started !== undefined)
+    return `a worker may have used the partKeys of job ${started}: let it finish or cancel it, and try again`;
+  const member = memberIds.find((memberId) => notes.get(memberId)?.formatMin !== undefined);
+  return (
+    member && `the code of ${member} has a job option that needs format 3: run code without it on all members first`
+  );
 }
 
 /** Goes back to format 2, and stores the snapshot from which an older hawser can start. */

@@ -38,7 +38,10 @@ export class MemberNotes {
     if (!this.isShared) return;
     const { replicated, procedures } = this.#member;
     const index = replicated.appliedIndex;
-    const note = encodeStoreMessage({ type: "MemberNote", index, isStopped, ...this.abilities, ...this.#problem }, 2);
+    // A member of 0.2.0 reads only format 2, but never runs beside code that needs format 3.
+    const formatMin = replicated.jobPort?.optionOfFormat3 === undefined ? undefined : 3;
+    const fields = { index, isStopped, formatMin, ...this.abilities, ...this.#problem };
+    const note = encodeStoreMessage({ type: "MemberNote", ...fields }, formatMin ?? 2);
     this.#lastWrite = procedures.start(this.#write(note, this.#lastWrite));
   }
 

@@ -90,8 +90,6 @@ export class VersionChanges {
     const active = activeVersionOf(member.replicated, member.options.versions);
     const asked = call.version ?? (logFormat === undefined ? undefined : active);
     const version = this.#runnable(asked);
-    const refusal = logFormat === 2 ? rollbackRefusal(member) : undefined;
-    if (refusal !== undefined) throw refusal;
     if (notes.isShared && member.memberIds.length === 0) {
       throw new InvalidArgumentError("an upgrade waits for all members, so the server's option members must name them");
     }
@@ -103,6 +101,8 @@ export class VersionChanges {
     const roll = yield* callRoll(this.#parts, version, isCallOff ? Math.min(timeoutMs, ABSENT_AFTER_MS) : timeoutMs);
     const change = logFormat !== undefined && version === active ? `format ${logFormat}` : `version ${version}`;
     refuseUnless(isCallOff && this.#modeOf(version) === "Undo" ? { ...roll, silent: [] } : roll, change);
+    const refusal = logFormat === 2 ? rollbackRefusal(member, yield* notes.read()) : undefined;
+    if (refusal !== undefined) throw refusal;
     if (asked === undefined) refuseNewer(yield* notes.read(), member.memberIds, version);
     const before = upgradesFormat(member, version, logFormat, roll) ? [FORMAT_3] : [];
     const upgraded = yield* this.#activate({ to: version, acceptsLoss }, roll, before);

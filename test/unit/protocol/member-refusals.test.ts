@@ -1,10 +1,10 @@
 import { describe, expect, test, vi } from "vitest";
 import { adoptCopy } from "../../../runtime/protocol/member/copied-store.ts";
 import { UnavailableError } from "../../../runtime/protocol/member/engine-errors.ts";
-import { rollBackFormat } from "../../../runtime/protocol/member/format-changes.ts";
+import { rollBackFormat, rollbackRefusal } from "../../../runtime/protocol/member/format-changes.ts";
 import { moveLeadership } from "../../../runtime/protocol/member/leadership-transfer.ts";
 import { MemberContext } from "../../../runtime/protocol/member/member-context.ts";
-import { readNotes } from "../../../runtime/protocol/member/member-notes.ts";
+import { MemberNotes, readNotes } from "../../../runtime/protocol/member/member-notes.ts";
 import { format3Problem } from "../../../runtime/protocol/member/roll-call.ts";
 import { SilentStateMachineError, Snapshots } from "../../../runtime/protocol/member/snapshots.ts";
 
@@ -96,6 +96,22 @@ test("the log does not go back to format 2 if a job with its own key has arrived
   expect(() => rollBackFormat({ member, commits, snapshots: {} } as never).next()).toThrow(
     expect.objectContaining({ code: "ERR_STATE_MACHINE_VERSION" }),
   );
+});
+
+test("the log does not go back to format 2 while the code of another member needs format 3", () => {
+  const posted: Uint8Array[] = [];
+  const memberWith = (optionOfFormat3: string | undefined) => ({
+    options: { engine: { hasNotes: true }, logFormatMax: 3, versions: { version: 1, oldestVersion: 1 } },
+    replicated: { appliedIndex: 1, service: { format: 3 }, jobPort: { optionOfFormat3, jobsWithPartKeys: () => [] } },
+    memberIds: ["a", "b"],
+    procedures: { start: (procedure: Generator) => void procedure.next() },
+    ask: ({ note }: { note: Uint8Array }) => giving(posted.push(note))(),
+  });
+  const refusals = [undefined, "work.Mail.concurrency"].map((option) => {
+    new MemberNotes(memberWith(option) as never).post();
+    return rollbackRefusal(memberWith(undefined) as never, readNotes(new Map([["b", posted.at(-1) as Uint8Array]])));
+  });
+  expect(refusals.map((one) => one?.message)).toEqual([undefined, expect.stringContaining("the code of b has a job")]);
 });
 
 test("a copied store that another member has adopted skips no further ids", () => {

@@ -25,6 +25,8 @@ export interface JobPort {
   readonly optionOfFormat3: string | undefined;
   /** Whether an unfinished job has a custom idempotency key. The getter scans all jobs with such a key or with parts. */
   readonly hasCustomKeys: boolean;
+  /** The combined jobs that store their parts, and the former parts of those that were split. */
+  jobsWithPartKeys(): readonly WorkId[];
   schedulingOf(capability: string): JobScheduling;
   /** Returns `undefined` for a job without a custom key and without parts. */
   keysOf(workId: WorkId): JobKeys | undefined;
