@@ -8,6 +8,7 @@ import {
   attemptSchema,
   type Node,
   type PathItem,
+  receiptSchema,
   statusesWithBody,
   versionsParameter,
   waitParameter,
@@ -63,7 +64,7 @@ export class BatchOperations {
   #reserve({ ask }: Call): PathItem {
     const job = this.#schemas.answer(ask.typeName, [ask]);
     const keys = { workKey: WORK_KEY, partKeys: PART_KEYS };
-    const fields = { workId: workIdSchema, attempt: attemptSchema, ...keys, job, frame: FRAME };
+    const fields = { workId: workIdSchema, attempt: attemptSchema, receipt: receiptSchema, ...keys, job, frame: FRAME };
     const jobs = listOf(this.#schemas.add(`Reserved${ask.typeName}`, open(fields, ["workId", "attempt"])));
     const reservation = open({ reservation: RESERVATION, jobs }, ["reservation", "jobs"]);
     const schema = this.#schemas.add(`${ask.typeName}Reservation`, reservation);
@@ -98,7 +99,14 @@ export class BatchOperations {
     const results = [...answers, ...refusals];
     const result =
       results.length === 1 ? schemas.body(results) : schemas.add(`${ask.typeName}Result`, schemas.named(results));
-    const fields = { workId: workIdSchema, attempt: attemptSchema, result, frame: FRAME, problem: FAILURE };
+    const fields = {
+      workId: workIdSchema,
+      attempt: attemptSchema,
+      result,
+      frame: FRAME,
+      problem: FAILURE,
+      receipt: receiptSchema,
+    };
     const item = {
       ...closed(fields, ["workId", "attempt"]),
       description: "Has one of `result`, `frame` and `problem`.",

@@ -21,4 +21,9 @@ export const versionsParameter: Node = {
 };
 
 export const workIdSchema: Node = { type: "integer", format: "int64", minimum: 1, maximum: Number.MAX_SAFE_INTEGER };
+export const receiptSchema: Node = {
+  type: "string",
+  description:
+    "Comes with a job. Put it into the report, so that a service that was restored meanwhile refuses the report.",
+};
 export const attemptSchema: Node = { type: "integer", format: "int64", minimum: 1, maximum: 2 ** 32 - 1 };

@@ -1,4 +1,4 @@
-import type { WorkOutcome, WorkRequest } from "../../generated/protocol/messages.ts";
+import type { Position, WorkOutcome, WorkRequest } from "../../generated/protocol/messages.ts";
 import { decodeExtensionMessage } from "../../generated/web-work-extension/codec.ts";
 import { extensionOf } from "../protocol/client/extension-calls.ts";
 import { GatewayJobs, type IsAttemptOver } from "../protocol/client/gateway-jobs.ts";
@@ -30,12 +30,22 @@ export async function connectGateway(
   onWork: (job: TakenJob) => void,
   isAttemptOver?: IsAttemptOver,
 ): Promise<Gateway> {
-  const takeWork: CheckedConnectOptions["takeWork"] = ({ request, storeId, isNew }) => {
+  const takeWork: CheckedConnectOptions["takeWork"] = ({ request, storeId, seen, isNew }) => {
     const { workId, attempt, capability, timeout } = request;
     const keys = keysOf(request, storeId);
     const payload = copyOut(request.payload);
     const parts = request.parts?.some(({ key }) => key !== undefined) && { hasOwnPartKeys: true };
-    const own = { workId, attempt, capability, payload, timeout, ...keys, ...parts, hasNotices: isNew !== undefined };
+    const own = {
+      workId,
+      attempt,
+      capability,
+      payload,
+      timeout,
+      seen,
+      ...keys,
+      ...parts,
+      hasNotices: isNew !== undefined,
+    };
     // Without an answer the attempt ends at its time limit.
     const handBack = () =>
       void opening.then((gateway) => gateway.finishWork(own, { type: "Returned" })).catch(() => {});
@@ -65,6 +75,8 @@ export interface TakenJob extends Pick<WorkRequest, "workId" | "attempt" | "capa
   /** The keys of the parts of a combined job. */
   readonly partKeys?: readonly string[];
   readonly hasOwnPartKeys?: boolean;
+  /** The newest entry that the gateway had seen when the job arrived. */
+  readonly seen?: Position | undefined;
   /** Whether the leader understands job notices. */
   readonly hasNotices: boolean;
 }

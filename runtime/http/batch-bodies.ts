@@ -1,5 +1,7 @@
+import type { Position } from "../../generated/protocol/messages.ts";
 import { hexBytes } from "../wire/json/scalar-texts.ts";
 import { keyCharactersMax, mediaTypes } from "./headers.ts";
+import { receiptOf } from "./job-receipts.ts";
 import { limits } from "./limits.ts";
 import { type Body, type Content, jsonOf } from "./messages.ts";
 import { Problem } from "./problem.ts";
@@ -13,7 +15,9 @@ export interface CommandItem {
 }
 
 /** How an attempt has ended. */
-export type Report = { readonly result: Content } | { readonly problem: string };
+export type Report = ({ readonly result: Content } | { readonly problem: string }) & {
+  readonly receipt?: Position | undefined;
+};
 
 export interface ReportItem {
   readonly attempt: Attempt;
@@ -53,10 +57,20 @@ export function reportItemOf(json: unknown): ReportItem {
     attempt: wholeNumber("attempt", fields["attempt"], 2 ** 32 - 1),
   };
   const given = onlyOneOf(fields, ["result", "frame", "problem"]);
-  if (given !== "problem") return { attempt, report: { result: contentOf(fields, given) } };
+  const receipt = receiptOf(fields["receipt"]);
+  if (given !== "problem") return { attempt, report: { result: contentOf(fields, given), receipt } };
   const { problem } = fields;
   if (typeof problem !== "string") throw wrong("problem", "must be a text that says why the attempt has failed");
-  return { attempt, report: { problem: problem.toWellFormed() } };
+  return { attempt, report: { problem: problem.toWellFormed(), receipt } };
+}
+
+/** The body of the route `failed`, which has the fields of an item. */
+export function failureOf({ format, bytes }: Body): Report {
+  const { problem, receipt, ...others } = { ...(format === "json" && (jsonOf(bytes) as object)) } as Fields;
+  if (typeof problem === "string" && Object.keys(others).length === 0)
+    return { problem: problem.toWellFormed(), receipt: receiptOf(receipt) };
+  const detail = 'the body must be JSON like {"problem": "why it failed"}';
+  throw new Problem(400, "ERR_BAD_REQUEST", detail, { field: "problem" });
 }
 
 export function workIdOf(json: unknown): number {
@@ -116,5 +130,5 @@ function wrong(field: string, rule: string): Problem {
 }
 
 const COMMAND_FIELDS = ["command", "frame", "idempotencyKey"];
-const REPORT_FIELDS = ["workId", "attempt", "result", "frame", "problem"];
+const REPORT_FIELDS = ["workId", "attempt", "result", "frame", "problem", "receipt"];
 const NAME_CHARACTERS_MAX = 60;

@@ -22,10 +22,15 @@ export function replyWithOutcomes(outcomes: readonly Item[]): Reply {
 }
 
 /** The JSON of a reserved job. `reply`: what a single poll would get. */
-export function reservedJobOf({ workId, attempt, workKey, partKeys }: TakenJob, reply: Reply): Item {
+export function reservedJobOf(
+  { workId, attempt, workKey, partKeys }: TakenJob,
+  receipt: string | undefined,
+  reply: Reply,
+): Item {
   const key = workKey === undefined ? "" : `"workKey":${JSON.stringify(workKey)},`;
   const parts = partKeys === undefined ? "" : `"partKeys":${JSON.stringify(partKeys)},`;
-  return offHeap(`{"workId":${workId},"attempt":${attempt},${key}${parts}${messageField("job", reply)}}`);
+  const proof = receipt === undefined ? "" : `"receipt":"${receipt}",`;
+  return offHeap(`{"workId":${workId},"attempt":${attempt},${proof}${key}${parts}${messageField("job", reply)}}`);
 }
 
 export function replyWithReservation(reservation: string, jobs: readonly Item[]): Reply {

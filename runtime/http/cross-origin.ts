@@ -27,5 +27,5 @@ const FOR_PAGES = {
   vary: "origin",
   "access-control-allow-credentials": "true",
   "access-control-expose-headers":
-    "idempotent-replayed, newer-version, retry-after, work-id, work-key, work-part-keys, work-attempt, work-timeout-ms",
+    "idempotent-replayed, newer-version, retry-after, work-id, work-key, work-part-keys, work-attempt, work-receipt, work-timeout-ms",
 } as const;

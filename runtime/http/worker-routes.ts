@@ -24,6 +24,7 @@ import {
   waitOfPoll,
 } from "./job-parameters.ts";
 import { JobPolls, type Transcode } from "./job-polls.ts";
+import type { JobReceipts } from "./job-receipts.ts";
 import type { JobTypes } from "./job-types.ts";
 import { limits } from "./limits.ts";
 import type { Messages } from "./messages.ts";
@@ -38,6 +39,7 @@ export interface WorkerRouteParts {
   readonly link: ClusterLink;
   readonly version: ActiveVersion;
   readonly kinds: JobTypes;
+  readonly receipts: JobReceipts;
   readonly allowances: Allowances;
 }
 
@@ -93,11 +95,13 @@ export class WorkerRoutes {
     if (job === undefined) return NO_CONTENT;
     const { workId, workKey, attempt, timeout } = job;
     const limit = timeout === undefined ? {} : { "work-timeout-ms": `${timeout}` };
+    const receipt = this.#parts.receipts.of(job);
     return polling.messages.job(job.payload, format, {
       "work-id": `${workId}`,
       ...(workKey !== undefined && { "work-key": workKey }),
       ...(job.hasOwnPartKeys && { "work-part-keys": partKeysHeader(job) }),
       "work-attempt": `${attempt}`,
+      ...(receipt !== undefined && { "work-receipt": receipt }),
       ...limit,
     });
   }
@@ -127,7 +131,7 @@ export class WorkerRoutes {
       reservedCount = readable.size;
       return replyWithReservation(
         name,
-        Array.from(readable, ([job, reply]) => reservedJobOf(job, reply)),
+        Array.from(readable, ([job, reply]) => reservedJobOf(job, this.#parts.receipts.of(job), reply)),
       );
     } finally {
       allowances.requests.giveBack(account, count - reservedCount);
@@ -175,7 +179,8 @@ export class WorkerRoutes {
     caller: Caller,
     messages: Messages,
   ): Promise<Reply> {
-    const { kinds, version, allowances } = this.#parts;
+    const { kinds, receipts, version, allowances } = this.#parts;
+    if (report.receipt !== undefined) await receipts.check(report.receipt);
     await kinds.check(attempt.workId, flow.ask);
     if ("problem" in report) {
       const cause = this.#named.get(attempt.workId) === attempt.attempt ? "Handler" : undefined;

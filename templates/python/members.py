@@ -100,6 +100,8 @@ class Attempt:
     # None only if the server is of a release whose stores have no identity.
     work_key: str | None
     kind: str
+    # Lets a restored service tell this attempt from a new one with the same number.
+    receipt: str | None = None
 
     @property
     def path(self) -> str:
@@ -283,7 +285,7 @@ class Members:
             if isinstance(outcome, ServiceError):
                 _warn(f"{kind} {job['workId']} was not started: {outcome}")
             else:
-                attempt = Attempt(job["workId"], job["attempt"], job.get("workKey"), kind)
+                attempt = Attempt(job["workId"], job["attempt"], job.get("workKey"), kind, job.get("receipt"))
                 begun.append((attempt, bytes.fromhex(job["frame"])))
         return begun
 
@@ -300,7 +302,7 @@ class Members:
                 self._report(kind, [report])
             elif is_refused and "frame" in report:
                 problem = f"the result is refused: {outcome.detail}"
-                self._report(kind, [_failure(kind, report["workId"], report["attempt"], problem)])
+                self._report(kind, [_failure(kind, report, problem)])
             else:
                 _warn(f"the report on {kind} {report['workId']} has failed: {outcome}")
 
@@ -409,17 +411,20 @@ class Members:
 def _do(service: Service[Worker], worker: Worker, attempt: Attempt, frame: bytes) -> Fields:
     """Does a job, and returns the report on it."""
     _attempt.set(attempt)
+    report: Fields = {"workId": attempt.work_id, "attempt": attempt.number}
+    if attempt.receipt is not None:
+        report["receipt"] = attempt.receipt
     try:
-        return {"workId": attempt.work_id, "attempt": attempt.number, "frame": service.do_work(worker, frame).hex()}
+        return {**report, "frame": service.do_work(worker, frame).hex()}
     except Exception as error:
-        return _failure(attempt.kind, attempt.work_id, attempt.number, repr(error))
+        return _failure(attempt.kind, report, repr(error))
 
 
-def _failure(kind: str, work_id: int, attempt: int, problem: str) -> Fields:
+def _failure(kind: str, report: Fields, problem: str) -> Fields:
     """Prints why a job has failed, and returns the report that says so."""
     problem = problem[:PROBLEM_LENGTH_MAX]
-    _warn(f"{kind} {work_id} has failed: {problem}")
-    return {"workId": work_id, "attempt": attempt, "problem": problem}
+    _warn(f"{kind} {report['workId']} has failed: {problem}")
+    return {**{name: value for name, value in report.items() if name != "frame"}, "problem": problem}
 
 
 def _warn(text: str) -> None:

@@ -17,6 +17,7 @@ interface Taken {
 }
 
 const LONG_MS = 1_000_000;
+const receipt = expect.stringMatching(/^\d+-\d+$/);
 
 /** A bank with jobs that have one attempt each. No reservation ends by itself, unless a test shortens them. */
 async function startWithJobs(count: number) {
@@ -65,7 +66,9 @@ test("a worker reserves, begins and ends several jobs, each with its own outcome
   const { url } = await startWithJobs(5);
   const { reservation, jobs } = await reserve(url, 4);
   const job = { type: "Letter", account: "ann" };
-  expect(jobs).toEqual(idsFrom(1, 4).map((workId) => ({ workId, attempt: 1, workKey: expect.any(String), job })));
+  expect(jobs).toEqual(
+    idsFrom(1, 4).map((workId) => ({ workId, attempt: 1, workKey: expect.any(String), receipt, job })),
+  );
   const begun = await outcomes(`${url}/work/Letter/begin`, { reservation, workIds: [1, 2, 3, 5, "4"] });
   expect(begun.map(({ status }) => status)).toEqual([200, 200, 200, 409, 400]);
   expect(begun[0]?.["timeoutMs"]).toBeGreaterThan(3_000_000);
@@ -184,7 +187,7 @@ describe("a job that was never begun keeps its only attempt", () => {
     const late = await reserve(url, 1);
     withLimits({ httpReservationMs: LONG_MS });
     const next = await reserve(url, 1);
-    expect(next.jobs).toEqual(late.jobs);
+    expect(next.jobs).toEqual(late.jobs.map((job) => ({ ...job, receipt })));
     expect([await begin(url, late), await begin(url, next), await begin(url, late)]).toEqual([[409], [200], [409]]);
   });
 

@@ -7,6 +7,7 @@ import { lmdbEngine } from "hawser/server/lmdb";
 import { jobState } from "hawser/service";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { type Context, mail } from "../support/club.ts";
+import { post } from "../support/post.ts";
 import { built, combining, newDirectory, type PostOffice, SENT, startPostOffice, withJobs } from "./post-office.ts";
 import { workerKinds } from "./worker-kinds.ts";
 
@@ -100,6 +101,34 @@ describe("a store in format 3", () => {
     const limited = await startPostOffice(withJobs({ concurrency: 1 }));
     await expect(limited.server.upgrade({ logFormat: 2 })).rejects.toThrow("work.Mail.concurrency needs format 3");
     await expect(startPostOffice(withJobs({ concurrency: 1 }), { logFormatMax: 2 })).rejects.toThrow("needs format 3");
+  });
+
+  test.each(["runs", "has failed", "was split"])("does not go back after a combined job %s", async (state) => {
+    const office = await startPostOffice(withJobs(combining));
+    await office.run(({ work }) => [[1, 2, 3].map((to) => work.inOrder("x", mail(to))), work.cancel(1)]);
+    const { headers } = await post(`${office.url}/work/Mail`);
+    const workId = Number(headers.get("work-id"));
+    if (state !== "runs") await post(`${office.url}/work/Mail/${workId}/1/failed`, { problem: "no" });
+    if (state === "was split")
+      await office.server.order({ type: "ChangeJobs", action: "Split", workIds: [workId] }, "ann");
+    await expect(office.server.upgrade({ logFormat: 2 })).rejects.toThrow("a worker may have used the partKeys of job");
+  });
+
+  test("refuses the report of a worker from before a restore, by its receipt", async () => {
+    const before = await startPostOffice(withJobs());
+    await before.run(({ work }) => work.add(mail(1)));
+    const directory = await restored(before);
+    const receiptAt = async ({ url }: PostOffice) => (await post(`${url}/work/Mail`)).headers.get("work-receipt");
+    const old = await receiptAt(before);
+    const after = await startPostOffice(withJobs(), { directory });
+    const receipt = await receiptAt(after);
+    const failed = async (receipt: unknown) =>
+      (await post(`${after.url}/work/Mail/1/1/failed`, { problem: "no", receipt })).status;
+    const reports = [{ workId: 1, attempt: 1, result: SENT, receipt: old }];
+    expect((await post(`${after.url}/work/Mail/report`, { reports })).body).toMatchObject({
+      outcomes: [{ status: 409 }],
+    });
+    expect([await failed(old), await failed(7), await failed(receipt)]).toEqual([409, 400, 204]);
   });
 
   test("keeps all keys through a restore, after which every job may have run", async () => {

@@ -29,7 +29,7 @@ export interface Run {
 export const TIMEOUT_MS = 4_000;
 export const EXTENSION_MS = 20_000;
 
-type Attempt = Pick<Run, "workId" | "attempt" | "workKey">;
+type Attempt = Pick<Run, "workId" | "attempt" | "workKey"> & { readonly receipt?: string | undefined };
 
 export function startWorkers(world: World, runs: Run[]): void {
   world.background(200, () => workNatively(world, runs));
@@ -66,7 +66,10 @@ async function poll(world: World, runs: Run[], type: string): Promise<void> {
   if (status !== 200) return delay(100);
   const [workId = 0, attempt = 0] = ["work-id", "work-attempt"].map((name) => Number(headers?.get(name)));
   const workKey = headers?.get("work-key") ?? "";
-  workOverHttp(world, runs, body, { workId, attempt, workKey }, `poll at ${server.name}`).catch(world.unexpected);
+  const receipt = headers?.get("work-receipt") ?? undefined;
+  workOverHttp(world, runs, body, { workId, attempt, workKey, receipt }, `poll at ${server.name}`).catch(
+    world.unexpected,
+  );
 }
 
 async function reserve(world: World, runs: Run[], type: string): Promise<void> {
@@ -93,12 +96,13 @@ async function reserve(world: World, runs: Run[], type: string): Promise<void> {
 
 async function workOverHttp(world: World, runs: Run[], job: WorkMessage, ids: Attempt, worker: string): Promise<void> {
   const [run, number] = begin(runs, job, ids, worker);
-  const { workId, attempt } = ids;
+  const { workId, attempt, receipt } = ids;
   const epoch = world.history.restores.length;
   const post = async (path: string, body?: object) => {
     const { status } = await hawserUntilOk(world, async () => {
-      // A restored store gives the same attempt to another worker.
-      if (epoch !== world.history.restores.length) return { status: 409 };
+      // A restored store gives the same attempt to another worker. Only a receipt lets it tell their reports apart.
+      const hasReceipt = receipt !== undefined && /(^report|\/failed)$/.test(path);
+      if (!hasReceipt && epoch !== world.history.restores.length) return { status: 409 };
       const reply = await world.post<Outcomes>(world.anyServer(), "web", `/work/${job.type}/${path}`, body, QUICK);
       return reply.body.outcomes?.[0] ?? reply;
     });
@@ -107,9 +111,10 @@ async function workOverHttp(world: World, runs: Run[], job: WorkMessage, ids: At
   const problem = await perform(world, run, (ms) => post(`${workId}/${attempt}/extend?timeoutMs=${ms}`));
   if ("plan" in job && job.plan === "is silent once" && attempt === 1) return;
   const result = { run: number };
+  const report = problem === undefined ? { result } : { problem };
   const isAccepted = world.random.oneIn(2)
-    ? await post("report", { reports: [{ workId, attempt, ...(problem === undefined ? { result } : { problem }) }] })
-    : await post(`${workId}/${attempt}/${problem === undefined ? "done" : "failed"}`, problem ? { problem } : result);
+    ? await post("report", { reports: [{ workId, attempt, receipt, ...report }] })
+    : await post(`${workId}/${attempt}/${problem ? "failed" : "done"}`, problem ? { problem, receipt } : result);
   if (isAccepted) run.acceptedAt = now();
 }
 

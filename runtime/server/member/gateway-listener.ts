@@ -1,4 +1,4 @@
-import type { Capabilities } from "../../../generated/protocol/messages.ts";
+import type { Capabilities, History } from "../../../generated/protocol/messages.ts";
 import type { AccessReviews } from "../../access/access-reviews.ts";
 import type { Gate, IdentifiedClient } from "../../access/gate.ts";
 import type { IsAttemptOver } from "../../protocol/client/gateway-jobs.ts";
@@ -56,6 +56,10 @@ export interface GatewayRoute {
   /** @internal The type of a job that waits or runs, as far as this member has applied the log. */
   kindOf(workId: number): string | undefined;
   /** @internal As far as this member has applied the log. */
+  history(): History;
+  /** @internal As far as this member has applied the log. */
+  logFormat(): number;
+  /** @internal As far as this member has applied the log. */
   readonly isAttemptOver: IsAttemptOver;
   /** @internal Resolves when this member has applied all that was answered before. `undefined` if its engine cannot tell. */
   barrier(): Promise<unknown> | undefined;
@@ -105,6 +109,8 @@ export class GatewayAccess {
     | "charge"
     | "activeVersion"
     | "kindOf"
+    | "history"
+    | "logFormat"
     | "isAttemptOver"
     | "barrier"
     | "queryAsFollower"

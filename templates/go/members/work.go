@@ -29,7 +29,7 @@ type Attempt struct {
 	// It is empty only if the server is of a release whose stores have no identity.
 	WorkKey string
 
-	kind string
+	kind, receipt string
 }
 
 func (a Attempt) path() string { return fmt.Sprintf("/work/%s/%d/%d", a.kind, a.WorkID, a.Number) }
@@ -51,7 +51,7 @@ func (m *Members) Work(ctx context.Context, kind string, versions []int, count i
 	ended, reported := make(chan report, count), make(chan struct{}, count)
 	turn := make(chan struct{}, 1)
 	run := func(job reservedJob) {
-		ended <- doJob(lasting, Attempt{WorkID: job.WorkID, Number: job.Attempt, WorkKey: job.WorkKey, kind: kind}, job.Frame, do)
+		ended <- doJob(lasting, Attempt{WorkID: job.WorkID, Number: job.Attempt, WorkKey: job.WorkKey, kind: kind, receipt: job.Receipt}, job.Frame, do)
 		// The jobs that end while a report is in flight share the next request. They wait only briefly, because its answer
 		// may be lost, and their own time runs.
 		select {
@@ -106,18 +106,20 @@ type report struct {
 	Attempt uint64  `json:"attempt"`
 	Frame   *frame  `json:"frame,omitempty"`
 	Problem *string `json:"problem,omitempty"`
+	// Receipt lets a restored service tell this attempt from a new one with the same number.
+	Receipt string `json:"receipt,omitempty"`
 }
 
 // failed prints why a job has failed, and returns the report that says so.
 func (r report) failed(kind, problem string) report {
 	problem = fmt.Sprintf("%.*s", problemLengthMax, problem)
 	log.Printf("%s %d has failed: %s", kind, r.WorkID, problem)
-	return report{WorkID: r.WorkID, Attempt: r.Attempt, Problem: &problem}
+	return report{WorkID: r.WorkID, Attempt: r.Attempt, Problem: &problem, Receipt: r.Receipt}
 }
 
 // doJob returns the report on a job. A panic fails only this job.
 func doJob(ctx context.Context, attempt Attempt, job []byte, do func(context.Context, []byte) ([]byte, error)) (ended report) {
-	ended = report{WorkID: attempt.WorkID, Attempt: attempt.Number}
+	ended = report{WorkID: attempt.WorkID, Attempt: attempt.Number, Receipt: attempt.receipt}
 	defer func() {
 		if cause := recover(); cause != nil {
 			ended = ended.failed(attempt.kind, fmt.Sprintf("panic: %v\n%s", cause, debug.Stack()))
@@ -165,9 +167,9 @@ func (m *Members) Extend(ctx context.Context, timeout time.Duration) (time.Durat
 }
 
 type reservedJob struct {
-	WorkID, Attempt uint64
-	WorkKey         string
-	Frame           frame
+	WorkID, Attempt  uint64
+	WorkKey, Receipt string
+	Frame            frame
 }
 
 // begin reserves jobs, and returns those that may start. The others go to other workers, and lose no attempt.
