@@ -22,3 +22,8 @@ export const callerBytesMax = 255;
 export const marks = { forbidden: "[hawser:forbidden] ", share: "[hawser:share] " } as const;
 
 const WITH = "with ";
+
+/** The quota account of a tenant, or of a group that `shareOf` names. */
+export function groupAccount(name: string): string {
+  return `share ${name}`;
+}

@@ -303,3 +303,13 @@ test("a rule or a handler that changes the claims it gets changes no later call"
     expect(await client.submit(ADD)).toMatchObject({ text: `${count} for ann of acme` });
   }
 });
+
+test("abandoned sessions count against their tenant's quota after a restart", async () => {
+  withLimits({ sessionsMax: 4 });
+  const restart = onDisk();
+  const { open } = await restart();
+  for (const name of ["ann", "bob"]) await (await open(() => `${name}.acme`)).disconnect();
+  const next = await restart();
+  await expect(next.open(() => "cy.acme", { connectTimeoutMs: 400 })).rejects.toThrow("quota of sessionsMax");
+  await next.open(() => "eve.globex");
+});

@@ -1,7 +1,7 @@
 import { RecentMap } from "../../collections/recent-map.ts";
 import { parseCallerContext, userOf } from "../../replicated/session.ts";
 import type { Guard } from "../../replicated/state-machine.ts";
-import { callerParts } from "../../shared/caller-context.ts";
+import { callerParts, groupAccount } from "../../shared/caller-context.ts";
 import type { QuotaSwitch } from "./quotas.ts";
 
 /**
@@ -38,13 +38,18 @@ export class QuotaAccounts implements QuotaSwitch {
   }
 
   /**
-   * Returns the caller's tenant, or `undefined` if the service has no tenants. Throws what the service's `tenantOf` throws.
+   * Returns the caller's tenant, or `undefined` if it is not known. Throws what the service's `tenantOf` throws.
    */
   tenantOf(caller: string = ""): string | undefined {
     if (this.#guard?.tenantOf === undefined) return undefined;
     const tenant = this.#tenants.get(caller) ?? this.#guard.tenantOf(parseCallerContext(caller));
-    this.#tenants.set(caller, tenant);
+    if (tenant !== undefined) this.#tenants.set(caller, tenant);
     return tenant;
+  }
+
+  /** The account of a session whose client has not returned to this leader. The log has its tenant, but not its claims. */
+  accountOfSession(owner: string | undefined, tenant: string | undefined): string | undefined {
+    return tenant ? groupAccount(tenant) : this.accountOf(owner);
   }
 
   #ask(guard: Guard, caller: string): string {
