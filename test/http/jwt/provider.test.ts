@@ -92,6 +92,15 @@ test("a withdrawn key stops working by itself, also if it was the last", async (
   await expect.poll(() => mirror.ask(token)).toBe(401);
 });
 
+test("a withdrawn key gets 401 in the pause between fetches, even if its token claims to be newer", async () => {
+  setLimits({ jwtKeysRefreshMs: NEVER, jwtKeysPauseMs: NEVER });
+  const { mirror, change } = await start(keys(old));
+  const token = await old.sign({ iat: inSeconds(60) });
+  expect(await mirror.statuses(token)).toEqual([200]);
+  await change(keys(next));
+  for (const _ of [1, 2]) expect(await mirror.ask(token)).toBe(401);
+});
+
 test("a server starts without its provider, and only a token that may be right gets 503", async () => {
   setLimits({ jwtKeysRefreshMs: NEVER, jwtKeysPauseMs: NEVER });
   const { provider, mirror, change } = await start(away);
