@@ -136,7 +136,7 @@ export function checkWorkerOptions(options: AnyWorkerOptions): {
   readonly handlers: CheckedHandlers;
   readonly workMax: number | undefined;
 } {
-  const name = options.work === undefined ? "jobs" : "work";
+  const name = (options.work ?? (options.jobs ? undefined : options.workConcurrency)) === undefined ? "jobs" : "work";
   const limit = options.workConcurrency === undefined ? "jobConcurrency" : "workConcurrency";
   const work = options[name];
   if (work === undefined && options[limit] === undefined) return { handlers: new Map(), workMax: undefined };

@@ -307,6 +307,7 @@ const serverLines: Lines<ServerReport> = {
     fields: ({ from, to }) => ({ from, to }),
   },
   logUnchecked: { level: "warn", message: "the log is in format 1, whose outcomes are not checked" },
+  jsonVersionGuessed: { level: "warn", message: ({ problem }) => problem },
   tokenInClearText: {
     level: "warn",
     message: "a token has arrived from another machine without TLS, so anybody on the way can use it",

@@ -79,6 +79,8 @@ function problemOf(report: ServerReport): string | undefined {
       return `work.${report.capability}.priority has failed, so job ${report.workId} has the priority 0: ${loggedText(textOfThrown(report.error))}`;
     case "logUnchecked":
       return "the log is in format 1, whose outcomes are not checked; upgrade it, or set logFormatMax: 1";
+    case "jsonVersionGuessed":
+      return report.problem;
     case "tokenInClearText":
       return "a token has arrived from another machine without TLS, so anybody on the way can use it";
     case "tenantsNotLogged":
