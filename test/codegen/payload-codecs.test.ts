@@ -109,6 +109,41 @@ test("names of a schema do not get in the way", async () => {
   });
 });
 
+test("a schema's types may have the names of TypeScript's own", async () => {
+  const names =
+    `ReturnType Parameters Partial Required Omit Pick Exclude NonNullable Awaited Promise Iterable ReadonlyMap Map
+    Set Object Number BigInt Math String Error JSON Symbol Date DataView ArrayBuffer`.split(/\s+/);
+  const types = names.map((name) => `  ${name}: { enum: [One, Two] }`).join("\n");
+  const fields = `{ id: id, big: i64, share: f64, tags: list<bytes>, ${names.map((name, at) => `field${at}: ${name}`)} }`;
+  const parts = `tables: { items: { fields: ${fields} } }\njobs: { Mail: {} }\ncommands: { Put: { args: ${fields} } }`;
+  const text = `service: shop\ntypes:\n${types}\n${parts}\nqueries: { List: { pages: Item } }\n`;
+  expect(await build(text.replace("{ fields:", "{ row: Item, fields:"))).toHaveProperty("workMessageCodec");
+});
+
+test("a field compiles whose condition excludes some of its cases", async () => {
+  const modes = [
+    ["Byte", "1", "2"],
+    ["Mode", "One", "Two"],
+    ["Byte", "1", "4..9"],
+  ];
+  const messages = modes.map(([type, one, other], tag) => {
+    const field = `{ type: Byte, when: mode=${one}, by: mode, cases: { "${one},${other}": Big } }`;
+    return `    M${tag}: { tag: ${tag}, doc: d, fields: { mode: ${type}, address: ${field} } }`;
+  });
+  const codec = await build(`protocol: small
+doc: d
+frame: { tag: u8 }
+types:
+  Byte: { type: u8, example: 1, doc: d }
+  Big: { type: u64, example: 1, doc: d }
+  Mode: { enum: u8, doc: d, values: { One: { tag: 1, doc: d }, Two: { tag: 2, doc: d } } }
+messages:
+  any:
+${messages.join("\n")}
+`);
+  expect(codec).toHaveProperty("anyMessageCodec");
+});
+
 test("a schema without families of a session has no codec for either side of one", async () => {
   const codec = await build(schema("{ tag: u8 }", ["greeting"]));
   expect(Object.keys(codec).filter((name) => name.endsWith("Codec"))).toEqual(["greetingMessageCodec"]);

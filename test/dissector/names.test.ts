@@ -85,4 +85,16 @@ describeWithTshark("a schema full of words that are taken", () => {
       "1970-01-01 00:00:07 UTC",
     );
   });
+
+  test("may have a name of one letter", () => {
+    const loaded = loadSchema(schema.replace("protocol: http", "protocol: p"), "p.yaml");
+    if (!loaded.ok) throw new Error(loaded.diagnostics.map(({ message }) => message).join("\n"));
+    const [file] = emitDissector(lowerSchema(loaded.document), { sourceName: "p.yaml" });
+    const script = fileOf(folder, "p.lua", file?.text ?? "");
+    const capture = new Capture();
+    capture.sendDatagram({ port: 50_000 }, { port: 7000 }, Buffer.from("010203", "hex"));
+    const args = ["-o", "hawser_p.ports:7000", "-o", "hawser_p.framing:datagram"];
+    const { packets } = dissect(fileOf(folder, "p.pcap", capture.toBytes()), "hawser_p", { script, args });
+    expect(findAll(packets[0] ?? [], "hawser_p.message").map(({ show }) => show)).toEqual(["Message"]);
+  });
 });

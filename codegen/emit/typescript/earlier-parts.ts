@@ -107,8 +107,8 @@ export function widenedTag(text: string, isNumber: boolean): string {
 }
 
 /**
- * The subject of a `switch` whose default throws. Without the cast the compiler would narrow the subject to the listed
- * cases, and refuse a later comparison with another value.
+ * The subject of a `switch`. Without the cast the compiler would refuse a case that an enclosing condition excludes. If the
+ * default throws, it would also narrow the subject to the listed cases, and refuse a later comparison with another value.
  */
 export function unnarrowed(text: string, cases: readonly Values[], kind?: "boolean" | "bigint"): string {
   const isText = cases.some(({ is }) => typeof is?.[0] === "string");

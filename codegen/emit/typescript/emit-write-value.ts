@@ -359,7 +359,7 @@ export class ValueWriter {
   #chosen(value: WireValue, choice: ChoiceStep, by: Decider, local: string): void {
     const writer = this.#writer;
     const [part, deciding, isRanged] = [deciderName(by), this.deciding(by), hasRanges(choice.cases)];
-    const text = choice.otherwise === undefined ? unnarrowed(deciding.text, choice.cases) : deciding.text;
+    const text = unnarrowed(deciding.text, choice.cases);
     const end = this.#scope.declare(`${value.name}End`);
     writer.writeLine(`let ${end}: number;`);
     const branch = (step: Step) => {

@@ -173,8 +173,8 @@ class BitRule {
     progress.first ??= field;
     if (form !== "number" && (progress.composite === undefined || place.bit !== undefined)) progress.composite = field;
     progress.place = after;
-    // The fields after a wrong one are checked as if that field were right.
-    if (after.bit === 0 || (problem !== undefined && !this.#isPacked))
+    // The fields after a wrong one are checked as if that field were right. A length keeps its bits, wherever it ends.
+    if (after.bit === 0 || (problem !== undefined && !this.#isPacked && role?.kind !== "length"))
       Object.assign(progress, { place: wholeByte, first: undefined, composite: undefined });
   }
 
@@ -197,7 +197,7 @@ class BitRule {
   }
 
   /** Why a field cannot share a byte. */
-  #sharingProblem({ name, step, role }: Part, { place, first }: Progress): Problem | undefined {
+  #sharingProblem({ name, step, role }: Part, { place, first, sequence }: Progress): Problem | undefined {
     const version = this.#version;
     const form = bitFormOf(step, place, version);
     const where = first === undefined ? "its own presence bit" : `"${first.name}"`;
@@ -208,6 +208,13 @@ class BitRule {
         ? "there, an optional value must be a number, enum, string or bytes"
         : "fill the byte before it: fill: align<1>";
     if (role?.kind === "check") return [starts, hint];
+    const { family = "", name: owner } = sequence.owner;
+    // A constant would refuse most of the frames that such a message is meant to keep.
+    if (step.notation === "bytes<rest>" && this.#context.document.messages[family]?.[owner]?.unknown && place.bit)
+      return [
+        starts,
+        `give ${owner} a field of u${8 - place.bit} for the rest of that byte, and then one of bytes<rest>`,
+      ];
     if (form === "shifted") return role?.kind !== "used" && canShift(step, place, version) ? undefined : [starts, hint];
     const base = baseOf(step, version);
     if (base.kind === "number" && base.value === "boolean" && base.bits === 8 && !this.#isPacked)

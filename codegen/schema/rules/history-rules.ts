@@ -52,7 +52,7 @@ function checkField(context: RuleContext, group: FieldGroup, field: Field): void
     !["head", "tail"].includes(group.kind) &&
     !["tag", "length", "check", "align"].includes(site.type.kind) &&
     [definition.value, definition.by, definition.inline].every((key) => key === undefined);
-  const problem = isPlain ? referenceTo(name, context) : "is not an ordinary field of a message, struct or case";
+  const problem = isPlain ? referenceTo(name, group, context) : "is not an ordinary field of a message, struct or case";
   if (problem !== undefined) {
     const hint = "add a new field with since, and write removed on this one";
     context.reportKey("V011", `${pointer}/before`, `"${name}" ${problem}, so it cannot change`, hint);
@@ -80,23 +80,24 @@ function namesOf({ name, definition }: Field): readonly string[] {
 }
 
 /**
- * Finds a reference to a field's name. A named type can refer to a field of any of its containers, so every use of the name
- * in the schema counts.
+ * Finds a reference to a field. A named type can refer to a field of any of its containers, so a use of the name counts
+ * unless it certainly means another field.
  */
-function referenceTo(name: string, { groups, aliases, document }: RuleContext): string | undefined {
+function referenceTo(name: string, own: FieldGroup, { groups, aliases, document }: RuleContext): string | undefined {
   const word = new RegExp(`[<,] *${name}\\b(?! *[<[])`);
-  const decides = (text = "") =>
-    text
-      .replace(/[!<>=].*/, "")
-      .trim()
-      .split(".")
-      .includes(name);
-  const user = groups
-    .flatMap(({ fields }) => fields)
-    .find(
-      ({ definition: { type, when, by, cases = {} } }) =>
-        decides(when) || decides(by) || [type, ...Object.values(cases)].some((text) => word.test(text)),
+  const refers = (group: FieldGroup, { definition: { type, when, by, cases = {} } }: Field, at: number) => {
+    const paths = [when, by].map((text = "") =>
+      text
+        .replace(/[!<>=].*/, "")
+        .trim()
+        .split("."),
     );
+    if (paths.some((path) => path.includes(name, 1))) return true;
+    const isOtherMessage = group.kind === "message" && own.kind === "message";
+    if (group !== own && (isOtherMessage || group.fields.slice(0, at).some((one) => one.name === name))) return false;
+    return paths.some(([first]) => first === name) || [type, ...Object.values(cases)].some((text) => word.test(text));
+  };
+  const [user] = groups.flatMap((group) => group.fields.filter((field, at) => refers(group, field, at)));
   const alias = [...aliases.keys()].find((one) => word.test(Reflect.get(document.types[one] ?? {}, "type")));
   const flow = Object.entries(document.flows ?? {}).find(([, { match }]) => match === name)?.[0];
   const other = user?.name ?? alias ?? flow;

@@ -184,7 +184,9 @@ function checkFieldOrder(context: RuleContext, group: FieldGroup): void {
       const message = `"${field.name}" (since ${field.lifetime.since}) comes after "${newest.name}" (since ${since})`;
       const hint = isRest(context, field.site.type)
         ? `nothing can be added to a message that ends in ${field.definition.type}: write a new one`
-        : `new fields go last; to use reserved bits, keep their constant beside "${newest.name}" with removed: ${since}`;
+        : field.site.type.kind === "align"
+          ? `write removed: ${since} on "${field.name}" and move it before "${newest.name}", then add a new fill with since: ${since}`
+          : `new fields go last; to use reserved bits, keep their constant beside "${newest.name}" with removed: ${since}`;
       context.reportKey("V004", field.pointer, message, hint);
     }
   }

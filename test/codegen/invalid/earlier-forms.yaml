@@ -75,3 +75,8 @@ messages:
         gone: { type: u16?, removed: 2, before: { 2: { type: u8? } }, example: 1, doc: "Never wider." }
         size: { type: u16, before: { 2: { type: u8 } }, doc: "Counts." }
         text: { type: string<size>, before: { 2: { name: colour } }, example: a, doc: "Had the name of another." }
+    Resize:
+      tag: 2
+      doc: Nothing uses this message's size.
+      fields:
+        size: { type: u16, before: { 2: { type: u8 } }, example: 1, doc: "Has grown." }
