@@ -71,13 +71,25 @@ class Notes {
     this.#notes.push({ title, effects: effects.filter((one) => typeof one === "string") });
   }
 
+  #jobsIn(sent: Use["sent"]): readonly string[] {
+    return [...sent].filter((call) => own(this.#before.messages["work"], call));
+  }
+
   #senders(sent: Use["sent"]): string {
-    const jobs = [...sent].filter((call) => own(this.#before.messages["work"], call));
+    const jobs = this.#jobsIn(sent);
     return `Old ${jobs.length === 0 ? "calls" : jobs.length === sent.size ? "jobs" : "calls and jobs"} of ${listText(sent)}`;
   }
 
   #added(owner: string, name: string, { kind, definition }: Member, { tables, sent, read, claims }: Use): void {
     const readers = read.size > 0 && `old clients of ${listText(read)}`;
+    const isSentBack = tables.size > 0 && [...sent].some((call) => own(this.#before.messages["command"], call));
+    const erases =
+      readers &&
+      isSentBack &&
+      "An old client that sends a row back ERASES the value, unless the handler looks at callVersion.";
+    const jobs = this.#jobsIn(sent);
+    const waits =
+      jobs.length > 0 && `Jobs of ${listText(jobs)} that have such a value wait for a worker of this release.`;
     if (kind === "field") {
       const value = definition.default === undefined ? "nothing" : valueText(definition.default);
       this.#add(
@@ -85,10 +97,8 @@ class Notes {
         tables.size > 0 && `Old rows of ${listText(tables)} have ${value} there.`,
         sent.size > 0 && `${this.#senders(sent)} have ${value} there.`,
         readers && `The ${readers} do not see it.`,
-        readers &&
-          [...sent].some((call) => own(this.#before.messages["command"], call)) &&
-          tables.size > 0 &&
-          "An old client that sends a row back ERASES the value, unless the handler looks at callVersion.",
+        erases,
+        waits,
       );
     } else if (kind === "value" || kind === "case") {
       const { olderAs } = definition;
@@ -98,6 +108,8 @@ class Notes {
           (olderAs
             ? `The ${readers} see ${olderAs} in its place.`
             : `Calls of ${readers} FAIL if their answer has it.`),
+        olderAs !== undefined && erases,
+        waits,
         kind === "value" && tables.size > 0 && "Indexes sort it after all older values.",
         kind === "value" &&
           claims.size > 0 &&
@@ -136,7 +148,9 @@ class Notes {
         tables.size > 0 && `Its values in ${listText(tables)} are DELETED${this.#afterMigration(tables)}.`,
         read.size > 0 &&
           `Old clients of ${listText(read)} read ${value === undefined ? "nothing" : valueText(value)} there.`,
-        sent.size > 0 && `${this.#senders(sent)} still have it, and handlers no longer see it.`,
+        sent.size > 0 && `${this.#senders(sent)} still have it, and its value is DROPPED: handlers no longer see it.`,
+        this.#jobsIn(sent).length > 0 &&
+          "No migration converts waiting jobs. To replace a job's field, add the new one first, and remove this one in a later release.",
       );
     } else if (kind === "value" || kind === "case") {
       const successor = own(own(this.#after.shortForm?.replacements, owner), name);

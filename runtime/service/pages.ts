@@ -74,7 +74,7 @@ export class Pager {
 
   #cursorAt(key: TreeKey): string {
     const { name, keys } = this.#order;
-    const fields = keys.fields.map(({ kind }) => kind);
+    const fields = keys.fields.map((field) => `${field.name}:${field.kind}`);
     this.#digest ??= continuedCrc32(Buffer.from(`${this.#tag}${name.replace(/^[^.]*/, "")} ${fields}`), 0) >>> 0;
     const order = this.#digest;
     const bytes = encodeCursorMessage(

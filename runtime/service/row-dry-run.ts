@@ -96,17 +96,21 @@ export class RowDryRun {
    * migration step converts them.
    */
   #leave(table: StoredTable, findings: Findings): void {
-    const { version } = this.#target;
-    const { name, since } = table.definition;
     this.#growth -= table.bytes;
-    if (since <= version || this.#migrated.has(name)) return;
-    for (const text of table.rows.tree.values()) {
-      findings.add(
-        `stranded ${name}`,
-        () =>
-          `${rowName(table, table.decode(text))} is in a table that version ${version} of the schema lacks: let ` +
-          "versionChanged copy what is needed, and delete the rows",
-      );
-    }
+    // The dry run of the steps knows which rows they leave.
+    if (this.#migrated.size === 0) findStranded(table, this.#target.version, findings);
+  }
+}
+
+/** Reports the rows of a table that is newer than the version of a rollback. */
+export function findStranded(table: StoredTable, version: number, findings: Findings): void {
+  const { name, since } = table.definition;
+  for (const text of since > version ? table.rows.tree.values() : []) {
+    findings.add(
+      `stranded ${name}`,
+      () =>
+        `${rowName(table, table.decode(text))} is in a table that version ${version} of the schema lacks: let ` +
+        "versionChanged or a migration's down copy what is needed, and delete the rows",
+    );
   }
 }

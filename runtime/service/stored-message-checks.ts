@@ -2,13 +2,14 @@ import type { StoredMessages } from "../protocol/replicated/migrator.ts";
 import type { ApplyContext, WorkId } from "../protocol/replicated/state-machine.ts";
 import { DATE_MS_MAX } from "../protocol/shared/limits.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
-import type { ServiceDefinition } from "./definition.ts";
+import type { ServiceDefinition, TimerDefinition } from "./definition.ts";
 import { Findings, shown } from "./findings.ts";
 import { ACCEPT_LOSS } from "./row-fit.ts";
 import type { ServiceCode } from "./service-code.ts";
 import type { ServiceMessages } from "./service-messages.ts";
 import type { StoredCatalog } from "./system/stored-catalog.ts";
 import type { SystemTables } from "./system/system-tables.ts";
+import { sinceOfKey } from "./timer-names.ts";
 
 /** What the service itself stores besides its rows. */
 export interface StoredByService {
@@ -44,8 +45,11 @@ export function storedMessageProblems(
   dryRun?: StoredMessagesDryRun,
 ): readonly string[] {
   const findings = new Findings();
-  const check = (family: JobFamily, workId: WorkId, frame: Uint8Array, capability?: string) => {
-    const problem = jobProblem(messages, storedCatalog, family, frame, capability, dryRun?.rollback);
+  const check = (family: JobFamily, workId: WorkId, frame: Uint8Array, capability?: string, isReported = false) => {
+    const problem =
+      unreadableJob(messages, storedCatalog, family, frame, capability) ??
+      (dryRun?.rollback &&
+        jobLoss(lossOf(messages, family, frame, dryRun.rollback.version), dryRun.rollback, isReported));
     if (problem === undefined || (capability !== undefined && dryRun?.context.work.cancel(workId) === false)) return;
     const name =
       family === "callerClaims" ? undefined : (capability ?? messages.tryDecode(family, frame)?.message.type);
@@ -53,28 +57,30 @@ export function storedMessageProblems(
     findings.add(`${family} ${name}`, () => `${subject} ${problem}`);
   };
   for (const { workId, capability, payload } of kept.work()) check("work", workId, payload, capability);
-  for (const { workId, piece } of concat(system?.queued.all() ?? [], system?.jobParts.all() ?? []))
-    check("work", workId, piece);
+  for (const { workId, piece } of system?.queued.all() ?? []) check("work", workId, piece);
+  // An operator can only act on the combined job.
+  for (const { line, workId, piece } of system?.jobParts.all() ?? [])
+    check("work", system?.heads.get(line)?.workId ?? workId, piece);
   const waiting = [...(system?.waiting.all() ?? [])];
   const waitingJobs = waiting.flatMap(({ event }) => (event.type === "Job" ? [event] : []));
-  for (const { workId, piece, end } of concat(system?.failedJobs.all() ?? [], waitingJobs)) {
-    check("work", workId, piece);
-    if (end.type === "Done") check("workResult", workId, end.result);
-    if (end.type === "Done" && end.claims !== undefined) check("callerClaims", workId, end.claims);
+  for (const job of concat(system?.failedJobs.all() ?? [], waitingJobs)) {
+    const { workId, piece, end } = job;
+    const isReported = "endedAt" in job;
+    check("work", workId, piece, undefined, isReported);
+    if (end.type === "Done") check("workResult", workId, end.result, undefined, isReported);
+    if (end.type === "Done" && end.claims !== undefined)
+      check("callerClaims", workId, end.claims, undefined, isReported);
   }
   // A removed kind of timer need not have a handler.
-  const sinces = new Map(
-    definition.timers.flatMap(({ name, since = 1, storedAs = name }) =>
-      handlers.timers?.[name] ? [[storedAs, since]] : [],
-    ),
-  );
+  const handled = definition.timers.filter(({ name }) => handlers.timers?.[name]);
+  const timers = new Map(handled.map((timer) => [timer.storedAs ?? timer.name, timer]));
   const waitingNames = new Set(waiting.map(({ name }) => name));
   for (const name of concat(kept.timerNames(), waitingNames)) {
     // The names of the schema's timers begin with `["kind",`. The others are hawser's own, or those of a wrapper.
     if (!name.startsWith('["') || (dryRun?.rollback?.isUndo && system?.undoTimers.get(name))) continue;
     const kind = name.slice(2, name.indexOf('"', 2));
     const problem =
-      timerProblem(sinces.get(kind), dryRun?.rollback) ?? misread(storedCatalog?.problemOfTimer(kind, name));
+      timerProblem(timers.get(kind), name, dryRun?.rollback) ?? misread(storedCatalog?.problemOfTimer(kind, name));
     if (problem === undefined || (!waitingNames.has(name) && dryRun?.context.timers.cancel(name) === false)) continue;
     findings.add(`timer ${kind}`, () => `the timer ${name} ${problem}`);
   }
@@ -87,30 +93,36 @@ function* concat<First, Second>(first: Iterable<First>, second: Iterable<Second>
 }
 
 /** `capability`: the name under which the replicated state stores the job, if the job is stored there. */
-function jobProblem(
+function unreadableJob(
   messages: ServiceMessages,
   catalog: StoredCatalog | undefined,
   family: JobFamily,
   frame: Uint8Array,
   capability: string | undefined,
-  rollback: Rollback | undefined,
 ): string | undefined {
-  const untilEnded = "until such jobs have ended";
   try {
     const { message, version } = messages.codec(family).decode(frame);
     const { type } = message;
-    if (type !== (capability ?? type)) return `is called ${type} in this code: keep the old name ${untilEnded}`;
-    const problem = family === "callerClaims" ? undefined : misread(catalog?.problemOf(family, type, version));
-    if (problem !== undefined) return problem;
+    if (type !== (capability ?? type)) return `is called ${type} in this code: keep the old name ${UNTIL_ENDED}`;
+    return family === "callerClaims" ? undefined : misread(catalog?.problemOf(family, type, version));
   } catch (error) {
-    return `cannot be read (${textOfThrown(error)}): keep its message and its version in the schema ${untilEnded}`;
+    return `cannot be read (${textOfThrown(error)}): keep its message and its version in the schema ${UNTIL_ENDED}`;
   }
-  const loss = rollback && lossOf(messages, family, frame, rollback.version);
-  if (rollback === undefined || loss === undefined || (loss === "some" && rollback.acceptsLoss)) return undefined;
-  const advice = `wait ${untilEnded}, or cancel them ${rollback.isUndo ? "with hawser jobs" : "in versionChanged"}`;
-  return loss === "some"
-    ? `would lose a value in version ${rollback.version} of the schema: ${advice}; ${ACCEPT_LOSS}`
-    : `does not fit version ${rollback.version} of the schema: ${advice}`;
+}
+
+/**
+ * `isReported`: the job has ended, and its handler waits for the migration that the rollback cancels. This code then calls the
+ * handler at once, and can read the newer version. Waiting would never end, and cancelling the job would lose its result.
+ */
+function jobLoss(loss: Loss, { version, acceptsLoss, isUndo }: Rollback, isReported: boolean): string | undefined {
+  const mayAccept = loss === "some" || isReported;
+  if (loss === undefined || (mayAccept && acceptsLoss)) return undefined;
+  const advice = isReported
+    ? "repair the migration so that it can end"
+    : `wait ${UNTIL_ENDED}, or cancel them ${isUndo ? "with hawser jobs" : "in versionChanged"}`;
+  return mayAccept
+    ? `would lose a value in version ${version} of the schema: ${advice}; ${ACCEPT_LOSS}`
+    : `does not fit version ${version} of the schema: ${advice}`;
 }
 
 function misread(problem: string | undefined): string | undefined {
@@ -120,12 +132,19 @@ function misread(problem: string | undefined): string | undefined {
   );
 }
 
-function timerProblem(since: number | undefined, rollback: Rollback | undefined): string | undefined {
-  if (since === undefined)
+function timerProblem(
+  timer: TimerDefinition | undefined,
+  name: string,
+  rollback: Rollback | undefined,
+): string | undefined {
+  if (timer === undefined)
     return "is of a type that this code lacks: keep the type and its handler until its timers have fired";
-  if (rollback === undefined || since <= rollback.version) return undefined;
-  const how = rollback.isUndo ? "with hawser timers" : "in versionChanged";
-  return `is of a type that version ${rollback.version} of the schema lacks: cancel such timers ${how}`;
+  if (rollback === undefined) return undefined;
+  const { version, isUndo } = rollback;
+  const isNewType = (timer.since ?? 1) > version;
+  if (!isNewType && sinceOfKey(timer, name) <= version) return undefined;
+  const what = isNewType ? "is of a type" : "has a value in its key";
+  return `${what} that version ${version} of the schema lacks: cancel such timers ${isUndo ? "with hawser timers" : "in versionChanged"}`;
 }
 
 function keyProblems(
@@ -161,17 +180,14 @@ function keyProblems(
 }
 
 /** How much of a message would be lost in an older version. */
-function lossOf(
-  messages: ServiceMessages,
-  family: JobFamily | "result",
-  frame: Uint8Array,
-  version: number,
-): "some" | "all" | undefined {
+function lossOf(messages: ServiceMessages, family: JobFamily | "result", frame: Uint8Array, version: number): Loss {
   const older = messages.atMost(family, frame, version);
   if (older === undefined) return "all";
   return older === frame || messages.transcoded(family, frame, version) !== undefined ? undefined : "some";
 }
 
+type Loss = "some" | "all" | undefined;
 type JobFamily = keyof typeof PARTS;
 
+const UNTIL_ENDED = "until such jobs have ended";
 const PARTS = { work: "", workResult: "the result of ", callerClaims: "the worker's identity for " } as const;

@@ -29,6 +29,17 @@ export function timerNamed(name: string, timers: readonly TimerDefinition[]): { 
   return { kind: timer.name, key };
 }
 
+/** The first version of the schema that has all enum values in the key of a timer. */
+export function sinceOfKey({ key }: TimerDefinition, name: string): number {
+  const types = isStruct(key) ? key : [key];
+  if (!types.some((type) => type.kind === "enum" && type.since !== undefined)) return 1;
+  const [, ...parts]: unknown[] = JSON.parse(name);
+  const sinces = types.map(
+    (type, at) => (type.kind === "enum" && type.since?.[valueIn(type, parts[at]) as string]) || 1,
+  );
+  return Math.max(...sinces);
+}
+
 /** The key of a row in the same form. Throws `TypeError` unless these are all its parts. */
 export function keyInJson(keys: KeyForm, parts: readonly unknown[]): string {
   keys.ofParts(parts);

@@ -4,35 +4,11 @@ import { join } from "node:path";
 import { startService } from "hawser";
 import { service } from "hawser/service";
 import { testService } from "hawser/testing";
-import { describe, expect, onTestFinished, test } from "vitest";
-import { Deployment } from "../support/deployment.ts";
+import { describe, expect, test } from "vitest";
 import { post } from "../support/post.ts";
-import { type Build, Project, type Untyped } from "./project.ts";
+import { deployed } from "./deployed.ts";
+import { Project, type Untyped } from "./project.ts";
 import { handlers, issue, tracker } from "./tracker.ts";
-
-/** A store with one issue, and a client of the first release. */
-async function deployed(text = tracker) {
-  const project = await Project.released(text);
-  const deployment = new Deployment();
-  const first = await project.build();
-  const deploy = async (build: Build, own: object, options?: { upgrade: "manual" }) => {
-    await deployment.deploy(build.service({ ...handlers, ...own }, options), { api: build.api });
-    await expect.poll(() => deployment.server.status().isRewriting).toBeFalsy();
-  };
-  const connect = async (build: Build, options?: object) => {
-    const client = await build.connect(deployment.server.address, options);
-    onTestFinished(() => client.$client.disconnect());
-    return client;
-  };
-  const next = async (...edits: string[]) => {
-    await project.edit(...edits).release();
-    return project.build();
-  };
-  await deploy(first, {});
-  const old = await connect(first);
-  expect(await old.put({ issue })).toEqual({ type: "PutResult" });
-  return { project, deployment, first, old, deploy, connect, next };
-}
 
 test("a client is refused a job type that the service lacks, and an address without a scheme", async () => {
   const { first, connect } = await deployed();
@@ -240,7 +216,7 @@ describe("a migration", () => {
     const make = (own: object, upgrade?: string) => () =>
       second.service({ ...handlers, migrations: { ...migrations, ...own } }, { upgrade: upgrade as never });
     expect(make({}, "later")).toThrow('upgrade is "later"');
-    expect(make({ other() {} })).toThrow("migrations.other is not in the schema");
+    expect(make({ other() {} })).toThrow("migrations.other is not in the generated code");
     expect(make({ moveNotes: { up: 1 } })).toThrow("migrations.moveNotes.up is 1");
   });
 

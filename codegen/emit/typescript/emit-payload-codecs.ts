@@ -4,6 +4,7 @@ import { camelCase } from "../../model/naming.ts";
 import { answeringFamilies, type Call, callsOf, serviceOf } from "../../model/service-model.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
 import { layoutDigests } from "./service/layout-digests.ts";
+import { removedFieldsOf } from "./service/removed-fields.ts";
 
 /**
  * Codecs as objects, for `connect` of hawser/client and `typed` of hawser/server: `commandMessageCodec` for each
@@ -73,7 +74,8 @@ function partMember(
 ): CodecMember {
   if (part === "both") {
     const name = codecName(family);
-    const type = hasVersion ? `ReturnType<typeof ${name}>` : `typeof ${name}`;
+    // A schema may have a type of its own that is called `ReturnType`.
+    const type = hasVersion ? `globalThis.ReturnType<typeof ${name}>` : `typeof ${name}`;
     return { name: family.name, type, value: hasVersion ? `${name}(version)` : name };
   }
   const main = (part === "encode" ? encodeMember : decodeMember)(family, hasVersion);
@@ -116,6 +118,13 @@ function versionMembers({ name, typeName }: Family, model: Model): readonly Code
     type: "(frame: Uint8Array, version: number) => Uint8Array",
     value: `(frame, other) => encode${typeName}(decode${typeName}(frame).message, other as ProtocolVersion)`,
   };
+  const removed = name === "command" && model.versions.length > 1 ? removedFieldsOf(model, typeName) : {};
+  const type = "Readonly<Record<string, readonly (readonly [since: number, removed: number])[]>>";
+  const removedFields = {
+    name: "removedFields",
+    type: "(frame: Uint8Array) => readonly (readonly [since: number, removed: number])[] | undefined",
+    value: `(frame) => (${JSON.stringify(removed)} as ${type})[decode${typeName}(frame).message.type]`,
+  };
   return [
     { name: "version", type: "number", value: hasVersion ? "version" : "1" },
     {
@@ -124,6 +133,7 @@ function versionMembers({ name, typeName }: Family, model: Model): readonly Code
       value: [...layouts, ...(model.versions.length > 1 ? ["{}"] : [])].join(" : "),
     },
     ...(isCall && model.versions.length > 1 ? [reword] : []),
+    ...(Object.keys(removed).length > 0 ? [removedFields] : []),
   ];
 }
 

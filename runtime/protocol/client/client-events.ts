@@ -5,6 +5,7 @@ import type {
   ContinueSession,
   Member,
   MemberId,
+  Position,
   RequestId,
   ServerMessage,
   ServerRequest,
@@ -233,6 +234,8 @@ export type ClientEffect =
       readonly request: WorkRequest;
       /** The store that the job belongs to, if the server has named it. */
       readonly storeId?: string | undefined;
+      /** @internal For a gateway: the newest entry that it has seen, which tells this history of the store from others. */
+      readonly seen?: Position | undefined;
       /**
        * @internal For a gateway: the server has shown that this job is not a duplicate that was resent after a
        * handshake.

@@ -122,7 +122,8 @@ export class ClientSession {
     this.#search = new LeaderSearch(options, this.#limits, this.#route, this.#output);
     this.#watches = new ClientWatches(this.#output, this.#limits, this.#fit, options.consistentWatches);
     this.#work = workMax === undefined ? undefined : new ClientJobs(workMax, this.#calls, this.#output, this.#limits);
-    const start = (job: Arrival) => this.#output.add({ type: "startWork", ...job, storeId: this.#storeId });
+    const start = (job: Arrival) =>
+      this.#output.add({ type: "startWork", ...job, storeId: this.#storeId, seen: this.#seen });
     this.#gatewayWork = options.gatewayWork?.(start);
     this.#inbox = new ServerRequestInbox(resumed !== undefined, this.#output, this.#limits);
   }

@@ -10,6 +10,10 @@ export interface VersionedPart {
   readonly layouts?: Readonly<Record<string, number>> | undefined;
   /** Transcodes the message of a frame to another version, which may drop fields or throw. */
   readonly reword?: ((frame: Uint8Array, version: number) => Uint8Array) | undefined;
+  /** The versions that have each removed field of a command. */
+  readonly removedFields?:
+    | ((frame: Uint8Array) => readonly (readonly [since: number, removed: number])[] | undefined)
+    | undefined;
 }
 
 export type VersionedParts = { readonly [Part in Kind | "work" | "serverRequest"]?: VersionedPart | undefined };
@@ -86,9 +90,13 @@ export class SchemaFit {
 
   /** The payload in this version or an older one; `undefined` if something would be lost. */
   #upTo(newest: number, kind: Kind, payload: Uint8Array): Uint8Array | undefined {
-    const { version = 0, reword } = this.#parts[kind] ?? {};
+    const { version = 0, reword, removedFields } = this.#parts[kind] ?? {};
     if (version <= newest) return payload;
     try {
+      // Older code would take the default of a field that this client lacks for its choice, and could erase a stored value.
+      const code = this.server?.newest ?? version;
+      if (removedFields?.(payload)?.some(([since, removed]) => since <= code && code < removed && removed <= version))
+        return undefined;
       const older = reword?.(payload, newest);
       const back = older && reword?.(older, version);
       return back?.length === payload.length && back.every((byte, at) => byte === payload[at]) ? older : undefined;

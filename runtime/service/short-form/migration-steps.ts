@@ -56,7 +56,9 @@ function ownMigrations({ migrations }: ShortForm, given: Readonly<Record<string,
   const order = Object.keys(given);
   const unknown = order.find((name) => !migrations.some((one) => one.name === name && !one.isDropped));
   if (unknown !== undefined)
-    throw new InvalidArgumentError(`migrations.${unknown} is not in the schema; generate again if you have added it`);
+    throw new InvalidArgumentError(
+      `migrations.${unknown} is not in the generated code: generate again if you have added it, or delete the handler if oldest has retired its release`,
+    );
   const sorted = migrations.toSorted((a, b) => order.indexOf(a.name) - order.indexOf(b.name));
   return sorted.map((migration): readonly [typeof migration, { up?: Step; down?: Step }] => {
     const { name, since, isDropped } = migration;

@@ -9,6 +9,7 @@ import type { FamilyCodec, ServiceDefinition } from "../definition.ts";
 import { service } from "../service.ts";
 import type { Context } from "../service-code.ts";
 import { migrationsOf } from "./migration-steps.ts";
+import { guardingMoves } from "./moved-tables.ts";
 import type { ShortForm, ShortHandlers, ShortService, ShortServiceOptions, ShortTypes } from "./short-handlers.ts";
 
 type Sections = Readonly<Record<string, Readonly<Record<string, unknown>> | undefined>>;
@@ -25,7 +26,8 @@ export function shortService<Types extends ShortTypes>(
   const { removals } = shortForm;
   const definition = { ...generated, codecs: codecsOf(generated, shortForm), removals, needsOwnService: false };
   const oldestVersion = oldestVersionOf(definition, shortForm, options);
-  const sections = withRemoved({ ...given, jobs }, definition, shortForm, oldestVersion);
+  const complete = withRemoved({ ...given, jobs }, definition, shortForm, oldestVersion);
+  const sections = options.upgrade === "manual" ? guardingMoves(complete, definition, shortForm) : complete;
   const all = {
     ...sections,
     commands: withSoleAnswers(sections["commands"], shortForm),

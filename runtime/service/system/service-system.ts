@@ -36,7 +36,7 @@ export class ServiceSystem implements SystemPort {
         .tables.problems.get(REWRITE_TIMER)
         ?.text.replace(/^Error: /, "") ?? "a batch has failed";
     const { undoesTo } = this.#rules().migrations;
-    const undo = undoesTo === undefined ? "" : `. hawser upgrade --to ${undoesTo} cancels it`;
+    const undo = undoesTo === undefined ? ". It cannot be cancelled" : `. hawser upgrade --to ${undoesTo} cancels it`;
     return `${text}. The migration is tried again after pauses, and hawser rows can repair a row meanwhile${undo}`;
   }
 

@@ -6,6 +6,7 @@ import type { Database } from "../database.ts";
 import { existsIn } from "../definition.ts";
 import { Findings } from "../findings.ts";
 import type { TreeKey } from "../keys.ts";
+import { findStranded } from "../row-dry-run.ts";
 import { ACCEPT_LOSS, fitOf, lostInPut, misfitOf, type RowTarget, rowName } from "../row-fit.ts";
 import type { RowText } from "../row-text.ts";
 import type { Context, ServiceCode } from "../service-code.ts";
@@ -78,7 +79,7 @@ export class StepDryRun {
   /** The problems of the migration steps, and by how many bytes the steps grow the tables of the new version. */
   finish(database: Database): { readonly problems: readonly string[]; readonly growth: number } {
     if (!this.#isRefused && !isSame(database, this.#seen)) {
-      const isComplete = this.#repeatsWholeRun;
+      const isComplete = this.#repeatsWholeRun || this.#strandedIn(database).length > 0;
       if (!isComplete) Array.from(this.#untilThrown(this.#catchUp(database)));
       if (isComplete || !this.#findings.isEmpty) Array.from(this.#wholeRun(database));
     }
@@ -91,7 +92,19 @@ export class StepDryRun {
     return { problems: this.#findings.texts, growth };
   }
 
+  /** The tables that a rollback leaves behind, and that have no step of their own. Other steps must empty them. */
+  #strandedIn({ stored }: Database): readonly StoredTable[] {
+    return stored.filter(
+      ({ definition, rows }) =>
+        definition.since > this.#target.version &&
+        rows.tree.size > 0 &&
+        !this.#steps.some(({ table }) => table === definition),
+    );
+  }
+
   get #repeatsWholeRun(): boolean {
+    // Catching up would miss a row that a changed row's step no longer deletes.
+    if (this.#strandedIn(this.#seen).length > 0) return true;
     const { readCount, stored } = this.#tried.database;
     const hasRun = this.steps.some(({ rowsRead }) => rowsRead > 0);
     const mayDepend = !hasRun || readCount > 0 || stored.some((table) => table.isFollowed || table.uniques.length > 0);
@@ -127,6 +140,7 @@ export class StepDryRun {
       });
     }
     if (!this.#findings.isEmpty) return;
+    for (const table of this.#strandedIn(database)) findStranded(table, this.#target.version, this.#findings);
     for (const table of new Set(this.#steps.map((migrationStep) => tableOf(database, migrationStep))))
       yield* this.#inBatches(keysOf(table.rows.tree), (key) => this.#checkFit(table, key));
   }

@@ -182,8 +182,10 @@ test("a new refusal tells an old caller that it is too old, and one that has fal
 test("in a test a newer codec falls back to older code", async () => {
   const machine = await testService(oldService, { codec: fresh.clientCodec() });
   const session = await machine.session();
-  const item = { id: "x", name: "a", shelf: "none", state: "Open" };
-  expect(await session.submit({ type: "Put", item })).toEqual({ type: "Done" });
+  expect(await session.query({ type: "Find", name: "a" })).toEqual({ type: "Found", items: [] });
+  // The older code would store the default in place of the shelf that the row has.
+  const item = { id: "x", name: "a", state: "Open" };
+  await expect(session.submit({ type: "Put", item })).rejects.toMatchObject({ cause: "Ahead" });
   await expect(session.submit({ type: "Wipe" })).rejects.toMatchObject({ cause: "Ahead" });
 });
 

@@ -1,0 +1,28 @@
+import { expect, onTestFinished } from "vitest";
+import { Deployment } from "../support/deployment.ts";
+import { type Build, Project } from "./project.ts";
+import { handlers, issue, tracker } from "./tracker.ts";
+
+/** A store with one issue, and a client of the first release. */
+export async function deployed(text = tracker) {
+  const project = await Project.released(text);
+  const deployment = new Deployment();
+  const first = await project.build();
+  const deploy = async (build: Build, own: object, options?: { upgrade: "manual" }) => {
+    await deployment.deploy(build.service({ ...handlers, ...own }, options), { api: build.api });
+    await expect.poll(() => deployment.server.status().isRewriting).toBeFalsy();
+  };
+  const connect = async (build: Build, options?: object) => {
+    const client = await build.connect(deployment.server.address, options);
+    onTestFinished(() => client.$client.disconnect());
+    return client;
+  };
+  const next = async (...edits: string[]) => {
+    await project.edit(...edits).release();
+    return project.build();
+  };
+  await deploy(first, {});
+  const old = await connect(first);
+  expect(await old.put({ issue })).toEqual({ type: "PutResult" });
+  return { project, deployment, first, old, deploy, connect, next };
+}

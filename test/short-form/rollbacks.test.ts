@@ -1,0 +1,151 @@
+/** What a short-form service does on the way back to its previous release. */
+import { expect, test } from "vitest";
+import { Deployment } from "../support/deployment.ts";
+import { post } from "../support/post.ts";
+import { deployed } from "./deployed.ts";
+import { Project, type Untyped } from "./project.ts";
+import { handlers, issue, tracker } from "./tracker.ts";
+
+const MANUAL = { upgrade: "manual" } as const;
+
+test("a newer page does not erase a field that its release has removed", async () => {
+  const { old, connect, next } = await deployed();
+  const ahead = await connect(await next("      note: string?\n", ""));
+  const [read] = (await ahead.list()).issues;
+  await expect(ahead.put({ issue: read })).rejects.toMatchObject({ cause: "Ahead" });
+  await ahead.remind({ id: 1 });
+  expect((await old.list()).issues).toEqual([issue]);
+});
+
+test("a rollback is refused while a timer's key has a new enum value", async () => {
+  const { deployment, deploy, connect, next } = await deployed(tracker.replace("reminder: id", "reminder: Status"));
+  const second = await next("Doing, Closed]", "Doing, Closed, Blocked: { fallback: Open }]");
+  const Remind = ({ id }: Untyped, { timers, atUnixMs }: Untyped) =>
+    timers.reminder.set(id === 1 ? "Open" : "Blocked", atUnixMs + 600_000);
+  await deploy(second, { commands: { ...handlers.commands, Remind } }, MANUAL);
+  await deployment.server.upgrade();
+  const client = await connect(second);
+  await client.remind({ id: 1 });
+  await deployment.server.upgrade({ version: 1, onlyTry: true });
+  await client.remind({ id: 2 });
+  await expect(deployment.server.upgrade({ version: 1 })).rejects.toThrow("has a value in its key that version 1");
+});
+
+test("rows that move into two tables are not missed before the upgrade, and one step can move them back", async () => {
+  const old = "  tags: { fields: { id: id, name: string, colour: string } }\n\ntimers:";
+  const { deployment, first, deploy, connect, next } = await deployed(tracker.replace("\ntimers:", old));
+  const Remind = ({ id }: Untyped, { tables }: Untyped) => tables.tags.put({ id, name: "n", colour: "c" });
+  await deploy(first, { commands: { ...handlers.commands, Remind } });
+  await (await connect(first)).remind({ id: 7 });
+  const second = await next(
+    old,
+    `  names: { was: null, fields: { id: id, name: string } }
+  colours: { was: null, fields: { id: id, colour: string } }
+
+migrations: { split: tags, join: names }
+
+timers:`,
+  );
+  let deletesColour = false;
+  const up = ({ id, name, colour }: Untyped, { tables }: Untyped) => {
+    tables.names.put({ id, name });
+    tables.colours.put({ id, colour });
+  };
+  const down = ({ id, name }: Untyped, { tables }: Untyped) => {
+    tables.tags.put({ id, name, colour: tables.colours.get(id).colour });
+    tables.names.delete(id);
+    if (deletesColour) tables.colours.delete(id);
+  };
+  const own = {
+    commands: { ...handlers.commands, Remind: (_: Untyped, { tables }: Untyped) => void tables.names.size },
+    queries: { List: (_: Untyped, { tables }: Untyped) => ({ issues: tables.names.range().map(() => issue) }) },
+    migrations: { split: { up, down() {} }, join: { down } },
+  };
+  await deploy(second, own, MANUAL);
+  const client = await connect(second);
+  for (const call of [() => client.list(), () => client.remind({ id: 1 })])
+    await expect(call()).rejects.toThrow("the table names gets its rows at the upgrade to release 2");
+  await deployment.server.upgrade();
+  await client.remind({ id: 1 });
+  expect((await client.list()).issues).toHaveLength(1);
+  await expect(deployment.server.upgrade({ version: 1 })).rejects.toThrow("of colours is in a table that version 1");
+  deletesColour = true;
+  await deployment.server.upgrade({ version: 1 });
+  await deploy(first, {});
+  expect(deployment.server.inspect()?.tables()).toContainEqual(expect.objectContaining({ name: "tags", rows: 1 }));
+});
+
+test("a result of the newer release reaches its handler when the migration that it waits for is cancelled", async () => {
+  const withResult = tracker.replace("status: Status } }", "status: Status }, returns: { ok: boolean } }");
+  const { deployment, first, deploy, connect, next } = await deployed(withResult);
+  const Remind = ({ id }: Untyped, { jobs }: Untyped) => void jobs.add({ type: "Mail", id, status: "Open" });
+  const commands = { ...handlers.commands, Remind };
+  await deploy(first, { commands });
+  await (await connect(first)).remind({ id: 1 });
+  const second = await next(
+    "ok: boolean }",
+    "ok: boolean, fee: u8? }",
+    "timers:",
+    "migrations: { count: issues }\n\ntimers:",
+  );
+  let calls = 0;
+  // The first call is that of the dry run.
+  const count = { up: (row: Untyped) => (++calls > 1 ? JSON.parse("{") : row), down: (row: Untyped) => row };
+  const done = ({ id }: Untyped, { fee }: Untyped, { tables }: Untyped) =>
+    void tables.issues.patch(id, { points: fee });
+  await deploy(second, { commands, migrations: { count }, jobs: { Mail: { done } } }, MANUAL);
+  const { server, url } = deployment;
+  await expect(server.upgrade()).rejects.toThrow("its migration is incomplete");
+  await post(`${url}/work/v2/Mail`);
+  expect((await post(`${url}/work/v2/Mail/1/1/done`, { ok: true, fee: 9 })).status).toBe(204);
+  await expect(server.upgrade({ version: 1 })).rejects.toThrow("repair the migration so that it can end");
+  await server.upgrade({ version: 1, acceptLoss: true });
+  expect((await (await connect(first)).list()).issues).toEqual([{ ...issue, points: 9 }]);
+});
+
+test("a cursor is refused after its index has got other fields of the same types", async () => {
+  const paged = tracker
+    .replace("byStatus: status", "sorted: points")
+    .replace("returns: { issues: list<Issue> }", "pages: Issue");
+  const { first, old, deploy, connect, next } = await deployed(
+    paged.replace("points: u8", "points: u8\n      rank: u8?"),
+  );
+  const queries = { List: (request: Untyped, { tables }: Untyped) => tables.issues.sorted.page(request) };
+  await old.put({ issue: { ...issue, id: 2, rank: 1 } });
+  await deploy(first, { queries });
+  const { next: cursor } = await old.list({ limit: 1 });
+  expect((await old.list({ cursor })).rows).toHaveLength(1);
+  const second = await next("sorted: points", "sorted: rank");
+  await deploy(second, { queries });
+  await expect((await connect(second)).list({ cursor })).rejects.toThrow("the cursor is not one of this list");
+});
+
+test("a key is applied once across the upgrade that adds the tenant's claim, and across its rollback", async () => {
+  const project = await Project.released(`service: count
+caller: { admin: bool }
+tables: { marks: { fields: { id: id } } }
+commands: { Add: { returns: { count: u32 } } }
+`);
+  await project.edit("admin: bool", "admin: bool, tenant: string?").release();
+  const build = await project.build();
+  const Add = (_: Untyped, { tables }: Untyped) => {
+    const count = tables.marks.range().length + 1;
+    tables.marks.put({ id: count });
+    return { count };
+  };
+  const own = { allow: { Add: () => true }, commands: { Add }, tenantOf: ({ tenant }: Untyped) => tenant };
+  const user = ({ token }: Untyped) => ({ name: "ann", claims: { admin: false, tenant: token } });
+  const deployment = new Deployment();
+  await deployment.deploy(build.service(own, MANUAL), { api: build.api, user });
+  const add = async (tenant: string, key: string) => {
+    const headers = { authorization: `Bearer ${tenant}`, "idempotency-key": key };
+    return (await post(`${deployment.url}/commands/Add`, {}, headers)).body?.["count"];
+  };
+  await deployment.server.upgrade({ version: 1 });
+  expect(await add("acme", "before")).toBe(1);
+  await deployment.server.upgrade();
+  expect([await add("acme", "before"), await add("acme", "after")]).toEqual([1, 2]);
+  expect([await add("acme", "both"), await add("globex", "both")]).toEqual([3, 4]);
+  await deployment.server.upgrade({ version: 1 });
+  expect(await add("acme", "after")).toBe(2);
+});
