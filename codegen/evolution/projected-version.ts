@@ -1,3 +1,4 @@
+import { mapValues } from "../map-values.ts";
 import { lowerVersion } from "../model/lower.ts";
 import type { VersionModel } from "../model/model.ts";
 import type { FieldDefinition, FieldDefinitions, SchemaDocument, TypeDefinition } from "../schema/document.ts";
@@ -80,11 +81,4 @@ function typeDefinition(type: TypeProjection): TypeDefinition {
 function fieldDefinitions(fields: readonly FieldProjection[]): FieldDefinitions {
   // A projection's values are already plain JSON in canonical form.
   return Object.fromEntries(fields.map(({ name, ...field }) => [name, field as FieldDefinition]));
-}
-
-function mapValues<From, To>(
-  from: Readonly<Record<string, From>>,
-  convert: (value: From) => To,
-): Readonly<Record<string, To>> {
-  return Object.fromEntries(Object.entries(from).map(([key, value]) => [key, convert(value)]));
 }

@@ -2,6 +2,7 @@
 import { indexesOf, type SchemaDocument } from "../schema/document.ts";
 import { valueText } from "../schema/short/merge-types.ts";
 import { type Matched, type Member, matchMembers, outlineOf } from "../schema/short/outline.ts";
+import { oldestServed } from "../schema/short/retire.ts";
 import { listText, own } from "../schema/short/short-document.ts";
 import { shortType } from "../schema/short/translation.ts";
 import { type Use, usesIn } from "../schema/short/uses.ts";
@@ -238,7 +239,7 @@ class Notes {
       if (was !== is && this.#membersOf("types").kept.get(name) === name)
         this.#add(`~ ${name} has the status ${is}`, `Old callers over HTTP that expect ${was} may FAIL.`);
     }
-    const [was, is] = [before, after].map(oldestOf) as [number, number];
+    const [was, is] = [before, after].map(oldestServed) as [number, number];
     if (is > was) {
       this.#add(
         `- the releases before ${is}`,
@@ -247,10 +248,6 @@ class Notes {
       );
     }
   }
-}
-
-function oldestOf({ versions }: SchemaDocument): number {
-  return Object.values(versions).filter(({ status }) => status === "retired").length + 1;
 }
 
 function formText(form: Member["definition"]): string {

@@ -1,6 +1,8 @@
 /**
  * A schema writes each field and alias in its current form, and lists under `before` how it differed in older versions.
  */
+
+import { mapValues } from "../map-values.ts";
 import { parseFieldType, type TypeExpression } from "../model/type-expression.ts";
 import {
   type EarlierForm,
@@ -137,10 +139,3 @@ class Rewriter {
 }
 
 type Mapping = Readonly<Record<string, SchemaValue>>;
-
-function mapValues<From, To>(
-  from: Readonly<Record<string, From>>,
-  convert: (value: From, name: string) => To,
-): Record<string, To> {
-  return Object.fromEntries(Object.entries(from).map(([name, value]) => [name, convert(value, name)]));
-}

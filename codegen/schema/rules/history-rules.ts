@@ -1,4 +1,5 @@
 import { acceptedValues } from "../../model/accepted-values.ts";
+import { conditionOf } from "../../model/conditions.ts";
 import { lowerVersion } from "../../model/lower.ts";
 import { baseOf, fieldsOf, sequencesOf, typeNamed } from "../../model/measure.ts";
 import type { EarlierForm, Extent, NamedType, Part, Step, VersionModel } from "../../model/model.ts";
@@ -7,6 +8,8 @@ import { nullOf } from "../../plan/shapes.ts";
 import type { History, Lifetime } from "../document.ts";
 import { changesOf } from "../earlier-forms.ts";
 import { child } from "../schema-source.ts";
+import { fieldSequences, namesUsedBy, type SequenceEntry } from "./field-sequences.ts";
+import { outerFields } from "./outer-fields.ts";
 import type { Field, FieldGroup, RuleContext } from "./rule-context.ts";
 
 /** V011 and V013. Returns the versions in which something has changed. */
@@ -52,7 +55,7 @@ function checkField(context: RuleContext, group: FieldGroup, field: Field): void
     !["head", "tail"].includes(group.kind) &&
     !["tag", "length", "check", "align"].includes(site.type.kind) &&
     [definition.value, definition.by, definition.inline].every((key) => key === undefined);
-  const problem = isPlain ? referenceTo(name, group, context) : "is not an ordinary field of a message, struct or case";
+  const problem = isPlain ? referenceTo(field, context) : "is not an ordinary field of a message, struct or case";
   if (problem !== undefined) {
     const hint = "add a new field with since, and write removed on this one";
     context.reportKey("V011", `${pointer}/before`, `"${name}" ${problem}, so it cannot change`, hint);
@@ -79,28 +82,22 @@ function namesOf({ name, definition }: Field): readonly string[] {
   return [name, ...Object.values(definition.before ?? {}).flatMap((form) => form.name ?? [])];
 }
 
-/**
- * Finds a reference to a field. A named type can refer to a field of any of its containers, so a use of the name counts
- * unless it certainly means another field.
- */
-function referenceTo(name: string, own: FieldGroup, { groups, aliases, document }: RuleContext): string | undefined {
-  const word = new RegExp(`[<,] *${name}\\b(?! *[<[])`);
-  const refers = (group: FieldGroup, { definition: { type, when, by, cases = {} } }: Field, at: number) => {
-    const paths = [when, by].map((text = "") =>
-      text
-        .replace(/[!<>=].*/, "")
-        .trim()
-        .split("."),
+/** Says what refers to a field; `undefined` if nothing does. */
+function referenceTo(field: Field, context: RuleContext): string | undefined {
+  const { name } = field;
+  const refers = (entry: SequenceEntry, siblings: readonly SequenceEntry[]) => {
+    const { site, definition } = entry.field;
+    // The struct behind a path such as `flags.kind` is not looked up, so any field of that name counts.
+    const paths = [definition.when, definition.by].flatMap((text) =>
+      text === undefined ? [] : conditionOf(text).path,
     );
-    if (paths.some((path) => path.includes(name, 1))) return true;
-    const isOtherMessage = group.kind === "message" && own.kind === "message";
-    if (group !== own && (isOtherMessage || group.fields.slice(0, at).some((one) => one.name === name))) return false;
-    return paths.some(([first]) => first === name) || [type, ...Object.values(cases)].some((text) => word.test(text));
+    const names = [...namesUsedBy(entry), site.type.kind === "check" && site.type.from];
+    return paths.includes(name) || (names.includes(name) && siblings.some((one) => one.field === field));
   };
-  const [user] = groups.flatMap((group) => group.fields.filter((field, at) => refers(group, field, at)));
-  const alias = [...aliases.keys()].find((one) => word.test(Reflect.get(document.types[one] ?? {}, "type")));
-  const flow = Object.entries(document.flows ?? {}).find(([, { match }]) => match === name)?.[0];
-  const other = user?.name ?? alias ?? flow;
+  const [user] = fieldSequences(context).flatMap(({ entries }) => entries.filter((one) => refers(one, entries)));
+  const inner = outerFields(context).find(({ found }) => found.some(({ entry }) => entry.field === field));
+  const flow = Object.entries(context.document.flows ?? {}).find(([, { match }]) => match === name)?.[0];
+  const other = user?.field.name ?? inner?.type ?? flow;
   return other === undefined ? undefined : `is used by "${other}"`;
 }
 

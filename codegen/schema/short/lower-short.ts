@@ -12,7 +12,7 @@ import { asReleased } from "./history.ts";
 import { ServiceMerger } from "./merge-service.ts";
 import { TypeMerger } from "./merge-types.ts";
 import { byName, NextRelease, type Question } from "./next-release.ts";
-import { withoutRetired } from "./retire.ts";
+import { oldestServed, withoutRetired } from "./retire.ts";
 import { noDoc, own, picked } from "./short-document.ts";
 
 export interface Lowered {
@@ -102,8 +102,8 @@ function statusesOf(
   return sorted({ ...Object.fromEntries(kept), ...next.file.document.statuses });
 }
 
-function oldestOf({ versions }: SchemaDocument, next: NextRelease): number {
-  const released = Object.values(versions).filter(({ status }) => status === "retired").length + 1;
+function oldestOf(history: SchemaDocument, next: NextRelease): number {
+  const released = oldestServed(history);
   const { oldest = released } = next.file.document;
   const newestAllowed = Math.max(1, next.number - 1);
   if (oldest < released)

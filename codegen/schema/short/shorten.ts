@@ -11,6 +11,7 @@ import {
 } from "../document.ts";
 import { rowNameOf } from "./declarations.ts";
 import { yamlText } from "./history.ts";
+import { oldestServed } from "./retire.ts";
 import { type Form, formKeys, noDoc, own, picked, sectionOf } from "./short-document.ts";
 
 /** Lists the features of a schema that the short form cannot express. `document` must be the result of `asWritten`. */
@@ -66,7 +67,7 @@ class Shortening {
 
   text(): string {
     const { protocol, doc, versions, caller, statuses, timers = {} } = this.#long;
-    const oldest = Object.values(versions).filter(({ status }) => status === "retired").length + 1;
+    const oldest = oldestServed(this.#long);
     this.#describe("service", doc);
     const sections = {
       service: protocol,

@@ -59,3 +59,9 @@ export function usesIn(document: SchemaDocument): (owner: string) => Use {
   }
   return useOf;
 }
+
+/** Like `usesIn`, but removed tables count too, because their migrations still read rows. */
+export function usesInAllTables(document: SchemaDocument): (owner: string) => Use {
+  const tables = Object.entries(document.tables ?? {}).map(([name, { removed: _, ...table }]) => [name, table]);
+  return usesIn({ ...document, tables: Object.fromEntries(tables) });
+}

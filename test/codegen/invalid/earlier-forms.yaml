@@ -1,52 +1,62 @@
-# earlier-forms.yaml:61:22 V013 substitute: every version of Colour has Red
+# earlier-forms.yaml:71:22 V013 substitute: every version of Colour has Red
 #    |
-# 61 |       Red: { tag: 1, olderAs: Green, doc: "Old." }
+# 71 |       Red: { tag: 1, olderAs: Green, doc: "Old." }
 #    |                      ^^^^^^^ remove olderAs, or write since
 #
-# earlier-forms.yaml:63:42 V013 substitute: Colour has no value Gren in version 1
+# earlier-forms.yaml:73:42 V013 substitute: Colour has no value Gren in version 1
 #    |
-# 63 |       Blue: { tag: 3, since: 2, olderAs: Gren, doc: "New." }
+# 73 |       Blue: { tag: 3, since: 2, olderAs: Gren, doc: "New." }
 #    |                                          ^^^^ did you mean "Green"?
 #
-# earlier-forms.yaml:64:80 V011 earlier form: tokens contain the name of a claim, so it cannot change
+# earlier-forms.yaml:74:80 V011 earlier form: tokens contain the name of a claim, so it cannot change
 #    |
-# 64 |   Claims: { doc: "A caller.", struct: { team: { type: u8, before: { 2: { name: org } }, example: 1, doc: "Renamed." } } }
+# 74 |   Claims: { doc: "A caller.", struct: { team: { type: u8, before: { 2: { name: org } }, example: 1, doc: "Renamed." } } }
 #    |                                                                                ^^^ add a new claim with since, and write removed and ignorable on this one
 #
-# earlier-forms.yaml:65:1 D008 caller: caller is for services, and this schema has no commands, queries or jobs
+# earlier-forms.yaml:76:1 D008 caller: caller is for services, and this schema has no commands, queries or jobs
 #    |
-# 65 | caller: Claims
+# 76 | caller: Claims
 #    | ^^^^^^ remove it
 #
-# earlier-forms.yaml:73:60 V011 earlier form: it exists only since version 2, so it has no form before version 2
+# earlier-forms.yaml:84:60 V011 earlier form: it exists only since version 2, so it has no form before version 2
 #    |
-# 73 |         late: { type: u16, since: 2, default: 0, before: { 2: { type: u8 } }, example: 1, doc: "New." }
+# 84 |         late: { type: u16, since: 2, default: 0, before: { 2: { type: u8 } }, example: 1, doc: "New." }
 #    |                                                            ^ write the first version with the new form
 #
-# earlier-forms.yaml:74:9 V004 field order: "ahead" (since 1) comes after "late" (since 2)
+# earlier-forms.yaml:85:9 V004 field order: "ahead" (since 1) comes after "late" (since 2)
 #    |
-# 74 |         ahead: { type: u16, before: { 3: { type: u8 } }, example: 1, doc: "No such version." }
+# 85 |         ahead: { type: u16, before: { 3: { type: u8 } }, example: 1, doc: "No such version." }
 #    |         ^^^^^ new fields go last; to use reserved bits, keep their constant beside "late" with removed: 2
 #
-# earlier-forms.yaml:74:39 V002 version: version 3 is not declared
+# earlier-forms.yaml:85:39 V002 version: version 3 is not declared
 #    |
-# 74 |         ahead: { type: u16, before: { 3: { type: u8 } }, example: 1, doc: "No such version." }
+# 85 |         ahead: { type: u16, before: { 3: { type: u8 } }, example: 1, doc: "No such version." }
 #    |                                       ^ declare it under versions
 #
-# earlier-forms.yaml:75:51 V011 earlier form: it is removed in version 2, so no version has the new form
+# earlier-forms.yaml:86:51 V011 earlier form: it is removed in version 2, so no version has the new form
 #    |
-# 75 |         gone: { type: u16?, removed: 2, before: { 2: { type: u8? } }, example: 1, doc: "Never wider." }
+# 86 |         gone: { type: u16?, removed: 2, before: { 2: { type: u8? } }, example: 1, doc: "Never wider." }
 #    |                                                   ^ write its last form, without before
 #
-# earlier-forms.yaml:76:28 V011 earlier form: "size" is used by "text", so it cannot change
+# earlier-forms.yaml:87:28 V011 earlier form: "size" is used by "text", so it cannot change
 #    |
-# 76 |         size: { type: u16, before: { 2: { type: u8 } }, doc: "Counts." }
+# 87 |         size: { type: u16, before: { 2: { type: u8 } }, doc: "Counts." }
 #    |                            ^^^^^^ add a new field with since, and write removed on this one
 #
-# earlier-forms.yaml:77:58 V011 earlier form: "colour" also names another field, so JSON could mean either
+# earlier-forms.yaml:88:58 V011 earlier form: "colour" also names another field, so JSON could mean either
 #    |
-# 77 |         text: { type: string<size>, before: { 2: { name: colour } }, example: a, doc: "Had the name of another." }
+# 88 |         text: { type: string<size>, before: { 2: { name: colour } }, example: a, doc: "Had the name of another." }
 #    |                                                          ^^^^^^ give the other field a new name
+#
+# earlier-forms.yaml:98:9 E004 example: "width" of Draw needs an example: there is no example of u16
+#    |
+# 98 |         width: { type: u16, before: { 2: { type: u8 } }, doc: "Counts." }
+#    |         ^^^^^ add example: and a value, or use a type that has one
+#
+# earlier-forms.yaml:98:29 V011 earlier form: "width" is used by "Line", so it cannot change
+#    |
+# 98 |         width: { type: u16, before: { 2: { type: u8 } }, doc: "Counts." }
+#    |                             ^^^^^^ add a new field with since, and write removed on this one
 protocol: bad
 doc: A protocol.
 versions:
@@ -62,6 +72,7 @@ types:
       Green: { tag: 2, doc: "Old." }
       Blue: { tag: 3, since: 2, olderAs: Gren, doc: "New." }
   Claims: { doc: "A caller.", struct: { team: { type: u8, before: { 2: { name: org } }, example: 1, doc: "Renamed." } } }
+  Line: { doc: "A line.", struct: { dots: { type: bytes<width>, example: a, doc: "Its dots." } } }
 caller: Claims
 messages:
   client:
@@ -80,3 +91,11 @@ messages:
       doc: Nothing uses this message's size.
       fields:
         size: { type: u16, before: { 2: { type: u8 } }, example: 1, doc: "Has grown." }
+    Draw:
+      tag: 3
+      doc: A struct uses one of its fields, and a type has the name of another.
+      fields:
+        width: { type: u16, before: { 2: { type: u8 } }, doc: "Counts." }
+        line: Line
+        uuid: { type: u16, before: { 2: { type: u8 } }, example: 1, doc: "Has grown." }
+        ids: { type: "list<u8, uuid>", example: [], doc: "Some ids." }

@@ -5,7 +5,7 @@ import { answeringFamilies, type Call, type CallKind, callsOf } from "../../../m
 import { type RecordDeclaration, shapesOf } from "../../../plan/shapes.ts";
 import type { SchemaDocument } from "../../../schema/document.ts";
 import { own } from "../../../schema/short/short-document.ts";
-import { usesIn } from "../../../schema/short/uses.ts";
+import { usesInAllTables } from "../../../schema/short/uses.ts";
 import type { GeneratedFile, GenerateOptions } from "../../generated-file.ts";
 import { Unsupported } from "../../unsupported.ts";
 import { printSourceFile } from "../source-file.ts";
@@ -202,8 +202,7 @@ class ShortService {
 
   #dataText(): string {
     const [model, document] = [this.#model, this.#document];
-    const tables = Object.entries(document.tables ?? {}).map(([name, { removed: _, ...table }]) => [name, table]);
-    const useOf = usesIn({ ...document, tables: Object.fromEntries(tables) });
+    const useOf = usesInAllTables(document);
     const replacedRows = Object.entries(replacedValues(document)).flatMap(([type, values]) =>
       Object.values(values).flatMap(({ since }) => [...useOf(type).tables].map((table) => literal({ table, since }))),
     );

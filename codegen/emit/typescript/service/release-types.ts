@@ -5,7 +5,7 @@ import { isRecursive } from "../../../model/recursion.ts";
 import { type Declaration, type RecordDeclaration, shapesOf } from "../../../plan/shapes.ts";
 import type { SchemaDocument } from "../../../schema/document.ts";
 import { documentIn } from "../../../schema/earlier-forms.ts";
-import { usesIn } from "../../../schema/short/uses.ts";
+import { usesInAllTables } from "../../../schema/short/uses.ts";
 import { shapeText } from "../value-type.ts";
 import { replacedValues } from "./conversions.ts";
 
@@ -16,8 +16,7 @@ import { replacedValues } from "./conversions.ts";
 export function releaseTypes(document: SchemaDocument, release: number, isOnlyRows = false): readonly string[] {
   const forms = documentIn(document, release, { keepsNames: true });
   const all = lowerVersion(forms, { number: 0, packing: "byte", doc: "" });
-  const tables = Object.entries(document.tables ?? {}).map(([name, { removed: _, ...table }]) => [name, table]);
-  const useOf = usesIn({ ...document, tables: Object.fromEntries(tables) });
+  const useOf = usesInAllTables(document);
   const replaced = replacedValues(document);
   const has = ({ since, removed = Infinity }: Lifetime) => since <= release && release < removed;
   // An adopted schema may have removed a value without a replacement, and old clients can still send that value.
