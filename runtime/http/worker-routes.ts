@@ -99,7 +99,7 @@ export class WorkerRoutes {
     return polling.messages.job(job.payload, format, {
       "work-id": `${workId}`,
       ...(workKey !== undefined && { "work-key": workKey }),
-      ...(job.hasOwnPartKeys && { "work-part-keys": partKeysHeader(job) }),
+      ...partKeysHeader(job),
       "work-attempt": `${attempt}`,
       ...(receipt !== undefined && { "work-receipt": receipt }),
       ...limit,
@@ -316,16 +316,18 @@ export class WorkerRoutes {
 
 const NO_CONTENT: Reply = { status: 204, headers: {} };
 
-/**
- * Returns the header with a combined job's part keys. Other combined jobs get no such header, because a proxy in front of a
- * released worker may refuse its length.
- */
-function partKeysHeader({ workId, partKeys }: TakenJob): string {
+/** Throws a `Problem` if custom keys do not fit. Default keys are then left out, because a released worker needs none. */
+function partKeysHeader({ workId, partKeys, hasOwnPartKeys }: TakenJob): Readonly<Record<string, string>> {
+  if (partKeys === undefined) return {};
   const text = JSON.stringify(partKeys);
-  if (text.length <= PART_KEYS_LENGTH_MAX) return text;
+  if (text.length <= (hasOwnPartKeys ? PART_KEYS_LENGTH_MAX : DEFAULT_KEYS_LENGTH_MAX))
+    return { "work-part-keys": text };
+  if (!hasOwnPartKeys) return {};
   const detail = `the keys of the parts of job ${workId} do not fit into a header: take such jobs by reserve, or lower combineMax`;
   throw new Problem(400, "ERR_BAD_REQUEST", detail);
 }
 
 /** Node's client accepts 16 KiB for all headers. */
 const PART_KEYS_LENGTH_MAX = 12_000;
+/** The proxy of a released worker may accept only 4 KiB for all headers, as nginx does. */
+const DEFAULT_KEYS_LENGTH_MAX = 3_000;

@@ -31,6 +31,14 @@ export class ServiceJobs implements JobPort {
     return [...combined, ...split];
   }
 
+  combinableJobs(): readonly WorkId[] {
+    const { system, code } = this.#current.calls;
+    return Array.from(system?.tables.queued.all() ?? [], ({ workId, piece }) => {
+      const type = code.messages.tryDecode("work", piece)?.message.type ?? "";
+      return code.handlers.work?.[type]?.combine === undefined ? [] : workId;
+    }).flat();
+  }
+
   schedulingOf(capability: string): JobScheduling {
     const { handlers, messages } = this.#current.calls.code;
     const handler = Object.hasOwn(handlers.work ?? {}, capability) ? handlers.work?.[capability] : undefined;

@@ -49,7 +49,7 @@ export function storedMessageProblems(
     const problem =
       unreadableJob(messages, storedCatalog, family, frame, capability) ??
       (dryRun?.rollback &&
-        jobLoss(lossOf(messages, family, frame, dryRun.rollback.version), dryRun.rollback, isReported));
+        jobLoss(lossOf(messages, family, frame, dryRun.rollback.version), dryRun.rollback, family, isReported));
     if (problem === undefined || (capability !== undefined && dryRun?.context.work.cancel(workId) === false)) return;
     const name =
       family === "callerClaims" ? undefined : (capability ?? messages.tryDecode(family, frame)?.message.type);
@@ -114,12 +114,15 @@ function unreadableJob(
  * `isReported`: the job has ended, and its handler waits for the migration that the rollback cancels. This code then calls the
  * handler at once, and can read the newer version. Waiting would never end, and cancelling the job would lose its result.
  */
-function jobLoss(loss: Loss, { version, acceptsLoss, isUndo }: Rollback, isReported: boolean): string | undefined {
+function jobLoss(loss: Loss, rollback: Rollback, family: JobFamily, isReported: boolean): string | undefined {
+  const { version, acceptsLoss, isUndo } = rollback;
   const mayAccept = loss === "some" || isReported;
   if (loss === undefined || (mayAccept && acceptsLoss)) return undefined;
   const advice = isReported
     ? "repair the migration so that it can end"
-    : `wait ${UNTIL_ENDED}, or cancel them ${isUndo ? "with hawser jobs" : "in versionChanged"}`;
+    : family === "work"
+      ? `wait ${UNTIL_ENDED}, or cancel them ${isUndo ? "with hawser jobs" : "in versionChanged"}`
+      : "the job has run, and cancelling it discards its result, so fix its handler done and retry it";
   return mayAccept
     ? `would lose a value in version ${version} of the schema: ${advice}; ${ACCEPT_LOSS}`
     : `does not fit version ${version} of the schema: ${advice}`;
@@ -174,7 +177,7 @@ function keyProblems(
   const until = new Date(Math.min(retiredUntil, DATE_MS_MAX)).toISOString();
   const advice = shortForm ? "run the release before the one that has raised oldest" : "keep that version";
   return [
-    `idempotency keys store answers in a version of the schema that this code lacks: ${advice} until ${until}`,
+    `idempotency keys store answers in a version of the schema that this code lacks: ${advice} until ${until}. Each further key of that version moves this time, so let the handlers throw for its callVersion`,
     ...findings.texts,
   ];
 }

@@ -108,10 +108,20 @@ describe("a store in format 3", () => {
     await office.run(({ work }) => [[1, 2, 3].map((to) => work.inOrder("x", mail(to))), work.cancel(1)]);
     const { headers } = await post(`${office.url}/work/Mail`);
     const workId = Number(headers.get("work-id"));
+    expect(headers.get("work-part-keys")).toMatch(/^\["[\w-]+-2","[\w-]+-3"\]$/);
     if (state !== "runs") await post(`${office.url}/work/Mail/${workId}/1/failed`, { problem: "no" });
     if (state === "was split")
       await office.server.order({ type: "ChangeJobs", action: "Split", workIds: [workId] }, "ann");
     await expect(office.server.upgrade({ logFormat: 2 })).rejects.toThrow("a worker may have used the partKeys of job");
+  });
+
+  test("does not go back after a restore while jobs wait that may have run as parts", async () => {
+    const before = await startPostOffice(withJobs(combining));
+    await before.run(({ work }) => [1, 2, 3].map((to) => work.inOrder("x", mail(to))));
+    const directory = await restored(before);
+    await before.server.upgrade({ logFormat: 2 });
+    const after = await startPostOffice(withJobs(combining), { directory });
+    await expect(after.server.upgrade({ logFormat: 2 })).rejects.toThrow("may have used the partKeys of job 2");
   });
 
   test("refuses the report of a worker from before a restore, by its receipt", async () => {
@@ -128,6 +138,8 @@ describe("a store in format 3", () => {
     expect((await post(`${after.url}/work/Mail/report`, { reports })).body).toMatchObject({
       outcomes: [{ status: 409 }],
     });
+    const done = await post(`${after.url}/work/Mail/1/1/done`, SENT, { "work-receipt": old ?? "" });
+    expect(done.status).toBe(409);
     expect([await failed(old), await failed(7), await failed(receipt)]).toEqual([409, 400, 204]);
   });
 

@@ -2,7 +2,7 @@ import type { ServiceRecord } from "../../../generated/log/messages.ts";
 import { EngineError } from "./engine-errors.ts";
 import type { GroupCommit } from "./group-commit.ts";
 import type { MemberContext } from "./member-context.ts";
-import type { Notes } from "./member-notes.ts";
+import type { MemberNotes, Notes } from "./member-notes.ts";
 import type { Procedure } from "./procedures.ts";
 import type { Roll } from "./roll-call.ts";
 import type { Snapshots } from "./snapshots.ts";
@@ -15,6 +15,7 @@ interface FormatParts {
   readonly member: MemberContext;
   readonly commits: GroupCommit;
   readonly snapshots: Snapshots;
+  readonly notes: MemberNotes;
 }
 
 export const FORMAT_3: ServiceRecord = { type: "Format", format: 3 };
@@ -51,15 +52,16 @@ export function upgradesFormat(member: MemberContext, version: number, wanted: 2
   );
 }
 
-/** Why the log cannot go back to format 2; `undefined` if it can. `notes`: those of the other members, if they were asked. */
-export function rollbackRefusal(member: MemberContext, notes: Notes = new Map()): EngineError | undefined {
+/** Why the log cannot go back to format 2; `undefined` if it can. */
+export function rollbackRefusal(member: MemberContext, notes: Notes): EngineError | undefined {
   const problem = member.replicated.service.format < 3 ? undefined : rollbackProblem(member, notes);
   if (problem === undefined) return undefined;
-  return new EngineError("ERR_STATE_MACHINE_VERSION", `the log cannot go back to format 2, because ${problem}`);
+  const text = `the log cannot go back to format 2, because ${problem}. Until then no member can lead with LOG_FORMAT_MAX=2`;
+  return new EngineError("ERR_STATE_MACHINE_VERSION", text);
 }
 
 function rollbackProblem(
-  { replicated: { jobPort, work }, memberIds }: MemberContext,
+  { replicated: { jobPort, work, service }, memberIds }: MemberContext,
   notes: Notes,
 ): string | undefined {
   if (jobPort === undefined) return undefined;
@@ -68,20 +70,23 @@ function rollbackProblem(
   if (jobPort.hasCustomKeys)
     return "jobs with custom keys are unfinished: let them finish or cancel them, and run code that adds no more";
   // In format 2 the next attempt would have other idempotency keys than the last one.
-  const started = jobPort.jobsWithPartKeys().find((workId) => work.get(workId)?.begun !== 0 || work.mayHaveRun(workId));
+  const started =
+    jobPort.jobsWithPartKeys().find((workId) => work.get(workId)?.begun !== 0 || work.mayHaveRun(workId)) ??
+    // They may have run as parts after the backup.
+    (service.restoreIndex > 0 ? jobPort.combinableJobs().find((workId) => work.mayHaveRun(workId)) : undefined);
   if (started !== undefined)
     return `a worker may have used the partKeys of job ${started}: let it finish or cancel it, and try again`;
-  const member = memberIds.find((memberId) => notes.get(memberId)?.formatMin !== undefined);
+  const member = memberIds.find((memberId) => notes.get(memberId)?.formatMin && !notes.get(memberId)?.isStopped);
   return (
     member && `the code of ${member} has a job option that needs format 3: run code without it on all members first`
   );
 }
 
 /** Goes back to format 2, and stores the snapshot from which an older hawser can start. */
-export function* rollBackFormat({ member, commits, snapshots }: FormatParts): Procedure {
+export function* rollBackFormat({ member, commits, snapshots, notes }: FormatParts): Procedure {
   function* commit(): Procedure<number> {
     yield* member.ask({ type: "readBarrier" });
-    const refusal = rollbackRefusal(member);
+    const refusal = rollbackRefusal(member, yield* notes.read());
     if (refusal !== undefined) throw refusal;
     const { service, appliedIndex } = member.replicated;
     return service.format === 3 ? yield* commits.commit({ type: "Format", format: 2 }) : appliedIndex;

@@ -93,9 +93,9 @@ test("format 3 waits for a member whose last note says that it cannot read it", 
 test("the log does not go back to format 2 if a job with its own key has arrived since the first check", () => {
   const member = { ask: giving(undefined), replicated: { service: { format: 3 }, jobPort: { hasCustomKeys: true } } };
   const commits = { alone: (procedure: unknown) => procedure };
-  expect(() => rollBackFormat({ member, commits, snapshots: {} } as never).next()).toThrow(
-    expect.objectContaining({ code: "ERR_STATE_MACHINE_VERSION" }),
-  );
+  expect(() =>
+    rollBackFormat({ member, commits, snapshots: {}, notes: { read: giving(new Map()) } } as never).next(),
+  ).toThrow(expect.objectContaining({ code: "ERR_STATE_MACHINE_VERSION" }));
 });
 
 test("the log does not go back to format 2 while the code of another member needs format 3", () => {

@@ -27,6 +27,8 @@ export interface JobPort {
   readonly hasCustomKeys: boolean;
   /** The combined jobs that store their parts, and the former parts of those that were split. */
   jobsWithPartKeys(): readonly WorkId[];
+  /** The jobs that wait in ordered queues, and whose type has `combine`. */
+  combinableJobs(): readonly WorkId[];
   schedulingOf(capability: string): JobScheduling;
   /** Returns `undefined` for a job without a custom key and without parts. */
   keysOf(workId: WorkId): JobKeys | undefined;
