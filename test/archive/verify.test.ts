@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
-import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { Readable } from "node:stream";
 import { limits, type ServerReport } from "hawser/server";
 import { beforeEach, describe, expect, test, vi } from "vitest";
@@ -221,6 +222,19 @@ describe("deleted chains that come back", () => {
     const { stop, undelete } = await afterDeletion();
     await stop();
     undelete();
+    expect(await restore(at("archive"), "--check")).toEqual(saying(2, "has later entries than 000003"));
+  });
+
+  test("are not taken for the newest state if their clock was ahead", async () => {
+    await threeChains();
+    renameSync(at("archive"), at("deleted"));
+    const { ship, stop } = await start("data");
+    await ship("j");
+    await stop();
+    // The service's time never goes back by itself, so the name gets the earlier time here.
+    const [name = ""] = readdirSync(at("archive"));
+    renameSync(join(at("archive"), name), join(at("archive"), name.replace(/-\d{8}T/, "-20200101T")));
+    cpSync(at("deleted"), at("archive"), { recursive: true });
     expect(await restore(at("archive"), "--check")).toEqual(saying(2, "has later entries than 000003"));
   });
 

@@ -155,7 +155,9 @@ async function refuseRivals(chains: readonly Chain[], chosen: Chain, filesOf: Fi
  */
 async function refuseLater(chains: readonly Chain[], end: End, filesOf: FilesOf): Promise<void> {
   for (const chain of chains.slice(chains.indexOf(end.chain) + 1)) {
-    if (chain.beganAtUnixMs + SECOND_MS <= end.atUnixMs) continue;
+    // A number that occurs twice shows such a leader, whatever the clocks were.
+    const hasTwin = chains.some((other) => other !== chain && other.number === chain.number);
+    if (!hasTwin && chain.beganAtUnixMs + SECOND_MS <= end.atUnixMs) continue;
     const files = await filesOf(chain);
     const isLater = (files.snapshot?.index ?? 0) >= end.index && (tipOf(files)?.index ?? 0) > end.index;
     if (isLater) throw ambiguous(`${chain.name} has later entries than ${end.chain.name}, which has a higher number`);
