@@ -128,14 +128,14 @@ export class JwtVerifier {
     issuedAtSeconds: number | undefined,
   ): Promise<SigningKey | string> {
     const lacksKey = () => keysFor(header, source.keys).length === 0;
-    const mayBeNew = lacksKey() && (await source.seek?.(header.kid, issuedAtSeconds));
+    const mayBeNew = lacksKey() && (await source.seek?.(issuedAtSeconds));
     if (source.keys === undefined || (mayBeNew && lacksKey()))
       throw new Error("the key of a JWT is not known, and its provider cannot be asked now");
     const tried = source.keys;
     const key = await this.#signerOf(token, header, keysFor(header, tried));
     if (typeof key !== "string") return key;
     // Some providers give a new key the id of the old one, or no id.
-    await source.seek?.(header.kid, issuedAtSeconds);
+    await source.seek?.(issuedAtSeconds);
     return source.keys === tried ? key : this.#signerOf(token, header, keysFor(header, source.keys));
   }
 

@@ -1,4 +1,3 @@
-import { RecentMap } from "../../protocol/collections/recent-map.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import type { Logger } from "../../telemetry/logging.ts";
 import { limits } from "../limits.ts";
@@ -10,10 +9,10 @@ export interface KeySource {
   /** Is `undefined` while the keys are not known. */
   readonly keys: readonly SigningKey[] | undefined;
   /**
-   * Looks for new keys, because a token with this `kid` and `iat` needs one that is missing. Resolves with whether the provider may still
+   * Looks for new keys, because a token with this `iat` needs one that is missing. Resolves with whether the provider may still
    * have a key for it that is not known here. Never rejects.
    */
-  seek?(keyId: string | undefined, issuedAtSeconds: number | undefined): Promise<boolean>;
+  seek?(issuedAtSeconds: number | undefined): Promise<boolean>;
 }
 
 /** Keys from a file. */
@@ -38,8 +37,6 @@ export class ProviderKeys implements KeySource {
   readonly #setting: string;
   readonly #logger: Logger;
   readonly #stopped = new AbortController();
-  /** The ids of keys that the provider has listed. One that is missing now was withdrawn. */
-  readonly #seenIds = new RecentMap<string, true>(SEEN_IDS_MAX);
   #fetched: { readonly keys: readonly SigningKey[]; readonly at: number } | undefined;
   #fetching: Promise<void> | undefined;
   #hasFailed = false;
@@ -60,15 +57,15 @@ export class ProviderKeys implements KeySource {
     return fetched !== undefined && performance.now() - fetched.at < limits.jwtKeysKeptMs ? fetched.keys : undefined;
   }
 
-  async seek(keyId: string | undefined, issuedAtSeconds: number | undefined): Promise<boolean> {
+  async seek(issuedAtSeconds: number | undefined): Promise<boolean> {
     const isPaused = performance.now() < this.#pausedUntil;
     if (!isPaused) {
       await this.#fetchOrJoin();
       this.#pausedUntil = performance.now() + limits.jwtKeysPauseMs;
     }
-    // Its `iat` may be in the future, and must not keep the connections of a withdrawn key open.
-    if (keyId !== undefined && this.#seenIds.get(keyId)) return false;
     if (issuedAtSeconds === undefined) return this.#hasFailed;
+    // Otherwise a token from the future would keep the connections of a withdrawn key open.
+    if (issuedAtSeconds > Date.now() / 1000 + CLOCK_AHEAD_SECONDS) return false;
     // A provider lists a key before it signs with it, so an older token's key is either known or withdrawn.
     return (isPaused || this.#hasFailed) && issuedAtSeconds >= this.#askedAtSeconds;
   }
@@ -120,7 +117,6 @@ export class ProviderKeys implements KeySource {
     const isNews = this.#hasFailed || this.#fetched === undefined || summary(this.#fetched.keys) !== summary(keys);
     this.#fetched = { keys, at: performance.now() };
     this.#hasFailed = false;
-    for (const { id } of keys) if (id !== undefined) this.#seenIds.set(id, true);
     if (!isNews) return;
     const fields = { event: "jwtKeysFetched", keyIds: keys.map(({ id }) => id) };
     if (keys.length > 0) this.#logger.info(fields, `the keys of ${this.#setting} were fetched`);
@@ -142,5 +138,6 @@ function summary(keys: readonly SigningKey[]): string {
   return String(keys.map(({ fingerprint }) => fingerprint).sort());
 }
 
-const SEEN_IDS_MAX = 1_024;
+/** How far the provider's clock may be ahead, for a token that it has just issued with a new key. */
+const CLOCK_AHEAD_SECONDS = 5;
 const NO_KEY = "has no key for signatures by RSA from 2048 bits, P-256, P-384, P-521 or Ed25519";
