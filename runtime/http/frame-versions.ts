@@ -1,3 +1,4 @@
+import { lacksFieldOf, type RemovedFields } from "../protocol/shared/removed-fields.ts";
 import type { FamilyCodec, Message, ServiceDefinition, ServiceFamily } from "../service/definition.ts";
 import { attempt, isLossless } from "../service/service-messages.ts";
 import { WireError } from "../wire/index.ts";
@@ -10,13 +11,15 @@ export type Decoded = ReturnType<FamilyCodec["decode"]>;
 export class FrameVersions {
   readonly #codec: FamilyCodec;
   readonly #versions: readonly number[];
+  readonly #removedFields: Readonly<Record<string, RemovedFields>> | undefined;
   readonly #isResult: boolean;
   readonly #isNamed: boolean;
 
   /** `isNamed`: whether the caller's JSON has a version. */
-  constructor({ codecs, versions }: ServiceDefinition, family: ServiceFamily, isNamed: boolean) {
+  constructor({ codecs, versions, removedFields }: ServiceDefinition, family: ServiceFamily, isNamed: boolean) {
     this.#codec = codecs[family] as FamilyCodec;
     this.#versions = versions;
+    this.#removedFields = isNamed ? removedFields?.[family] : undefined;
     this.#isResult = family === "workResult";
     this.#isNamed = isNamed;
   }
@@ -58,7 +61,10 @@ export class FrameVersions {
     let refusal: { readonly path: string | undefined; readonly message: string } | undefined;
     for (const version of this.#versions.filter((one) => one <= activeVersion).reverse()) {
       const frame = inVersion(codec, given.message, version);
+      const { type } = given.message;
       if (frame instanceof WireError) refusal ??= frame;
+      else if (lacksFieldOf(version, given.version, this.#removedFields?.[type]))
+        refusal ??= { path: undefined, message: `${type} lacks a field that version ${version} has` };
       else if (isLossless(codec, frame, given)) return frame;
       else {
         const path = firstLost(codec.decode(frame).message, given.message, given.message.type);

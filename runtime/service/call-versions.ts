@@ -1,6 +1,7 @@
 import type { ServiceSchema } from "../../generated/protocol/messages.ts";
 import type { CallVersions } from "../protocol/replicated/migrator.ts";
 import { limits } from "../protocol/shared/limits.ts";
+import { lacksFieldOf } from "../protocol/shared/removed-fields.ts";
 import type { ServiceCode } from "./service-code.ts";
 
 /** Lets a service serve clients that have another version of its schema. */
@@ -27,9 +28,11 @@ export class ServiceCallVersions implements CallVersions {
     const active = schemaVersionOf(version);
     if (active === definition.versions.at(-1)) return commands;
     return commands.map((frame) => {
-      const isAhead = (messages.tryDecode("command", frame)?.version ?? 0) > active;
-      const older = isAhead ? messages.transcoded("command", frame, active) : undefined;
-      // The older version adds the defaults of removed fields, which can make a command too long for the log.
+      const given = messages.tryDecode("command", frame);
+      if (given === undefined || given.version <= active) return frame;
+      if (lacksFieldOf(active, given.version, definition.removedFields?.command?.[given.message.type])) return frame;
+      const older = messages.transcoded("command", frame, active);
+      // The older version may need more bytes, which can make a command too long for the log.
       return older !== undefined && older.length <= limits.payloadBytesMax ? older : frame;
     });
   }

@@ -1,10 +1,21 @@
 import { expect, onTestFinished } from "vitest";
 import { Deployment } from "../support/deployment.ts";
-import { type Build, Project } from "./project.ts";
+import { type Build, Project, type Untyped } from "./project.ts";
 import { handlers, issue, tracker } from "./tracker.ts";
 
+interface Deployed {
+  readonly project: Project;
+  readonly deployment: Deployment;
+  readonly first: Build;
+  readonly old: Untyped;
+  deploy(build: Build, own: object, options?: { upgrade: "manual" }): Promise<void>;
+  connect(build: Build, options?: object): Promise<Untyped>;
+  /** Releases these edits of the schema. */
+  next(...edits: string[]): Promise<Build>;
+}
+
 /** A store with one issue, and a client of the first release. */
-export async function deployed(text = tracker) {
+export async function deployed(text: string = tracker): Promise<Deployed> {
   const project = await Project.released(text);
   const deployment = new Deployment();
   const first = await project.build();

@@ -8,14 +8,43 @@ import { handlers, issue, tracker } from "./tracker.ts";
 
 const MANUAL = { upgrade: "manual" } as const;
 
-test("a newer page does not erase a field that its release has removed", async () => {
-  const { old, connect, next } = await deployed();
-  const ahead = await connect(await next("      note: string?\n", ""));
-  const [read] = (await ahead.list()).issues;
-  await expect(ahead.put({ issue: read })).rejects.toMatchObject({ cause: "Ahead" });
-  await ahead.remind({ id: 1 });
-  expect((await old.list()).issues).toEqual([issue]);
-});
+test.each(["old", "new"])(
+  "a newer page does not erase a field that its release has removed, under the %s code",
+  async (code) => {
+    const { deployment, old, deploy, connect, next } = await deployed();
+    const second = await next("      note: string?\n", "");
+    if (code === "new") await deploy(second, {}, MANUAL);
+    const ahead = await connect(second);
+    const [read] = (await ahead.list()).issues;
+    await expect(ahead.put({ issue: read })).rejects.toMatchObject({ cause: "Ahead" });
+    const { body } = await post(`${deployment.url}/commands/v2/Put`, { issue: read });
+    expect(body).toMatchObject({ code: "ERR_VERSION_TOO_NEW" });
+    await ahead.remind({ id: 1 });
+    expect((await old.list()).issues).toEqual([issue]);
+  },
+);
+
+test.each(["old", "new"])(
+  "the %s code takes no default for a field that a newer worker's result lacks",
+  async (code) => {
+    const schema = tracker
+      .replace("status: Status } }", "status: Status }, returns: { ok: boolean, points: u8 } }")
+      .replace("List: { returns", "List: { args: { count: u8 }, returns");
+    const { deployment, first, deploy, connect, next } = await deployed(schema);
+    const second = await next(", points: u8 }", " }", "args: { count: u8 }, ", "");
+    const Remind = ({ id }: Untyped, { jobs }: Untyped) => void jobs.add({ type: "Mail", id, status: "Open" });
+    const done = ({ id }: Untyped, { points }: Untyped, { tables }: Untyped) =>
+      void tables.issues.patch(id, { points });
+    const own = { commands: { ...handlers.commands, Remind }, jobs: { Mail: { attemptsMax: 1, done } } };
+    await deploy(code === "old" ? first : second, own, MANUAL);
+    const ahead = await connect(second, { jobs: { Mail: () => ({ ok: true }) } });
+    if (code === "old") await expect(ahead.list()).rejects.toMatchObject({ cause: "Ahead" });
+    await ahead.remind({ id: 1 });
+    await expect.poll(() => deployment.reports).toContainEqual(expect.objectContaining({ type: "workUnreadable" }));
+    const old = await connect(first, { jobs: { Mail: () => ({ ok: true, points: 9 }) } });
+    await expect.poll(async () => (await old.list({ count: 1 })).issues).toEqual([{ ...issue, points: 9 }]);
+  },
+);
 
 test("a rollback is refused while a timer's key has a new enum value", async () => {
   const { deployment, deploy, connect, next } = await deployed(tracker.replace("reminder: id", "reminder: Status"));
@@ -120,21 +149,25 @@ test("a cursor is refused after its index has got other fields of the same types
   await expect((await connect(second)).list({ cursor })).rejects.toThrow("the cursor is not one of this list");
 });
 
-test("a key is applied once across the upgrade that adds the tenant's claim, and across its rollback", async () => {
+/** A service whose second release has other claims, while the first is active. `add` counts the commands that were applied. */
+async function counting(claims: string, nextClaims: string, tenantOf: (claims: Untyped) => unknown) {
   const project = await Project.released(`service: count
-caller: { admin: bool }
+caller: { ${claims} }
 tables: { marks: { fields: { id: id } } }
 commands: { Add: { returns: { count: u32 } } }
 `);
-  await project.edit("admin: bool", "admin: bool, tenant: string?").release();
+  await project.edit(claims, nextClaims).release();
   const build = await project.build();
   const Add = (_: Untyped, { tables }: Untyped) => {
     const count = tables.marks.range().length + 1;
     tables.marks.put({ id: count });
     return { count };
   };
-  const own = { allow: { Add: () => true }, commands: { Add }, tenantOf: ({ tenant }: Untyped) => tenant };
-  const user = ({ token }: Untyped) => ({ name: "ann", claims: { admin: false, tenant: token } });
+  const own = { allow: { Add: () => true }, commands: { Add }, tenantOf };
+  const user = ({ token }: Untyped) => ({
+    name: "ann",
+    claims: { ...(claims.includes("admin") ? { admin: false } : { org: token }), tenant: token },
+  });
   const deployment = new Deployment();
   await deployment.deploy(build.service(own, MANUAL), { api: build.api, user });
   const add = async (tenant: string, key: string) => {
@@ -142,10 +175,46 @@ commands: { Add: { returns: { count: u32 } } }
     return (await post(`${deployment.url}/commands/Add`, {}, headers)).body?.["count"];
   };
   await deployment.server.upgrade({ version: 1 });
+  return { deployment, add };
+}
+
+test("a key is applied once across the upgrade that adds the tenant's claim, and across its rollback", async () => {
+  const { deployment, add } = await counting("admin: bool", "admin: bool, tenant: string?", ({ tenant }) => tenant);
   expect(await add("acme", "before")).toBe(1);
   await deployment.server.upgrade();
   expect([await add("acme", "before"), await add("acme", "after")]).toEqual([1, 2]);
   expect([await add("acme", "both"), await add("globex", "both")]).toEqual([3, 4]);
   await deployment.server.upgrade({ version: 1 });
   expect(await add("acme", "after")).toBe(2);
+});
+
+test.each([
+  ["on one machine", {}],
+  ["in a cluster without keys", { b: "tcp://127.0.0.1:1" }],
+])("a result that the active release cannot hold costs no attempt %s", async (_, others) => {
+  const withResult = tracker.replace("status: Status } }", "status: Status }, returns: { ok: boolean } }");
+  const { deployment, deploy, connect, next } = await deployed(withResult);
+  const second = await next("ok: boolean }", "ok: boolean, fee: u8? }");
+  const Remind = ({ id }: Untyped, { jobs }: Untyped) => void jobs.add({ type: "Mail", id, status: "Open" });
+  const done = ({ id }: Untyped, { fee = 0 }: Untyped, { tables }: Untyped) =>
+    void tables.issues.put({ ...issue, id, points: fee });
+  const jobs = { Mail: { attemptsMax: 1, done } };
+  await deploy(second, { commands: { ...handlers.commands, Remind }, jobs }, MANUAL);
+  deployment.server.setMembers({ ...deployment.members, ...others });
+  const Mail = ({ id }: Untyped) => (id === 2 ? { ok: true, fee: 9 } : { ok: true });
+  const worker = await connect(second, { jobs: { Mail } });
+  const points = async () => (await worker.list()).issues.map((one: Untyped) => one.points);
+  for (const id of [2, 3]) await worker.remind({ id });
+  await expect.poll(points).toEqual([3, 0]);
+  await deployment.server.upgrade();
+  await expect.poll(points).toEqual([3, 9, 0]);
+});
+
+test("tenants stay apart before the upgrade if the rule falls back to the former claim", async () => {
+  const { add } = await counting(
+    "tenant: string?",
+    "tenant: string?, org: string?",
+    ({ org, tenant }) => org ?? tenant,
+  );
+  expect([await add("acme", "k"), await add("globex", "k"), await add("acme", "k")]).toEqual([1, 2, 1]);
 });

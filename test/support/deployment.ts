@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type HttpApi, type HttpApiOptions, httpApi } from "hawser/http";
-import { type Server, type StateMachine, startServer } from "hawser/server";
+import { type Server, type ServerReport, type StateMachine, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { onTestFinished } from "vitest";
 
@@ -10,6 +10,7 @@ import { onTestFinished } from "vitest";
 export class Deployment {
   server!: Server;
   url = "";
+  readonly reports: ServerReport[] = [];
   readonly #directory = mkdtempSync(join(tmpdir(), "hawser-versions-"));
   #http: HttpApi | undefined;
   #address = "tcp://127.0.0.1:0";
@@ -28,7 +29,8 @@ export class Deployment {
   async deploy(stateMachine: StateMachine, options: Omit<HttpApiOptions, "server">): Promise<void> {
     await this.#stop();
     const engine = lmdbEngine({ directory: this.#directory });
-    this.server = await startServer({ memberId: "a", address: this.#address, engine, stateMachine });
+    const onReport = (report: ServerReport) => this.reports.push(report);
+    this.server = await startServer({ memberId: "a", address: this.#address, engine, stateMachine, onReport });
     this.#address = this.server.address;
     this.#http = httpApi({ server: this.server, ...options });
     this.url = await this.#http.listen({ address: "http://127.0.0.1:0" });

@@ -13,7 +13,7 @@ import { removedFieldsOf } from "./service/removed-fields.ts";
  * The declarations have no side effects, and each side gets only the directions that it needs. So a bundler can remove
  * unused ones.
  */
-export function payloadCodecs(model: Model): readonly string[] {
+export function payloadCodecs(model: Model, isShortForm: boolean): readonly string[] {
   const hasVersion = isVersioned(model);
   const families = model.all.families.map((family) =>
     declaration(
@@ -30,7 +30,7 @@ export function payloadCodecs(model: Model): readonly string[] {
       const part = parts[family.name];
       if (part === undefined) return [];
       if (name === "serverCodec") return [partMember(family, part, hasVersion)];
-      const extras = [...versionMembers(family, model), ...workMembers(family, model)];
+      const extras = [...versionMembers(family, model), ...workMembers(family, model, isShortForm)];
       return [partMember(family, part, hasVersion, extras, answerTypes(family, calls))];
     });
     return members.length === 0
@@ -118,12 +118,11 @@ function versionMembers({ name, typeName }: Family, model: Model): readonly Code
     type: "(frame: Uint8Array, version: number) => Uint8Array",
     value: `(frame, other) => encode${typeName}(decode${typeName}(frame).message, other as ProtocolVersion)`,
   };
-  const removed = name === "command" && model.versions.length > 1 ? removedFieldsOf(model, typeName) : {};
-  const type = "Readonly<Record<string, readonly (readonly [since: number, removed: number])[]>>";
+  const removed = isCall && model.versions.length > 1 ? removedFieldsOf(model, typeName) : {};
   const removedFields = {
     name: "removedFields",
     type: "(frame: Uint8Array) => readonly (readonly [since: number, removed: number])[] | undefined",
-    value: `(frame) => (${JSON.stringify(removed)} as ${type})[decode${typeName}(frame).message.type]`,
+    value: `(frame) => (${JSON.stringify(removed)} as ${REMOVED_FIELDS})[decode${typeName}(frame).message.type]`,
   };
   return [
     { name: "version", type: "number", value: hasVersion ? "version" : "1" },
@@ -137,10 +136,12 @@ function versionMembers({ name, typeName }: Family, model: Model): readonly Code
   ];
 }
 
+const REMOVED_FIELDS = "Readonly<Record<string, readonly (readonly [since: number, removed: number])[]>>";
+
 /** A worker names the versions that it reads, so that the leader writes its jobs in one of them. */
-function workMembers(family: Family, model: Model): readonly CodecMember[] {
+function workMembers(family: Family, model: Model, isShortForm: boolean): readonly CodecMember[] {
   if (family.name !== "work" || !isVersioned(model)) return [];
-  const reword = rewordMember(family, model);
+  const reword = rewordMember(family, model, isShortForm);
   const value = `[${model.versions.map(({ number }) => number).join(", ")}]`;
   return [{ name: "versions", type: "readonly number[]", value }, ...(reword === undefined ? [] : [reword])];
 }
@@ -149,13 +150,21 @@ function workMembers(family: Family, model: Model): readonly CodecMember[] {
  * Lets a worker answer in the version of its job, so that a server with older code can read the answer. A schema with one
  * version does not need this.
  */
-function rewordMember(work: Family, { versions, all }: Model): CodecMember | undefined {
+function rewordMember(work: Family, model: Model, isShortForm: boolean): CodecMember | undefined {
+  const { versions, all } = model;
   const result = all.families.find(({ name }) => name === "workResult")?.typeName;
   if (result === undefined || versions.length === 1) return undefined;
+  // In the long form the author has chosen the default of a removed field, and released workers answer with it.
+  const removed = isShortForm ? removedFieldsOf(model, result) : {};
+  const lacksField = [
+    `const fields = (${JSON.stringify(removed)} as ${REMOVED_FIELDS})[given.message.type];`,
+    "if (fields?.some(([since, removed]) => since <= asked && asked < removed && removed <= given.version)) return undefined;",
+  ];
   const lines = [
     `const given = decode${result}(result);`,
     `const asked = decode${work.typeName}(piece).version;`,
     "if (asked >= given.version) return undefined;",
+    ...(Object.keys(removed).length > 0 ? lacksField : []),
     `const frame = encode${result}(given.message, asked);`,
     `return { frame, readBack: encode${result}(decode${result}(frame).message, given.version) };`,
   ];

@@ -1,5 +1,6 @@
 import type { ServiceSchema } from "../../../generated/protocol/messages.ts";
 import type { Outcome, RequestError } from "../shared/errors.ts";
+import { lacksFieldOf, type RemovedFields } from "../shared/removed-fields.ts";
 import { type FinalFailure, refusedError, versionError } from "./call-errors.ts";
 
 /** What `hawser generate` adds to the parts of a service's `clientCodec`. */
@@ -10,10 +11,7 @@ export interface VersionedPart {
   readonly layouts?: Readonly<Record<string, number>> | undefined;
   /** Transcodes the message of a frame to another version, which may drop fields or throw. */
   readonly reword?: ((frame: Uint8Array, version: number) => Uint8Array) | undefined;
-  /** The versions that have each removed field of a command. */
-  readonly removedFields?:
-    | ((frame: Uint8Array) => readonly (readonly [since: number, removed: number])[] | undefined)
-    | undefined;
+  readonly removedFields?: ((frame: Uint8Array) => RemovedFields | undefined) | undefined;
 }
 
 export type VersionedParts = { readonly [Part in Kind | "work" | "serverRequest"]?: VersionedPart | undefined };
@@ -93,10 +91,7 @@ export class SchemaFit {
     const { version = 0, reword, removedFields } = this.#parts[kind] ?? {};
     if (version <= newest) return payload;
     try {
-      // Older code would take the default of a field that this client lacks for its choice, and could erase a stored value.
-      const code = this.server?.newest ?? version;
-      if (removedFields?.(payload)?.some(([since, removed]) => since <= code && code < removed && removed <= version))
-        return undefined;
+      if (lacksFieldOf(newest, version, removedFields?.(payload))) return undefined;
       const older = reword?.(payload, newest);
       const back = older && reword?.(older, version);
       return back?.length === payload.length && back.every((byte, at) => byte === payload[at]) ? older : undefined;

@@ -4,6 +4,7 @@ import type { ReplicatedState } from "../../replicated/replicated-state.ts";
 import type { StateMachine } from "../../replicated/state-machine.ts";
 import type { PollVersions } from "../../shared/job-notices.ts";
 import { askedWorkVersions } from "../../shared/negotiation.ts";
+import { lacksFieldOf, type RemovedFields } from "../../shared/removed-fields.ts";
 import type { LiveSession } from "../live-session.ts";
 import { refusedJobsMin } from "./refused-jobs.ts";
 
@@ -22,10 +23,11 @@ interface Schema {
     readonly flows: readonly { readonly ask: string; readonly answersSince?: number }[];
     readonly codecs: {
       readonly workResult?: {
-        decode(frame: Uint8Array): { readonly version: number; readonly message: unknown };
+        decode(frame: Uint8Array): { readonly version: number; readonly message: { readonly type: string } };
         encode(message: unknown, version: number): Uint8Array;
       };
     };
+    readonly removedFields?: { readonly workResult?: Readonly<Record<string, RemovedFields>> };
   };
   schemaVersionOf(version: number): number;
   isVersionedField(capability: string, field: string): boolean;
@@ -165,7 +167,9 @@ export class JobTranscoder {
     try {
       const { version, message } = codec.decode(bytes);
       isNewer = version > active;
-      return isNewer ? codec.encode(message, active) : bytes;
+      if (!isNewer) return bytes;
+      const removed = this.#service.definition.removedFields?.workResult?.[message.type];
+      return lacksFieldOf(active, version, removed) ? undefined : codec.encode(message, active);
     } catch (error) {
       const [, found, expected = ""] = WRONG_VERSION.exec(String(error)) ?? [];
       const ahead = Number(found) - Math.max(...expected.split(", ").map(Number));
