@@ -15,7 +15,7 @@ versions:
     packing: byte
     doc: Adds digests of outcomes, epochs, versions of the state machine, timers, attempts at work and idempotency keys.
   3:
-    status: draft
+    status: frozen
     packing: byte
     doc: >-
       After a record Format the leader begins and ends the attempts at jobs. Also adds migrations that keep the order of

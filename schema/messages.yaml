@@ -41,7 +41,7 @@ versions:
     packing: byte
     doc: Adds watches, idempotency keys, attempts at work, gateways, and the history that reveals a restored store.
   4:
-    status: draft
+    status: frozen
     packing: byte
     doc: Adds the identity of a session, the own keys and the parts of jobs, and watches that change together.
 

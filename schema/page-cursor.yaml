@@ -6,7 +6,7 @@ protocol: hawsercursor
 doc: A place between two keys of a table or an index. It is the place just below the key that it has.
 
 versions:
-  1: { status: draft, packing: byte, doc: "The first format." }
+  1: { status: frozen, packing: byte, doc: "The first format." }
 
 frame:
   version: u8

@@ -11,7 +11,7 @@ versions:
   1: { status: frozen, packing: byte, doc: "The first format." }
   2: { status: frozen, packing: byte, doc: "Adds the catalog, the system tables and the orders of operators." }
   3:
-    status: draft
+    status: frozen
     packing: byte
     doc: >-
       Adds events that wait for a migration, and its undo log, which are gone when the migration has ended. Also adds

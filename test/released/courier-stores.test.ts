@@ -1,15 +1,12 @@
-import { execFileSync } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { readdirSync } from "node:fs";
 import type { ServerReport } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { afterEach, describe, expect, test, vi } from "vitest";
-import { decodeTablesMessage } from "../../generated/tables/codec.ts";
-import { openDirectorySource, readSnapshot } from "../../runtime/engine/inspection/index.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { contentOf, unpack } from "./open-store.ts";
 import { courier } from "./programs/courier/courier.ts";
 import { ARCHIVE_KEY, type CourierContent, type Depot, openDepot } from "./programs/courier/depot.ts";
+import { addedMessages, archiveIn, chunksIn, kindsIn, prepareStore, printed, setClock } from "./service-stores.ts";
 
 // Opens the stores, the backup and the archives of a service with system tables that 0.2.0 has written. A start fails with
 // `ERR_DIVERGED` if today's rules give one entry another digest than those of 0.2.0.
@@ -61,7 +58,9 @@ test.each(["stopped", "killed", "backup", ...archives])("the snapshot of courier
   // The leader answers a wanted zone with its next entry, so only the digests of a log cover that row. The snapshots of
   // `killed` and of an archive are older than the stop of the migration.
   const absent = ["WantedZone", ...(kind === "stopped" || kind === "backup" ? [] : ["Migration"])];
-  const wanted = [...messagesOf("tables"), ...messagesOf("system")].filter((name) => !absent.includes(name));
+  const wanted = [...addedMessages(2, "tables"), ...addedMessages(2, "system")].filter(
+    (name) => !absent.includes(name),
+  );
   expect(kinds).toEqual(expect.arrayContaining([...wanted, "Done", "Failed", "Every", "Cron", "claims", "events"]));
   // The catalog alone lets an operator read the rows.
   expect(content.events).toEqual(expect.arrayContaining(await printed("rows", directory, "events", "--mid-migration")));
@@ -75,7 +74,7 @@ test.each(["killed", ...archives])("the log of courier-%s has each kind", async 
     ["Retry", "Cancel", "Drop"].map((action) => `${type} ${action}`),
   );
   expect(kindsIn(await printed("log", directory, "--json"))).toEqual(
-    expect.arrayContaining([...messagesOf("order"), ...actions, "Put", "was", "onlyNew", "Delete", "ExtendWork"]),
+    expect.arrayContaining([...addedMessages(2, "order"), ...actions, "Put", "was", "onlyNew", "Delete", "ExtendWork"]),
   );
   expect(content.timers).toContainEqual(expect.objectContaining({ kind: "migration", state: "failed" }));
 });
@@ -112,29 +111,9 @@ async function expectToGoOn({ connect, order, look }: Depot, content: CourierCon
   );
 }
 
-/** Unpacks or restores a fixture, and sets the clock to its end, so that the date of the test does not matter. */
-async function storeOf(kind: string, ...choices: readonly string[]) {
-  const content = contentOf<CourierContent>(`0.2.0/courier-${kind}`);
-  const folder = unpack(`0.2.0/courier-${kind}`);
-  setClock(content.atUnixMs + 1_000);
-  if (kind === "stopped" || kind === "killed") return { directory: folder, content, isRestored: false };
-  const [source, directory] = [kind === "backup" ? join(folder, "backup") : archiveIn(folder), join(folder, "data")];
+function storeOf(kind: string, ...choices: readonly string[]) {
   if (kind === "encrypted-archive") vi.stubEnv("HAWSER_BACKUP_KEY", ARCHIVE_KEY);
-  expect(await runHawser(["restore", source, "--data", directory, ...choices])).toMatchObject({
-    exitCode: 0,
-    stderr: "",
-  });
-  return { directory, content, isRestored: true };
-}
-
-function archiveIn(folder: string): string {
-  execFileSync("tar", ["-xf", "archive.tar"], { cwd: folder });
-  return join(folder, "archive");
-}
-
-function setClock(now: number): void {
-  vi.useRealTimers();
-  vi.useFakeTimers({ toFake: ["Date"], now, shouldAdvanceTime: true });
+  return prepareStore<CourierContent>(`0.2.0/courier-${kind}`, ...choices);
 }
 
 async function withDepot(directory: string, isMended: boolean, use: (depot: Depot) => Promise<void>): Promise<void> {
@@ -146,40 +125,6 @@ async function withDepot(directory: string, isMended: boolean, use: (depot: Depo
   });
   await use(depot);
   expect(reports.filter(({ type }) => type === "diverged")).toEqual([]);
-}
-
-async function printed(...args: readonly string[]): Promise<unknown[]> {
-  const { exitCode, stdout, stderr } = await runHawser(args);
-  expect(exitCode, stderr).toBe(0);
-  return stdout.split("\n").flatMap((line) => (line === "" ? [] : [JSON.parse(line)]));
-}
-
-/** The types of all messages and cases within a value, with their actions, and the names of all fields that are set. */
-function kindsIn(value: unknown): string[] {
-  if (typeof value !== "object" || value === null) return [];
-  const { type, action } = value as { readonly type?: string; readonly action?: string };
-  const inner = Object.entries(value).flatMap(([name, item]) => (item ? [name, ...kindsIn(item)] : []));
-  return [...new Set([`${type}`, `${type} ${action}`, ...inner])];
-}
-
-/** `hawser log` joins the parts of a chunk, and prints the rows of the others. */
-async function chunksIn(directory: string): Promise<string[]> {
-  const source = await openDirectorySource(directory);
-  const types: string[] = [];
-  const { index, chunks } = source.snapshot ?? expect.unreachable();
-  for await (const record of readSnapshot(chunks?.() ?? expect.unreachable(), index))
-    if (record.type === "State") types.push(decodeTablesMessage(record.chunk).message.type);
-  await source.close();
-  return types;
-}
-
-/** The messages that version 2 of the tables has added to a family. */
-function messagesOf(family: string): string[] {
-  const { versions } = JSON.parse(readFileSync(join(import.meta.dirname, "../../schema/tables.lock.json"), "utf8"));
-  const namesIn = (version: number) => Object.keys(versions[version].projection.messages[family] ?? {});
-  const added = namesIn(2).filter((name) => !namesIn(1).includes(name));
-  expect(added).not.toEqual([]);
-  return added;
 }
 
 /** Ends before the next try of a failed handler, which would change the content. */

@@ -2,12 +2,16 @@
 # Writes the fixtures of a released commit anew, by the code of that commit: README.md says what they are.
 set -euo pipefail
 
-commit=${1:?usage: write-fixtures.sh fcb8afe|e0564ad|8c7fee1|4cc4c648}
+commit=${1:?usage: write-fixtures.sh fcb8afe|e0564ad|8c7fee1|4cc4c648|COMMIT-OF-0.3.0}
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)
 keys=$here/fixtures/keys
-fixtures=$here/fixtures/$commit
-if [ "$commit" = 4cc4c648 ]; then fixtures=$here/fixtures/0.2.0; fi
+case $commit in
+  fcb8afe | e0564ad | 8c7fee1) release=$commit ;;
+  4cc4c648) release=0.2.0 ;;
+  *) release=0.3.0 ;;
+esac
+fixtures=$here/fixtures/$release
 
 run() {
   node --conditions=hawser-source --import tsx "$@"
@@ -18,6 +22,13 @@ compress() {
 }
 pack() {
   tar --sort=name --mtime=@0 --owner=0 --group=0 --numeric-owner -cf "$@"
+}
+# The paths in an archive are too long for a checkout on Windows.
+pack_archives() {
+  for archive in "$fixtures"/*/archive; do
+    pack "$archive.tar" -C "$(dirname "$archive")" archive
+    rm -r "$archive"
+  done
 }
 
 old=$(mktemp -d)
@@ -54,11 +65,16 @@ elif [ "$commit" = 4cc4c648 ]; then
   for kind in stopped killed backup archive encrypted-archive; do
     run $courier/write-courier.child.ts $kind "$fixtures/courier-$kind" || [ $? -eq 137 ]
   done
-  # The paths in an archive are too long for a checkout on Windows.
-  for archive in "$fixtures"/*/archive; do
-    pack "$archive.tar" -C "$(dirname "$archive")" archive
-    rm -r "$archive"
+  pack_archives
+elif [ "$release" = 0.3.0 ]; then
+  run cli/project/generate.ts >/dev/null
+  billing=test/released/programs/billing
+  run cli/main.ts generate $billing/schema.yaml --out $billing/generated --import-extension .ts >/dev/null
+  cp -r $billing/generated "$root/$billing"
+  for kind in stopped killed backup archive; do
+    run $billing/write-billing.child.ts $kind "$fixtures/billing-$kind" || [ $? -eq 137 ]
   done
+  pack_archives
 else
   run cli/project/generate.ts >/dev/null
   stock=test/released/programs/stock
@@ -75,7 +91,7 @@ if [ "$commit" != fcb8afe ]; then
   mkdir "$fixtures/project"
   pack "$fixtures/project/project.tar" -C warehouse --exclude ./vendor .
 fi
-if [ "$commit" != 4cc4c648 ]; then
+if [ "$release" = "$commit" ]; then
   chmod 600 "$keys"/*.key
   write_store stopped "$fixtures/lmdb-stopped" "$keys"
   write_store killed "$fixtures/lmdb-killed" || [ $? -eq 137 ]
