@@ -19,7 +19,8 @@ types:
     type: u32
     example: 2166136261
     doc: >-
-      The CRC-32 of a text that describes the table and the fields of its index, which finds a cursor of another list.
+      The CRC-32 of a text that describes the table, the fields of its index and the direction, which finds a cursor of
+      another list.
 
 messages:
   cursor:

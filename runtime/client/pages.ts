@@ -195,7 +195,7 @@ class PageChain implements LiveList<PageAnswer> {
       this.#state = { ...FIRST_PAGES, isLoading: false, refusal: data, error };
       return;
     }
-    // A release may have changed the index, which then refuses the cursors.
+    // The list may have another index or direction now, and then refuses the cursors.
     this.#mayRestart = false;
     this.#state = { ...this.#state, isStale: true };
     this.#rowsWanted = Math.max(this.#state.rows.length, this.#limit);

@@ -19,7 +19,7 @@ export interface PageReader {
 export class Pager {
   readonly #order: RowOrder;
   readonly #tag: number;
-  #digest: number | undefined;
+  readonly #digests = new Map<boolean, number>();
 
   /** `tag` is the table's tag, so that cursors outlive a rename. */
   constructor(order: RowOrder, tag: number) {
@@ -41,7 +41,8 @@ export class Pager {
     const { filter, map, scanMax, range } = checked(given);
     // These arguments come from the caller, so wrong values are refusals and not bugs.
     if (!Number.isSafeInteger(limit) || limit < 1) throw new Error("the limit of a page must be a whole number from 1");
-    const [first, last] = [cursor, until === "end" ? undefined : until].map((one) => this.#keyAt(one));
+    const order = this.#digestOf(Boolean(range.reverse));
+    const [first, last] = [cursor, until === "end" ? undefined : until].map((one) => this.#keyAt(one, order));
     const rows: unknown[] = [];
     const keys: TreeKey[] = [];
     let byteLength = 0;
@@ -63,7 +64,7 @@ export class Pager {
     });
     const cursorAfter = (count: number) => {
       const key = keys[count - 1] as TreeKey;
-      return this.#cursorAt(range.reverse ? key : this.#order.keys.above(key));
+      return cursorAt(range.reverse ? key : this.#order.keys.above(key), order);
     };
     return {
       rows,
@@ -72,25 +73,23 @@ export class Pager {
     };
   }
 
-  #cursorAt(key: TreeKey): string {
+  /** Identifies a list. The direction counts, because pages between the cursors of the other direction would overlap. */
+  #digestOf(isReversed: boolean): number {
+    const known = this.#digests.get(isReversed);
+    if (known !== undefined) return known;
     const { name, keys } = this.#order;
     const fields = keys.fields.map((field) => `${field.name}:${field.kind}`);
-    this.#digest ??= continuedCrc32(Buffer.from(`${this.#tag}${name.replace(/^[^.]*/, "")} ${fields}`), 0) >>> 0;
-    const order = this.#digest;
-    const bytes = encodeCursorMessage(
-      typeof key === "number"
-        ? { type: "NumberCursor", order, key }
-        : { type: "TextCursor", order, key: Array.from({ length: key.length }, (_, at) => key.charCodeAt(at)) },
-      1,
-    );
-    return Buffer.from(bytes).toString("base64url");
+    const text = `${this.#tag}${name.replace(/^[^.]*/, "")} ${fields}${isReversed ? " reverse" : ""}`;
+    const digest = continuedCrc32(Buffer.from(text), 0) >>> 0;
+    this.#digests.set(isReversed, digest);
+    return digest;
   }
 
   /**
    * Decodes a cursor. Any key of the right type is safe, because it is only ever compared with the bounds of the
    * handler's range.
    */
-  #keyAt(cursor: string | undefined): TreeKey | undefined {
+  #keyAt(cursor: string | undefined, order: number): TreeKey | undefined {
     if (cursor === undefined) return undefined;
     let key: TreeKey | undefined;
     try {
@@ -100,9 +99,19 @@ export class Pager {
       // An invalid cursor is refused below.
     }
     const isOwn = (typeof key === "number") === this.#order.keys.isNumber;
-    if (key !== undefined && isOwn && this.#cursorAt(key) === cursor) return key;
+    if (key !== undefined && isOwn && cursorAt(key, order) === cursor) return key;
     throw new Error("the cursor is not one of this list: start again without a cursor");
   }
+}
+
+function cursorAt(key: TreeKey, order: number): string {
+  const bytes = encodeCursorMessage(
+    typeof key === "number"
+      ? { type: "NumberCursor", order, key }
+      : { type: "TextCursor", order, key: Array.from({ length: key.length }, (_, at) => key.charCodeAt(at)) },
+    1,
+  );
+  return Buffer.from(bytes).toString("base64url");
 }
 
 function checked(given: PageRange<Row, unknown[], unknown>) {
