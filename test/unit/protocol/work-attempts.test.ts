@@ -267,8 +267,8 @@ test("a restore gives running jobs out again without counting their attempts, an
 });
 
 test.each([
-  [{ attempts: 3 }, "a job has no option attempts"],
-  [{ constructor: 3 }, "a job has no option constructor"],
+  [{ attempts: 3 }, "work has no option attempts"],
+  [{ constructor: 3 }, "work has no option constructor"],
   [{ attemptsMax: 0 }, "attemptsMax of work must be a whole number from 1"],
   [{ attemptsMax: 1.5 }, "not 1.5"],
   [{ timeoutMs: 2 ** 32 }, "timeoutMs of work must be a number from 1 to 4294967295"],

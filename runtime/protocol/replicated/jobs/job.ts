@@ -40,10 +40,9 @@ export function planOf(options: WorkOptions): JobPlan {
   if (typeof options !== "object" || options === null)
     throw ownError(new TypeError("the options of a job must be an object"));
   for (const name in options) {
-    if (!Object.hasOwn(RANGES, name))
-      throw ownError(
-        new TypeError(`a job has no option ${name}, only ${Object.keys(RANGES).join(", ")}. ${MORE_OPTIONS}`),
-      );
+    if (Object.hasOwn(RANGES, name)) continue;
+    const problem = `has no option ${name}, only ${Object.keys(RANGES).join(", ")}`;
+    throw ownError(new TypeError(`work ${problem}`), `a job ${problem}. ${MORE_OPTIONS}`);
   }
   const retryAfterMs = numberOf(options, "retryAfterMs") ?? 1_000;
   const policy = {
