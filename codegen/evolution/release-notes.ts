@@ -100,6 +100,10 @@ class Notes {
         readers && `The ${readers} do not see it.`,
         erases,
         waits,
+        claims.size > 0 &&
+          (definition.default === undefined
+            ? "Until this release is active, the claim is absent, whatever a token says."
+            : `Until this release is active, calls FAIL if their token has another value than ${value}.`),
       );
     } else if (kind === "value" || kind === "case") {
       const { olderAs } = definition;
@@ -114,7 +118,7 @@ class Notes {
         kind === "value" && tables.size > 0 && "Indexes sort it after all older values.",
         kind === "value" &&
           claims.size > 0 &&
-          "If a token lists several values for this claim, an older one wins and this one is DROPPED.",
+          "Calls with a token that has it FAIL until this release is active. Where a claim holds one value and a token lists several, an older one wins and this one is DROPPED.",
       );
     } else if (kind !== "type" && kind !== "answer") {
       this.#add(`+ ${kind} ${name}`, kind === "job" && "Its jobs wait for a worker of this release.");
@@ -149,7 +153,8 @@ class Notes {
         tables.size > 0 && `Its values in ${listText(tables)} are DELETED${this.#afterMigration(tables)}.`,
         read.size > 0 &&
           `Old clients of ${listText(read)} read ${value === undefined ? "nothing" : valueText(value)} there.`,
-        sent.size > 0 && `${this.#senders(sent)} still have it, and its value is DROPPED: handlers no longer see it.`,
+        sent.size > 0 &&
+          `${this.#senders(sent)} still have it, and its value is DROPPED: the types of handlers lack it.`,
         this.#jobsIn(sent).length > 0 &&
           "No migration converts waiting jobs. To replace a job's field, add the new one first, and remove this one in a later release.",
       );
@@ -201,7 +206,8 @@ class Notes {
       )
         this.#add(
           `~ index ${name}.${index}`,
-          "It changes when this code starts. Callers that page by it must start again.",
+          "It changes when this code starts, not at the upgrade. Callers that page by it must start again.",
+          "If more than queries read it, a rolling upgrade or a replay after a crash can FAIL. Give it a new name, or stop all members cleanly first.",
         );
     }
     for (const index of was?.keys() ?? []) if (!is?.has(index)) this.#add(`- index ${name}.${index}`);

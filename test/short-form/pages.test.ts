@@ -53,11 +53,14 @@ test("no cursor widens a range, and a damaged one is refused", async () => {
   await client.apply({ put: [...cards(3), card(4, 1, "A"), card(5, 1, "b"), card(6, 2, "b")] });
   const { next } = await client.list({ lane: "b", limit: 1 });
   const order = Buffer.from(next, "base64url").readUInt32BE(2);
-  const forged = fc
-    .array(fc.oneof(fc.constantFrom(0, 1, 65, 97, 98, 0x81), fc.nat(0xffff)), { maxLength: 6 })
-    .map((key) => Buffer.from(encodeCursorMessage({ type: "TextCursor", order, key }, 1)).toString("base64url"));
+  const backward = (await client.list({ lane: "b", limit: 1, reverse: true })).next;
+  const reverseOrder = Buffer.from(backward, "base64url").readUInt32BE(2);
+  const keys = fc.array(fc.oneof(fc.constantFrom(0, 1, 65, 97, 98, 0x81), fc.nat(0xffff)), { maxLength: 6 });
   await fc.assert(
-    fc.asyncProperty(forged, forged, fc.boolean(), async (cursor, until, reverse) => {
+    fc.asyncProperty(fc.tuple(keys, keys), fc.boolean(), async (pair, reverse) => {
+      const [cursor, until] = pair
+        .map((key) => encodeCursorMessage({ type: "TextCursor", order: reverse ? reverseOrder : order, key }, 1))
+        .map((bytes) => Buffer.from(bytes).toString("base64url"));
       for (const bounds of [{ cursor }, { until }, { cursor, until }])
         expect([1, 2, 3]).toEqual(
           expect.arrayContaining(idsOf((await client.list({ lane: "a", reverse, ...bounds })).rows)),
@@ -68,7 +71,7 @@ test("no cursor widens a range, and a damaged one is refused", async () => {
     encodeCursorMessage({ type: "NumberCursor", order, key: 1 }, 1),
     encodeCursorMessage({ type: "TextCursor", order: 7, key: [] }, 1),
   ].map((bytes) => Buffer.from(bytes).toString("base64url"));
-  for (const cursor of ["", "end", `${next}=`, next.slice(0, -2), ...others])
+  for (const cursor of ["", "end", `${next}=`, next.slice(0, -2), backward, ...others])
     await expect(client.list({ lane: "a", cursor })).rejects.toThrow("the cursor is not one of this list");
 });
 
@@ -174,11 +177,25 @@ test("a list shows a refusal and recovers, and starts again when a release has c
   const lengths = new Set<number>();
   const other = client.list.pages({ lane: "a", limit: 3 }, ({ rows }: Untyped) => lengths.add(rows.length));
   await loaded(other);
-  expect(await project.edit("[lane, rank]", "lane").release()).toContain("~ index cards.byRank");
+  expect(await project.edit("[lane, rank]", "lane").release()).toMatch(/~ index cards.byRank\n.*\n.* FAIL/);
   await deploy();
   await client.apply({ put: [card(1, 99)] });
   await expect.poll(() => list.state.rows.map(({ rank }: Card) => rank)).toEqual([99, 2, 3, 4, 5, 6]);
   expect([...lengths]).toEqual([3]);
+});
+
+test("a list starts again when its handler changes the direction", async () => {
+  const { connect, deploy } = await startBoard();
+  const List = (request: Untyped, { tables }: Untyped) =>
+    tables.cards.byRank.page(request, { prefix: ["a"], reverse: tables.cards.has(0) });
+  await deploy({ ...boardHandlers, queries: { ...boardHandlers.queries, List } });
+  const client = await connect();
+  await client.apply({ put: cards(12) });
+  const list = client.list.pages({ lane: "a", limit: 3 }, () => {});
+  while ((await loaded(list)).length < 9) list.more();
+  await client.apply({ put: [card(0, 0, "z")] });
+  await expect.poll(() => list.state.isStale).toBe(false);
+  expect(await loaded(list)).toEqual([12, 11, 10, 9, 8, 7, 6, 5, 4]);
 });
 
 test("a burst of rows pushes no loaded row out", async () => {

@@ -45,9 +45,11 @@ test("says what changes, and releases a loss only when it is accepted", async ()
       - Issue.note
           Its values in issues are DELETED.
           Old clients of List read nothing there.
-          Old calls of Put still have it, and handlers no longer see it.
+          Old calls of Put still have it, and its value is DROPPED: the types of handlers lack it.
       + Status.Blocked
           The old clients of List see Open in its place.
+          An old client that sends a row back ERASES the value, unless the handler looks at callVersion.
+          Jobs of Mail that have such a value wait for a worker of this release.
           Indexes sort it after all older values.
     Nothing is released. If you accept the effects that are in capitals, add --yes.
     "
@@ -149,6 +151,18 @@ describe("refuses any other change, with the way to make it", () => {
       exitCode: 1,
       stderr: expect.stringMatching(problem),
     });
+  });
+
+  test.each([
+    [["ReadOnly", "Viewer: { was: ReadOnly }"], /H004 .*the value of a claim cannot be renamed.*keep ReadOnly/s],
+    [["roles: list<Role>", "rights: { type: list<Role>, was: roles }"], /V011 .*tokens contain the name of a claim/],
+  ])("tokens keep their meaning: %j", async (edit, problem) => {
+    const project = await Project.released(`service: s
+caller: { realm: Realm }
+types: { Realm: { fields: { roles: list<Role> } }, Role: { enum: [ReadOnly, Editor] } }
+commands: { Ping: {} }
+`);
+    expect((await project.edit(...edit).run("release", "--yes")).stderr).toMatch(problem);
   });
 
   test("a name that old clients know comes back only after they are retired", async () => {

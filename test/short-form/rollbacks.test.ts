@@ -90,6 +90,12 @@ timers:`,
     queries: { List: (_: Untyped, { tables }: Untyped) => ({ issues: tables.names.range().map(() => issue) }) },
     migrations: { split: { up, down() {} }, join: { down } },
   };
+  expect(() => second.service({ ...handlers, migrations: { split: { up, down }, join: { down } } })).toThrow(
+    "migrations.split.down would never run, because the table tags is removed",
+  );
+  expect(() => second.service({ ...handlers, migrations: { split: up, join: up } })).toThrow(
+    "migrations.join would never run, because the table names is new",
+  );
   await deploy(second, own, MANUAL);
   const client = await connect(second);
   for (const call of [() => client.list(), () => client.remind({ id: 1 })])
@@ -217,4 +223,36 @@ test("tenants stay apart before the upgrade if the rule falls back to the former
     ({ org, tenant }) => org ?? tenant,
   );
   expect([await add("acme", "k"), await add("globex", "k"), await add("acme", "k")]).toEqual([1, 2, 1]);
+});
+
+test("a command erases no field that the migration of an inactive release still needs", async () => {
+  const { deployment, old, deploy, connect, next } = await deployed();
+  const second = await next(
+    "note: string?",
+    "notes: list<string>?",
+    "timers:",
+    "migrations: { wrap: issues }\n\ntimers:",
+  );
+  const wrap = ({ note, ...row }: Untyped) => ({ ...row, notes: [note] });
+  const Remind = (_: Untyped, { tables }: Untyped) => tables.issues.put({ ...issue, note: undefined, notes: ["new"] });
+  await deploy(second, { commands: { ...handlers.commands, Remind }, migrations: { wrap } }, MANUAL);
+  const client = await connect(second);
+  await expect(client.remind({ id: 1 })).rejects.toThrow(
+    "the table issues gets its fields at the upgrade to release 2",
+  );
+  expect((await old.list()).issues).toEqual([issue]);
+  await deployment.server.upgrade();
+  expect((await client.list()).issues).toMatchObject([{ notes: [issue.note] }]);
+  await client.remind({ id: 1 });
+  expect((await client.list()).issues).toMatchObject([{ notes: ["new"] }]);
+});
+
+test("a token does not get the fallback of a new claim in place of its own value", async () => {
+  const claims = "admin: bool, tenant: { type: string, fallback: main }";
+  const { deployment, add } = await counting("admin: bool", claims, ({ tenant }) => tenant);
+  const { status, body } = await post(`${deployment.url}/commands/Add`, {}, { authorization: "Bearer acme" });
+  expect([status, body?.["detail"]]).toEqual([403, expect.stringContaining("tenant differs from its fallback")]);
+  expect(await add("main", "k")).toBe(1);
+  await deployment.server.upgrade();
+  expect([await add("main", "k"), await add("acme", "other")]).toEqual([1, 2]);
 });

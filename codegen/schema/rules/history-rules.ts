@@ -8,6 +8,7 @@ import { nullOf } from "../../plan/shapes.ts";
 import type { History, Lifetime } from "../document.ts";
 import { changesOf } from "../earlier-forms.ts";
 import { child } from "../schema-source.ts";
+import { usesIn } from "../short/uses.ts";
 import { fieldSequences, namesUsedBy, type SequenceEntry } from "./field-sequences.ts";
 import { outerFields } from "./outer-fields.ts";
 import type { Field, FieldGroup, RuleContext } from "./rule-context.ts";
@@ -62,7 +63,7 @@ function checkField(context: RuleContext, group: FieldGroup, field: Field): void
   }
   const others = group.fields.filter((other) => other !== field).flatMap(namesOf);
   for (const [changed, form] of Object.entries(definition.before ?? {})) {
-    if (form.name !== undefined && group.typeName !== undefined && group.typeName === context.document.caller) {
+    if (form.name !== undefined && isInClaims(context, group)) {
       const hint = "add a new claim with since, and write removed and ignorable on this one";
       context.reportValue(
         "V011",
@@ -76,6 +77,10 @@ function checkField(context: RuleContext, group: FieldGroup, field: Field): void
     const message = `"${form.name}" also names another field, so JSON could mean either`;
     context.reportValue("V011", `${pointer}/before/${changed}/name`, message, "give the other field a new name");
   }
+}
+
+function isInClaims({ document }: RuleContext, { typeName }: FieldGroup): boolean {
+  return document.caller !== undefined && typeName !== undefined && usesIn(document)(typeName).claims.size > 0;
 }
 
 function namesOf({ name, definition }: Field): readonly string[] {

@@ -14,6 +14,7 @@ import { withNames } from "../renames.ts";
 import type { Declarations, Declared, Field } from "./declarations.ts";
 import type { NextRelease } from "./next-release.ts";
 import { listText, own } from "./short-document.ts";
+import { usesIn } from "./uses.ts";
 
 /** The members of one owner, in the file and in the history. */
 interface Group {
@@ -24,6 +25,8 @@ interface Group {
   isAlike?(member: Declared, gone: string): boolean;
   /** The consequence if it is not a rename, for the hint. */
   readonly loss?: string;
+  /** The message and the hint, if these members must keep their names. */
+  readonly refusal?: (was: string, name: string) => readonly [string, string];
 }
 
 /** Returns the history with the current names. Owners are renamed first, so that the members of a renamed owner are found. */
@@ -52,7 +55,7 @@ function ownerGroups({ tables, timers, messages }: SchemaDocument, today: Declar
         owner: kind,
         today: today.calls.filter((call) => call.kind === kind),
         released: messages[kind],
-        ...(kind === "work" && { isAlike: never }),
+        ...(kind === "work" && { isAlike: never, refusal: renamedJob }),
       },
       {
         owner: answeringFamilies[kind],
@@ -82,13 +85,16 @@ function typeGroups({ types, tables, timers, caller }: SchemaDocument, today: De
   return [{ owner: "types", today: all, released: types, isAlike: () => false }];
 }
 
-function valueGroups({ types }: SchemaDocument, today: Declarations): readonly Group[] {
+function valueGroups(history: SchemaDocument, today: Declarations): readonly Group[] {
+  const [{ types }, useOf] = [history, usesIn(history)];
   return [...today.types.values()].flatMap((type): readonly Group[] => {
     const { name: owner } = type;
     const old = own(types, owner);
     if (type.kind === "union" && old && "union" in old)
       return [{ owner, today: type.cases, released: old.cases, isAlike: () => false }];
     if (type.kind !== "enum" || !old || !("enum" in old)) return [];
+    if (useOf(owner).claims.size > 0)
+      return [{ owner, today: type.values, released: old.values, isAlike: () => false, refusal: renamedClaimValue }];
     const replaced = type.values.flatMap(({ replaces = [] }) => replaces);
     return [{ owner, today: type.values, released: old.values, isAlike: (_, gone) => !replaced.includes(gone) }];
   });
@@ -133,7 +139,7 @@ function fieldGroups({ types, messages }: SchemaDocument, today: Declarations): 
  * release.
  */
 function renamesIn(group: Group, history: SchemaDocument, next: NextRelease): ReadonlyMap<string, string> {
-  const { owner, today, released = {}, isAlike = () => true, loss = "" } = group;
+  const { today, released = {}, isAlike = () => true, loss = "" } = group;
   const renames = new Map<string, string>();
   const gone = new Set(next.goneFrom(released, today));
   const added: Declared[] = [];
@@ -143,11 +149,8 @@ function renamesIn(group: Group, history: SchemaDocument, next: NextRelease): Re
     if (problem !== undefined) next.refuse(at, ...problem);
     else if (Object.hasOwn(released, name)) continue;
     else if (typeof was !== "string" || !gone.delete(was)) added.push(member);
-    else if (owner !== "work") renames.set(was, name);
-    else {
-      const hint = `add ${name} without was, and keep the handler of ${was} until its jobs have ended`;
-      next.refuse(at, "a job cannot be renamed, because workers and waiting jobs refer to it by name", hint);
-    }
+    else if (group.refusal === undefined) renames.set(was, name);
+    else next.refuse(at, ...group.refusal(was, name));
   }
   for (const member of added.filter(({ was }) => was !== null)) {
     const { name, at } = member;
@@ -193,4 +196,19 @@ function nameProblem(
     if (before !== undefined) return [`${name} was the name of ${other} before release ${before}`, free(before)];
   }
   return undefined;
+}
+
+function renamedJob(was: string, name: string): readonly [string, string] {
+  return [
+    "a job cannot be renamed, because workers and waiting jobs refer to it by name",
+    `add ${name} without was, and keep the handler of ${was} until its jobs have ended`,
+  ];
+}
+
+/** Names that the schema lacks are skipped in a token's list of roles, so a caller would silently lose a restriction. */
+function renamedClaimValue(was: string, name: string): readonly [string, string] {
+  return [
+    "the value of a claim cannot be renamed, because tokens contain its name",
+    `add ${name} without was, and keep ${was} until no token has it`,
+  ];
 }

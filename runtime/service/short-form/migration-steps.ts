@@ -31,6 +31,8 @@ export function migrationsOf(
   for (const [migration, { up, down }] of ownMigrations(shortForm, given)) {
     const { name, since } = migration;
     const [table, steps] = [tableNamed(migration.table), stepsOf(since)];
+    if (!existsIn(since - 1, table)) refuseIdle(up, `migrations.${name}`, `${table.name} is new`);
+    if (!existsIn(since, table)) refuseIdle(down, `migrations.${name}.down`, `${table.name} is removed`);
     if (up !== undefined && existsIn(since - 1, table))
       steps.up[table.name] = namedStep(`migrations.${name}`, rows.step(table, up, since));
     if (down === undefined) steps.down = undefined;
@@ -49,6 +51,14 @@ export function migrationsOf(
       stepsOf(table.removed).up[table.name] ??= (row, { tables }) => tables[table.name]?.delete(...keyOf(table, row));
   }
   return releases;
+}
+
+/** A step over a table without rows never runs. One that takes a row was written in the belief that it does. */
+function refuseIdle(step: Step | undefined, name: string, reason: string): void {
+  if (step === undefined || step.length === 0) return;
+  throw new InvalidArgumentError(
+    `${name} would never run, because the table ${reason} and has no rows: make it an empty function without parameters, and move its code to a migration of the table that has the rows`,
+  );
 }
 
 /** Throws `InvalidArgumentError` unless there is exactly one handler for each migration of the schema. */

@@ -2,7 +2,11 @@
  * A release that moves rows from a removed table into new ones has no handlers for the removed table. With
  * `upgrade: "manual"` it still runs the previous release for a while, during which its new tables are empty. Calls that use
  * them are refused, because they would answer as if the rows did not exist.
+ *
+ * The same holds for a table whose migration replaces a field: a row that this code writes before the upgrade would have
+ * neither the old field nor the new ones. Queries can still read such a table.
  */
+import { lacksFieldOf } from "../../protocol/shared/removed-fields.ts";
 import type { ServiceDefinition } from "../definition.ts";
 import type { Context } from "../service-code.ts";
 import type { ShortForm } from "./short-handlers.ts";
@@ -17,16 +21,21 @@ export function guardingMoves(sections: Sections, definition: ServiceDefinition,
   const release = definition.versions.at(-1) ?? 1;
   const isMigrated = (name: string) => migrations.some(({ table, since }) => table === name && since === release);
   const sources = definition.tables.filter(({ name, removed }) => removed === release && isMigrated(name));
-  const targets = definition.tables.filter(({ since }) => since === release);
-  if (sources.length === 0 || targets.length === 0) return sections;
+  const losesField = (message: string) => lacksFieldOf(release - 1, release, definition.removedFields?.row?.[message]);
+  const targets = definition.tables.filter(({ name, since, message }) =>
+    since === release ? sources.length > 0 : isMigrated(name) && losesField(message),
+  );
+  if (targets.length === 0) return sections;
 
   const guardedTables = ({ tables, version }: AnyContext) => {
     const guarded = { ...tables };
-    for (const { name } of targets) {
+    for (const { name, since } of targets) {
       const get = () => {
-        const hasRows = version === undefined && sources.some((source) => tables[source.name]?.size !== 0);
+        const hasRows =
+          version === undefined && since === release && sources.some((source) => tables[source.name]?.size !== 0);
         if (!hasRows && (version ?? release) >= release) return tables[name];
-        throw new Error(`the table ${name} gets its rows at the upgrade to release ${release}: run hawser upgrade`);
+        const what = since === release ? "rows" : "fields";
+        throw new Error(`the table ${name} gets its ${what} at the upgrade to release ${release}: run hawser upgrade`);
       };
       Object.defineProperty(guarded, name, { get });
     }
