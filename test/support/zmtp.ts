@@ -29,6 +29,8 @@ export async function connectAsClient(port: number): Promise<Socket> {
 /** A PING that asks the server to close the connection after 0.1 s of silence. */
 export const ping: Buffer = Buffer.from("\x04\x07\x04PING\x00\x01", "latin1");
 
+export const pingWithoutLifetime: Buffer = Buffer.from("\x04\x07\x04PING\0\0", "latin1");
+
 /** A frame of `length` zero bytes, below 256. */
 export function frame(length: number): Buffer {
   return Buffer.concat([Buffer.from([0, length]), Buffer.alloc(length)]);

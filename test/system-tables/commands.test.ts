@@ -283,6 +283,8 @@ describe("a service with failures", () => {
     expect((await hawser("work", url, "--split", "--failed")).printed).toBe("1 job split\n");
     expect(await listed("work", url)).toMatchObject([{ piece: mail("bob") }, { piece: mail("cleo") }]);
 
+    expect((await hawser("upgrade", url, "--log-format", "2")).stderr).toContain("may have used the partKeys");
+    await hawser("work", url, "--cancel", ...(await listed("work", url)).map(({ workId }) => String(workId)));
     expect((await hawser("upgrade", url, "--log-format", "2")).stderr).toContain("the log has format 2");
     expect(server.status().logFormat).toBe(2);
     expect((await hawser("upgrade", url)).stderr).toContain("Before a rollback to hawser 0.2.0, use --log-format 2");

@@ -8,7 +8,7 @@ import { loadZeromq, type ZeromqSocketOptions } from "../../runtime/transport/ze
 import { freePort } from "../support/child-server.ts";
 import { portIn, Stage } from "../support/interop.ts";
 import { until } from "../support/until.ts";
-import { connectAsClient, frame, greeting, ping } from "../support/zmtp.ts";
+import { connectAsClient, frame, greeting, ping, pingWithoutLifetime } from "../support/zmtp.ts";
 
 /** Tests that need real sockets: invalid input, and the cost of waiting. */
 const stage = new Stage();
@@ -118,7 +118,7 @@ describe("guests that are no peers", () => {
       for (let round = 0; round < 20; round++) {
         // The PONG shows that the server has received the frame. It handles the frame some turns later.
         const pong = new Promise((resolve) => guest.once("data", resolve));
-        guest.write(Buffer.concat([Buffer.from([1, 1, 0, 0, 1, 0]), ping]));
+        guest.write(Buffer.concat([Buffer.from([1, 1, 0, 0, 1, 0]), pingWithoutLifetime]));
         await pong;
         for (let turn = 0; turn < 5; turn++) await nextTurn();
       }

@@ -4,7 +4,7 @@ import { afterEach, expect, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
 import { zmtp } from "../../runtime/transport/zmtp/index.ts";
 import { Stage } from "../support/interop.ts";
-import { connectAsClient, frame, greeting } from "../support/zmtp.ts";
+import { connectAsClient, frame, greeting, pingWithoutLifetime } from "../support/zmtp.ts";
 import { attackedServer, flood } from "./attacked-server.ts";
 
 /** Measures how much memory an attacker can make a server use, in a process that does nothing else. */
@@ -12,8 +12,6 @@ const stage = new Stage();
 afterEach(() => stage.clear());
 
 const MiB = 1024 * 1024;
-/** A PING that lets the server choose how long the connection may be silent. */
-const pingWithoutLifetime = Buffer.from("\x04\x07\x04PING\0\0", "latin1");
 
 async function guestAt(port: number): Promise<Socket> {
   const guest = tcpConnect(port, "127.0.0.1");
