@@ -145,9 +145,8 @@ class Renaming {
   #fields(owner: string, fields: FieldDefinitions): FieldDefinitions {
     return this.#members(owner, fields, (field) => {
       if (typeof field === "string") return this.#typeText(field);
-      const { type } = parseFieldType(fieldDefinition(field).type);
       const values = (["example", "default"] as const).flatMap((key) =>
-        field[key] === undefined ? [] : [[key, this.#value(field[key], type)]],
+        field[key] === undefined ? [] : [[key, this.#fieldValue(field[key], field)]],
       );
       return { ...this.#withTypes(field), ...Object.fromEntries(values) };
     });
@@ -168,10 +167,32 @@ class Renaming {
     return text.replace(/"[^"]*"|\b[A-Z]\w*/g, (word) => this.#name("types", word));
   }
 
+  /** The example or default of a field with `cases` can have any of the field's types. */
+  #fieldValue(value: SchemaValue, field: FieldDefinitions[string]): SchemaValue {
+    const { type, cases = {} } = fieldDefinition(field);
+    const types = [type, ...Object.values(cases)].map((text) => parseFieldType(text).type);
+    const own = types.length === 1 ? types[0] : types.find((one) => this.#hasRecordsOf(value, one));
+    return own === undefined ? value : this.#value(value, own);
+  }
+
+  /** Whether a value consists of records of a type, also in lists and maps. The names of the fields decide. */
+  #hasRecordsOf(value: SchemaValue, type: TypeExpression): boolean {
+    if (typeof value !== "object" || value === null) return value === null;
+    if ("content" in type) return this.#hasRecordsOf(value, type.content);
+    const named = type.kind === "named" ? this.#old.types[type.name] : undefined;
+    if (named !== undefined && "type" in named) return this.#hasRecordsOf(value, parseFieldType(named.type).type);
+    if (Array.isArray(value) !== (type.kind === "list")) return false;
+    const inner = type.kind === "list" ? type.element : type.kind === "map" ? type.value : undefined;
+    if (inner !== undefined) return Object.values(value).every((item) => this.#hasRecordsOf(item, inner));
+    if (named === undefined || "enum" in named) return false;
+    if ("union" in named) return Object.hasOwn(named.cases, String(Reflect.get(value, "type")));
+    return Object.keys(value).every((name) => Object.hasOwn(named.struct, name));
+  }
+
   #value(value: SchemaValue, type: TypeExpression): SchemaValue {
     if (value === null) return value;
     if ("content" in type) return this.#value(value, type.content);
-    if (type.kind === "list") return (value as SchemaValue[]).map((item) => this.#value(item, type.element));
+    if (Array.isArray(value) && type.kind === "list") return value.map((item) => this.#value(item, type.element));
     const record = value as Mapping<SchemaValue>;
     if (type.kind === "map") return this.#members("", record, (item) => this.#value(item, type.value));
     if (type.kind !== "named") return value;
@@ -187,7 +208,7 @@ class Renaming {
   #values(record: Mapping<SchemaValue>, owner: string, fields: FieldDefinitions = {}): Mapping<SchemaValue> {
     return this.#members(owner, record, (value, name) => {
       const field = Object.hasOwn(fields, name) ? fields[name] : undefined;
-      return field === undefined ? value : this.#value(value, parseFieldType(fieldDefinition(field).type).type);
+      return field === undefined ? value : this.#fieldValue(value, field);
     });
   }
 }
