@@ -111,10 +111,11 @@ export async function checkLoaded(
   const further = [...schemaWarnings(loaded), ...(loaded.short ? [] : rowWarnings(loaded)), ...(await prove(loaded))];
   const exitCode = await printFindings(settled, loaded, output, further);
   if (exitCode !== 0) return exitCode;
-  const report = task.isBrief ? undefined : await draftReport(loaded);
+  const report = task.isBrief ? undefined : await unreleasedReport(loaded);
   // The report goes to standard error, because scripts run `check` before programs whose output is piped.
   if (report) output.printError(report);
-  if (task.mustBeReleased && Object.values(loaded.document.versions).some(({ status }) => status === "draft")) {
+  const hasDraft = Object.values(loaded.document.versions).some(({ status }) => status === "draft");
+  if (task.mustBeReleased && (hasDraft || report !== undefined)) {
     output.printError(`${schema} has unreleased changes: run hawser ${loaded.short ? "release" : "freeze"}`);
     return 1;
   }
@@ -137,14 +138,16 @@ export async function checkLoaded(
   return 0;
 }
 
-/** What the newest version does to old clients, if it is a draft. */
-async function draftReport({ document, short }: LoadedSchema): Promise<string | undefined> {
+/** What the unreleased changes do to old clients. Some changes of a short file need no draft, such as a higher `oldest`. */
+async function unreleasedReport({ document, short }: LoadedSchema): Promise<string | undefined> {
   const [newest, { status } = { status: "" }] = Object.entries(document.versions).at(-1) ?? [];
-  if (status !== "draft") return undefined;
   const { releaseReport } = await import("../../codegen/evolution/release-report.ts");
-  if (short === undefined) return releaseReport(document, Number(newest));
+  if (short === undefined) return status === "draft" ? releaseReport(document, Number(newest)) : undefined;
+  const { asReleased, historyText } = await import("../../codegen/schema/short/history.ts");
+  if (short.history === undefined || historyText(short.history) === historyText(asReleased(document))) return undefined;
   const { notesText, releaseNotes } = await import("../../codegen/evolution/release-notes.ts");
-  return short.history && `Not released yet:\n${notesText(releaseNotes(short.history, document))}`;
+  const notes = releaseNotes(short.history, document);
+  return status === "draft" || notes.length > 0 ? `Not released yet:\n${notesText(notes)}` : undefined;
 }
 
 /** The problems that appear when the codec of a schema is generated and run. */

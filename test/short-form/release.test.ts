@@ -60,6 +60,16 @@ test("says what changes, and releases a loss only when it is accepted", async ()
   expect(await project.release("--bump")).toContain("Release 3 of tracker");
 });
 
+test("a higher oldest is an unreleased change, although it needs no new number", async () => {
+  const project = await Project.released(tracker);
+  await project.release("--bump");
+  project.edit("release: 2", "release: 2\noldest: 2");
+  const printed = expect.stringContaining("- the releases before 2");
+  expect(await project.run("check", "--released")).toMatchObject({ exitCode: 1, printed });
+  await project.release();
+  expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0, printed: "" });
+});
+
 test("says that a new role yields to the older roles of a token, wherever it stands", async () => {
   const project = await Project.released(
     tracker.replace("\ntypes:", "caller: { role: Role }\ntypes:\n  Role: { enum: [Admin] }"),
