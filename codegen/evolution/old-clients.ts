@@ -169,12 +169,17 @@ export class OldClient {
  * The condition under which a change keeps the client's version from representing an answer; `undefined` if it never
  * does.
  */
-export function whenTooNew({ kind, owner, member, isIgnorable, shownAs }: Change): string | undefined {
-  const subject = member === undefined ? owner : `${owner}.${member}`;
+export function whenTooNew(change: Change): string | undefined {
+  const { kind, owner, member, isIgnorable, shownAs } = change;
+  const subject = subjectOf(change);
   if (kind === "added") return isIgnorable ? undefined : `${subject} has a value other than its default`;
   if (kind === "value") return shownAs === undefined ? `${owner} is ${member}` : undefined;
   if (kind === "grown") return `${subject} is beyond its old limit`;
   return kind === "optional" ? `${subject} is absent` : undefined;
+}
+
+export function subjectOf({ owner, member }: Change): string {
+  return member === undefined ? owner : `${owner}.${member}`;
 }
 
 function typesIn(fields: FieldDefinitions, isFollowed: (member: Lifetime) => boolean): readonly string[] {

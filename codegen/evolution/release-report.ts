@@ -3,7 +3,7 @@ import { describesService } from "../model/service-model.ts";
 import { type Diagnostic, DiagnosticSink } from "../schema/diagnostics.ts";
 import type { SchemaDocument } from "../schema/document.ts";
 import type { SchemaSource } from "../schema/schema-source.ts";
-import { type Change, type OldCall, OldClient, whenTooNew } from "./old-clients.ts";
+import { type Change, type OldCall, OldClient, subjectOf, whenTooNew } from "./old-clients.ts";
 
 /** What a version does to the clients of the frozen one before it, call by call. `undefined` if it changes nothing for any. */
 export function releaseReport(document: SchemaDocument, release: number): string | undefined {
@@ -78,10 +78,6 @@ function jobText(change: Change): string | readonly [] {
 
 function renamedText(change: Change): string {
   return `has the old name for ${subjectOf(change)}; in JSON that needs a version in the path, or the option jsonVersion`;
-}
-
-function subjectOf({ owner, member }: Change): string {
-  return member === undefined ? owner : `${owner}.${member}`;
 }
 
 /** D012: the places at which a stored row can lead to an answer that a frozen version cannot represent. */
