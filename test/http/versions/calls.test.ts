@@ -3,7 +3,7 @@ import type { HttpApiOptions } from "hawser/http";
 import { limits } from "hawser/server";
 import { type Handlers, service, type WithCallVersion } from "hawser/service";
 import { testService } from "hawser/testing";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { type Migrator, migratorOf } from "../../../runtime/protocol/replicated/migrator.ts";
 import { type AnyTypes, type BuiltService, buildService } from "../../support/build-service.ts";
 import { Deployment } from "../../support/deployment.ts";
@@ -78,12 +78,11 @@ async function start(
   { api, definition }: BuiltService<Types> = fresh,
   options: Pick<HttpApiOptions, "jsonVersion"> = { jsonVersion: "guess" },
 ) {
-  const warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-  onTestFinished(() => warnings.mockRestore());
   const deployment = new Deployment();
   await deployment.deploy(service(definition, handlers), { api, ...options });
   const call = (path: string, body?: unknown) => post(`${deployment.url}/${path}`, body);
-  return { deployment, url: deployment.url, call, warnings: warnings.mock.calls.map(([text]) => text) };
+  const warnings = deployment.reports.flatMap((report) => (report.type === "jsonVersionGuessed" ? report.problem : []));
+  return { deployment, url: deployment.url, call, warnings };
 }
 
 const held = { id: "x", name: "12", state: "Held", note: "fragile" };
@@ -123,7 +122,6 @@ test("a worker gets only the jobs that its version holds, and never a substitute
 
 test("the option jsonVersion serves paths without a version, and the start asks for it", async () => {
   expect((await start()).warnings).toEqual([expect.stringMatching(/Item\.label has another name.*option jsonVersion/)]);
-  vi.restoreAllMocks();
   const { url, call, warnings } = await start(fresh, { jsonVersion: 1 });
   expect(warnings).toEqual([]);
   await call("commands/v2/Put", { item: held });
@@ -206,7 +204,13 @@ test("before the upgrade a newer worker gets jobs, and the old code starts again
 
 test("a command does not fall back if it would then be too long", async () => {
   const built = await buildService<Types>(
-    schema(2).replace("string<u8>", "string<u32>").replace("tag: u8 }", "tag: u8, maxSize: 4MiB }"),
+    schema(2)
+      .replace("string<u8>", "string<u32>")
+      .replace(
+        "Text, removed: 2, default: none, ignorable: true",
+        "v32, before: { 2: { type: u32 } }, example: 1, doc: Shorter.",
+      )
+      .replace("tag: u8 }", "tag: u8, maxSize: 4MiB }"),
   );
   const deployment = new Deployment();
   const Put = () => ({ type: "Done" });
@@ -217,7 +221,7 @@ test("a command does not fall back if it would then be too long", async () => {
   await using client = await connect({ members: deployment.members, codec });
   const put = (length: number) => ({
     type: "Put",
-    item: { id: "x".repeat(length), name: "", shelf: "none", state: "Open" },
+    item: { id: "x".repeat(length), name: "", shelf: 1, state: "Open" },
   });
   const longest = limits.payloadBytesMax - codec.command.encode(put(0)).length;
   await expect(client.submit(put(longest))).rejects.toMatchObject({
@@ -266,4 +270,10 @@ test("in development a call fails if its layout has changed under its version, a
   await expect(client.query({ type: "Find", name: "a" })).rejects.toMatchObject(failure);
   await client.submit({ type: "Put", item: { ...held, shelf: "none" } });
   expect(await older.query({ type: "Find", label: "12" })).toEqual({ type: "Found", items: [asOld] });
+});
+
+test("a service may have an example that only a bigint holds", async () => {
+  const stock = "stock: { type: u64, example: 18446744073709551615, doc: How many. }";
+  const { definition } = await buildService<Types>(schema(1).replace("id: Text,", `id: Text, ${stock},`));
+  expect(definition.catalog?.schema).toContain("18446744073709551615");
 });

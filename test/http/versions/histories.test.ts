@@ -123,11 +123,11 @@ class World {
     const known = fields.filter((field) => has(field, version));
     const served = Math.min(version, kind === "Get" && way === "frames" ? this.#release : this.#active);
     const fits = kind === "Get" || known.every((field) => holds(field, item[field.name], served));
-    const lacksField = kind !== "Get" && fields.some((field) => has(field, this.#release) && !has(field, version));
+    const lacksField = kind === "Put" && fields.some((field) => has(field, served) && !has(field, version));
     const last = this.#last;
     if (way === "JSON without a version") {
       if (version <= this.#active) expect(last, `an old caller is served: ${label}`).toBeDefined();
-    } else if (!fits || (version > this.#release && (way === "JSON" || lacksField))) {
+    } else if (!fits || lacksField || (version > this.#release && way === "JSON")) {
       expect([outcome, last], label).toEqual(["Ahead", undefined]);
     } else expect(last?.callVersion, label).toBe(served);
     if (last === undefined) {
