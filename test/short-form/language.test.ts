@@ -191,6 +191,13 @@ describe("imports", () => {
     });
   });
 
+  test("an imported alias may replace a plain type with the same bytes", async () => {
+    const project = await Project.released("service: s\ncommands: { Put: { args: { to: u16 } } }\n");
+    project.write("doc: Ports.\ntypes: { Port: { type: u16, example: 1, doc: A port. } }\n", "shared.yaml");
+    project.edit("to: u16", "to: Port", "commands:", "imports: { ./shared.yaml: [Port] }\ncommands:");
+    expect(await project.run("check")).toMatchObject({ exitCode: 0 });
+  });
+
   test("a long file imports the types of a short one", async () => {
     const project = new Project(
       "protocol: p\ndoc: P.\nframe: { tag: u8 }\nimports: { ./shared.yaml: [Address] }\nmessages: { m: { Go: { tag: 1, doc: Go., fields: { to: Address } } } }\n",

@@ -211,6 +211,7 @@ test("a release that was never deployed can be taken back", async () => {
   const deployed = `${await project.generate()}/catalog.ts`;
   await project.edit("\ntypes:", "oldest: 2\ntypes:", "points: int", "points: int\n      a: int?").release();
   expect((await project.edit("oldest: 2\n", "oldest: 1\n").run("check")).stderr).toContain("--discard-later");
+  project.edit("release: 3", '"release" : 3', "service:", "'service':");
   expect((await project.run("recover", deployed)).stderr).toContain("add --discard-later");
   expect(await project.run("recover", deployed, "--discard-later")).toMatchObject({ exitCode: 0 });
   expect(await project.release()).toContain("Release 3 of tracker\n  + Issue.a");

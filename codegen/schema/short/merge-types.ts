@@ -170,7 +170,10 @@ export class TypeMerger {
   #releasedForm(label: string, now: Field, old: Form & History, formerName?: string): Form & History & { doc: string } {
     const { example = old.example, ...form } = now.form;
     const was = resolved(old, (name) => own(this.#history.types, name));
-    const is = resolved(form, (name) => Reflect.get(this.#today.types.get(name) ?? this.#next.file.imported, "form"));
+    const is = resolved(
+      form,
+      (name) => Reflect.get(this.#today.types.get(name) ?? {}, "form") ?? own(this.#next.file.imported, name),
+    );
     const isSameName = bare(old.type) === bare(form.type);
     // An alias may replace a plain type with the same bytes and limits, and the other way round.
     const [from, to] = isSameName ? [old, form] : [was, is];
