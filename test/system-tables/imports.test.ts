@@ -314,3 +314,18 @@ describe("the version of rows", () => {
     await expect.poll(() => rowsOf(club).map(({ paid }) => paid)).toEqual([500, 1400, 600]);
   });
 });
+
+test("an import that is repeated after a restore gives none of the lost ids again", async () => {
+  const idAfterImport = async (club: ServedClub) => {
+    await put(club, [count(900_000_000)]);
+    let last = 0;
+    await club.run(({ id }) => {
+      last = id;
+    });
+    return last;
+  };
+  const [old, directory] = [await serve(first), newDirectory()];
+  await runHawser(["restore", await backupOf(old), "--data", directory]);
+  const lost = await idAfterImport(old);
+  expect(await idAfterImport(await serve(first, {}, {}, directory))).toBeGreaterThan(lost + 99_000_000);
+});
