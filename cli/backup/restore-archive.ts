@@ -7,7 +7,7 @@ import type { Wanted } from "../../runtime/server/archive/restore-plan.ts";
 import { restoreState } from "../../runtime/server/archive/restore-run.ts";
 import type { RestoreTarget } from "../../runtime/server/backup/fill-store.ts";
 import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
-import { sizeOf, timeOf } from "../describe.ts";
+import { PART_KEYS_WARNING, sizeOf, timeOf } from "../describe.ts";
 import { withProgress } from "../progress.ts";
 import { secretOfServer } from "../store/store-options.ts";
 import { verifyArchive } from "./verify-archive.ts";
@@ -44,6 +44,8 @@ export async function restoreArchive(
       output.print(`${problem}, so nothing is restored.`);
       return 0;
     }
+    if (target !== undefined && (choices.at ?? choices.chain) !== undefined && !reached.hasFormat3)
+      output.printError(PART_KEYS_WARNING);
     const state = `the state after entry ${reached.index} of ${timeOf(reached.atUnixMs)}`;
     if (target === undefined && reached.damagedCount > 0) {
       output.print(`The archive has damaged files, but others lead to ${state}.`);

@@ -6,7 +6,7 @@ import { roughDuration } from "../../runtime/protocol/shared/rough-duration.ts";
 import { cleaned } from "../../runtime/run/variables.ts";
 import type { BackupInfo } from "../../runtime/server/backup/backup-file.ts";
 import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions, usageError } from "../command.ts";
-import { asCommandError, describeBackup, sizeOf } from "../describe.ts";
+import { asCommandError, describeBackup, PART_KEYS_WARNING, sizeOf } from "../describe.ts";
 import { withByteProgress } from "../progress.ts";
 import { fileOf, type SelectedStore, selectedStore, storeOptions, storeUsage } from "../store/store-options.ts";
 
@@ -153,7 +153,10 @@ async function restoreFile(
     if (engine !== undefined) checkSize(info, engine);
   }
   if (engine === undefined) return 0;
-  const { timeRepair } = await read("restoring", (bytes) => restoreBackup(engine, bytes, { keepSessions: move }));
+  const { timeRepair, lacksPartKeys } = await read("restoring", (bytes) =>
+    restoreBackup(engine, bytes, { keepSessions: move }),
+  );
+  if (lacksPartKeys && !move) output.printError(PART_KEYS_WARNING);
   if (timeRepair !== undefined) {
     const kept = timeRepair.movesDeadlines ? "their remaining time" : "their dates";
     output.print(

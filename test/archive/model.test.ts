@@ -52,6 +52,8 @@ class World implements Listing {
     return fate === "stored";
   }
 
+  readonly isRestore = async (): Promise<boolean> => false;
+
   async chains(): Promise<readonly Chain[]> {
     return this.chainsNow();
   }

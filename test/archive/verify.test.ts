@@ -11,6 +11,7 @@ import type { Chain } from "../../runtime/server/archive/names.ts";
 import { checkContinuousBackup } from "../../runtime/server/archive/options.ts";
 import { Shipper } from "../../runtime/server/archive/shipper.ts";
 import { cleanup } from "../support/admin-stage.ts";
+import { order } from "../support/operator-stage.ts";
 import { until } from "../support/until.ts";
 import { at, files, freshStage, KEY, type Running, restore, restored, saying, start } from "./stage.ts";
 
@@ -260,4 +261,71 @@ test("the last intact snapshot outlives its retention while the later ones are d
   const [chains, before] = [await checked.archive.chains(), files()];
   await keeper.check({ ...(chains[0] as Chain), number: 4 }, chains);
   expect(files()).toEqual(before);
+});
+
+test.each([
+  ["its newest state", () => []],
+  ["an earlier entry", (index: number) => ["--at", String(index)]],
+])("a time that the archive has missed stays refused after a restore of %s", async (_, argsFor) => {
+  const [first = 0] = await threeChains();
+  const unseen = await start("data", { continuousBackup: undefined });
+  await order(unseen.client, "lost");
+  const time = new Date();
+  await unseen.stop();
+  await until(() => Date.now() > time.getTime());
+  await restore(at("archive"), "--data", at("new"), ...argsFor(first));
+  const renewed = await start("new");
+  await renewed.ship("later");
+  await renewed.stop();
+  const refused = await restore(at("archive"), "--check", "--at", time.toJSON());
+  expect(refused).toEqual(saying(2, "the history before a restore ends with entry"));
+  expect(await restored(...(/--at \d+ --chain \S+/.exec(refused.printed)?.[0].split(" ") ?? []))).toBe(
+    "a,b,c,d,e,f,g,h,i",
+  );
+  const { printed } = await verify();
+  expect(await expectTrue(printed)).toEqual([true, true]);
+  expect(spansIn(printed).filter(({ from, to }) => from <= time.toJSON() && time.toJSON() <= to)).toEqual([]);
+});
+
+test("the old key restores a time whose entries a chain with a new key repeats", async () => {
+  const old = await start("data", { snapshotAtStop: false, continuousBackup: { to: at("archive"), key: KEY } });
+  await old.ship("a");
+  const time = new Date();
+  await until(() => Date.now() > time.getTime() + 2);
+  await old.ship("b");
+  await old.stop();
+  const next = await start("data", { continuousBackup: { to: at("archive"), key: KEY.replace("0", "f") } });
+  await next.ship("c");
+  await next.stop();
+  vi.stubEnv("HAWSER_BACKUP_KEY", KEY);
+  expect(await restored("--at", time.toJSON())).toBe("a");
+  expect(await restore(at("archive"), "--check")).toEqual(saying(2, "another key"));
+});
+
+test("a restore to an entry before the change to format 3 warns of the keys of parts", async () => {
+  const old = await start("data", { logFormatMax: 2 });
+  const before = await old.ship("a");
+  await old.stop();
+  const next = await start("data");
+  await next.server.upgrade();
+  const after = await next.ship("b");
+  await next.stop();
+  const to = ({ index }: { index: number }) => restore(at("archive"), "--data", at(`${index}`), "--at", `${index}`);
+  expect(await to(before)).toEqual(saying(0, "--log-format 3"));
+  expect((await to(after)).printed).not.toContain("--log-format 3");
+});
+
+test("a restore stops at its time if several files replace a damaged one", async () => {
+  const old = await start("data", { snapshotAtStop: false });
+  await old.ship("a");
+  const time = new Date();
+  await until(() => Date.now() > time.getTime() + 2);
+  const { index } = await old.ship("b");
+  await old.stop();
+  const next = await start("data");
+  await next.ship("c");
+  await next.stop();
+  expect(logsWith(index)).toHaveLength(2);
+  writeFileSync(logsWith(index)[1] ?? "", "damaged");
+  expect(await restored("--at", time.toJSON())).toBe("a");
 });

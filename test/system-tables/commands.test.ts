@@ -291,6 +291,36 @@ describe("a service with failures", () => {
     expect(await hawser("upgrade", url, "--log-format", "1")).toMatchObject({ exitCode: 2 });
   });
 
+  test("a restore warns of queued jobs in format 2, and its advice gives their parts the same keys", async () => {
+    const own = { work: { Mail: { combine: () => mail("both") } } };
+    const keysAfterUpgrade = async ({ url, server }: ServedClub) => {
+      await hawser("upgrade", url, "--log-format", "3");
+      const keys: unknown[] = [];
+      const Mail = (
+        _: unknown,
+        { workKey, partKeys }: { workKey?: unknown; partKeys?: readonly string[] | undefined },
+      ) => {
+        keys.push(...(partKeys ?? [workKey]));
+        return { type: "Sent" };
+      };
+      await using _worker = await connect({
+        members: { a: server.address },
+        codec: built.clientCodec(1),
+        work: { Mail },
+      });
+      await expect.poll(() => listed("work", url), patiently).toEqual([]);
+      return keys;
+    };
+    const [club, directory] = [await serve(built, own), newDirectory()];
+    await club.run(({ work }) => ["ann", "bob", "cleo"].map((to) => work.inOrder("x", mail(to))));
+    expect((await hawser("restore", await backupOf(club), "--data", newDirectory())).stderr).not.toContain("partKeys");
+    await hawser("upgrade", club.url, "--log-format", "2");
+    expect((await hawser("restore", await backupOf(club), "--data", directory)).stderr).toContain("--log-format 3");
+    const used = await keysAfterUpgrade(club);
+    expect(used).toHaveLength(3);
+    expect(await keysAfterUpgrade(await serve(built, own, {}, directory))).toEqual(used);
+  });
+
   test("hawser jobs lists, retries, cancels and drops", async () => {
     const club = await failing();
     const { url } = club;

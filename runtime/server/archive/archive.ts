@@ -1,5 +1,6 @@
 import type { ContentMessage } from "../../../generated/archive/messages.ts";
 import { EngineError } from "../../engine/consensus.ts";
+import { readLogEntry } from "../../engine/log-reading.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { directoryPlace } from "./directory-place.ts";
@@ -8,6 +9,8 @@ import {
   type ChainFiles,
   chainsIn,
   filesIn,
+  type LogFile,
+  logPath,
   PART_PREFIX,
   SNAPSHOT_PREFIX,
   type SnapshotFile,
@@ -64,6 +67,19 @@ export class Archive {
     const names = await this.#place.files(chain.name).catch(this.#unavailable);
     return new Set(names.map((name) => `${chain.name}/${name}`));
   }
+
+  /** The entry of a restore has an epoch of its own, so it is alone in its file. */
+  readonly isRestore = async (log: LogFile): Promise<boolean> => {
+    if (log.firstIndex !== log.index) return false;
+    try {
+      const [payload = new Uint8Array()] = (await this.read(logPath(log), "Entries")).payloads;
+      const { service = [] } = readLogEntry({ index: log.index, term: 0, payload });
+      return service.some(({ type }) => type === "EndSessions");
+    } catch (error) {
+      if (error instanceof DamagedFileError || isForeign(error)) return false;
+      throw error;
+    }
+  };
 
   async snapshotOf(chain: Chain): Promise<SnapshotFile | undefined> {
     return filesIn(chain, await this.#place.files(chain.name, SNAPSHOT_PREFIX).catch(this.#unavailable)).snapshot;

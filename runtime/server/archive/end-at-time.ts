@@ -9,6 +9,9 @@ import type { Chain, ChainFiles, LogFile } from "./names.ts";
 import { damagedArchive } from "./sealing.ts";
 import { continues, type End, type FilesOf } from "./trail.ts";
 
+/** Whether a file holds the entry that a restore has added. */
+export type IsRestore = (log: LogFile) => Promise<boolean>;
+
 /**
  * Returns the end of the file that holds the last change up to the time, even if a restore has since abandoned that history.
  * Rejects if the archive cannot show that no other change came before the time.
@@ -17,6 +20,7 @@ export async function endAtTime(
   chains: readonly Chain[],
   filesOf: FilesOf,
   atUnixMs: number,
+  isRestore: IsRestore,
 ): Promise<End | undefined> {
   const all: ChainFiles[] = [];
   for await (const files of ahead(chains, LISTINGS_AHEAD, filesOf)) all.push(files);
@@ -28,7 +32,7 @@ export async function endAtTime(
   // chain.
   for (const [at, other] of ends.entries())
     if (other !== undefined && (await continues(other, end, chains.slice(at), filesOf))) end = other;
-  if (end.atUnixMs <= atUnixMs) assertNothingBetween(end, all.slice(0, position + 1), atUnixMs);
+  if (end.atUnixMs <= atUnixMs) await assertNothingBetween(end, all.slice(0, position + 1), atUnixMs, isRestore);
   return end;
 }
 
@@ -50,7 +54,12 @@ function hadBegun({ chain, snapshot }: ChainFiles, end: End | undefined, atUnixM
 }
 
 /** `files`: the files of the later chains and, last, those of the chain that was being written at the time. */
-function assertNothingBetween(end: End, files: readonly ChainFiles[], atUnixMs: number): void {
+async function assertNothingBetween(
+  end: End,
+  files: readonly ChainFiles[],
+  atUnixMs: number,
+  isRestore: IsRestore,
+): Promise<void> {
   const { index } = end;
   const logs = files.flatMap((one) => one.logs).filter((log) => log.index > index);
   const snapshots = files.slice(0, -1).flatMap(({ snapshot }) => snapshot ?? []);
@@ -63,12 +72,19 @@ function assertNothingBetween(end: End, files: readonly ChainFiles[], atUnixMs: 
     ...snapshots.map((snapshot) => ({ atUnixMs: snapshot.atUnixMs, after: snapshot.index })),
   ].filter((point) => point.atUnixMs > atUnixMs);
   const [next] = later.sort((a, b) => a.atUnixMs - b.atUnixMs || a.after - b.after);
-  if (next === undefined) {
+  if (next === undefined || (next.after <= index && !(await hasSuccessor(end, logs, isRestore)))) {
     // An idle service writes no entries, but it begins chains.
-    const wasIdle = files.some(({ chain, snapshot }) => snapshot?.index === index && chain.beganAtUnixMs >= atUnixMs);
+    const wasIdle = files.some(
+      ({ chain, snapshot }) =>
+        snapshot?.index === index &&
+        snapshot.epoch === end.epoch &&
+        Math.max(chain.beganAtUnixMs, snapshot.atUnixMs) >= atUnixMs,
+    );
     if (wasIdle || end.atUnixMs === atUnixMs) return;
+    const [what, chain] =
+      next === undefined ? ["the archive", ""] : ["the history before a restore", ` --chain ${end.chain.name}`];
     throw new ArchiveEndsError(
-      `the archive ends with entry ${index} of ${new Date(end.atUnixMs).toJSON()}, so it may lack changes before that time. --at ${index} gives its last state`,
+      `${what} ends with entry ${index} of ${new Date(end.atUnixMs).toJSON()}, so it may lack changes before that time. --at ${index}${chain} gives its last state`,
     );
   }
   if (next.after <= index) return;
@@ -79,14 +95,23 @@ function assertNothingBetween(end: End, files: readonly ChainFiles[], atUnixMs: 
   throw new InvalidArgumentError(`${among}, whose clock was ahead. ${advice}, and --at ${next.after} that after them`);
 }
 
-/** The time that was asked for lies after everything in the archive. */
+/** Whether the same store has written the next entry. A restored store knows nothing of changes that never reached the archive. */
+async function hasSuccessor({ index, epoch }: End, logs: readonly LogFile[], isRestore: IsRestore): Promise<boolean> {
+  for (const log of logs) {
+    if (log.epoch === epoch && log.firstIndex <= index + 1) return true;
+    if (log.epochBefore === epoch && log.firstIndex === index + 1 && !(await isRestore(log))) return true;
+  }
+  return false;
+}
+
+/** The time that was asked for lies after all that the archive has of its history. */
 export class ArchiveEndsError extends InvalidArgumentError {}
 
 /**
  * The earlier of the times of a file's first and last entry. The last entry is earlier if the time was set back within the
  * file.
  */
-function earliestOf({ firstAtUnixMs, atUnixMs }: LogFile): number {
+export function earliestOf({ firstAtUnixMs, atUnixMs }: LogFile): number {
   return Math.min(firstAtUnixMs, atUnixMs);
 }
 

@@ -1,4 +1,4 @@
-import { ArchiveEndsError } from "./end-at-time.ts";
+import { ArchiveEndsError, type IsRestore } from "./end-at-time.ts";
 import { type ChainFiles, type LogFile, logPath } from "./names.ts";
 import { type Listing, planRestore } from "./restore-plan.ts";
 
@@ -14,9 +14,13 @@ export interface Span {
  * The times that can be restored, and the gaps between them. `all` is newest first. It asks the planner of restores at each time where
  * the answer can change, so that both always agree.
  */
-export async function restorableSpans(all: readonly ChainFiles[], damaged: ReadonlySet<string>): Promise<Span[]> {
+export async function restorableSpans(
+  all: readonly ChainFiles[],
+  damaged: ReadonlySet<string>,
+  isRestore: IsRestore,
+): Promise<Span[]> {
   const merged = all.map((files) => ({ ...files, logs: runsOf(files.logs, damaged) }));
-  const listing = listingOf(merged);
+  const listing = listingOf(merged, isRestore);
   const edges = merged.flatMap(({ chain, snapshot, logs }) => [
     chain.beganAtUnixMs,
     ...(snapshot === undefined ? [] : [snapshot.atUnixMs]),
@@ -40,9 +44,13 @@ export async function restorableSpans(all: readonly ChainFiles[], damaged: Reado
 }
 
 /** A listing of files that are known already. */
-export function listingOf(all: readonly ChainFiles[]): Listing {
+export function listingOf(all: readonly ChainFiles[], isRestore: IsRestore): Listing {
   const byChain = new Map(all.map((files) => [files.chain, files]));
-  return { chains: async () => [...byChain.keys()], filesOf: async (chain) => byChain.get(chain) as ChainFiles };
+  return {
+    chains: async () => [...byChain.keys()],
+    filesOf: async (chain) => byChain.get(chain) as ChainFiles,
+    isRestore,
+  };
 }
 
 /** Joins intact files that continue each other, because a week can have 600,000. */

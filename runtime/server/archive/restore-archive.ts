@@ -18,7 +18,9 @@ import type { RestorePlan } from "./restore-plan.ts";
 import { DamagedFileError } from "./sealing.ts";
 
 /** The last entry that a plan has given. */
-export type Reached = Pick<Point, "index" | "atUnixMs">;
+export type Reached = Moment & { readonly hasFormat3: boolean };
+
+type Moment = Pick<Point, "index" | "atUnixMs">;
 
 type Print = (line: string) => void;
 
@@ -83,15 +85,16 @@ class Course {
   #limits: Readonly<Record<string, number>> | undefined;
 
   constructor({ snapshot }: RestorePlan, service: Chunk["service"], oldestVersion: number | undefined, say: Print) {
-    this.reached = snapshot;
+    this.reached = { ...snapshot, hasFormat3: service?.format === 3 };
     this.#version = service?.version ?? 1;
     this.#limits = service?.limits;
     this.#oldestVersion = oldestVersion;
     this.#print = say;
   }
 
-  add({ index, atUnixMs, service = [] }: Reached & Pick<LogEntry, "service">): void {
-    this.reached = { index, atUnixMs };
+  add({ index, atUnixMs, service = [] }: Moment & Pick<LogEntry, "service">): void {
+    const change = service.findLast((record) => record.type === "Format");
+    this.reached = { index, atUnixMs, hasFormat3: change ? change.format === 3 : this.reached.hasFormat3 };
     for (const record of service) {
       if (record.type === "Limits") this.#limits = record.values;
       if (record.type !== "Version" || record.version === this.#version) continue;
@@ -134,7 +137,7 @@ async function* chunksOf(archive: Archive, { snapshot }: RestorePlan): AsyncGene
 async function* entriesOf(
   archive: Archive,
   plan: RestorePlan,
-): AsyncGenerator<Reached & Pick<LogEntry, "service"> & { readonly payload: Uint8Array }> {
+): AsyncGenerator<Moment & Pick<LogEntry, "service"> & { readonly payload: Uint8Array }> {
   const files = ahead(plan.logs, LOGS_AHEAD, async (log) => ({
     ...log,
     ...(await archive.read(logPath(log.file), "Entries")),

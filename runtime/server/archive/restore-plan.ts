@@ -1,6 +1,6 @@
-/** Chooses the files of a restore, by their names alone. */
+/** Chooses the files of a restore, by their names. */
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
-import { endAtTime } from "./end-at-time.ts";
+import { earliestOf, endAtTime, type IsRestore } from "./end-at-time.ts";
 import {
   type Chain,
   type ChainFiles,
@@ -17,6 +17,7 @@ import { continues, type End, type FilesOf, type LogPart, Trail } from "./trail.
 export interface Listing {
   chains(): Promise<readonly Chain[]>;
   filesOf(chain: Chain): Promise<ChainFiles>;
+  readonly isRestore: IsRestore;
 }
 
 /** The state to restore. Without `index` and `atUnixMs` it is the newest. */
@@ -54,7 +55,9 @@ export async function planRestore(
     if (!listed.has(chain)) listed.set(chain, listing.filesOf(chain));
     return listed.get(chain) as Promise<ChainFiles>;
   };
-  const end = await endOf(chains, filesOf, wanted);
+  const end = await (wanted.atUnixMs === undefined
+    ? endOf(chains, filesOf, wanted.index)
+    : endAtTime(chains, filesOf, wanted.atUnixMs, listing.isRestore));
   if (end === undefined) {
     if (wanted.index === undefined && wanted.atUnixMs === undefined) return undefined;
     throw new InvalidArgumentError("the archive has no state for that entry or time; --list shows what it has");
@@ -92,12 +95,7 @@ function upTo(chains: readonly Chain[], name: string): readonly Chain[] {
   return [chosen, ...chains.filter(({ number, storeId }) => number < chosen.number && storeId === chosen.storeId)];
 }
 
-async function endOf(
-  chains: readonly Chain[],
-  filesOf: FilesOf,
-  { index, atUnixMs }: Wanted,
-): Promise<End | undefined> {
-  if (atUnixMs !== undefined) return endAtTime(chains, filesOf, atUnixMs);
+async function endOf(chains: readonly Chain[], filesOf: FilesOf, index?: number): Promise<End | undefined> {
   if (index !== undefined) return endOfEntry(chains, filesOf, index);
   let end: End | undefined;
   for (const [position, chain] of chains.entries()) {
@@ -112,7 +110,7 @@ async function endOf(
 
 /** After a restore several histories have the same index. The newest history that is known to have the entry is used. */
 async function endOfEntry(chains: readonly Chain[], filesOf: FilesOf, index: number): Promise<End | undefined> {
-  const newest = await endOf(chains, filesOf, {});
+  const newest = await endOf(chains, filesOf);
   const trail = new Trail(newest);
   const ends: End[] = [];
   for (const chain of chains) {
@@ -174,16 +172,18 @@ async function leadingTo(
   const trail = new Trail(end);
   const snapshots: SnapshotFile[] = [];
   const known: Point[] = [];
-  // Only the last file is cut by time. A snapshot before that file is earlier, even if its clock was ahead.
-  const isEarlier = ({ index, atUnixMs }: Point) => atUnixMs <= untilUnixMs || index < (trail.logs[0]?.from ?? 0);
+  // Several files of another chain may replace the one that has the time, and the last of those then lie after it.
+  const isNeeded = ({ file }: LogPart) => end.atUnixMs <= untilUnixMs || earliestOf(file) <= untilUnixMs;
   for (const chain of chains) {
     const files = await filesOf(chain);
     trail.extend(files);
     known.push(...files.logs, ...(files.snapshot === undefined ? [] : [files.snapshot]));
-    if (files.snapshot !== undefined && isEarlier(files.snapshot)) snapshots.push(files.snapshot);
-    const snapshot = snapshots.find((one) => trail.has(one));
+    if (files.snapshot !== undefined) snapshots.push(files.snapshot);
+    // Only this file is cut by time. A snapshot before it is earlier, even if its clock was ahead.
+    const last = trail.logs.find(isNeeded) ?? { from: 0, to: 0 };
+    const snapshot = snapshots.find((one) => (one.atUnixMs <= untilUnixMs || one.index < last.from) && trail.has(one));
     if (snapshot === undefined) continue;
-    const after = trail.logs.filter(({ to }) => to > snapshot.index).reverse();
+    const after = trail.logs.filter(({ to }) => to > snapshot.index && to <= last.to).reverse();
     return {
       snapshot,
       logs: after.map((log) => ({ ...log, from: Math.max(log.from, snapshot.index + 1) })),

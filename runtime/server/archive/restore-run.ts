@@ -5,9 +5,10 @@
 import { NotLeaderError } from "../../engine/consensus.ts";
 import type { RestoreTarget } from "../backup/fill-store.ts";
 import type { Archive } from "./archive.ts";
+import { logPath } from "./names.ts";
 import { type Reached, restorePlan, verifyPlan } from "./restore-archive.ts";
 import { planRestore, type RestorePlan, type Wanted } from "./restore-plan.ts";
-import { DamagedFileError } from "./sealing.ts";
+import { DamagedFileError, isForeign } from "./sealing.ts";
 
 /**
  * Fills a store, or without one only reads the files of the state. Resolves with `undefined` if the archive has no
@@ -31,6 +32,11 @@ export async function restoreState(
         say("The restore has lost its claim on the store, and starts over.");
         continue;
       }
+      if (isForeign(error)) {
+        plan = await withOneKey(archive, wanted, plan, damaged);
+        if (plan === undefined) throw error;
+        continue;
+      }
       if (!(error instanceof DamagedFileError) || damaged.has(error.path)) throw error;
       damaged.add(error.path);
       plan = await planRestore(archive, wanted, damaged).catch((cause: Error) => {
@@ -41,6 +47,21 @@ export async function restoreState(
     }
   }
   return undefined;
+}
+
+/** A chain with a new key repeats the last entries of the chain before it. Plans again without such copies, if that is possible. */
+async function withOneKey(
+  archive: Archive,
+  wanted: Wanted,
+  { snapshot, logs }: RestorePlan,
+  damaged: ReadonlySet<string>,
+): Promise<RestorePlan | undefined> {
+  const others = new Set(logs.map(({ file }) => file.chain).filter((chain) => chain !== snapshot.chain));
+  if (others.size === 0) return undefined;
+  const unusable = new Set(damaged);
+  for (const chain of others) for (const log of (await archive.filesOf(chain)).logs) unusable.add(logPath(log));
+  const plan = await planRestore(archive, wanted, unusable).catch(() => undefined);
+  return plan?.logs.every(({ file }) => file.chain === plan.snapshot.chain) ? plan : undefined;
 }
 
 async function announce(archive: Archive, plan: RestorePlan, say: (line: string) => void): Promise<void> {

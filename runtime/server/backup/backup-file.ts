@@ -31,6 +31,8 @@ export interface BackupInfo {
   readonly byteLength: number;
   /** @internal Identifies the store's data. Left out if the backup is from a release that did not record that. */
   readonly identity?: StoreIdentity;
+  /** @internal Set if the log has format 2, and ordered queues have jobs that may be combined. */
+  readonly lacksPartKeys?: true;
   /** @internal Set only by `restoreBackup`, and only if the backup's time was ahead of this machine's clock. */
   readonly timeRepair?: TimeRepair;
 }
@@ -129,6 +131,7 @@ class Contents {
   };
   hasEnded = false;
   #recordCount = 0;
+  #hasFormat3 = false;
   /** Becomes `undefined` at a chunk that no service has written. */
   #tables: StateChunks | undefined = new StateChunks();
 
@@ -150,6 +153,7 @@ class Contents {
     else if (record.type === "State") this.#countQueuedJobs(record.chunk);
     else if (record.type === "Service") {
       if (position !== 1) throw outOfOrder();
+      this.#hasFormat3 = record.format === 3;
       this.info.version = record.version;
       this.info.isFinal = record.isRetired;
       const identity = identityIn(record.limits);
@@ -164,8 +168,10 @@ class Contents {
   #countQueuedJobs(chunk: Uint8Array): void {
     const message = this.#tables?.read(chunk);
     if (message === undefined) this.#tables = undefined;
-    else if (message.type === "SystemRows")
-      this.info.workCount += message.rows.filter((row) => systemRowIn(row)?.type === "Queued").length;
+    if (message?.type !== "SystemRows") return;
+    const count = message.rows.filter((row) => systemRowIn(row)?.type === "Queued").length;
+    this.info.workCount += count;
+    if (count > 0 && !this.#hasFormat3) this.info.lacksPartKeys = true;
   }
 }
 
