@@ -53,6 +53,7 @@ const LATER_SETTINGS: readonly SettingName[] = [
   "httpJwtPlainKeys",
   "httpJwtProviders",
   "httpJwtRequire",
+  "httpLegacy",
 ];
 
 /** Settings with common names: many programs have `DATA_DIR`, `LOGLEVEL` or `JWT_SECRET`. */

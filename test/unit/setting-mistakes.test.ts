@@ -78,6 +78,7 @@ describe("a near miss", () => {
     "IDEMPOTENCY_TTL_MS",
     "HTTP_JWT_PROVIDER",
     "HTTP_JWT_REQUIRED",
+    "HTTP_LEGACY_URL",
   ])("%s only gets a warning", (name) => {
     expect(read({ [name]: "x" }).warnings).toEqual([expect.stringContaining(`${name} is not a setting`)]);
   });
