@@ -1,6 +1,7 @@
 import type { EndAttempt, JobDecisions, LogRecord } from "../../generated/log/messages.ts";
 import type { SessionId, WorkId } from "../../generated/protocol/messages.ts";
 import { isRunning, type Job } from "../protocol/replicated/jobs/job.ts";
+import { hasCustomKey } from "../protocol/replicated/jobs/job-port.ts";
 import type { ReplicatedState, StateEffect } from "../protocol/replicated/replicated-state.ts";
 import { Schedule } from "../protocol/replicated/schedule.ts";
 import { type Choice, Scheduler, type SlotGroup } from "../protocol/server/jobs/scheduler.ts";
@@ -150,7 +151,7 @@ class ClientSlots implements SlotGroup {
 
   /** A server request has no field for a custom key. */
   accepts({ workId }: Job): boolean {
-    return this.#replicated.jobPort?.keysOf(workId)?.key === undefined;
+    return !hasCustomKey(this.#replicated.jobPort?.keysOf(workId));
   }
 
   acceptsNew(): boolean {

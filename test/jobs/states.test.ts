@@ -121,6 +121,12 @@ describe("a combined job", () => {
     expect(job?.parts).toEqual([2, 3, 4, 5].map((workId) => ({ workId, key: `k${workId}` })));
   });
 
+  test("with custom keys waits for a worker that gets them, as on a server", async () => {
+    const club = await combined();
+    await club.machine.session({ capabilities: { [mail(1).type]: "1" } });
+    expect(states(club)).toContain("6 waiting");
+  });
+
   test("lends its state to its parts, which cannot be cancelled", async () => {
     const club = await combined();
     expect(await stateOf(club, 3)).toEqual({ state: "waiting", attempts: 0, mayHaveRun: false, partOf: 6 });

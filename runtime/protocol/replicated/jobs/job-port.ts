@@ -19,6 +19,11 @@ export interface JobKeys {
   readonly parts: readonly JobPart[] | undefined;
 }
 
+/** Whether a job or one of its parts has a custom key. Only a worker that gets keys may run such a job. */
+export function hasCustomKey(keys: JobKeys | undefined): boolean {
+  return keys !== undefined && (keys.key !== undefined || keys.parts?.some(({ key }) => key !== undefined) === true);
+}
+
 /** The information about a service's jobs that format 3 of the log needs. */
 export interface JobPort {
   /** The path of an option that needs format 3, such as `work.Charge.priority`, if the code has one. */

@@ -3,6 +3,7 @@ import type { SessionId, WorkId, WorkOutcome } from "../../../../generated/proto
 import { Deadlines } from "../../collections/deadlines.ts";
 import type { Job } from "../../replicated/jobs/job.ts";
 import { isolationOf } from "../../replicated/jobs/job-isolation.ts";
+import { hasCustomKey } from "../../replicated/jobs/job-port.ts";
 import { recallNotice } from "../../shared/job-notices.ts";
 import { hasJobKeys } from "../../shared/versions.ts";
 import type { LiveSession } from "../live-session.ts";
@@ -223,8 +224,7 @@ export class JobReaders implements Reading {
   }
 
   #hasOwnKeys({ workId }: Job): boolean {
-    const keys = this.#parts.replicated.jobPort?.keysOf(workId);
-    return keys !== undefined && (keys.key !== undefined || keys.parts?.some(({ key }) => key !== undefined) === true);
+    return hasCustomKey(this.#parts.replicated.jobPort?.keysOf(workId));
   }
 
   #problemsOf({ workId }: Job): JobProblems {
