@@ -8,7 +8,7 @@ import type { TreeKey } from "./keys.ts";
 import { fieldsLost, firstLost, versionsFrom } from "./lost-fields.ts";
 import { bytesOf, type RowText } from "./row-text.ts";
 import { isLossless } from "./service-messages.ts";
-import { type Row, rowIn, type StoredTable } from "./stored-table.ts";
+import { keyPartsOf, type Row, rowIn, type StoredTable } from "./stored-table.ts";
 import type { UniqueIndex } from "./unique-index.ts";
 
 /** The version of the schema that rows are to be written in. */
@@ -83,7 +83,7 @@ export function lostInPut(
 
 /** Names a row in a message. */
 export function rowName({ definition }: StoredTable, row: Row): string {
-  return `the row ${shown(definition.key.map(({ name }) => row[name]))} of ${definition.name}`;
+  return `the row ${shown(keyPartsOf(definition, row))} of ${definition.name}`;
 }
 
 /** Visits the rows that the table has now, and yields to the event loop meanwhile. */

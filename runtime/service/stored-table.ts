@@ -146,10 +146,9 @@ export function indexKey(own: readonly KeyField[], key: readonly KeyField[]): re
   return [...own, ...key.filter(({ name }) => !own.some((field) => field.name === name))];
 }
 
-/** The values of a stored row's key, as `Database.delete` takes them. */
-export function keyPartsOf(table: StoredTable, text: RowText): readonly unknown[] {
-  const row = table.decode(text);
-  return table.definition.key.map(({ name }) => row[name]);
+/** The values of a row's key, as `Database.delete` takes them. */
+export function keyPartsOf({ key }: TableDefinition, row: Row): readonly unknown[] {
+  return key.map(({ name }) => row[name]);
 }
 
 /** The row in a message of the family `row`. */

@@ -19,7 +19,7 @@ import { fieldsLost, firstLost, versionsFrom } from "../lost-fields.ts";
 import { rowName } from "../row-fit.ts";
 import { bytesOf } from "../row-text.ts";
 import { stateJsonOf } from "../state-json.ts";
-import { type Row, rowIn, type StoredTable } from "../stored-table.ts";
+import { keyPartsOf, type Row, rowIn, type StoredTable } from "../stored-table.ts";
 import { keyInJson, keyOfJson } from "../timer-names.ts";
 import type { Transactions } from "../transactions.ts";
 import { DuplicateError } from "../unique-index.ts";
@@ -113,7 +113,7 @@ function changesOf(calls: Transactions, order: RowsCommand, version: number) {
   const own = order.changes.map((change, position) => refusing(position, () => changeOf(change)));
   const replacesAll = !order.onlyNew && own.every((change) => change.type === "Put" && change.was === undefined);
   const conflictingRows = replacesAll ? rowImport.conflictingRows(rows) : [];
-  const added = conflictingRows.map((row) => deletion(table.definition.key.map(({ name }) => row[name])));
+  const added = conflictingRows.map((row) => deletion(keyPartsOf(table.definition, row)));
   // Pins each put to the stored row, because a timer retries a stalled migration and may convert the row just before
   // this command is applied.
   const pinned = (change: RowChange, position: number): RowChange => {

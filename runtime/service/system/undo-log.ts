@@ -148,7 +148,7 @@ interface Replaced {
 
 function reversalOf({ table, old, text }: Replaced): RowChange {
   if (old !== undefined) return { type: "Put", row: bytesOf(old), was: undefined };
-  const parts = keyPartsOf(table, text as RowText);
+  const parts = keyPartsOf(table.definition, table.decode(text as RowText));
   return { type: "Delete", table: table.definition.tag, key: keyInJson(table.rows.keys, parts) };
 }
 
