@@ -145,6 +145,8 @@ export function checkWorkerOptions(options: AnyWorkerOptions): {
     throw wrongOption(name, `is ${describe(work)}, it must have a function for each job type`);
   }
   if (options.jobs && options.work) throw wrongOption("work", "is an alias of jobs");
+  if (limit === "workConcurrency" && options.jobConcurrency !== undefined)
+    throw wrongOption(limit, "is an alias of jobConcurrency");
   const workMax = count(limit, options[limit], 1);
   if (workMax > limits.workConcurrencyMax) {
     throw wrongOption(limit, `is ${workMax}, the limit is ${limits.workConcurrencyMax}`);

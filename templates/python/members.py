@@ -413,7 +413,7 @@ def _do(service: Service[Worker], worker: Worker, attempt: Attempt, frame: bytes
     _attempt.set(attempt)
     report: Fields = {"workId": attempt.work_id, "attempt": attempt.number}
     if attempt.receipt is not None:
-        report["receipt"] = attempt.receipt
+        report = {**report, "receipt": attempt.receipt}
     try:
         return {**report, "frame": service.do_work(worker, frame).hex()}
     except Exception as error:

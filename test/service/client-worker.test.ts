@@ -159,6 +159,7 @@ test("the end of its session stops a handler, and the renewed session gets the n
 });
 
 test.each([
+  [{ jobs: { job() {} }, jobConcurrency: 1, workConcurrency: 2 }, "workConcurrency is an alias of jobConcurrency"],
   [{ work: {} }, "it must have a function for each job type"],
   [{ work: () => {} }, "it must have a function for each job type"],
   [{ work: { job: 1 } }, "it must have a function for each job type"],

@@ -39,8 +39,8 @@ export function isForeign(error: unknown): error is Error {
   return error instanceof InvalidArgumentError || (error instanceof EngineError && error.code === "ERR_STORE_VERSION");
 }
 
-export function damagedArchive(problem: string, cause?: unknown): EngineError {
-  return new EngineError("ERR_BACKUP_DAMAGED", `the archive cannot be used: ${problem}`, { cause });
+export function damagedArchive(problem: string): EngineError {
+  return new EngineError("ERR_BACKUP_DAMAGED", `the archive cannot be used: ${problem}`);
 }
 
 /** One file of an archive is lost or changed. Others may have its content too. */

@@ -4,7 +4,7 @@ import { checkKeys, describe } from "../../shell/check-options.ts";
 import { withoutRemoved, withRemovedFields } from "../../wire/json/converted-values.ts";
 import { existsIn, type FamilyCodec, type ServiceDefinition, type TableDefinition } from "../definition.ts";
 import type { Context } from "../service-code.ts";
-import { type Row, rowIn } from "../stored-table.ts";
+import { keyPartsOf, type Row, rowIn } from "../stored-table.ts";
 import { namedStep } from "../system/migration-steps.ts";
 import type { ShortForm } from "./short-handlers.ts";
 
@@ -48,7 +48,8 @@ export function migrationsOf(
   // migration forgot to copy.
   for (const table of definition.tables) {
     if (table.removed !== undefined && table.removed > (definition.versions[0] ?? 1))
-      stepsOf(table.removed).up[table.name] ??= (row, { tables }) => tables[table.name]?.delete(...keyOf(table, row));
+      stepsOf(table.removed).up[table.name] ??= (row, { tables }) =>
+        tables[table.name]?.delete(...keyPartsOf(table, row));
   }
   return releases;
 }
@@ -106,7 +107,7 @@ class Rows {
       refusePromise(returned, "a migration");
       const stored = context.tables[table.name];
       // The result of `delete` is a boolean.
-      const row = typeof returned === "object" ? returned : hasReplaced && stored?.get(...keyOf(table, given));
+      const row = typeof returned === "object" ? returned : hasReplaced && stored?.get(...keyPartsOf(table, given));
       if (!row || this.#codec === undefined) return;
       const message = { type: table.message, row };
       const replaced = removals ? withoutRemoved(message, removals, "row", { fields: 0, values: release }) : message;
@@ -114,8 +115,4 @@ class Rows {
       stored?.put(rowIn(this.#codec.decode(this.#codec.encode(replaced, release)).message));
     };
   }
-}
-
-function keyOf({ key }: TableDefinition, row: Row): readonly unknown[] {
-  return key.map(({ name }) => row[name]);
 }

@@ -39,5 +39,8 @@ export function counter({ definition }: BuiltService<Types>, own: Partial<Handle
     },
     queries: { Who: (_, { caller }) => ({ type: "Seen", text: caller.tenant ?? "" }) },
   };
-  return service(definition, { ...handlers, ...own } as Handlers<Types>);
+  return service(
+    definition,
+    Object.setPrototypeOf({ ...handlers, ...own }, Object.getPrototypeOf(own)) as Handlers<Types>,
+  );
 }

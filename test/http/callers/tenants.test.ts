@@ -12,7 +12,7 @@ import { memoryEngine } from "hawser/server/memory";
 import { testService } from "hawser/testing";
 import { webSocket } from "hawser/transport/websocket";
 import { webSocketServer } from "hawser/transport/websocket/server";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { decodeSnapshotMessage } from "../../../generated/log/codec.ts";
 import { encodeChunk } from "../../../runtime/protocol/replicated/entry-format.ts";
 import { ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
@@ -312,4 +312,14 @@ test("abandoned sessions count against their tenant's quota after a restart", as
   const next = await restart();
   await expect(next.open(() => "cy.acme", { connectTimeoutMs: 400 })).rejects.toThrow("quota of sessionsMax");
   await next.open(() => "eve.globex");
+});
+
+test("a class of handlers keeps a helper method that is called tenantOf, and gets a warning", async () => {
+  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  const tenantOf = vi.fn();
+  const { open } = await start({ stateMachine: counter(built, Object.create({ tenantOf })) });
+  expect(await (await open(() => "ann.acme")).submit(ADD)).toMatchObject({ text: "1 for ann of acme" });
+  expect(tenantOf).not.toHaveBeenCalled();
+  expect(String(warn.mock.calls)).toContain("make it a property");
 });
