@@ -29,15 +29,15 @@ export class NumberOrders {
   }
 
   /** `bit`: where the number begins. */
-  next(bit: number, bits: number, first: "big" | "little"): NumberOrder {
-    this.last = this.#next(bit, bits, first);
+  next(bit: number, bits: number, first: "big" | "little", isFlag: boolean): NumberOrder {
+    this.last = this.#next(bit, bits, first, isFlag);
     return this.last;
   }
 
-  #next(bit: number, bits: number, first: "big" | "little"): NumberOrder {
+  #next(bit: number, bits: number, first: "big" | "little", isFlag: boolean): NumberOrder {
     if (bits % 8 !== 0) {
       const order = bit % 8 === 0 ? first : (this.#before ?? "big");
-      this.#before = this.isBitPacked && bits === 1 && order === "big" ? undefined : order;
+      this.#before = this.isBitPacked && isFlag && order === "big" ? undefined : order;
       return { of: "bits", first: order };
     }
     if (bit % 8 === 0 || this.#before === undefined) return { of: "bytes", first };
@@ -90,8 +90,8 @@ export class BitWriter {
   }
 
   /** Writes an integer. Only its lowest bits are taken. */
-  integer(value: bigint, bits: number, order: "big" | "little"): void {
-    const { of, first } = this.#orders.next(this.#bit, bits, order);
+  integer(value: bigint, bits: number, order: "big" | "little", isFlag = false): void {
+    const { of, first } = this.#orders.next(this.#bit, bits, order, isFlag);
     if (of === "bytes") {
       const digits = BigInt.asUintN(bits, value)
         .toString(16)

@@ -1,3 +1,4 @@
+import { isFlagBit } from "../model/bit-layout.ts";
 import type { NumberStep } from "../model/model.ts";
 import type { GroupMember } from "./bit-groups.ts";
 import { bytesAt, NumberOrders, readInteger } from "./bits.ts";
@@ -125,7 +126,7 @@ export class FrameCursor {
     if (step.coding !== "fixed") return this.#varintBytes(step, path, at);
     this.require(step.bits, path, at);
     const { bit } = this;
-    const order = this.orders.next(bit, step.bits, step.order);
+    const order = this.orders.next(bit, step.bits, step.order, isFlagBit(step));
     const number = readInteger(this.frame, { bit, bits: step.bits, order });
     this.bit += step.bits;
     const { longer = [] } = step;

@@ -1,3 +1,4 @@
+import { isFlagBit } from "../model/bit-layout.ts";
 import type { NumberStep, Step } from "../model/model.ts";
 import { BitWriter, withoutTrailingZeros } from "./bits.ts";
 import { shortestForm } from "./number-form.ts";
@@ -48,7 +49,7 @@ export class FrameRecorder extends BitWriter {
   }
 
   number(step: NumberStep, number: bigint): void {
-    for (const { value, bits, order } of shortestForm(step, number)) this.integer(value, bits, order);
+    for (const { value, bits, order } of shortestForm(step, number)) this.integer(value, bits, order, isFlagBit(step));
   }
 
   float(value: number, bits: 32 | 64, order: "big" | "little"): void {

@@ -57,7 +57,7 @@ export function placeAfter(step: Step, place: BitPlace, version: VersionModel): 
   if (form === "whole" || bit === 0) return wholeByte;
   const order = orderAt(step, place, version);
   if (form === "shifted") return { bit, order, isAfterFlag: place.isAfterFlag || hasPresenceBit(base) };
-  const isFlag = version.packing === "bit" && base.kind === "number" && base.bits === 1 && order === "big";
+  const isFlag = version.packing === "bit" && base.kind === "number" && isFlagBit(base) && order === "big";
   return { bit, order, isAfterFlag: isFlag };
 }
 
@@ -143,6 +143,11 @@ export function integersIn(step: Step, version: VersionModel): readonly NumberSt
 /** Whether a step is an integer of fixed width. */
 export function isFixedInteger(step: Step): step is NumberStep & { readonly coding: "fixed" } {
   return step.kind === "number" && step.coding === "fixed" && step.longer === undefined;
+}
+
+/** Whether a number is a `bool`, `bit` or presence bit after which the integers of a bit-packed version keep their byte order. */
+export function isFlagBit({ bits, value, isPlainBit }: NumberStep): boolean {
+  return bits === 1 && value === "boolean" && isPlainBit !== true;
 }
 
 /** Whether a value is a `T?` of a bit-packed version. */

@@ -26,6 +26,7 @@ import type {
 } from "./model.ts";
 import { messageTypeName, pascalCase } from "./naming.ts";
 import { findOuterParts } from "./outer-parts.ts";
+import { withPlainBits } from "./plain-bits.ts";
 import { lowerService } from "./service-model.ts";
 import { parseFieldType } from "./type-expression.ts";
 import { withoutUnusedLengths } from "./unused-lengths.ts";
@@ -43,7 +44,9 @@ export function lowerSchema(document: SchemaDocument): Model {
     line: document.frame.line && lowerLine(document.frame.line),
     openings: document.frame.openings,
     functions: document.functions,
-    versions: known.filter(({ status }) => status !== "retired").map((version) => lowerVersion(document, version)),
+    versions: known
+      .filter(({ status }) => status !== "retired")
+      .map((version) => withPlainBits(lowerVersion(document, version))),
     retired: retired.length === 0 ? undefined : retired.map(({ number, doc, packing }) => ({ number, doc, packing })),
     all: lowerVersion(document, { number: 0, packing: "byte", doc: "All versions together." }),
     ...lowerService(document),

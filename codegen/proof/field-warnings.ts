@@ -32,7 +32,11 @@ export function fieldWarnings({ source, text, file }: ProvenSchema, model: Model
           sink.report(rule, source.key(child(pointer, part.name ?? "")), message, hint, "warning");
         if (ignored.has(part)) {
           const message = `"${part.name}" begins inside a byte, so it has the bit order of the bits before it, not the order of ${ignored.get(part)}`;
-          warn("K021", message, "leave the order out, or give it to all fields since the last whole byte");
+          const otherwise =
+            version.packing === "bit"
+              ? "let the number begin at a whole byte"
+              : "give it to all fields since the last whole byte";
+          warn("K021", message, `leave the order out, or ${otherwise}`);
         }
         for (const text of impossibleTexts(part, all, version))
           warn(
@@ -97,10 +101,10 @@ function followerOfEarlyEnd({ step }: Part, next: Part | undefined, version: Ver
 function ignoredOrders(parts: readonly Part[], version: VersionModel): ReadonlyMap<Part, string> {
   const found = new Map<Part, string>();
   let place = wholeByte;
-  for (const part of version.packing === "bit" ? [] : parts) {
+  for (const part of parts) {
     const base = baseOf(part.step, version);
     const isOther = base.kind === "number" && base.order !== place.order && /\d[lb]e$/.test(base.notation ?? "");
-    if (isOther && place.bit !== 0) found.set(part, base.notation ?? "");
+    if (isOther && place.bit !== 0 && !place.isAfterFlag) found.set(part, base.notation ?? "");
     place = placeAfter(part.step, place, version);
   }
   return found;

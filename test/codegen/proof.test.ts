@@ -149,6 +149,12 @@ test.each<[string, RegExp]>([
   ],
   [holding("m: message<v32>"), /^warning P002 at m: .* encoders refuse a length above 127/],
   [holding("size: length<v32>, m: message<u16>"), /^warning P002 at size: .* encoders refuse a length above 127/],
+  [
+    fields("a: u1, b: u16le, c: u7, on: bool, d: u16le", "versions: [bit]"),
+    /^warning K021 at b: .* begin at a whole byte$/,
+  ],
+  [fields('a: bit, b: u16le, c: u7, d: "list<u8, u8>"', "versions: [bit]"), /^warning K021 at b: /],
+  [fields("a: u4, text: string<u16le>", "versions: [bit]"), /^error K020 at text: .* fill the byte before it/],
   [fields("a: u4, b: u16le, c: u4"), /^warning K021 at b: "b" begins inside a byte, .* not the order of u16le/],
   [
     fields('k: { type: "string[4]", fill: 32 }, x: { type: u8, by: k, cases: { "fmt ": bool, data: bool } }'),

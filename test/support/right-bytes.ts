@@ -525,6 +525,33 @@ export const rightBytes: Readonly<Record<string, RightBytes>> = {
       ],
     ],
   },
+  // The bytes of the next two are those of the codecs of 0.2.0.
+  "an integer or enum of one bit is not a flag": {
+    schema: `{ versions: [bit], frame: { tag: u8, byteOrder: little }, types: { E: { enum: u1, values: { On: { tag: 1 } } } },
+      messages: { M: { tag: 1, fields: { a: u1, n: u16, b: u7 } }, N: { tag: 2, fields: { a: E, n: u16, b: u7, on: bool, m: u16 } } } }`,
+    frames: [
+      ["01 807f81", { type: "M", a: 1, n: 255, b: 1 }],
+      ["02 807f81 ff8000", { type: "N", a: "On", n: 255, b: 1, on: true, m: 255 }],
+    ],
+  },
+  "flags and integers fill whole bytes before a structured field": {
+    schema: `{ versions: [bit], frame: { tag: u8, byteOrder: little },
+      types: { Flag: { type: bool }, S: { struct: { a: bit, v: u16, b: u7, text: string<zero> } } },
+      messages: { M: { tag: 1, fields: { a: Flag, v: u16, b: u7, s: S, on: Flag, m: u16 } },
+        N: { tag: 2, fields: { a: bit, n: u16, b: u7, all: "list<n, u8>" } } } }`,
+    frames: [
+      [
+        "01 807f81 807f81 6100 ff8000",
+        { type: "M", a: true, v: 255, b: 1, s: { a: true, v: 255, b: 1, text: "a" }, on: true, m: 255 },
+      ],
+      ["02 800081 07", { type: "N", a: true, b: 1, all: [7] }],
+    ],
+  },
+  "a text and a little-endian float follow a few bits": {
+    schema: `{ versions: [bit], frame: { tag: u8, byteOrder: little },
+      messages: { M: { tag: 1, fields: { a: u4, text: string<u8>, f: { type: f32, example: 1 }, n: u16, b: u4 } } } }`,
+    frames: [["01 1 01 61 0000c03f 00ff 2", { type: "M", a: 1, text: "a", f: 1.5, n: 255, b: 2 }]],
+  },
   "a little-endian tag and a condition follow a flag": {
     schema: `{ versions: [bit], frame: { header: { a: bit, t: tag<u16le> } },
       messages: { M: { tag: 258, fields: { c: u16le, x: { type: u8, when: c=1 } } } } }`,

@@ -1,4 +1,4 @@
-import type { BitOrder } from "../../model/bit-layout.ts";
+import { type BitOrder, isFlagBit } from "../../model/bit-layout.ts";
 import { fixedBits, writtenOrder } from "../../model/measure.ts";
 import type { BytesStep, FloatStep, NumberStep, VersionModel } from "../../model/model.ts";
 import type { PlacedValue } from "./placed-value.ts";
@@ -54,7 +54,7 @@ export class BitPosition {
     if (step.kind === "number" && isPartial(step)) {
       if (this.bitsLeft === 0) this.#isOwnOrder = false;
       this.#isOwnOrder ||= writtenOrder(step) !== "";
-      this.#isAfterFlag = this.#isBitPacked && step.bits === 1 && step.order === "big";
+      this.#isAfterFlag = this.#isBitPacked && isFlagBit(step) && step.order === "big";
       this.#bitCount += step.bits;
       this.order = step.order;
       return { kind: "bits" };

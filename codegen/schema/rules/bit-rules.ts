@@ -12,6 +12,7 @@ import { bodyOf, frameOf, isTag } from "../../model/frame.ts";
 import { lowerVersion } from "../../model/lower.ts";
 import { baseOf, leastBits, sequencesOf, typeNamed } from "../../model/measure.ts";
 import type { Part, Step, VersionModel } from "../../model/model.ts";
+import { withPlainBits } from "../../model/plain-bits.ts";
 import { isRecursive } from "../../model/recursion.ts";
 import { stepsIn } from "../../model/steps-in.ts";
 import { isLibrary } from "../document.ts";
@@ -36,7 +37,7 @@ export function checkBits(context: RuleContext): void {
     const { packing = "byte" } = document.versions[String(number)] ?? {};
     // A retired version can lack a type that it uses, and then cannot be lowered.
     if ((hasBits || packing === "bit") && laterTypes(context, number).length === 0)
-      new BitRule(context, lowerVersion(document, { number, packing, doc: "" })).check();
+      new BitRule(context, withPlainBits(lowerVersion(document, { number, packing, doc: "" }))).check();
   }
 }
 
@@ -291,9 +292,13 @@ function canShare(step: Step, version: VersionModel): boolean {
 function canShift(step: Step, place: BitPlace, version: VersionModel): boolean {
   const base = baseOf(step, version);
   if (place.order !== "big") return false;
-  if (base.kind === "optional") return base.by.kind !== "rest" && canShift(base.step, place, version);
+  const isAfterFlag = place.isAfterFlag || hasPresenceBit(base);
+  if (base.kind === "optional")
+    return base.by.kind !== "rest" && canShift(base.step, { ...place, isAfterFlag }, version);
   if (base.kind !== "bytes") return true;
   const { extent, fill } = base;
   if (extent.kind !== "prefix") return extent.kind === "fixed" && fill === undefined;
+  // Codecs shift a prefix in its own byte order, which an unaligned integer keeps only after a flag.
+  if (!isAfterFlag && extent.number.bits > 8 && extent.number.order === "little") return false;
   return isFixedInteger(extent.number) && extent.scale.times === 1 && extent.scale.more === 0;
 }
