@@ -2,22 +2,31 @@ import { baseOf, fieldsOf, isProperty, sequencesOf } from "../model/measure.ts";
 import type { SequenceStep, Step, VersionModel } from "../model/model.ts";
 import type { SchemaValue } from "../schema/document.ts";
 import type { JsonValue } from "./canonical-json.ts";
+import type { OtherTags } from "./other-tags.ts";
 
 /**
  * The canonical form of a default or example, which follows the wire: fields by position, enums and unions by tag,
  * bytes in hexadecimal. A case without fields looks like an enum value. Different spellings of a value are therefore
- * equal, and a rename changes nothing.
+ * equal, and a rename changes nothing. Without `others`, a value or case that the version lacks becomes null.
  */
-export function canonicalValue(value: SchemaValue, step: Step, version: VersionModel): JsonValue {
+export function canonicalValue(value: SchemaValue, step: Step, version: VersionModel, others?: OtherTags): JsonValue {
   const base = baseOf(step, version);
   if (value === null) return null;
+  const member = memberOf(value, "type") ?? value;
+  if (others && typeof member === "string" && "lacking" in base && base.lacking?.includes(member)) {
+    const tag = others.add(version.types.find((type) => type.step === base)?.name ?? "", member) ?? null;
+    // The version has no layout for the fields of such a case, so they are kept as written.
+    const fields = entriesOf(value).filter(([name]) => name !== "type");
+    return fields.length === 0 ? tag : [tag, plainValue(Object.fromEntries(fields))];
+  }
   switch (base.kind) {
     case "bytes":
       return base.form === "bytes" ? hexOf(value) : String(value);
     case "list": {
       const { item, key } = base;
-      if (key !== undefined) return entriesOf(value).map(([name, one]) => [name, canonicalValue(one, item, version)]);
-      return isSequence(value) ? value.map((one) => canonicalValue(one, item, version)) : null;
+      if (key !== undefined)
+        return entriesOf(value).map(([name, one]) => [name, canonicalValue(one, item, version, others)]);
+      return isSequence(value) ? value.map((one) => canonicalValue(one, item, version, others)) : null;
     }
     case "number":
       if (base.value === "name") return base.names?.find(({ name }) => name === value)?.number ?? null;
@@ -28,27 +37,32 @@ export function canonicalValue(value: SchemaValue, step: Step, version: VersionM
       const name = memberOf(value, "type");
       const chosen = base.cases.find((one) => one.step.kind === "sequence" && one.step.type?.name === name);
       const sequence = chosen === undefined ? undefined : sequencesOf(chosen.step)[0];
-      const fields = sequence === undefined ? [] : canonicalFields(value, sequence, version);
+      const fields = sequence === undefined ? [] : canonicalFields(value, sequence, version, others);
       const tag = chosen?.is[0] ?? null;
       return fields.length === 0 ? tag : [tag, ...fields];
     }
     case "sequence":
-      return canonicalFields(value, base, version);
+      return canonicalFields(value, base, version, others);
     case "optional":
     case "scope":
     case "lacking":
-      return canonicalValue(value, base.step, version);
+      return canonicalValue(value, base.step, version, others);
     default:
       return plainValue(value);
   }
 }
 
 /** The fields of a version by position. null means absent. */
-function canonicalFields(value: SchemaValue, sequence: SequenceStep, version: VersionModel): JsonValue[] {
+function canonicalFields(
+  value: SchemaValue,
+  sequence: SequenceStep,
+  version: VersionModel,
+  others?: OtherTags,
+): JsonValue[] {
   return fieldsOf(sequence)
     .filter((part) => isProperty(part) && part.step.kind !== "lacking")
     .map(({ name = "", step, default: otherwise }) =>
-      canonicalValue(memberOf(value, name) ?? otherwise ?? null, step, version),
+      canonicalValue(memberOf(value, name) ?? otherwise ?? null, step, version, others),
     );
 }
 

@@ -86,15 +86,21 @@ function compareVersion(baseline: Baseline, current: SchemaState, number: number
   if (baseline.document === undefined) return [];
   const before = known?.projection ?? predecessor(baseline, current.document, number);
   if (before === undefined) return [];
-  return compareProjections(before, current, number, true).list;
+  return compareProjections(before, projectVersion(current.document, number), current, number, true).list;
 }
 
 function compareFrozen(known: BaselineVersion, current: SchemaState, number: number): Findings {
-  const findings = compareProjections(known.projection, current, number, false);
+  const [document, projection] = [documentIn(current.document, number), projectVersion(current.document, number)];
+  let findings = compareProjections(known.projection, projection, current, number, false);
+  if (projection.otherTags !== undefined && known.projection.otherTags === undefined) {
+    // Either the references to other versions are new, or an earlier release wrote the lock and left their tags out.
+    const without = projectVersion(current.document, number, { hasOtherTags: false });
+    const others = compareProjections(known.projection, without, current, number, false);
+    if (others.list.length < findings.list.length) findings = others;
+  }
   compareIdleFields(known, current.document, number, findings);
   const isSame = findings.list.every(({ rule }) => keepsExamples.includes(rule));
   if (isSame) compareExamples(known, current.document, number, findings);
-  const [document, projection] = [documentIn(current.document, number), projectVersion(current.document, number)];
   compareUnits(known.units, document, projection, findings);
   compareSubstitutes(known.projection, projection, findings);
   return findings;
@@ -114,6 +120,7 @@ function predecessor(baseline: Baseline, document: SchemaDocument, number: numbe
 
 function compareProjections(
   before: VersionProjection,
+  after: VersionProjection,
   { document, source }: SchemaState,
   number: number,
   isDraft: boolean,
@@ -122,7 +129,7 @@ function compareProjections(
   compareVersions({
     number,
     before: resolveProjection(before),
-    after: resolveProjection(projectVersion(document, number)),
+    after: resolveProjection(after),
     findings,
     isDraft,
     comparedTypes: new Set(),

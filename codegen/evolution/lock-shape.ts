@@ -64,6 +64,7 @@ export const lockShape: object = {
       {
         wire: { type: "integer" },
         idle: names,
+        otherTags: mapOf(mapOf({ type: "integer" })),
         tables: mapOf(
           objectOf(
             { tag: { type: "integer" }, row: { type: "string" }, key: names, indexes: mapOf(names) },

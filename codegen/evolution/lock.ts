@@ -124,7 +124,8 @@ export function withVersion(
   };
   const nothing: Taken = { messages: {}, types: {} };
   return {
-    lock: ofFormat2.length > 0 || wasMisread(resolved) ? 2 : (lock?.lock ?? 1),
+    lock:
+      ofFormat2.length > 0 || state.projection.otherTags !== undefined || wasMisread(resolved) ? 2 : (lock?.lock ?? 1),
     protocol: document.protocol,
     versions: { ...lock?.versions, [String(number)]: version },
     taken: joinTaken(lock?.taken ?? nothing, takenIn(document, [number])),

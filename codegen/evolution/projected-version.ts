@@ -33,7 +33,12 @@ export function resolveProjection(projection: VersionProjection): ProjectedVersi
       ...(heads === undefined ? {} : { heads: mapValues(heads, fieldDefinitions) }),
       ...(tail === undefined ? {} : { tail: fieldDefinitions(tail) }),
     },
-    types: mapValues(projection.types, typeDefinition),
+    types: Object.fromEntries(
+      Object.entries(projection.types).map(([name, type]) => [
+        name,
+        typeDefinition(type, projection.otherTags?.[name]),
+      ]),
+    ),
     messages: mapValues(projection.messages, (family) => mapValues(family, memberDefinition)),
   };
   const lowered = lowerVersion(document, { ...version, number: 1 });
@@ -69,8 +74,12 @@ function memberDefinition({ tag, unknown, fields }: MemberProjection) {
   };
 }
 
-function typeDefinition(type: TypeProjection): TypeDefinition {
-  if ("enum" in type) return { ...type, doc: "", values: mapValues(type.values, (tag) => ({ tag, doc: "" })) };
+function typeDefinition(type: TypeProjection, otherTags: Readonly<Record<string, number>> = {}): TypeDefinition {
+  if ("enum" in type) {
+    // The projection is lowered as version 1. So it lacks these values, but its conditions find their tags.
+    const others = type.unknown === "keep" ? mapValues(otherTags, (tag) => ({ tag, doc: "", since: 2 })) : {};
+    return { ...type, doc: "", values: { ...others, ...mapValues(type.values, (tag) => ({ tag, doc: "" })) } };
+  }
   if ("struct" in type)
     return { struct: fieldDefinitions(type.struct), ...(type.depth && { depth: type.depth }), doc: "" };
   if (!("union" in type)) return { ...type, doc: "" };

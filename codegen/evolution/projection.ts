@@ -28,6 +28,7 @@ import { visitType } from "../schema/rules/rule-context.ts";
 import type { JsonValue } from "./canonical-json.ts";
 import { canonicalValue } from "./canonical-value.ts";
 import { idleLabels } from "./idle-fields.ts";
+import { OtherTags, type TagsByType } from "./other-tags.ts";
 import { projectService, type ServiceProjection } from "./service-projection.ts";
 
 /**
@@ -50,6 +51,8 @@ export interface VersionProjection extends ServiceProjection {
   readonly flows: Readonly<Record<string, FlowProjection>>;
   /** Flags and lengths that only fields of other versions use. They are not properties of their messages. */
   readonly idle?: readonly string[];
+  /** The tags of the enum values and cases that the version refers to, although only other versions have them. */
+  readonly otherTags?: TagsByType;
 }
 
 export interface FrameProjection {
@@ -162,10 +165,14 @@ export interface StructProjection extends Nesting {
 /** As in the model, `answer` has the refusals too. */
 export type FlowProjection = Pick<FlowDefinition, "ask" | "answer" | "refusal" | "match">;
 
-/** Projects a version that the schema declares. It can be a retired one. */
-export function projectVersion(today: SchemaDocument, number: number): VersionProjection {
+/** Projects a version that the schema declares. It can be a retired one. Releases before 0.3.0 had no `otherTags`. */
+export function projectVersion(
+  today: SchemaDocument,
+  number: number,
+  { hasOtherTags = true }: { readonly hasOtherTags?: boolean } = {},
+): VersionProjection {
   const document = documentIn(today, number);
-  const version = new Projector(document, number).version();
+  const version = new Projector(document, number, hasOtherTags ? new OtherTags(document) : undefined).version();
   const all = () => lowerVersion(document, { number: 0, packing: "byte", doc: "" });
   return { ...version, ...projectService(document, number, version, all) };
 }
@@ -176,8 +183,10 @@ class Projector {
   readonly #document: SchemaDocument;
   readonly #number: number;
   readonly #version: VersionModel;
+  readonly #otherTags: OtherTags | undefined;
 
-  constructor(document: SchemaDocument, number: number) {
+  constructor(document: SchemaDocument, number: number, otherTags: OtherTags | undefined) {
+    this.#otherTags = otherTags;
     this.#document = document;
     this.#number = number;
     this.#version = versionOf(document, number);
@@ -187,8 +196,9 @@ class Projector {
     const { versions, messages, types } = this.#document;
     const { packing = "byte", wire } = versions[String(this.#number)] ?? {};
     const used = this.#usedTypes();
-    const idle = idleLabels({ ...this.#version, types: this.#version.types.filter(({ name }) => used.has(name)) });
-    return {
+    const reached = { ...this.#version, types: this.#version.types.filter(({ name }) => used.has(name)) };
+    const idle = idleLabels(reached);
+    const projection: VersionProjection = {
       packing,
       ...(wire === undefined || wire === this.#number ? {} : { wire }),
       frame: this.#frame(),
@@ -210,6 +220,8 @@ class Projector {
       flows: this.#flows(),
       ...(idle.length === 0 ? {} : { idle }),
     };
+    const otherTags = this.#otherTags?.finish(reached);
+    return { ...projection, ...(otherTags && { otherTags }) };
   }
 
   #frame(): FrameProjection {
@@ -273,6 +285,7 @@ class Projector {
       const definition = fieldDefinition(written);
       const { isPresent, lifetime } = lifetimeOf(definition, since, this.#number);
       if (!isPresent) return [];
+      this.#otherTags?.addListed(definition);
       const part = partNamed(name, sequence);
       const lack = lifetime.since > since ? this.#lack(definition, part) : {};
       const type = fieldTypeText(definition.type);
@@ -319,7 +332,7 @@ class Projector {
     return {
       ...(value === undefined || part === undefined
         ? {}
-        : { default: canonicalValue(value, part.step, this.#version) }),
+        : { default: canonicalValue(value, part.step, this.#version, this.#otherTags) }),
       ...(ignorable === true ? { ignorable } : {}),
     };
   }

@@ -162,7 +162,7 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
   },
   V008: {
     topic: "availability",
-    summary: "Every version that has a field also has the field's types.",
+    summary: "Every version that has a field also has the field's types, and the enum value of a constant.",
   },
   V009: {
     topic: "version status",

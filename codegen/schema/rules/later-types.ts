@@ -1,3 +1,4 @@
+import { lifetimeOf } from "../../model/lower-parts.ts";
 import type { TypeExpression } from "../../model/type-expression.ts";
 import type { AliasDefinition, FieldDefinition } from "../document.ts";
 import { formIn } from "../earlier-forms.ts";
@@ -18,6 +19,7 @@ export function checkLaterTypes(context: RuleContext): void {
   const reported = new Set<TypeExpression>();
   for (const version of context.versions) {
     if (context.document.versions[String(version)]?.status === "retired") continue;
+    checkConstants(context, version, reported);
     for (const { site, part, since } of laterTypes(context, version)) {
       if (reported.has(part)) continue;
       reported.add(part);
@@ -27,10 +29,37 @@ export function checkLaterTypes(context: RuleContext): void {
   }
 }
 
-/** Follows the fields of a version's messages through all types. */
+/** V008 for a constant that names an enum value which the version lacks. */
+function checkConstants(context: RuleContext, version: number, reported: Set<TypeExpression>): void {
+  let reached: ReadonlySet<TypeSite> | undefined;
+  for (const {
+    name,
+    pointer,
+    site,
+    definition: { value },
+  } of context.groups.flatMap(({ fields }) => fields)) {
+    if (typeof value !== "string" || reported.has(site.type)) continue;
+    const base = context.baseOf(site.type)?.type;
+    if (base?.kind !== "named") continue;
+    const type = context.typeNamed(base.name);
+    const member = type !== undefined && "enum" in type ? type.values[value] : undefined;
+    if (member === undefined || lifetimeOf(member, 1, version).isPresent) continue;
+    reached ??= follow(context, version).sites;
+    if (!reached.has(site)) continue;
+    reported.add(site.type);
+    const message = `version ${version} has the constant "${name}", but not the value ${base.name}.${value}`;
+    context.reportValue("V008", `${pointer}/value`, message, `give it an integer type and value: ${member.tag}`);
+  }
+}
+
 export function laterTypes(context: RuleContext, version: number): readonly LaterType[] {
+  const hasAll = Object.values(context.document.types).every(({ since = 1 }) => since <= version);
+  return hasAll ? [] : follow(context, version).found;
+}
+
+/** Follows the fields of a version's messages through all types. */
+function follow(context: RuleContext, version: number): { sites: ReadonlySet<TypeSite>; found: readonly LaterType[] } {
   const sinceOf = (name: string) => context.typeNamed(name)?.since ?? 1;
-  if (Object.keys(context.document.types).every((name) => sinceOf(name) <= version)) return [];
   const hasOtherType = (definition: AliasDefinition | FieldDefinition) =>
     formIn(definition, version).type !== definition.type;
   const sitesIn = (name: string) => {
@@ -50,7 +79,7 @@ export function laterTypes(context: RuleContext, version: number): readonly Late
       if (since > version) found.push({ site, part, since });
       else for (const inner of sitesIn(part.name)) sites.add(inner);
     }
-  return found;
+  return { sites, found };
 }
 
 /**
