@@ -9,6 +9,9 @@ import { emitKaitai } from "../../codegen/emit/kaitai/emit-kaitai.ts";
 import { goldenVectors } from "../../codegen/emit/vectors/golden-vectors.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
+import { textOf } from "../../verify/conformance/random-schemas/examined.ts";
+import { rightBytes } from "../support/right-bytes.ts";
+import { completed } from "../support/short-schema.ts";
 import { composingSchemas } from "./project-schemas.ts";
 
 /** Compiles the .ksy files of schemas with parameters, ranges, encodings and unlisted messages, and runs their readers in JavaScript. */
@@ -17,9 +20,9 @@ const KaitaiStream: new (bytes: Uint8Array) => unknown = require("kaitai-struct/
 
 type Read = (hex: string) => unknown;
 
-async function readersOf(path: string) {
+async function readersOf(path: string, schema?: string) {
   const file = join(import.meta.dirname, "../..", path);
-  const loaded = loadSchema(readFileSync(file, "utf8"), file);
+  const loaded = loadSchema(schema ?? readFileSync(file, "utf8"), file);
   if (!loaded.ok) throw new Error(`${path} has problems`);
   const model = lowerSchema(loaded.document);
   const readers = new Map<string, Read>();
@@ -61,4 +64,22 @@ test("a struct gets the fields around it as parameters", async () => {
   const table = readers.get("composed_v1_client")?.("02 01 0013 02 01 03 0174 0102 01 09 0304 07 016c 00000006 08");
   const row = { id: 9, cells: [3, 4], quality: 7, label: "l", scale: { value: 6 }, own: 8 };
   expect(table).toMatchObject({ message: { body: { body: { rows: [row] } } } });
+});
+
+async function readerOf(name: string): Promise<Read> {
+  const { readers } = await readersOf("short.yaml", textOf(completed(rightBytes[name]!.schema)));
+  return readers.get("short_v1_m")!;
+}
+
+test("lengths after a byte of flags are read and checked", async () => {
+  const read = await readerOf("lengths of several kinds follow a byte of flags");
+  expect(read("01 81 00000161 0162 0363 0000")).toMatchObject({ message: { body: { s: [0x61], t: "b", u: "c" } } });
+  expect(() => read("01 81 00000161 0162 0363 0001")).toThrow("requested 1 bytes");
+});
+
+test("a text that is read as an array of bytes decides", async () => {
+  const read = await readerOf("texts after a flag decide");
+  const body = { s: { x: 5 }, w: 6, y: { value: 7 } };
+  expect(read("01 8130b101 616200 05 06 0007")).toMatchObject({ message: { body } });
+  expect(read("01 80b081 616263 07")).toMatchObject({ message: { body: { y: { value: 7 } } } });
 });

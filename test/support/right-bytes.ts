@@ -552,6 +552,20 @@ export const rightBytes: Readonly<Record<string, RightBytes>> = {
       messages: { M: { tag: 1, fields: { a: u4, text: string<u8>, f: { type: f32, example: 1 }, n: u16, b: u4 } } } }`,
     frames: [["01 1 01 61 0000c03f 00ff 2", { type: "M", a: 1, text: "a", f: 1.5, n: 255, b: 2 }]],
   },
+  "lengths of several kinds follow a byte of flags": {
+    schema: `{ versions: [bit], messages: { M: { tag: 1, fields: { a: bool, z: u7,
+      s: string<u24>, t: string<v32>, u: string<u8+2>, size: length<u16le> } } } }`,
+    frames: [["01 81 00000161 0162 0363 0000", { type: "M", a: true, z: 1, s: "a", t: "b", u: "c" }]],
+  },
+  "texts after a flag decide": {
+    schema: `{ versions: [bit], types: { S: { struct: { x: { type: u8, when: k=ab } } } },
+      messages: { M: { tag: 1, fields: { a: bool, k: string<u8>, z: u7, f: "string[3]", s: S,
+        w: { type: u8, when: f=ab }, y: { type: u8, by: k, cases: { ab: u16 } } } } } }`,
+    frames: [
+      ["01 8130b101 616200 05 06 0007", { type: "M", a: true, k: "ab", z: 1, f: "ab", s: { x: 5 }, w: 6, y: 7 }],
+      ["01 80b081 616263 07", { type: "M", a: true, k: "a", z: 1, f: "abc", s: {}, y: 7 }],
+    ],
+  },
   "a little-endian tag and a condition follow a flag": {
     schema: `{ versions: [bit], frame: { header: { a: bit, t: tag<u16le> } },
       messages: { M: { tag: 258, fields: { c: u16le, x: { type: u8, when: c=1 } } } } }`,

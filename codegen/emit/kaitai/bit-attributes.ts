@@ -75,7 +75,7 @@ export class BitAttributes {
     if (size === 1 || number.order === this.position.order) {
       const valid = validPrefix(checks, "length", { min: undefined, max });
       // C# compares its counter with an optional length only if the length has a narrow type.
-      const count = `${id}.as<u${size}>`;
+      const count = `${id}.as<u${2 ** Math.ceil(Math.log2(size))}>`;
       return [
         { id, type: this.#type(size * 8), ...(valid === undefined ? {} : { valid }) },
         { ...bytes, "repeat-expr": count },

@@ -74,7 +74,10 @@ export class BitPosition {
 
 /** Whether Kaitai can read a value that starts inside a byte. */
 export function canShift(step: PlacedValue["step"]): step is NumberStep | FloatStep | BytesStep {
-  if (step.kind === "bytes" && step.extent.kind === "prefix") return true;
+  if (step.kind === "bytes" && step.extent.kind === "prefix") {
+    const { number, scale } = step.extent;
+    return number.coding === "fixed" && scale.times === 1 && scale.more === 0;
+  }
   return (step.kind === "number" || step.kind === "float" || step.kind === "bytes") && fixedBits(step) !== undefined;
 }
 

@@ -1,6 +1,7 @@
 import type { Values } from "../../model/conditions.ts";
 import { type BaseStep, baseOf, fieldsOf } from "../../model/measure.ts";
-import type { Decider, NumberStep, Part, Plain, Scale, VersionModel } from "../../model/model.ts";
+import type { BytesStep, Decider, NumberStep, Part, Plain, Scale, VersionModel } from "../../model/model.ts";
+import { matchOf } from "../../stream/scalar-blocks.ts";
 import { BitPosition, type ShiftedForm } from "./bit-position.ts";
 import { fieldId, UniqueNames } from "./names.ts";
 import { placedPart } from "./placed-value.ts";
@@ -66,9 +67,9 @@ export class KnownNumbers {
     for (const [name, known] of inner.#known) this.#known.set(name, { ...known, id: `${id}.${known.id}` });
   }
 
-  /** The number of an earlier attribute. */
-  number(name: string): string {
-    return numberOf(this.#find(name));
+  /** The number of an earlier attribute, or its text, which will be compared with `listed`. */
+  number(name: string, listed: readonly Plain[] = []): string {
+    return numberOf(this.#find(name), listed);
   }
 
   /** The expression for the size that a length or count field stands for. */
@@ -77,8 +78,8 @@ export class KnownNumbers {
   }
 
   /** The expression for the number or text of the attribute that selects a case or controls a condition. */
-  deciding(by: Decider, version: VersionModel): string {
-    return numberOf(this.#decider(by, version));
+  deciding(by: Decider, listed: readonly Plain[], version: VersionModel): string {
+    return numberOf(this.#decider(by, version), listed);
   }
 
   /** The condition that the controlling attribute is non-zero, is one of some values, or is none of them. */
@@ -88,7 +89,7 @@ export class KnownNumbers {
     version: VersionModel,
   ): string {
     const decider = this.#decider(by, version);
-    const number = numberOf(decider);
+    const number = numberOf(decider, is ?? []);
     if (is === undefined) return isBit(decider.step) && !isWrapped(decider) ? decider.path : `${number} != 0`;
     const terms = [
       ...is.map((one) => `${number} ${isNot ? "!=" : "=="} ${JSON.stringify(one)}`),
@@ -175,8 +176,9 @@ function isWrapped({ form }: Known): boolean {
   return form?.kind === "wrapped";
 }
 
-function numberOf(found: Found): string {
+function numberOf(found: Found, listed: readonly Plain[]): string {
   const { path, step, isNamed, form } = found;
+  if (step.kind === "bytes" && form !== undefined) return textOfBytes(path, step, listed.map(String));
   if (step.kind !== "number") return path;
   if (form === undefined && isOwnNumber(step)) return `${path}.value`;
   const own = form === undefined ? path : bitsOf(path, step, form);
@@ -185,6 +187,16 @@ function numberOf(found: Found): string {
   return form !== undefined && step.isSigned
     ? `(${number} >= ${2 ** (step.bits - 1)} ? ${number} - ${2 ** step.bits} : ${number})`
     : number;
+}
+
+/** Kaitai cannot decode an array of bytes. This expression gives the one of `texts` that the array holds, or else another text. */
+function textOfBytes(path: string, step: BytesStep, texts: readonly string[]): string {
+  const choices = matchOf(step, texts, false).texts.map((bytes, index) => {
+    const size = `${path}.size ${step.extent.kind === "fixed" ? ">=" : "=="} ${bytes.length}`;
+    const terms = [size, ...bytes.map((byte, at) => `${path}[${at}] == ${byte}`)];
+    return `(${terms.join(" and ")}) ? ${JSON.stringify(texts[index])} : `;
+  });
+  return `(${choices.join("")}${JSON.stringify(`not ${texts.join()}`)})`;
 }
 
 /** The expression for the bits of a number, without its sign. */

@@ -89,7 +89,7 @@ export class MovingBits {
       );
       return { ...head, seq: new MovingBits(file, known, owner, order).attributes(step.parts) };
     });
-    return name + argumentsOf(composite, this.#known);
+    return name + argumentsOf(file, composite, this.#known);
   }
 
   #numberType({ bits }: NumberStep): string {

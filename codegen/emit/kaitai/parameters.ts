@@ -1,3 +1,4 @@
+import { stepsWithin } from "../../model/bit-layout.ts";
 import { baseOf } from "../../model/measure.ts";
 import type { NamedType, OuterPart } from "../../model/model.ts";
 import { KnownNumbers } from "./known-numbers.ts";
@@ -28,8 +29,14 @@ export function parametersOf(
 }
 
 /** `(revision, _parent.columns)` after the name of a type; empty if it has no parameters. */
-export function argumentsOf(type: NamedType | undefined, known: KnownNumbers): string {
-  return type?.outer === undefined ? "" : `(${type.outer.map(({ name }) => known.number(name)).join(", ")})`;
+export function argumentsOf({ version }: KsyFile, type: NamedType | undefined, known: KnownNumbers): string {
+  if (type?.outer === undefined) return "";
+  const listedFor = (name: string) =>
+    stepsWithin(type.step, version).flatMap((step) => {
+      if (!("by" in step) || step.by.kind !== "part" || step.by.part !== name) return [];
+      return step.kind === "choice" ? step.cases.flatMap(({ is }) => is) : "is" in step.by ? (step.by.is ?? []) : [];
+    });
+  return `(${type.outer.map(({ name }) => known.number(name, listedFor(name))).join(", ")})`;
 }
 
 const plainNumber = {

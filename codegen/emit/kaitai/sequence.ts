@@ -4,7 +4,7 @@ import type { ChoiceStep, Part, Presence, Scale, VersionModel } from "../../mode
 import { BitAttributes } from "./bit-attributes.ts";
 import { canShift, type ShiftedForm } from "./bit-position.ts";
 import { type KnownNumbers, scaledText } from "./known-numbers.ts";
-import { type KsyAttribute, surplus, withCondition } from "./ksy.ts";
+import { type KsyAttribute, refusal, surplus, withCondition } from "./ksy.ts";
 import type { KsyFile, Owner } from "./ksy-file.ts";
 import { messageTypes } from "./message-types.ts";
 import { MovingBits, toWholeByte } from "./moving-bits.ts";
@@ -149,7 +149,13 @@ export class Sequence {
     if (present.length === 0) {
       const last = this.seq.pop();
       const rest = scaledText(this.#known.number(name), scale);
-      if (last !== undefined) this.seq.push({ ...last, valid: { expr: `${rest.replace(last.id, "_")} == 0` } });
+      // The `valid` of an array sees only one byte of the length.
+      if (last?.repeat !== undefined)
+        this.seq.push(
+          last,
+          refusal(this.#bodyNames.take("body"), "A length that counts bytes here is refused.", `${rest} != 0`),
+        );
+      else if (last !== undefined) this.seq.push({ ...last, valid: { expr: `${rest.replace(last.id, "_")} == 0` } });
       return;
     }
     const [only] = present;

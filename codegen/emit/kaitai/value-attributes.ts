@@ -68,7 +68,7 @@ export class ValueAttributes {
               step.by.kind === "part"
                 ? this.switchOf(step, step.by, (one) => this.#caseType(one))
                 : unionType(this.#file, value, step, (part) => this.outerType(part)) +
-                  argumentsOf(composite, this.#known),
+                  argumentsOf(this.#file, composite, this.#known),
           },
         ];
       case "scope":
@@ -217,7 +217,7 @@ export class ValueAttributes {
   }
 
   #structType(value: PlacedValue): string {
-    return this.#structName(value) + argumentsOf(value.composite, this.#known);
+    return this.#structName(value) + argumentsOf(this.#file, value.composite, this.#known);
   }
 
   outerType({ name, step }: OuterPart): string {
@@ -255,7 +255,13 @@ export class ValueAttributes {
         ? this.#file.type("no case", "no_case", () => ({ seq: [refusal("refused", "No other number has a case.")] }))
         : typeOf(step.otherwise);
     return {
-      "switch-on": hasRanges ? position() : this.#known.deciding(by, version),
+      "switch-on": hasRanges
+        ? position()
+        : this.#known.deciding(
+            by,
+            step.cases.flatMap(({ is }) => is),
+            version,
+          ),
       cases: Object.fromEntries([...cases, ["_", otherwise]]),
     };
   }
