@@ -1,7 +1,9 @@
 import { acceptedValues } from "../model/accepted-values.ts";
+import { valueTexts } from "../model/conditions.ts";
 import { baseOf, typeNamed } from "../model/measure.ts";
 import type { Extent, NamedType, Step } from "../model/model.ts";
 import { formulaText } from "../model/scaling.ts";
+import { stepsIn } from "../model/steps-in.ts";
 import { child } from "../schema/schema-source.ts";
 import { acceptedBySide, describeAccepted, isFormWithin, isWithin } from "./accepted-by-side.ts";
 import { canonicalJson } from "./canonical-json.ts";
@@ -25,6 +27,7 @@ export function compareUse(comparison: Comparison, before: Step, after: Step, pl
   }
   const blamed = blame(comparison, before, after, place);
   if (from.type !== to.type || isRetyped(comparison, from.step, to.step)) {
+    if (compareCases(comparison, from.step, to.step, place)) return;
     const [was, is] = [fullText(blamed.before, comparison.before), fullText(blamed.after, comparison.after)];
     const change = was === is ? `is ${is}, and the layout of a type in it has changed` : `was ${was} and is ${is}`;
     const rule = isResigned(from.step, to.step) ? "C044" : "C001";
@@ -40,6 +43,17 @@ export function compareUse(comparison: Comparison, before: Step, after: Step, pl
   if (from.step.kind !== "list" || to.step.kind !== "list") return;
   if (from.step.key !== undefined && to.step.key !== undefined) compareInner(from.step.key, to.step.key, "key");
   compareInner(from.step.item, to.step.item, from.step.key === undefined ? "element" : "value");
+}
+
+/** Compares the types in a `by` that is written as before, to name the one that changed. Returns whether it is such a `by`. */
+function compareCases(comparison: Comparison, before: Step, after: Step, place: Place): boolean {
+  if (before.kind !== "choice" || after.kind !== "choice" || textOf(before) !== textOf(after)) return false;
+  for (const [index, from] of stepsIn(before).entries()) {
+    const [to, one] = [stepsIn(after)[index], after.cases[index]];
+    const label = one === undefined ? place.label : `${place.label} (case ${valueTexts(one).join()})`;
+    if (to !== undefined) compareUse(comparison, from, to, { ...place, label });
+  }
+  return true;
 }
 
 /** C002 and C003 for types that contain themselves. Returns whether these two were compared before. */

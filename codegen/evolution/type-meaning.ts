@@ -25,11 +25,14 @@ export function depthOf(step: Step, from: ProjectedVersion): number | undefined 
 /** A type in the notation of schemas. */
 export function textOf(step: Step): string {
   if (step.kind === "named") return step.name;
-  if (step.kind === "bytes" && step.encoding !== undefined) return `${step.notation} in ${step.encoding}`;
+  if (step.kind === "bytes") {
+    const { notation = step.kind, encoding, fill } = step;
+    return `${notation}${encoding === undefined ? "" : ` in ${encoding}`}${fill ? ` with fill ${fill}` : ""}`;
+  }
   if (step.kind === "scope" && step.trimmed !== undefined)
     return `${step.notation} without trailing zeros, with bytesMin ${step.trimmed.bytesMin}`;
   if (step.kind !== "choice" || step.by.kind !== "part") return step.notation ?? step.kind;
   const cases = step.cases.map((one) => `${valueTexts(one).join()}: ${textOf(one.step)}`).join(", ");
-  const otherwise = step.otherwise === undefined ? "no other type" : textOf(step.otherwise);
+  const otherwise = step.otherwise === undefined ? "a choice" : textOf(step.otherwise);
   return `${otherwise} by ${deciderText(step.by)} { ${cases} }`;
 }

@@ -155,6 +155,13 @@ test.each<[string, RegExp]>([
   ],
   [fields('a: bit, b: u16le, c: u7, d: "list<u8, u8>"', "versions: [bit]"), /^warning K021 at b: /],
   [fields("a: u4, text: string<u16le>", "versions: [bit]"), /^error K020 at text: .* fill the byte before it/],
+  [
+    fields(
+      't: { type: "sized<u8, Z>", trailingZeros: omit }',
+      'types: { Z: { struct: { a: u8, sum: "check<u8, sum-8, a>" } } }',
+    ),
+    /^error P012 .* Z has a length or a checksum/,
+  ],
   [fields("a: u4, b: u16le, c: u4"), /^warning K021 at b: "b" begins inside a byte, .* not the order of u16le/],
   [
     fields('k: { type: "string[4]", fill: 32 }, x: { type: u8, by: k, cases: { "fmt ": bool, data: bool } }'),

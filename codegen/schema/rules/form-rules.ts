@@ -78,13 +78,13 @@ function encodingProblem(
 function trimmingProblem(context: RuleContext, type: TypeExpression | undefined): Problem | undefined {
   if (type?.kind !== "sized") return ["trailingZeros is for sized<L, T>", "write it beside that type itself"];
   const content = typeText(type.content);
+  if (hasComputed(context, type.content))
+    return [`${content} has a length or a checksum, which would not count the missing zeros`, "write it outside"];
   if (!isFixed(context, type.content, []))
     return [
       `${content} has no fixed size, so decoders cannot tell how many zeros are missing`,
       "use numbers, bytes[n], string[n] and list[n, T]",
     ];
-  if (hasComputed(context, type.content))
-    return [`${content} has a length or a checksum, which would not count the missing zeros`, "write it outside"];
   return undefined;
 }
 

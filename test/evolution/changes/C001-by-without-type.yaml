@@ -1,4 +1,4 @@
-# C001-by-without-type.yaml:33:9 C001 wire: version 1: client.Order.a was u8 by kind { 1: u8 } and is no other type by kind { 1: u8 }
+# C001-by-without-type.yaml:33:9 C001 wire: version 1: client.Order.a was u8 by kind { 1: u8 } and is a choice by kind { 1: u8 }
 #    |
 # 33 |         a: { by: kind, cases: { 1: u8 }, example: 1, doc: "A value." }
 #    |         ^ put u8 by kind { 1: u8 } back; a new version can have a new field of another type

@@ -13,10 +13,10 @@
 # 85 |       isOn: { type: bool, doc: "Whether it shines." }
 #    |       ^^^^ write when: isOn=true at that field, which leaves the flag in the message
 #
-# C002-old-flag-or-count-of-a-new-field.yaml:95:9 note C001 wire: version 2: client.Set.chosen is Second by kind { 2: Cell }, and the layout of a type in it has changed
+# C002-old-flag-or-count-of-a-new-field.yaml:86:7 note C011 new field: version 2: field Second.level is new, and null in older versions
 #    |
-# 95 |         chosen: { type: Second, by: kind, cases: { 2: Cell }, doc: "Depends on the kind." }
-#    |         ^^^^^^
+# 86 |       level: { type: Cell, when: isOn, since: 2, default: null }
+#    |       ^^^^^
 #
 # C002-old-flag-or-count-of-a-new-field.yaml:96:16 C002 narrower: version 1: client.Set.count is no longer part of the message and must be 0, because a field of another version uses it
 #    |

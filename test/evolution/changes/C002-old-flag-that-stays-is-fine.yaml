@@ -3,10 +3,10 @@
 # 61 |           level: { type: Cell, when: isOn=true, since: 2, default: null }
 #    |           ^^^^^
 #
-# C002-old-flag-that-stays-is-fine.yaml:75:9 note C001 wire: version 2: client.Set.chosen is Second by kind { 2: Cell }, and the layout of a type in it has changed
+# C002-old-flag-that-stays-is-fine.yaml:66:7 note C011 new field: version 2: field Second.level is new, and null in older versions
 #    |
-# 75 |         chosen: { type: Second, by: kind, cases: { 2: Cell }, doc: "Depends on the kind." }
-#    |         ^^^^^^
+# 66 |       level: { type: Cell, when: isOn=true, since: 2, default: null }
+#    |       ^^^^^
 protocol: shop
 doc: A shop.
 versions:
