@@ -116,7 +116,7 @@ function Walk:varint(step, path)
     elseif shift == 28 then low, high = low + group % 16 * 2 ^ 28, math.floor(group / 16)
     elseif shift < 64 then high = high + group * 2 ^ (shift - 32) end
     local room = step.bits - shift
-    if room < 7 and group >= 2 ^ math.max(0, room) then
+    if room <= 7 and byte >= 2 ^ room then
       problem("ERR_WIRE_OUT_OF_RANGE", path, at, string.format("has more than %.0f bits", step.bits))
     end
     shift = shift + 7
