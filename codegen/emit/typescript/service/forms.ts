@@ -74,7 +74,10 @@ export function valuesForm({ is = [], ranges = [] }: Values): string {
 
 function numberForm(step: NumberStep): string {
   const { bits, coding, isSigned, order, value, longer, null: none, scaling, ...others } = step;
-  others satisfies Only<typeof others, "names" | "lacking" | "keepsUnknown" | "isShortest" | "bytesMax" | "heldAs">;
+  others satisfies Only<
+    typeof others,
+    "names" | "lacking" | "keepsUnknown" | "isShortest" | "bytesMax" | "heldAs" | "isPlainBit"
+  >;
   const letter = value === "boolean" ? "bool" : { fixed: isSigned ? "i" : "u", base128: "v", zigzag: "z" }[coding];
   return [
     value === "name" ? "tag " : "",
