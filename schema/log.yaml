@@ -656,4 +656,7 @@ messages:
         refusedIndex:
           type: LogIndex?
           doc: An entry, as the engine counts, that the member wants to get as part of a snapshot at its next start.
-        formatMin: { type: LogFormat?, since: 3, doc: "The oldest format on which the member's code starts, if it is above 2." }
+        formatMin:
+          type: LogFormat?
+          since: 3
+          doc: The oldest format on which the member's code starts, if it is above 2.
