@@ -4,6 +4,7 @@ import { child } from "../schema/schema-source.ts";
 import { changesCaller, compareCallers } from "./caller-changes.ts";
 import { canonicalJson } from "./canonical-json.ts";
 import { compareFields } from "./compare-fields.ts";
+import { compareFlags } from "./compare-flags.ts";
 import { compareMembers } from "./compare-members.ts";
 import { type Comparison, renameHint } from "./comparison.ts";
 import type { EvolutionRuleId } from "./evolution-rules.ts";
@@ -18,6 +19,7 @@ import { wireOfParts } from "./wire-view.ts";
 export function compareVersions(comparison: Comparison): void {
   const before = digestsOf(comparison.before);
   const after = digestsOf(comparison.after);
+  compareFlags(comparison);
   if (canonicalJson(before) === canonicalJson(after)) return;
   compareFrames(comparison);
   compareFamilies(comparison);

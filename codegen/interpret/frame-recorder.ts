@@ -48,6 +48,11 @@ export class FrameRecorder extends BitWriter {
     return this.bit >> 3;
   }
 
+  /** The number of bytes, including a last one that zeros will fill. */
+  get end(): number {
+    return (this.bit + 7) >> 3;
+  }
+
   number(step: NumberStep, number: bigint): void {
     for (const { value, bits, order } of shortestForm(step, number)) this.integer(value, bits, order, isFlagBit(step));
   }

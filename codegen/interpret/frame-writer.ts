@@ -440,7 +440,7 @@ export class FrameWriter {
         const number = numberOf(baseOf(step, this.#version));
         const later = this.#reserve("length", number);
         const [start, padded] = [this.#out.byte, this.#paddedNested];
-        const length = () => this.#unmoved(number, this.#scaled(this.#out.byte - start, role.scale), padded);
+        const length = () => this.#unmoved(number, this.#scaled(this.#out.end - start, role.scale), padded);
         atEnd.push(() => this.#setNumber(later, length()));
         break;
       }
@@ -454,7 +454,7 @@ export class FrameWriter {
         const from = role.from === undefined ? undefined : (sources.starts.get(role.from) ?? 0);
         atEnd.push(() => {
           const bytes = this.#out.bytes().fill(0, at, start);
-          const sum = compute(bytes.subarray(from ?? start, from === undefined || role.isAround ? this.#out.byte : at));
+          const sum = compute(bytes.subarray(from ?? start, from === undefined || role.isAround ? this.#out.end : at));
           this.#computed[later] = sum instanceof Uint8Array ? sum : BigInt(sum);
         });
         break;

@@ -72,3 +72,19 @@ test("a constant needs a value that its versions have", () => {
   expect(() => schema("type: Alias, value: B")).toThrow('version 1 has the constant "x", but not the value E.B');
   expect(() => schema("type: Alias, value: B, since: 3")).not.toThrow();
 });
+
+test.each([
+  ["little", "e: E", "e: U", true],
+  ["little", "s: S", "n: u8", true],
+  ["little", "e: U", "f: U", false],
+  ["big", "e: E", "e: U", false],
+])("with the byte order %s, changing %s to %s after a flag changes bytes: %s", (order, before, after, changesBytes) => {
+  const packed = (field: string) => {
+    const written = completed(`{ frame: { version: u8, tag: u8, byteOrder: ${order} },
+      types: { E: { enum: u8, values: { A: { tag: 1 } } }, U: { union: u8, cases: { A: { tag: 1 } } }, S: { struct: { n: u8 } } },
+      messages: { M: { tag: 1, fields: { a: bool, v: u16, b: u7, ${field} } }, N: { tag: 2, fields: { e: E, u: U, s: S } } } }`);
+    const version = { status: "frozen", packing: "bit", doc: "d" };
+    return load({ ...written, versions: { 1: version, 2: version } }) as Schema;
+  };
+  expect(rules(lockOf(packed(before)), packed(after)).includes("C001")).toBe(changesBytes);
+});

@@ -557,6 +557,11 @@ export const rightBytes: Readonly<Record<string, RightBytes>> = {
       s: string<u24>, t: string<v32>, u: string<u8+2>, size: length<u16le> } } } }`,
     frames: [["01 81 00000161 0162 0363 0000", { type: "M", a: true, z: 1, s: "a", t: "b", u: "c" }]],
   },
+  "a length and a checksum cover a last byte that zeros fill": {
+    schema: `{ versions: [bit], frame: { header: { t: tag<u8>, size: length<u8>, sum: "check<u8, sum-8>" } },
+      messages: { M: { tag: 1, fields: { a: bool } } } }`,
+    frames: [["01 02 80 80", { type: "M", a: true }]],
+  },
   "texts after a flag decide": {
     schema: `{ versions: [bit], types: { S: { struct: { x: { type: u8, when: k=ab } } } },
       messages: { M: { tag: 1, fields: { a: bool, k: string<u8>, z: u7, f: "string[3]", s: S,
