@@ -103,7 +103,7 @@ class Notes {
         claims.size > 0 &&
           (definition.default === undefined
             ? "Until this release is active, the claim is absent, whatever a token says."
-            : `Until this release is active, calls FAIL if their token has another value than ${value}.`),
+            : `Until this release is active, calls FAIL if their token has another value than ${value}. Tokens without the claim get that value until oldest reaches this release.`),
       );
     } else if (kind === "value" || kind === "case") {
       const { olderAs } = definition;
@@ -251,6 +251,7 @@ class Notes {
         `- the releases before ${is}`,
         "All calls of their clients FAIL. A store or backup starts only if it has no row, job or idempotency key of theirs.",
         `JSON callers whose path names no release get that of ${is}.`,
+        after.caller !== undefined && `Tokens no longer get the fallbacks of the claims that release ${is} has.`,
       );
     }
   }

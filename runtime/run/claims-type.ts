@@ -5,6 +5,8 @@ import type { JsonField, JsonRecordShape, JsonShape, JsonShapes } from "../wire/
 /** The struct that a schema names as its `caller`. */
 export interface ClaimsType {
   readonly fields: readonly JsonField[];
+  /** Whether defaults are fallbacks of the short form, which are meant only for old tokens that lack the claim. */
+  readonly hasFallbacks: boolean;
   /** The shape that a name stands for; other shapes stay as they are. */
   resolve(shape: JsonShape): JsonShape;
   /** Turns the struct's JSON into its value. Throws `WireError`. */
@@ -17,7 +19,9 @@ export function claimsTypeOf(stateMachine: object): ClaimsType | undefined {
   const { definition }: { readonly definition?: ServiceDefinition } = Object(stateMachine);
   const codec = definition?.codecs?.callerClaims;
   if (codec === undefined || definition?.catalog === undefined) return undefined;
-  const shapes: JsonShapes = JSON.parse(definition.catalog.json);
+  const hasFallbacks = definition.shortForm !== undefined;
+  const stored: JsonShapes = JSON.parse(definition.catalog.json);
+  const shapes = hasFallbacks ? withoutFallbacks(stored, definition.versions[0] ?? 1) : stored;
   const checks = definition.versions.toReversed().map((version) => ({
     encode: (message: Message) => codec.encode(message, version),
     decode: (frame: Uint8Array) => codec.decode(frame).message,
@@ -28,9 +32,24 @@ export function claimsTypeOf(stateMachine: object): ClaimsType | undefined {
   const [{ shape }] = (shapes[MESSAGE] as JsonRecordShape).fields as readonly [JsonField];
   return {
     fields: (resolve(shape) as JsonRecordShape).fields,
+    hasFallbacks,
     resolve,
     read: (claims) => fromJsonValue({ claims }, { type: MESSAGE }).claims,
   };
+}
+
+/** Once all served releases have a claim, tokens must have it too. Otherwise its fallback would grant access for ever. */
+function withoutFallbacks(shapes: JsonShapes, oldest: number): JsonShapes {
+  const required = (field: JsonField): JsonField => {
+    const { default: _, ...others } = field;
+    return (field.versions?.since ?? 1) <= oldest && field.versions?.removed === undefined ? others : field;
+  };
+  return Object.fromEntries(
+    Object.entries(shapes).map(([name, shape]) => [
+      name,
+      shape.kind === "record" ? { ...shape, fields: shape.fields.map(required) } : shape,
+    ]),
+  );
 }
 
 /** The names that the generator gives. */

@@ -165,8 +165,11 @@ function keyProblems(
     if (result === undefined) continue;
     if (messages.lacksVersion("result", result)) {
       retiredUntil = Math.max(retiredUntil ?? 0, expiresAt);
-    } else if (isAsked && lossOf(messages, "result", result, rollback.version) === "all") {
-      const problem = `does not fit version ${rollback.version} of the schema, so a retry would get an error`;
+    } else if (isAsked) {
+      const loss = lossOf(messages, "result", result, rollback.version);
+      // In the long form the author has accepted a partial loss, by writing `ignorable` or `olderAs`.
+      if (loss === undefined || (loss === "some" && shortForm === undefined)) continue;
+      const problem = `does not fit version ${rollback.version} of the schema, so a retry would get ${loss === "all" ? "an error" : "other values"}`;
       findings.add(
         "keys",
         () => `the answer that the idempotency key ${shown(name)} stores ${problem}; ${ACCEPT_LOSS}`,

@@ -256,3 +256,22 @@ test("a token does not get the fallback of a new claim in place of its own value
   await deployment.server.upgrade();
   expect([await add("main", "k"), await add("acme", "other")]).toEqual([1, 2]);
 });
+
+test("a rollback is refused while an idempotency key stores a value that it would change", async () => {
+  const { deployment, deploy, connect, next } = await deployed(
+    tracker.replace("{ id: id } }", "{ id: id }, returns: { ok: boolean } }"),
+  );
+  const second = await next("ok: boolean", "ok: boolean, fee: { type: int, fallback: 0 }");
+  await deploy(
+    second,
+    { commands: { ...handlers.commands, Remind: ({ id }: Untyped) => ({ ok: true, fee: id }) } },
+    MANUAL,
+  );
+  await deployment.server.upgrade();
+  const client = await connect(second);
+  await client.remind({ id: 0 }, { idempotencyKey: "free" });
+  await deployment.server.upgrade({ version: 1, onlyTry: true });
+  await client.remind({ id: 300 }, { idempotencyKey: "paid" });
+  await expect(deployment.server.upgrade({ version: 1 })).rejects.toThrow(/paid.*a retry would get other values/);
+  await deployment.server.upgrade({ version: 1, acceptLoss: true });
+});

@@ -62,7 +62,7 @@ export class ClaimMapping {
   claimsOf(payload: object): unknown {
     const type = this.#type;
     if (type === undefined) return undefined;
-    const json = fittedRecord(type.fields, type, (name) => {
+    const json = fittedRecord(type.fields, type, this.#lenient, (name) => {
       const value = this.valueOf(name, payload);
       if (typeof value !== "string") return value;
       // An array skips the names that its enum lacks.
@@ -78,13 +78,21 @@ export class ClaimMapping {
   }
 }
 
-function fittedRecord(fields: readonly JsonField[], type: ClaimsType, find: (name: string) => unknown): object {
+function fittedRecord(
+  fields: readonly JsonField[],
+  type: ClaimsType,
+  lenient: ReadonlySet<string> | undefined,
+  find: (name: string) => unknown,
+): object {
   const entries = fields.map((field) => {
     const { name, shape } = field;
     // Providers leave out a list that is empty.
     const isNeededList = type.resolve(shape).kind === "list" && !mayBeLeftOut(field);
     const value = find(name) ?? (isNeededList ? [] : undefined);
-    return [name, value === undefined ? undefined : fitted(value, shape, type)];
+    if (value === undefined) return [name, undefined];
+    // A token with only unknown roles must not get the fallback. Its value stays, and is refused.
+    const wouldFallBack = type.hasFallbacks && field.default !== undefined && field.versions?.removed === undefined;
+    return [name, fitted(value, shape, type) ?? (wouldFallBack && !lenient?.has(name) ? value : undefined)];
   });
   return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
 }
@@ -92,7 +100,7 @@ function fittedRecord(fields: readonly JsonField[], type: ClaimsType, find: (nam
 function fitted(value: unknown, given: JsonShape, type: ClaimsType): unknown {
   const shape = type.resolve(given);
   if (shape.kind === "record" && isObject(value))
-    return fittedRecord(shape.fields, type, (name) => valueAt(value, name));
+    return fittedRecord(shape.fields, type, undefined, (name) => valueAt(value, name));
   if (shape.kind === "list") {
     const item = type.resolve(shape.item);
     const items = [value].flat();
