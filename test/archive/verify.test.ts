@@ -329,3 +329,33 @@ test("a restore stops at its time if several files replace a damaged one", async
   writeFileSync(logsWith(index)[1] ?? "", "damaged");
   expect(await restored("--at", time.toJSON())).toBe("a");
 });
+
+test("a time that the archive has missed stays refused after a copy of the store has taken over", async () => {
+  await threeChains();
+  cpSync(at("data"), at("copy"), { recursive: true });
+  const time = new Date(Date.now() + 1);
+  await until(() => Date.now() > time.getTime());
+  const copy = await start("copy");
+  await copy.ship("later");
+  await copy.stop();
+  expect(await restore(at("archive"), "--check", "--at", time.toJSON())).toEqual(saying(2, "may lack changes"));
+  expect(await expectTrue((await verify()).printed)).toEqual([true, true]);
+});
+
+test("a time between a restore and the switch to its store needs a chain", async () => {
+  const old = await start("data");
+  await old.ship("a");
+  await restore(at("archive"), "--data", at("new"));
+  const restoredAt = Date.now();
+  await until(() => Date.now() > restoredAt + 2);
+  await old.ship("b");
+  const time = new Date();
+  await until(() => Date.now() > time.getTime() + 2);
+  await old.stop();
+  const renewed = await start("new");
+  await renewed.ship("x");
+  await renewed.stop();
+  expect(await restore(at("archive"), "--check", "--at", time.toJSON())).toEqual(saying(2, "both have that time"));
+  expect(await restored("--at", time.toJSON(), "--chain", "1")).toBe("a,b");
+  expect(await restored()).toBe("a,x");
+});

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import fc from "fast-check";
@@ -315,17 +315,23 @@ describe("the version of rows", () => {
   });
 });
 
-test("an import that is repeated after a restore gives none of the lost ids again", async () => {
-  const idAfterImport = async (club: ServedClub) => {
-    await put(club, [count(900_000_000)]);
-    let last = 0;
-    await club.run(({ id }) => {
-      last = id;
-    });
-    return last;
-  };
-  const [old, directory] = [await serve(first), newDirectory()];
-  await runHawser(["restore", await backupOf(old), "--data", directory]);
-  const lost = await idAfterImport(old);
-  expect(await idAfterImport(await serve(first, {}, {}, directory))).toBeGreaterThan(lost + 99_000_000);
-});
+test.each(["restore", "copy"])(
+  "an import that is repeated after a %s gives none of the lost ids again",
+  async (way) => {
+    const idAfterImport = async (club: ServedClub) => {
+      await put(club, [count(900_000_000)]);
+      let last = 0;
+      await club.run(({ id }) => {
+        last = id;
+      });
+      return last;
+    };
+    const [original, directory] = [newDirectory(), newDirectory()];
+    const old = await serve(first, {}, {}, original);
+    if (way === "restore") await runHawser(["restore", await backupOf(old), "--data", directory]);
+    await old.stop();
+    if (way === "copy") cpSync(original, directory, { recursive: true });
+    const lost = await idAfterImport(await serve(first, {}, {}, original));
+    expect(await idAfterImport(await serve(first, {}, {}, directory))).toBeGreaterThan(lost + 99_000_000);
+  },
+);

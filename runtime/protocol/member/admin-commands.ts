@@ -9,6 +9,7 @@ import {
   type RowsCommand,
   type SystemPort,
 } from "../replicated/system-port.ts";
+import { GAP_MIN } from "../shared/id-gap.ts";
 import { IMPORTED_ID_MAX, lastIdAbove } from "../shared/imported-ids.ts";
 import { UnavailableError } from "./engine-errors.ts";
 import type { GroupCommit } from "./group-commit.ts";
@@ -90,8 +91,10 @@ export class AdminCommands {
     const lastId = order.lastId ?? lastIdAbove(service.lastId, system.encode(order, version).ids);
     if (lastId <= service.lastId) return undefined;
     const problem = yield* format3Problem({ member, notes: this.#notes, commits: this.#commits });
-    // A lost history may have had the same import, and used the ids after it. The restore has skipped more than it can have used.
-    const gap = service.restoreIndex > 0 ? Math.min(service.lastId, IMPORTED_ID_MAX / 2) : 0;
+    // A lost history may have had the same import, and used the ids after it. A restore or a copy has skipped more ids
+    // than that history can have used. The ids of jobs show that gap, because no import moves them.
+    const { lastWorkId } = member.replicated.work;
+    const gap = lastWorkId >= GAP_MIN ? Math.min(lastWorkId, IMPORTED_ID_MAX / 2) : 0;
     if (problem === undefined) return lastId + gap;
     const otherwise = "If the table takes no keys from context.id, import with --last-id 0";
     throw new AdminCommandError(`context.id must move past the key ${lastId}, but ${problem}. ${otherwise}`, 0);

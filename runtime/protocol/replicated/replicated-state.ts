@@ -188,7 +188,7 @@ export class ReplicatedState {
   /** @internal The job queue, for the leader's scheduling decisions. */
   get work(): Pick<
     JobQueue,
-    "get" | "jobs" | "counts" | "rates" | "moved" | "mayHaveRun" | "givenTo" | "overdue" | "routes"
+    "get" | "jobs" | "counts" | "rates" | "moved" | "mayHaveRun" | "givenTo" | "overdue" | "routes" | "lastWorkId"
   > {
     return this.#work;
   }

@@ -4,6 +4,6 @@ export function idGapSince(thenUnixMs: number, nowUnixMs: number): number {
 }
 
 /** Covers clocks that differ by 100 s at the full rate. */
-const GAP_MIN = 100_000_000;
+export const GAP_MIN = 100_000_000;
 /** A million for each second. At this rate the ids last for more than 200 years. */
 const GAP_PER_MS = 1_000;

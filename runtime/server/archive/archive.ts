@@ -68,13 +68,12 @@ export class Archive {
     return new Set(names.map((name) => `${chain.name}/${name}`));
   }
 
-  /** The entry of a restore has an epoch of its own, so it is alone in its file. */
   readonly isRestore = async (log: LogFile): Promise<boolean> => {
-    if (log.firstIndex !== log.index) return false;
     try {
-      const [payload = new Uint8Array()] = (await this.read(logPath(log), "Entries")).payloads;
-      const { service = [] } = readLogEntry({ index: log.index, term: 0, payload });
-      return service.some(({ type }) => type === "EndSessions");
+      const { payloads } = await this.read(logPath(log), "Entries");
+      return payloads
+        .flatMap((payload, at) => readLogEntry({ index: log.firstIndex + at, term: 0, payload }).service ?? [])
+        .some(({ type }) => type === "EndSessions" || type === "SkipUsedIds");
     } catch (error) {
       if (error instanceof DamagedFileError || isForeign(error)) return false;
       throw error;

@@ -9,7 +9,7 @@ import type { Chain, ChainFiles, LogFile } from "./names.ts";
 import { damagedArchive } from "./sealing.ts";
 import { continues, type End, type FilesOf } from "./trail.ts";
 
-/** Whether a file holds the entry that a restore has added. */
+/** Whether the first file of an epoch shows that its store was restored or copied. */
 export type IsRestore = (log: LogFile) => Promise<boolean>;
 
 /**
@@ -37,7 +37,7 @@ export async function endAtTime(
 }
 
 /** The last file of a chain that has a state up to the time. */
-function lastUpTo({ snapshot, logs }: ChainFiles, atUnixMs: number): End | undefined {
+export function lastUpTo({ snapshot, logs }: ChainFiles, atUnixMs: number): End | undefined {
   const log = logs.findLast((file) => earliestOf(file) <= atUnixMs);
   const isSnapshot = snapshot !== undefined && snapshot.atUnixMs <= atUnixMs && snapshot.index >= (log?.index ?? 0);
   return isSnapshot ? snapshot : log;

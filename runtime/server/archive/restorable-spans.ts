@@ -63,7 +63,8 @@ function runsOf(logs: readonly LogFile[], damaged: ReadonlySet<string>): readonl
     const follows = run?.epoch === log.epoch && run.index + 1 === log.firstIndex && run.atUnixMs <= log.firstAtUnixMs;
     if (isOpen && isPlain && follows) runs[runs.length - 1] = { ...run, index: log.index, atUnixMs: log.atUnixMs };
     else runs.push(log);
-    isOpen = isPlain;
+    // The planner reads the first file of an epoch, so that file keeps its name.
+    isOpen = isPlain && log.epoch === log.epochBefore;
   }
   return runs;
 }

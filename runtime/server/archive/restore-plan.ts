@@ -1,6 +1,6 @@
 /** Chooses the files of a restore, by their names. */
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
-import { earliestOf, endAtTime, type IsRestore } from "./end-at-time.ts";
+import { earliestOf, endAtTime, type IsRestore, lastUpTo } from "./end-at-time.ts";
 import {
   type Chain,
   type ChainFiles,
@@ -63,6 +63,8 @@ export async function planRestore(
     throw new InvalidArgumentError("the archive has no state for that entry or time; --list shows what it has");
   }
   if (wanted.chain === undefined) await refuseRivals(chains, end.chain, filesOf);
+  if (wanted.chain === undefined && wanted.atUnixMs !== undefined)
+    await refuseOverlap(chains, end, filesOf, wanted.atUnixMs);
   if ((wanted.chain ?? wanted.index ?? wanted.atUnixMs) === undefined) await refuseLater(chains, end, filesOf);
   const position = chains.indexOf(end.chain);
   // The next chain may repeat the entries of a damaged file.
@@ -159,6 +161,22 @@ async function refuseLater(chains: readonly Chain[], end: End, filesOf: FilesOf)
     const files = await filesOf(chain);
     const isLater = (files.snapshot?.index ?? 0) >= end.index && (tipOf(files)?.index ?? 0) > end.index;
     if (isLater) throw ambiguous(`${chain.name} has later entries than ${end.chain.name}, which has a higher number`);
+  }
+}
+
+/**
+ * Refuses a time that an abandoned history has too. The old store may have served after the restore was made, or the restoring
+ * machine's clock may have been behind.
+ */
+async function refuseOverlap(chains: readonly Chain[], end: End, filesOf: FilesOf, atUnixMs: number): Promise<void> {
+  for (const chain of chains.slice(chains.indexOf(end.chain) + 1)) {
+    const files = await filesOf(chain);
+    const other = end.chain.beganAtUnixMs > atUnixMs ? tipOf(files) : lastUpTo(files, atUnixMs);
+    if (other === undefined || other.epoch === end.epoch || other.atUnixMs <= Math.min(end.atUnixMs, atUnixMs))
+      continue;
+    const [earlier, later] = other.index < end.index ? [other, end] : [end, other];
+    if (!(await continues(later, earlier, chains, filesOf)))
+      throw ambiguous(`the histories of ${chain.name} and ${end.chain.name} both have that time`);
   }
 }
 
