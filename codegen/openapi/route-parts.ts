@@ -23,6 +23,7 @@ export const versionsParameter: Node = {
 export const workIdSchema: Node = { type: "integer", format: "int64", minimum: 1, maximum: Number.MAX_SAFE_INTEGER };
 export const receiptSchema: Node = {
   type: "string",
+  pattern: "^[0-9]{1,16}-[0-9]{1,16}$",
   description:
     "Comes with a job. Put it into the report, so that a service that was restored meanwhile refuses the report.",
 };
