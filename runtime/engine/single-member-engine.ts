@@ -58,6 +58,7 @@ export class SingleMemberEngine implements ConsensusEngine {
   #starting: Promise<void> | undefined;
   #stopping: Promise<void> | undefined;
   #isSavingSnapshot = false;
+  #hasRequestedSnapshot = false;
   readonly #snapshotReserve = new SnapshotReserve();
   /** After a failed snapshot the engine asks for none before this instant. */
   #snapshotRetryAt = Number.NEGATIVE_INFINITY;
@@ -112,6 +113,8 @@ export class SingleMemberEngine implements ConsensusEngine {
 
   async saveSnapshot(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
     this.#assertLeading();
+    // The server answers each request, even if another snapshot has been stored meanwhile.
+    if (this.#hasRequestedSnapshot && index === this.#snapshotIndex) return;
     checkSnapshot(index, {
       isSaving: this.#isSavingSnapshot,
       snapshotIndex: this.#snapshotIndex,
@@ -222,6 +225,7 @@ export class SingleMemberEngine implements ConsensusEngine {
     if (this.#state !== "leading" || this.#isSavingSnapshot || performance.now() < this.#snapshotRetryAt) return false;
     if (this.#delivery.appliedIndex <= this.#snapshotIndex || this.#application?.requestSnapshot === undefined)
       return false;
+    this.#hasRequestedSnapshot = true;
     this.#application.requestSnapshot();
     return true;
   }

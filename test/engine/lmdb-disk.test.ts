@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { cpSync, readdirSync, rmSync, statfsSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { describe, expect, onTestFinished, type TestContext, test } from "vitest";
+import { describe, expect, onTestFinished, type TestContext, test, vi } from "vitest";
 import { connect } from "../../runtime/client/index.ts";
 import type { ConsensusEngine } from "../../runtime/engine/consensus.ts";
 import { lmdbEngine } from "../../runtime/engine/lmdb/index.ts";
@@ -185,10 +185,19 @@ describe("a server whose log would fill the disk takes snapshots that are not du
     const directory = await makeSmallDisk(context, "size=70m");
     const engine = lmdbEngine({ directory });
     const start = engine.start.bind(engine);
-    engine.start = (application) =>
-      start({ ...application, requestSnapshot: () => void delay(1_200).then(application.requestSnapshot) });
+    let request = () => {};
+    engine.start = (application) => {
+      request = () => application.requestSnapshot?.();
+      return start({ ...application, requestSnapshot: () => void delay(1_200).then(request) });
+    };
     const { client, reports } = await serve(directory, 18_000_000, engine);
     for (let count = 1; count <= 160; count++) await client.submit(new Uint8Array(500_000), { timeoutMs: 20_000 });
+    // Late requests can find that the state is stored already.
+    const save = vi.spyOn(engine, "saveSnapshot");
+    for (const count of [1, 2, 3, 4]) {
+      request();
+      await expect.poll(() => save.mock.calls.length).toBeGreaterThanOrEqual(count);
+    }
     expect(reports.filter(({ type }) => type === "failed" || type === "snapshotFailed")).toEqual([]);
   });
 
