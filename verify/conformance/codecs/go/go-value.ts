@@ -83,7 +83,11 @@ export class GoValues {
       if (typeof value === "string" && (wanted.kind === "float" || (wanted.kind === "number" && wanted.scaling)))
         throw new Error("Go cannot put a text into a float");
       const wantsBytes = wanted.kind === "bytes" && wanted.form === "bytes";
-      if (value instanceof Uint8Array ? !wantsBytes : typeof value === "string" && wantsBytes)
+      if (
+        value instanceof Uint8Array
+          ? !wantsBytes && wanted.kind !== "function"
+          : typeof value === "string" && wantsBytes
+      )
         throw new Error("the Go program gets bytes as a text, so it cannot tell the two apart");
       const shapes = shapesOf(all);
       if (value === null && shapes.resolved(shapes.of(chosen, family)).kind !== "option")
