@@ -39,8 +39,9 @@ async function findMutation(mutation: Mutation): Promise<Finding> {
   for (const seed of seedsToSearch(SEEDS_MAX, known === undefined ? undefined : Number(known))) {
     const { violation } = await runWorld(seed);
     if (violation === undefined) continue;
-    const guarantee = violation.name === "Violation" ? (violation as Violation).guarantee : violation.message;
-    return { name, doc, seed, guarantee };
+    // An edit that no longer fits the code around it only crashes, which says nothing about the checks.
+    if (violation.name !== "Violation") return { name, doc, seed: undefined, guarantee: violation.message };
+    return { name, doc, seed, guarantee: (violation as Violation).guarantee };
   }
   return { name, doc, seed: undefined, guarantee: undefined };
 }

@@ -12,8 +12,8 @@ const bugs: readonly Mutation[] = [
     name: "query-rule-not-asked",
     doc: "a query that is not watched skips its rule",
     file: "../service/service.ts",
-    original: "context?.isGuarded !== true",
-    mutated: "context === undefined",
+    original: "guard?.check(query, session, {})",
+    mutated: "guard?.callerOf(session, {})",
   },
   {
     name: "claims-shared",
@@ -27,7 +27,7 @@ const bugs: readonly Mutation[] = [
     doc: "a watch meets its rule only before its first answer",
     file: "server/watches/watches.ts",
     original: "this.#parts.replicated.guard && this.#ruleReads.note(",
-    mutated: "sent !== undefined ? undefined : this.#ruleReads.note(",
+    mutated: "watch.sent !== undefined ? undefined : this.#ruleReads.note(",
   },
   {
     name: "watch-outlives-row",

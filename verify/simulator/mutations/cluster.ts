@@ -65,7 +65,7 @@ export const clusterMutations: readonly Mutation[] = [
     ...query,
     name: "follower-checked-early",
     doc: "a follower answers although an entry before the barrier has made it unable",
-    original: "hasPassed && this.#isAble",
+    original: "hasPassed && this.#isAble()",
     mutated: "hasPassed",
   },
   {
