@@ -45,7 +45,7 @@ export async function restoreArchive(
       return 0;
     }
     if (target !== undefined && (choices.at ?? choices.chain) !== undefined && !reached.hasFormat3)
-      output.printError(PART_KEYS_WARNING);
+      output.print(PART_KEYS_WARNING);
     const state = `the state after entry ${reached.index} of ${timeOf(reached.atUnixMs)}`;
     if (target === undefined && reached.damagedCount > 0) {
       output.print(`The archive has damaged files, but others lead to ${state}.`);

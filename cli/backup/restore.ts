@@ -156,7 +156,7 @@ async function restoreFile(
   const { timeRepair, lacksPartKeys } = await read("restoring", (bytes) =>
     restoreBackup(engine, bytes, { keepSessions: move }),
   );
-  if (lacksPartKeys && !move) output.printError(PART_KEYS_WARNING);
+  if (lacksPartKeys && !move) output.print(PART_KEYS_WARNING);
   if (timeRepair !== undefined) {
     const kept = timeRepair.movesDeadlines ? "their remaining time" : "their dates";
     output.print(

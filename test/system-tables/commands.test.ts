@@ -313,9 +313,9 @@ describe("a service with failures", () => {
     };
     const [club, directory] = [await serve(built, own), newDirectory()];
     await club.run(({ work }) => ["ann", "bob", "cleo"].map((to) => work.inOrder("x", mail(to))));
-    expect((await hawser("restore", await backupOf(club), "--data", newDirectory())).stderr).not.toContain("partKeys");
+    expect((await hawser("restore", await backupOf(club), "--data", newDirectory())).stdout).not.toContain("partKeys");
     await hawser("upgrade", club.url, "--log-format", "2");
-    expect((await hawser("restore", await backupOf(club), "--data", directory)).stderr).toContain("--log-format 3");
+    expect((await hawser("restore", await backupOf(club), "--data", directory)).stdout).toContain("--log-format 3");
     const used = await keysAfterUpgrade(club);
     expect(used).toHaveLength(3);
     expect(await keysAfterUpgrade(await serve(built, own, {}, directory))).toEqual(used);
