@@ -178,6 +178,7 @@ export class ServiceActions implements Actions {
     const [system, { context }] = [this.#rules, this.#calls];
     if (system === undefined) throw ownError(new TypeError(`${what} needs systemTables in the schema`));
     if (context.version >= system.since) return system;
+    // A handler may have stored the released wording, so only the log gets the usual word.
     const problem = `${what} needs version ${system.since}, and version ${context.version} is`;
     throw ownError(new TypeError(`${problem} in force`), `${problem} active`);
   }

@@ -1,4 +1,4 @@
-/** Chooses the files of a restore, by their names. */
+/** Chooses the files of a restore, by their names. A restore to a time may also read the first file of an epoch. */
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { earliestOf, endAtTime, type IsRestore, lastUpTo } from "./end-at-time.ts";
 import {
