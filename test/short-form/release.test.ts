@@ -307,6 +307,17 @@ describe("adopt", () => {
     expect(await project.edit("commands:\n", "commands:\n  Ping: {}\n").release()).toContain("+ command Ping");
   });
 
+  test("refuses the default of a claim that all served versions have, because its fallback would have ended", async () => {
+    const project = new Project(readFileSync(join(root, "test/dev/long-form/schema.yaml"), "utf8"));
+    project.edit("struct: { role: Role }", "struct: { role: { type: Role, since: 2, default: Customer } }");
+    project.edit("1: { status: draft", "1: { status: retired, packing: byte, doc: Old. }\n  2: { status: draft");
+    expect(await project.run("adopt")).toMatchObject({
+      exitCode: 1,
+      stderr: expect.stringContaining("the claim Claims.role has a default"),
+    });
+    expect(await project.edit(", since: 2, default: Customer", "").run("adopt")).toMatchObject({ exitCode: 0 });
+  });
+
   test("keeps the lock of a frozen schema, and leaves alone what the short form cannot say", async () => {
     const project = new Project("");
     copyFileSync(join(root, "test/dev/long-form/schema.yaml"), project.schema);

@@ -13,6 +13,7 @@ import { rowNameOf } from "./declarations.ts";
 import { yamlText } from "./history.ts";
 import { oldestServed } from "./retire.ts";
 import { type Form, formKeys, noDoc, own, picked, sectionOf } from "./short-document.ts";
+import { usesIn } from "./uses.ts";
 
 /** Lists the features of a schema that the short form cannot express. `document` must be the result of `asWritten`. */
 export function obstaclesIn(document: SchemaDocument): readonly string[] {
@@ -33,7 +34,18 @@ export function obstaclesIn(document: SchemaDocument): readonly string[] {
     ),
     ...Object.entries(types).filter(([, type]) => "type" in type),
   ];
+  const useOf = usesIn(document);
+  // In the short form, a token gets a fallback only while a release without that claim is served.
+  const endedDefaults = records.flatMap(([owner, fields = {}]) =>
+    Object.entries(useOf(owner).claims.size > 0 ? fields : {}).flatMap(([name, field]) => {
+      const { since = 1, removed, default: value } = fieldDefinition(field);
+      return value !== undefined && removed === undefined && since <= oldestServed(document) ? `${owner}.${name}` : [];
+    }),
+  );
   return [
+    ...endedDefaults.map(
+      (name) => `the claim ${name} has a default: remove it and its since once all tokens have the claim`,
+    ),
     ...(systemTables === undefined ? ["it has no systemTables: add them in a new version first"] : []),
     ...(frame.version === undefined || !/^[ui]/.test(frame.tag ?? "")
       ? ["its frame lacks a version or a numeric tag"]
