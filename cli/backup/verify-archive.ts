@@ -14,9 +14,9 @@ import { withProgress } from "../progress.ts";
 export async function verifyArchive(archive: Archive, output: CommandOutput): Promise<ExitCode> {
   const { all, damages, unread, fileCount } = await readAll(archive, output);
   const unusable = new Set([...damages.map(({ path }) => path), ...unread.flatMap(pathsOf)]);
-  const newest = await planRestore(listingOf(all, archive.isRestore), {}, unusable).catch((error: Error) => error);
+  const newest = await planRestore(listingOf(all, archive.breakBefore), {}, unusable).catch((error: Error) => error);
   if (newest === undefined) throw new CommandError(`${archive.name} has no state of a continuous backup`);
-  const spans = await restorableSpans(all, unusable, archive.isRestore);
+  const spans = await restorableSpans(all, unusable, archive.breakBefore);
   output.print(`Read ${fileCount} files with ${sizeOf(archive.readBytes)}, in ${all.length - unread.length} chains.`);
   // Data in an unread chain is not known to be lost.
   const isKnown = unread.length === 0;

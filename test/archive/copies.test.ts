@@ -1,7 +1,14 @@
 import { cpSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { connect } from "hawser/client";
+import { startService } from "hawser/run";
 import { beforeEach, expect, test } from "vitest";
+import { cleanup } from "../support/admin-stage.ts";
+import { freePort } from "../support/child-server.ts";
+import { desk } from "../support/desk.ts";
 import { order } from "../support/operator-stage.ts";
-import { at, freshStage, restore, saying, start } from "./stage.ts";
+import { administer, base64, describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
+import { until } from "../support/until.ts";
+import { at, files, freshStage, restore, saying, start } from "./stage.ts";
 
 beforeEach(freshStage);
 
@@ -56,4 +63,33 @@ test("the backup of a directory that was moved to another disk goes on, and its 
   expect(await restore(at("archive"), "--verify")).toEqual(saying(0, "The archive is intact"));
   await restore(at("archive"), "--data", at("restored"));
   expect((await addJob("restored")).workId).toBeGreaterThan(workId);
+});
+
+describeWithEtcd("a copy of etcd", () => {
+  test("does not make the time before its start look idle in the archive", async () => {
+    const [original = "", copied = ""] = [...(await startEtcd(1)).endpoints, ...(await startEtcd(1)).endpoints];
+    const address = `tcp://127.0.0.1:${await freePort()}`;
+    const snapshots = () => files().filter((path) => path.includes("/snapshot-")).length;
+    const serveOnce = async (etcd: string) => {
+      const before = snapshots();
+      const member = { etcd, member: "a", members: `a=${address}`, address, adminAddress: "off" };
+      const settings = { ...member, logLevel: "error", backupTo: at("archive") } as const;
+      const started = await startService({ stateMachine: desk({ version: 1 }), settings });
+      cleanup(() => started.stop());
+      const client = await connect({ members: { a: address } });
+      await order(client, "a");
+      await until(() => snapshots() > before);
+      await client.close();
+      await started.stop();
+    };
+    await serveOnce(original);
+    const all = await administer(original, "kv/range", { key: base64([0]), range_end: base64([0]) });
+    for (const { key, value, lease } of (all as { kvs: Record<string, string>[] }).kvs)
+      if (lease === undefined) await administer(copied, "kv/put", { key, value });
+    // The original may have served at this time. The name of a chain has whole seconds.
+    const time = new Date();
+    await until(() => Date.now() > time.getTime() + 1_000);
+    await serveOnce(copied);
+    expect(await restore(at("archive"), "--check", "--at", time.toJSON())).toEqual(saying(2, "may lack changes"));
+  });
 });

@@ -52,7 +52,7 @@ class World implements Listing {
     return fate === "stored";
   }
 
-  readonly isRestore = async (): Promise<boolean> => false;
+  readonly breakBefore = async (): Promise<undefined> => undefined;
 
   async chains(): Promise<readonly Chain[]> {
     return this.chainsNow();

@@ -359,3 +359,27 @@ test("a time between a restore and the switch to its store needs a chain", async
   expect(await restored("--at", time.toJSON(), "--chain", "1")).toBe("a,b");
   expect(await restored()).toBe("a,x");
 });
+
+test.each(["is damaged", "has another key"])(
+  "a missed time stays refused if the file of the restore %s",
+  async (fate) => {
+    vi.stubEnv("HAWSER_BACKUP_KEY", KEY);
+    await threeChains(KEY);
+    const unseen = await start("data", { continuousBackup: undefined });
+    await order(unseen.client, "lost");
+    const time = new Date();
+    await unseen.stop();
+    await until(() => Date.now() > time.getTime());
+    await restore(at("archive"), "--data", at("new"));
+    const key = fate === "is damaged" ? KEY : KEY.replace("0", "f");
+    const renewed = await start("new", { continuousBackup: { to: at("archive"), key } });
+    await renewed.ship("later");
+    await renewed.stop();
+    if (key === KEY)
+      for (const path of files().filter((one) => /000004-.*\/log-/.test(one))) writeFileSync(path, "junk");
+    const refused = await restore(at("archive"), "--check", "--at", time.toJSON());
+    expect(refused).toEqual(saying(2, "the history before an unreadable file ends with entry"));
+    const advice = /--at \d+ --chain \S+/.exec(refused.printed)?.[0] ?? "";
+    expect(await restored(...advice.split(" "))).toBe("a,b,c,d,e,f,g,h,i");
+  },
+);

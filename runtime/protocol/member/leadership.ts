@@ -56,6 +56,10 @@ export class Leadership {
     return this.#term?.isReady === false;
   }
 
+  get isAdoptingCopy(): boolean {
+    return this.isPreparing && this.#wasCopy;
+  }
+
   /** Whether a new cluster is about to switch to format 2, because its members are still starting. */
   get expectsFormat2(): boolean {
     const { options, now } = this.#member;

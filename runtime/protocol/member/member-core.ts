@@ -107,6 +107,11 @@ export class MemberCore {
     return snapshots.isRestoring || phase === "stopped" || (phase === "starting" && !leadership.isReady);
   }
 
+  /** Whether this member leads a copied store, whose log may not yet say that it is a copy. */
+  get isAdoptingCopy(): boolean {
+    return this.#parts.leadership.isAdoptingCopy;
+  }
+
   /** The state's index minus the engine's. */
   get indexBase(): number {
     return this.#member.indexBase;

@@ -4,12 +4,12 @@ import { readLogEntry } from "../../engine/log-reading.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { directoryPlace } from "./directory-place.ts";
+import type { BreakBefore } from "./end-at-time.ts";
 import {
   type Chain,
   type ChainFiles,
   chainsIn,
   filesIn,
-  type LogFile,
   logPath,
   PART_PREFIX,
   SNAPSHOT_PREFIX,
@@ -68,14 +68,16 @@ export class Archive {
     return new Set(names.map((name) => `${chain.name}/${name}`));
   }
 
-  readonly isRestore = async (log: LogFile): Promise<boolean> => {
+  /** One file is enough, because a leader ships nothing before it has skipped the ids of a restore or a copy. */
+  readonly breakBefore: BreakBefore = async (log) => {
     try {
       const { payloads } = await this.read(logPath(log), "Entries");
-      return payloads
+      const isRestore = payloads
         .flatMap((payload, at) => readLogEntry({ index: log.firstIndex + at, term: 0, payload }).service ?? [])
         .some(({ type }) => type === "EndSessions" || type === "SkipUsedIds");
+      return isRestore ? "a restore" : undefined;
     } catch (error) {
-      if (error instanceof DamagedFileError || isForeign(error)) return false;
+      if (error instanceof DamagedFileError || isForeign(error)) return "an unreadable file";
       throw error;
     }
   };

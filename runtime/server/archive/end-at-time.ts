@@ -9,8 +9,11 @@ import type { Chain, ChainFiles, LogFile } from "./names.ts";
 import { damagedArchive } from "./sealing.ts";
 import { continues, type End, type FilesOf } from "./trail.ts";
 
-/** Whether the first file of an epoch shows that its store was restored or copied. */
-export type IsRestore = (log: LogFile) => Promise<boolean>;
+/** What keeps the archive from showing that one store wrote two entries in a row. A copy counts as a restore. */
+type Break = "a restore" | "an unreadable file";
+
+/** Reads the first file of an epoch. Resolves with `undefined` if the store of the entry before it wrote it. */
+export type BreakBefore = (log: LogFile) => Promise<Break | undefined>;
 
 /**
  * Returns the end of the file that holds the last change up to the time, even if a restore has since abandoned that history.
@@ -20,7 +23,7 @@ export async function endAtTime(
   chains: readonly Chain[],
   filesOf: FilesOf,
   atUnixMs: number,
-  isRestore: IsRestore,
+  breakBefore: BreakBefore,
 ): Promise<End | undefined> {
   const all: ChainFiles[] = [];
   for await (const files of ahead(chains, LISTINGS_AHEAD, filesOf)) all.push(files);
@@ -32,7 +35,7 @@ export async function endAtTime(
   // chain.
   for (const [at, other] of ends.entries())
     if (other !== undefined && (await continues(other, end, chains.slice(at), filesOf))) end = other;
-  if (end.atUnixMs <= atUnixMs) await assertNothingBetween(end, all.slice(0, position + 1), atUnixMs, isRestore);
+  if (end.atUnixMs <= atUnixMs) await assertNothingBetween(end, all.slice(0, position + 1), atUnixMs, breakBefore);
   return end;
 }
 
@@ -58,7 +61,7 @@ async function assertNothingBetween(
   end: End,
   files: readonly ChainFiles[],
   atUnixMs: number,
-  isRestore: IsRestore,
+  breakBefore: BreakBefore,
 ): Promise<void> {
   const { index } = end;
   const logs = files.flatMap((one) => one.logs).filter((log) => log.index > index);
@@ -72,7 +75,8 @@ async function assertNothingBetween(
     ...snapshots.map((snapshot) => ({ atUnixMs: snapshot.atUnixMs, after: snapshot.index })),
   ].filter((point) => point.atUnixMs > atUnixMs);
   const [next] = later.sort((a, b) => a.atUnixMs - b.atUnixMs || a.after - b.after);
-  if (next === undefined || (next.after <= index && !(await hasSuccessor(end, logs, isRestore)))) {
+  const cause = next !== undefined && next.after <= index ? await breakAfter(end, logs, breakBefore) : undefined;
+  if (next === undefined || cause !== undefined) {
     // An idle service writes no entries, but it begins chains.
     const wasIdle = files.some(
       ({ chain, snapshot }) =>
@@ -82,7 +86,7 @@ async function assertNothingBetween(
     );
     if (wasIdle || end.atUnixMs === atUnixMs) return;
     const [what, chain] =
-      next === undefined ? ["the archive", ""] : ["the history before a restore", ` --chain ${end.chain.name}`];
+      next === undefined ? ["the archive", ""] : [`the history before ${cause}`, ` --chain ${end.chain.name}`];
     throw new ArchiveEndsError(
       `${what} ends with entry ${index} of ${new Date(end.atUnixMs).toJSON()}, so it may lack changes before that time. --at ${index}${chain} gives its last state`,
     );
@@ -95,13 +99,17 @@ async function assertNothingBetween(
   throw new InvalidArgumentError(`${among}, whose clock was ahead. ${advice}, and --at ${next.after} that after them`);
 }
 
-/** Whether the same store has written the next entry. A restored store knows nothing of changes that never reached the archive. */
-async function hasSuccessor({ index, epoch }: End, logs: readonly LogFile[], isRestore: IsRestore): Promise<boolean> {
-  for (const log of logs) {
-    if (log.epoch === epoch && log.firstIndex <= index + 1) return true;
-    if (log.epochBefore === epoch && log.firstIndex === index + 1 && !(await isRestore(log))) return true;
-  }
-  return false;
+/** `undefined` if the same store wrote the next entry. A restored store knows nothing of changes that never reached the archive. */
+async function breakAfter(
+  { index, epoch }: End,
+  logs: readonly LogFile[],
+  breakBefore: BreakBefore,
+): Promise<Break | undefined> {
+  if (logs.some((log) => log.epoch === epoch && log.firstIndex <= index + 1)) return undefined;
+  let cause: Break | undefined = "a restore";
+  for (const log of logs)
+    if (log.epochBefore === epoch && log.firstIndex === index + 1) cause &&= await breakBefore(log);
+  return cause;
 }
 
 /** The time that was asked for lies after all that the archive has of its history. */

@@ -1,6 +1,6 @@
-import { ArchiveEndsError, type IsRestore } from "./end-at-time.ts";
+import { ArchiveEndsError, type BreakBefore } from "./end-at-time.ts";
 import { type ChainFiles, type LogFile, logPath } from "./names.ts";
-import { type Listing, planRestore } from "./restore-plan.ts";
+import { type Listing, planRestore, SECOND_MS, tipOf } from "./restore-plan.ts";
 
 /** Times from `fromUnixMs` to `toUnixMs`, both included. */
 export interface Span {
@@ -17,10 +17,11 @@ export interface Span {
 export async function restorableSpans(
   all: readonly ChainFiles[],
   damaged: ReadonlySet<string>,
-  isRestore: IsRestore,
+  breakBefore: BreakBefore,
 ): Promise<Span[]> {
-  const merged = all.map((files) => ({ ...files, logs: runsOf(files.logs, damaged) }));
-  const listing = listingOf(merged, isRestore);
+  const overlaps = overlapsIn(all);
+  const merged = all.map((files) => ({ ...files, logs: runsOf(files.logs, damaged, overlaps) }));
+  const listing = listingOf(merged, breakBefore);
   const edges = merged.flatMap(({ chain, snapshot, logs }) => [
     chain.beganAtUnixMs,
     ...(snapshot === undefined ? [] : [snapshot.atUnixMs]),
@@ -44,24 +45,39 @@ export async function restorableSpans(
 }
 
 /** A listing of files that are known already. */
-export function listingOf(all: readonly ChainFiles[], isRestore: IsRestore): Listing {
+export function listingOf(all: readonly ChainFiles[], breakBefore: BreakBefore): Listing {
   const byChain = new Map(all.map((files) => [files.chain, files]));
   return {
     chains: async () => [...byChain.keys()],
     filesOf: async (chain) => byChain.get(chain) as ChainFiles,
-    isRestore,
+    breakBefore,
   };
 }
 
+/**
+ * The times at which a writer went on after its successor had begun. There the answer depends on single files. Two
+ * histories that overlap for more than a second are refused as a whole.
+ */
+function overlapsIn(all: readonly ChainFiles[]): readonly Span[] {
+  return all.flatMap(({ chain: { writer, beganAtUnixMs } }, position) => {
+    const before = all[position + 1];
+    const tip = before && before.chain.writer !== writer ? tipOf(before) : undefined;
+    if (tip === undefined || tip.atUnixMs < beganAtUnixMs) return [];
+    return { fromUnixMs: beganAtUnixMs, toUnixMs: Math.min(tip.atUnixMs, beganAtUnixMs + SECOND_MS) };
+  });
+}
+
 /** Joins intact files that continue each other, because a week can have 600,000. */
-function runsOf(logs: readonly LogFile[], damaged: ReadonlySet<string>): readonly LogFile[] {
+function runsOf(logs: readonly LogFile[], damaged: ReadonlySet<string>, overlaps: readonly Span[]): readonly LogFile[] {
   const runs: LogFile[] = [];
   let isOpen = false;
   for (const log of logs) {
     const run = runs.at(-1);
     const isPlain = !damaged.has(logPath(log)) && log.firstAtUnixMs <= log.atUnixMs;
     const follows = run?.epoch === log.epoch && run.index + 1 === log.firstIndex && run.atUnixMs <= log.firstAtUnixMs;
-    if (isOpen && isPlain && follows) runs[runs.length - 1] = { ...run, index: log.index, atUnixMs: log.atUnixMs };
+    const meets = (span: Span) => span.fromUnixMs <= log.atUnixMs && (run?.atUnixMs ?? 0) <= span.toUnixMs;
+    if (isOpen && isPlain && follows && !overlaps.some(meets))
+      runs[runs.length - 1] = { ...run, index: log.index, atUnixMs: log.atUnixMs };
     else runs.push(log);
     // The planner reads the first file of an epoch, so that file keeps its name.
     isOpen = isPlain && log.epoch === log.epochBefore;

@@ -1,6 +1,6 @@
 /** Chooses the files of a restore, by their names. A restore to a time may also read the first file of an epoch. */
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
-import { earliestOf, endAtTime, type IsRestore, lastUpTo } from "./end-at-time.ts";
+import { type BreakBefore, earliestOf, endAtTime, lastUpTo } from "./end-at-time.ts";
 import {
   type Chain,
   type ChainFiles,
@@ -17,7 +17,7 @@ import { continues, type End, type FilesOf, type LogPart, Trail } from "./trail.
 export interface Listing {
   chains(): Promise<readonly Chain[]>;
   filesOf(chain: Chain): Promise<ChainFiles>;
-  readonly isRestore: IsRestore;
+  readonly breakBefore: BreakBefore;
 }
 
 /** The state to restore. Without `index` and `atUnixMs` it is the newest. */
@@ -57,7 +57,7 @@ export async function planRestore(
   };
   const end = await (wanted.atUnixMs === undefined
     ? endOf(chains, filesOf, wanted.index)
-    : endAtTime(chains, filesOf, wanted.atUnixMs, listing.isRestore));
+    : endAtTime(chains, filesOf, wanted.atUnixMs, listing.breakBefore));
   if (end === undefined) {
     if (wanted.index === undefined && wanted.atUnixMs === undefined) return undefined;
     throw new InvalidArgumentError("the archive has no state for that entry or time; --list shows what it has");
@@ -227,4 +227,4 @@ function ambiguous(problem: string): InvalidArgumentError {
 }
 
 /** The name of a chain has whole seconds. */
-const SECOND_MS = 1_000;
+export const SECOND_MS = 1_000;

@@ -98,6 +98,7 @@ export class MemberShell {
   readonly #sendBacklogs: SendBacklogs;
   #lastId = 0;
   #isStepping = false;
+  #isShipperHeld = false;
   #performing: MemberEffect[] | undefined;
   /** An engine whose start has failed needs no stop, and may belong to another server. */
   #stopsEngine = true;
@@ -257,7 +258,10 @@ export class MemberShell {
 
   /** A stopping leader keeps uploading its backup, even after the handover. */
   #updateShipper(): void {
-    if (this.core.phase === "serving") this.shipper?.setLeading(this.#options.engine.leadership.role === "leader");
+    if (this.shipper === undefined || this.core.phase !== "serving") return;
+    // A snapshot of the unchanged copy would tell a restore that the service was idle, though the original may have served.
+    this.#isShipperHeld = this.core.isAdoptingCopy;
+    this.shipper.setLeading(this.#options.engine.leadership.role === "leader" && !this.#isShipperHeld);
   }
 
   /** Passes to `store` the chunks of a state that includes every answered command. */
@@ -292,6 +296,7 @@ export class MemberShell {
     } finally {
       this.#performing = undefined;
     }
+    if (this.#isShipperHeld) this.#updateShipper();
     if (this.endpoint.hasWatchesToServe) this.#watchTurns.schedule(now);
     this.#alarm.set(this.core.nextDeadline);
   }
