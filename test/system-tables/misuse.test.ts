@@ -105,6 +105,17 @@ describe("a handler", () => {
     );
   });
 
+  test("gets the released text before the system tables begin, because it may have stored that text", async () => {
+    const { run } = await begin(
+      withDefinition({ systemTablesSince: 2 }),
+      { work: { Mail: { done() {}, failed() {} } } },
+      { twin: false },
+    );
+    expect(await run(errorOf(({ timers }) => timers.tick.repeat(1, { everyMs: 100 })))).toMatchObject({
+      message: "repeat needs version 2, and version 1 is in force",
+    });
+  });
+
   test("needs the context of a server for the session and for system tables", () => {
     const club = clubOf(built, {
       commands: { Run: (_, { timers }) => ({ type: timers.tick.get(1) ? "Done" : "Refused" }) },

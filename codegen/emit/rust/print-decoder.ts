@@ -41,7 +41,6 @@ class Printer {
   readonly #terms: DecoderTerms;
   /** The locals that are absent until something sets them. */
   readonly #optionals: ReadonlySet<number>;
-  /** What the blocks around an operation do with its errors, innermost first. */
   /** The declarations that wait for the `set` after them, by the ids of their locals. */
   readonly #unbound = new Map<number, string>();
   #wrappers = "";
