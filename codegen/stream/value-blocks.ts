@@ -2,7 +2,7 @@ import { wholeByte } from "../model/bit-layout.ts";
 import type { Values } from "../model/conditions.ts";
 import { isUtf16 } from "../model/encodings.ts";
 import { bodyOf as fieldsBeforeTrailer } from "../model/frame.ts";
-import { baseOf, fieldsOf, fixedBits, leastEntryBits, typeNamed } from "../model/measure.ts";
+import { baseOf, fixedBits, leastEntryBits, typeNamed } from "../model/measure.ts";
 import type {
   BytesStep,
   ChoiceStep,
@@ -20,12 +20,18 @@ import type {
   VersionModel,
 } from "../model/model.ts";
 import { type Block, merged, only, registersIn, type Statement, switchOn } from "./instructions.ts";
-import { type References, referenceOf } from "./references.ts";
+import { namesOf, type References, referenceOf } from "./references.ts";
 import { fixedNumber, matchOf, refusal, ScalarBlocks, scaled } from "./scalar-blocks.ts";
 import { matchUnits, untilZeroUnit } from "./utf16-blocks.ts";
 
 /** Thrown if a frame's bytes do not show where it ends, so that only the transport can delimit it. */
 export class NoEnd extends Error {}
+
+/** A value that later parts use: its register, and the fields that lead to it from the current value. */
+interface Want {
+  readonly register: string;
+  readonly fields: readonly string[];
+}
 
 /**
  * Makes the blocks that skip the values of one version. They read only constants and the fields that sizes depend on.
@@ -34,68 +40,65 @@ export class ValueBlocks {
   readonly scalars: ScalarBlocks;
   readonly #version: VersionModel;
   readonly #references: References["texts"];
-  readonly #openScopes: References["openScopes"];
+  readonly #toParts: References["toParts"];
   readonly #routines: Map<string, Block>;
   /** The latest part of each name. */
   readonly #steps = new Map<string, Step>();
 
   /** `routines` gets the blocks of named types. */
-  constructor(version: VersionModel, { texts, openScopes }: References, routines: Map<string, Block>) {
+  constructor(version: VersionModel, { texts, toParts }: References, routines: Map<string, Block>) {
     this.scalars = new ScalarBlocks(version);
     this.#version = version;
     this.#references = texts;
-    this.#openScopes = openScopes;
+    this.#toParts = toParts;
     this.#routines = routines;
   }
 
-  /** `prefixes` are the names by which later parts refer to the struct that has these parts. */
-  parts(parts: readonly Part[], owner: string, prefixes: readonly string[] = []): Block {
+  /** `wants`: what is used after the end of the struct that has these parts. */
+  parts(parts: readonly Part[], owner: string, wants: readonly Want[] = []): Block {
     const lengthAt = parts.findIndex(({ role, step }) => role?.kind === "length" && step.kind !== "lacking");
     const walked = lengthAt === -1 ? parts : parts.slice(0, lengthAt + 1);
     return merged([
-      ...walked.flatMap((part) => this.part(part, owner, prefixes)),
-      ...(lengthAt === -1 ? [] : this.#counted(parts.slice(lengthAt + 1), owner, prefixes)),
+      ...walked.flatMap((part) => this.part(part, owner, wants)),
+      ...(lengthAt === -1 ? [] : this.#counted(parts.slice(lengthAt + 1), owner, wants)),
     ]);
   }
 
   /** Skips the parts after a length, which is the current number. A part is read only if a field after the struct uses it. */
-  #counted(parts: readonly Part[], owner: string, prefixes: readonly string[]): Block {
-    const lastUsed = parts.findLastIndex((part) => this.#prefixesUsing(part, prefixes).length > 0);
+  #counted(parts: readonly Part[], owner: string, wants: readonly Want[]): Block {
+    const lastUsed = parts.findLastIndex((part) => leadingInto(part, wants).length > 0);
     if (lastUsed === -1) return [takeBytes];
     const bitsOf = (count: number) => fixedBits({ kind: "sequence", parts: parts.slice(0, count) }, this.#version);
     const last = parts.findIndex((_, index) => index >= lastUsed && (bitsOf(index + 1) ?? 1) % 8 === 0);
-    if (last === -1) return this.parts(parts, owner, prefixes);
+    if (last === -1) return this.parts(parts, owner, wants);
     // Store the length, because it gives the end even if the last field is a `rest`.
     const name = `length of ${owner}`;
     return [
       { op: "store", name },
-      ...parts.slice(0, last + 1).flatMap((part) => this.part(part, owner, prefixes)),
+      ...parts.slice(0, last + 1).flatMap((part) => this.part(part, owner, wants)),
       { op: "load", name },
       { op: "scale", times: 1, more: (bitsOf(last + 1) ?? 0) / 8, path: owner },
       takeBytes,
     ];
   }
 
-  /** The names of a struct under which later parts use one of its parts, or a field in that part. */
-  #prefixesUsing(part: Part, prefixes: readonly string[]): readonly string[] {
-    const fields = fieldsOf({ kind: "sequence", parts: [part] });
-    const isUsed = (name: string) => this.#references.has(name) || this.#isLookedInto(name);
-    return prefixes.filter((prefix) => fields.some(({ name }) => isUsed(`${prefix}.${name}`)));
-  }
-
   /** The block for one part. If the part is a length, the current number is then the number of bytes that follow. */
-  part(part: Part, owner: string, prefixes: readonly string[] = []): Block {
+  part(part: Part, owner: string, wants: readonly Want[] = []): Block {
+    const own = [...(this.#toParts.get(part) ?? [])]
+      .filter((register) => this.#references.has(register))
+      .map((register) => ({ register, fields: register.split(".") }));
+    const all = [...own, ...leadingInto(part, wants)];
     const fields = fieldsBeforeTrailer(part);
-    if (fields === undefined) return this.scalars.field(part.step, () => this.#part(part, owner, prefixes));
-    const block = this.parts(fields, owner);
+    if (fields === undefined) return this.scalars.field(part.step, () => this.#part(part, owner, all));
+    const block = this.parts(fields, owner, all);
     const rest = -(this.scalars.place.bit ?? 0) & 7;
     this.scalars.place = wholeByte;
     return merged([...block, { op: "skip", bits: rest }]);
   }
 
-  #part(part: Part, owner: string, prefixes: readonly string[]): Block {
+  #part(part: Part, owner: string, all: readonly Want[]): Block {
     const { name, role, step, place } = part;
-    if (name === undefined) return this.#value(step, owner, this.#prefixesUsing(part, prefixes));
+    if (name === undefined) return this.#value(step, owner, all);
     const path = `${place === "head" ? "frame" : owner}.${name}`;
     const base = baseOf(step, this.#version);
     if (role?.kind === "length" && base.kind === "number")
@@ -105,11 +108,11 @@ export class ValueBlocks {
         ...scaled(role.scale, base.isSigned, path),
       ];
     this.#steps.set(name, step);
-    const names = [name, ...prefixes.map((prefix) => `${prefix}.${name}`)];
-    const isChecked = role?.kind === "constant" && !names.some((one) => this.#references.has(one));
+    const wants = all.map(({ register, fields }) => ({ register, fields: fields.slice(1) }));
+    const isChecked = role?.kind === "constant" && wants.length === 0;
     return (
       (isChecked ? this.scalars.constant(step, role.value, path, "ERR_WIRE_INVALID_VALUE") : undefined) ??
-      this.#value(step, path, names)
+      this.#value(step, path, wants)
     );
   }
 
@@ -165,32 +168,29 @@ export class ValueBlocks {
     return block;
   }
 
-  /** `names`: the registers that later parts may want the value in. */
-  #value(step: Step, path: string, names: readonly string[]): Block {
+  #value(step: Step, path: string, wants: readonly Want[]): Block {
     const base = baseOf(step, this.#version);
     const isScalar = base.kind === "number" || base.kind === "float" || base.kind === "bytes";
-    if (step.kind === "named" && !isScalar) return this.#named(step, names);
+    if (step.kind === "named" && !isScalar) return this.#named(step, wants);
     switch (base.kind) {
       case "number": {
-        const stores = this.#stores(names);
+        const stores = this.#stores(registersOf(wants));
         return stores.length === 0 ? this.scalars.skip(base, path) : [...this.scalars.read(base, path), ...stores];
       }
       case "float":
         return [{ op: "skip", bits: base.bits }];
       case "bytes":
-        return names.some((name) => this.#references.has(name))
-          ? this.#text(base, path, names)
-          : this.#content(base, path);
+        return wants.length > 0 ? this.#text(base, path, registersOf(wants)) : this.#content(base, path);
       case "list":
         return this.#list(base, path);
       case "sequence":
-        return this.parts(base.parts, path, names);
+        return this.parts(base.parts, path, wants);
       case "optional":
-        return this.#optional(base, path, names);
+        return this.#optional(base, path, wants);
       case "choice":
-        return base.by.kind === "part" ? this.#chosen(base, base.by, path, names) : this.#union(base, path);
+        return base.by.kind === "part" ? this.#chosen(base, base.by, path, wants) : this.#union(base, path);
       case "scope":
-        return this.#scope(base, path, names);
+        return this.#scope(base, path, wants);
       case "padding":
         return [{ op: "align", size: base.to }];
       case "lacking":
@@ -203,17 +203,11 @@ export class ValueBlocks {
   }
 
   /** Skips a value with a length. It looks inside only for parts that later parts may use. */
-  #scope(scope: ScopeStep, path: string, names: readonly string[]): Block {
+  #scope(scope: ScopeStep, path: string, wants: readonly Want[]): Block {
     const { extent, step, trimmed } = scope;
-    const isUsed =
-      this.#openScopes.has(scope) || names.some((name) => this.#references.has(name) || this.#isLookedInto(name));
-    if (!isUsed || extent.kind === "stop") return this.#bytes(extent, path);
+    if (wants.length === 0 || extent.kind === "stop") return this.#bytes(extent, path);
     if (trimmed !== undefined) throw new NoEnd(`later fields depend on a value in ${path} that can lack its zeros`);
-    return [...this.#amount(extent, path), ...this.#value(step, path, names)];
-  }
-
-  #isLookedInto(name: string): boolean {
-    return [...this.#references.keys()].some((reference) => reference.startsWith(`${name}.`));
+    return [...this.#amount(extent, path), ...this.#value(step, path, wants)];
   }
 
   #stores(names: readonly string[]): Block {
@@ -221,23 +215,20 @@ export class ValueBlocks {
   }
 
   /** A named type is a routine, so that the instructions grow with the schema, and a type can contain itself. */
-  #named({ name }: NamedStep, names: readonly string[]): Block {
+  #named({ name }: NamedStep, wants: readonly Want[]): Block {
     const { step, depth, outer = [] } = typeNamed(name, this.#version);
-    const prefixes = names.filter((one) => this.#isLookedInto(one));
     const blockOf = () => {
       const before = [...this.#steps];
       for (const part of outer) this.#steps.set(part.name, part.step);
-      const block = [...(depth === undefined ? [] : depthCheck(name, depth)), ...this.#value(step, name, prefixes)];
+      const block = [...(depth === undefined ? [] : depthCheck(name, depth)), ...this.#value(step, name, wants)];
       for (const [part, earlier] of before) this.#steps.set(part, earlier);
       // The type's parts shadow outer parts of the same name only inside the type.
-      const hidden = [...new Set(registersIn(block, "store"))].filter(
-        (one) => !prefixes.some((prefix) => one.startsWith(`${prefix}.`)),
-      );
+      const hidden = [...new Set(registersIn(block, "store"))].filter((one) => !registersOf(wants).includes(one));
       const each = (op: "save" | "restore") => hidden.map((one) => ({ op, name: one }));
       return [...each("save"), ...block, ...each("restore").reverse()];
     };
     const { bit, order } = this.scalars.place;
-    const key = [this.#version.number, name, ...(bit === 0 ? [] : [order]), ...prefixes].join(" ");
+    const key = [this.#version.number, name, ...(bit === 0 ? [] : [order]), JSON.stringify(wants)].join(" ");
     const call: Block = [{ op: "call", name: key }];
     if (!this.#routines.has(key)) {
       this.#routines.set(key, call);
@@ -297,25 +288,25 @@ export class ValueBlocks {
     return [...count, { op: "loop", size: Math.floor(leastEntryBits(step, this.#version) / 8), body }];
   }
 
-  #optional({ by, step }: OptionalStep, path: string, names: readonly string[]): Block {
+  #optional({ by, step }: OptionalStep, path: string, wants: readonly Want[]): Block {
     if (by.kind === "rest") throw new NoEnd(`${path} is present only if the frame has more bytes`);
     if (by.kind === "prefix") {
       const flag = this.scalars.read(by.number, path);
       const cases = [
         { ranges: only(0), body: [] },
-        { ranges: only(1), body: this.#value(step, path, names) },
+        { ranges: only(1), body: this.#value(step, path, wants) },
       ];
       return [...flag, ...switchOn(cases, [refusal("ERR_WIRE_OUT_OF_RANGE", path, "is {}, a flag is 0 or 1")])];
     }
     const isAny = by.is === undefined && by.ranges === undefined;
     const ranges = isAny ? only(0) : this.#ranges(by, by);
-    const present = this.#value(step, path, names);
+    const present = this.#value(step, path, wants);
     const [body, otherwise] = isAny || by.isNot ? [[], present] : [present, []];
     return [{ op: "load", name: referenceOf(by) }, ...switchOn([{ ranges, body }], otherwise)];
   }
 
-  #chosen({ cases, otherwise }: ChoiceStep, by: Decider, path: string, names: readonly string[]): Block {
-    const bodyOf = (step: Step) => this.#branch(() => this.#value(step, path, names));
+  #chosen({ cases, otherwise }: ChoiceStep, by: Decider, path: string, wants: readonly Want[]): Block {
+    const bodyOf = (step: Step) => this.#branch(() => this.#value(step, path, wants));
     const listed = cases.map((one) => ({ ranges: this.#ranges(one, by), body: bodyOf(one.step) }));
     const refused = [refusal("ERR_WIRE_UNKNOWN_DISCRIMINATOR", path, `has no type for this ${referenceOf(by)}`)];
     return [
@@ -342,6 +333,14 @@ export class ValueBlocks {
       texts.indexOf(text);
     return [...is.flatMap((one) => only(typeof one === "number" ? one : numberOf(one))), ...ranges];
   }
+}
+
+function leadingInto(part: Part, wants: readonly Want[]): readonly Want[] {
+  return wants.filter(({ fields }) => namesOf(part).includes(fields[0]));
+}
+
+function registersOf(wants: readonly Want[]): readonly string[] {
+  return [...new Set(wants.map(({ register }) => register))];
 }
 
 const takeBytes: Statement = { op: "take", size: 1 };
