@@ -60,6 +60,15 @@ test("says what changes, and releases a loss only when it is accepted", async ()
   expect(await project.release("--bump")).toContain("Release 3 of tracker");
 });
 
+test("fallbacks may stay in the file when the releases that needed them are retired", async () => {
+  const project = await Project.released(
+    "service: s\ntypes: { S: { enum: [A] } }\ncommands: { Set: { args: { s: S } } }\n",
+  );
+  await project.edit("[A]", "[A, B: { fallback: A }]", "s: S", "s: S, n: { type: int, fallback: 1 }").release();
+  expect(await project.edit("release: 2", "release: 2\noldest: 2").release()).toContain("- the releases before 2");
+  expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0, printed: "" });
+});
+
 test("a higher oldest is an unreleased change, although it needs no new number", async () => {
   const project = await Project.released(tracker);
   await project.release("--bump");

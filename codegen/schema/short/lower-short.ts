@@ -46,7 +46,7 @@ export function lowerShort(file: ShortFile, released: SchemaDocument | undefined
 /** Merges the declarations with the history. A file without calls only provides types for other files. */
 function merged(history: SchemaDocument, today: Declarations, next: NextRelease, oldest: number): SchemaDocument {
   const { document, docs, imported } = next.file;
-  const merger = new TypeMerger(history, today, next);
+  const merger = new TypeMerger(history, today, next, oldest);
   const doc = docs.get("/service") ?? noDoc;
   next.origins.set("", "/service").set("/versions", "/oldest").set("/statuses", "/statuses").set("/caller", "/caller");
   if (next.number === 1 && today.calls.length + today.tables.length + today.timers.length === 0)

@@ -32,11 +32,13 @@ export class TypeMerger {
   readonly #history: SchemaDocument;
   readonly #today: Declarations;
   readonly #next: NextRelease;
+  readonly #oldest: number;
   readonly #useOf: (owner: string) => Use;
   /** Examples and empty values need all types, so they come last. */
   readonly #later: ((types: SchemaDocument["types"]) => void)[] = [];
 
-  constructor(history: SchemaDocument, today: Declarations, next: NextRelease) {
+  constructor(history: SchemaDocument, today: Declarations, next: NextRelease, oldest: number) {
+    this.#oldest = oldest;
     this.#history = history;
     this.#today = today;
     this.#next = next;
@@ -238,7 +240,12 @@ export class TypeMerger {
         this.#next.refuse(now.at, `${now.name} is replaced, but it is still here`, "remove it from the enum", "H001");
       if (before === undefined)
         return [now.name, { tag: ++tag, ...(old && this.#newValue(type, now, old)), doc: now.doc }];
-      if (before.since !== undefined && now.fallback !== undefined && (now.fallback ?? undefined) !== before.olderAs) {
+      // The history drops a fallback when the releases that needed it are retired.
+      if (
+        (before.since ?? 1) > this.#oldest &&
+        now.fallback !== undefined &&
+        (now.fallback ?? undefined) !== before.olderAs
+      ) {
         const message = `${now.name} was released with the fallback ${before.olderAs ?? "null"}`;
         this.#next.refuse(now.at, message, "remove fallback, because old clients rely on that one");
       }
