@@ -1,4 +1,5 @@
 import type { Message, ServiceDefinition } from "../service/definition.ts";
+import { hasFallback } from "../service/short-form/claim-fallbacks.ts";
 import { jsonCodec } from "../wire/index.ts";
 import type { JsonField, JsonRecordShape, JsonShape, JsonShapes } from "../wire/json/shapes.ts";
 
@@ -38,11 +39,11 @@ export function claimsTypeOf(stateMachine: object): ClaimsType | undefined {
   };
 }
 
-/** Once all served releases have a claim, tokens must have it too. Otherwise its fallback would grant access for ever. */
+/** Removes the fallbacks that have ended. */
 function withoutFallbacks(shapes: JsonShapes, oldest: number): JsonShapes {
   const required = (field: JsonField): JsonField => {
     const { default: _, ...others } = field;
-    return (field.versions?.since ?? 1) <= oldest && field.versions?.removed === undefined ? others : field;
+    return hasFallback(field, oldest) || field.versions?.removed !== undefined ? field : others;
   };
   return Object.fromEntries(
     Object.entries(shapes).map(([name, shape]) => [

@@ -62,8 +62,11 @@ export class ClaimMapping {
   claimsOf(payload: object): unknown {
     const type = this.#type;
     if (type === undefined) return undefined;
-    const json = fittedRecord(type.fields, type, this.#lenient, (name) => {
+    const json = fittedRecord(type.fields, type, this.#lenient, (field) => {
+      const { name } = field;
       const value = this.valueOf(name, payload);
+      // The user has a value for a moved claim, so it gets no fallback. A list is empty, and other claims are refused.
+      if (value === undefined && fallsBack(field, type) && isMoved(payload, this.pathOf(name))) return [];
       if (typeof value !== "string") return value;
       // An array skips the names that its enum lacks.
       if (this.#lenient.has(name)) return [value];
@@ -82,25 +85,28 @@ function fittedRecord(
   fields: readonly JsonField[],
   type: ClaimsType,
   lenient: ReadonlySet<string> | undefined,
-  find: (name: string) => unknown,
+  find: (field: JsonField) => unknown,
 ): object {
   const entries = fields.map((field) => {
     const { name, shape } = field;
     // Providers leave out a list that is empty.
     const isNeededList = type.resolve(shape).kind === "list" && !mayBeLeftOut(field);
-    const value = find(name) ?? (isNeededList ? [] : undefined);
+    const value = find(field) ?? (isNeededList ? [] : undefined);
     if (value === undefined) return [name, undefined];
     // A token with only unknown roles must not get the fallback. Its value stays, and is refused.
-    const wouldFallBack = type.hasFallbacks && field.default !== undefined && field.versions?.removed === undefined;
-    return [name, fitted(value, shape, type) ?? (wouldFallBack && !lenient?.has(name) ? value : undefined)];
+    return [name, fitted(value, shape, type) ?? (fallsBack(field, type) && !lenient?.has(name) ? value : undefined)];
   });
   return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
+}
+
+function fallsBack(field: JsonField, type: ClaimsType): boolean {
+  return type.hasFallbacks && field.default !== undefined && field.versions?.removed === undefined;
 }
 
 function fitted(value: unknown, given: JsonShape, type: ClaimsType): unknown {
   const shape = type.resolve(given);
   if (shape.kind === "record" && isObject(value))
-    return fittedRecord(shape.fields, type, undefined, (name) => valueAt(value, name));
+    return fittedRecord(shape.fields, type, undefined, ({ name }) => valueAt(value, name));
   if (shape.kind === "list") {
     const item = type.resolve(shape.item);
     const items = [value].flat();

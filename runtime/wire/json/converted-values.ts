@@ -113,7 +113,7 @@ class Converter {
   }
 
   #record(value: unknown, shape: JsonRecordShape, outer: Deciders, type: string): unknown {
-    if (typeof value !== "object") return value;
+    if (typeof value !== "object" || Array.isArray(value)) return value;
     const copy: Record<string, unknown> = this.#conversion.record?.(value as object, type) ?? { ...value };
     let deciders = withConstants(shape, outer);
     for (const { name, shape: inner, decides } of shape.fields) {

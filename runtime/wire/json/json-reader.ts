@@ -56,6 +56,10 @@ export class JsonReader {
     return this.#record(object, this.#caseOf(family, name), name, name, undefined);
   }
 
+  defaultOf(field: JsonField): unknown {
+    return field.default === undefined ? undefined : this.#default(field.default, field, field.name, undefined);
+  }
+
   #value(json: unknown, shape: JsonShape, path: string, deciders: Deciders): unknown {
     switch (shape.kind) {
       case "boolean":
