@@ -47,6 +47,11 @@ async function readAll(archive: Archive, output: CommandOutput) {
     0,
   );
   const [all, unread, damages]: [ChainFiles[], ChainFiles[], Damage[]] = [[], [], []];
+  for (const path of lostNumbers(listed)) {
+    const problem = `no chain has the number ${path}, although earlier and later ones exist`;
+    damages.push({ path, problem });
+    output.print(`damaged: ${problem}`);
+  }
   let fileCount = 0;
   const progress = () => `verifying: ${fileCount} of ${total} files, ${sizeOf(archive.readBytes)}`;
   await withProgress(output, progress, async () => {
@@ -70,6 +75,17 @@ async function readAll(archive: Archive, output: CommandOutput) {
     }
   });
   return { all, damages, unread, fileCount };
+}
+
+/** The holes among the numbers of chains. At the end of an abandoned history, nothing else shows that a chain is lost. */
+function lostNumbers(all: readonly ChainFiles[]): readonly string[] {
+  return all.flatMap(({ chain }, position) => {
+    const before = all[position + 1]?.chain;
+    // The retention keeps a chain whose clock was ahead for longer than those after it.
+    if (before === undefined || before.beganAtUnixMs > chain.beganAtUnixMs) return [];
+    const [first, last] = [before.number + 1, chain.number - 1];
+    return first > last ? [] : first === last ? `${first}` : `${first} to ${last}`;
+  });
 }
 
 function pathsOf({ snapshot, logs }: ChainFiles): readonly string[] {

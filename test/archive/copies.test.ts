@@ -1,4 +1,5 @@
 import { cpSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
 import { connect } from "hawser/client";
 import { startService } from "hawser/run";
 import { beforeEach, expect, test } from "vitest";
@@ -65,8 +66,8 @@ test("the backup of a directory that was moved to another disk goes on, and its 
   expect((await addJob("restored")).workId).toBeGreaterThan(workId);
 });
 
-describeWithEtcd("a copy of etcd", () => {
-  test("does not make the time before its start look idle in the archive", async () => {
+describeWithEtcd("on etcd", () => {
+  test.each(["copy", "restored backup"])("a %s does not make the time before its start look idle", async (way) => {
     const [original = "", copied = ""] = [...(await startEtcd(1)).endpoints, ...(await startEtcd(1)).endpoints];
     const address = `tcp://127.0.0.1:${await freePort()}`;
     const snapshots = () => files().filter((path) => path.includes("/snapshot-")).length;
@@ -80,12 +81,14 @@ describeWithEtcd("a copy of etcd", () => {
       await order(client, "a");
       await until(() => snapshots() > before);
       await client.close();
+      await writeFile(at("file"), started.server.backup());
       await started.stop();
     };
     await serveOnce(original);
     const all = await administer(original, "kv/range", { key: base64([0]), range_end: base64([0]) });
     for (const { key, value, lease } of (all as { kvs: Record<string, string>[] }).kvs)
-      if (lease === undefined) await administer(copied, "kv/put", { key, value });
+      if (way === "copy" && lease === undefined) await administer(copied, "kv/put", { key, value });
+    if (way !== "copy") expect(await restore(at("file"), "--etcd", copied)).toMatchObject({ code: 0 });
     // The original may have served at this time. The name of a chain has whole seconds.
     const time = new Date();
     await until(() => Date.now() > time.getTime() + 1_000);

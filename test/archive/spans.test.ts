@@ -29,3 +29,16 @@ test("the spans have exactly the times that a restore accepts, even if two histo
     }),
   );
 });
+
+test("the time between the restore of a backup file and its first snapshot is no damage", async () => {
+  const { chain, snapshot, logs } = history(100_000_009, [20, 21, 23, 25]);
+  const restored = {
+    chain,
+    snapshot: { ...snapshot!, ...logs[1]! },
+    logs: logs.with(0, { ...logs[0]!, epochBefore: 1 }),
+  };
+  expect(await restorableSpans([restored, history(1, [0, 5])], new Set(), async () => "a restore")).toEqual([
+    { fromUnixMs: 0, toUnixMs: 5 },
+    { fromUnixMs: 23, toUnixMs: 25 },
+  ]);
+});

@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
 import { Readable } from "node:stream";
 import { limits, type ServerReport } from "hawser/server";
 import { beforeEach, describe, expect, test, vi } from "vitest";
@@ -13,7 +14,7 @@ import { Shipper } from "../../runtime/server/archive/shipper.ts";
 import { cleanup } from "../support/admin-stage.ts";
 import { order } from "../support/operator-stage.ts";
 import { until } from "../support/until.ts";
-import { at, files, freshStage, KEY, type Running, restore, restored, saying, start } from "./stage.ts";
+import { at, files, freshStage, KEY, type Running, restore, restored, saying, shiftClock, start } from "./stage.ts";
 
 beforeEach(freshStage);
 
@@ -383,3 +384,47 @@ test.each(["is damaged", "has another key"])(
     expect(await restored(...advice.split(" "))).toBe("a,b,c,d,e,f,g,h,i");
   },
 );
+
+async function shipOnce(data: string, command: string): Promise<number> {
+  const { ship, stop } = await start(data);
+  const { index } = await ship(command);
+  await stop();
+  return index;
+}
+
+test("the indexes that the restore of a backup file skips are no gap", async () => {
+  const old = await start("data");
+  await old.ship("a");
+  await writeFile(at("file"), old.server.backup());
+  await old.ship("b");
+  await old.stop();
+  await restore(at("file"), "--data", at("new"));
+  await shipOnce("new", "x");
+  const { code, printed } = await verify();
+  expect([code, await expectTrue(printed)]).toEqual([0, [true, true]]);
+});
+
+test("the lost last chain of an abandoned history is damage", async () => {
+  const [first] = await threeChains();
+  await restore(at("archive"), "--data", at("new"), "--at", `${first}`);
+  await shipOnce("new", "x");
+  rmSync(dirname(parts()[2] ?? ""), { recursive: true });
+  expect(await verify()).toEqual(saying(1, "no chain has the number 3,"));
+});
+
+test("after a restore with a clock that was behind, a refusal names the chain that has the time", async () => {
+  const setClock = shiftClock(-300_000);
+  const first = await shipOnce("data", "a");
+  setClock(0);
+  await shipOnce("data", "b");
+  const time = new Date().toJSON();
+  setClock(1_000);
+  await shipOnce("data", "c");
+  setClock(-200_000);
+  await restore(at("archive"), "--data", at("new"), "--at", `${first}`);
+  await shipOnce("new", "x");
+  setClock(1_000);
+  const [, chain = ""] =
+    /try --chain (\S+)/.exec((await restore(at("archive"), "--check", "--at", time)).printed) ?? [];
+  expect(await restored("--at", time, "--chain", chain)).toBe("a,b");
+});

@@ -56,8 +56,8 @@ export class Leadership {
     return this.#term?.isReady === false;
   }
 
-  get isAdoptingCopy(): boolean {
-    return this.isPreparing && this.#wasCopy;
+  get isAdoptingStore(): boolean {
+    return this.isPreparing && (this.#wasCopy || this.#member.replicated.service.owedGap !== undefined);
   }
 
   /** Whether a new cluster is about to switch to format 2, because its members are still starting. */

@@ -107,9 +107,9 @@ export class MemberCore {
     return snapshots.isRestoring || phase === "stopped" || (phase === "starting" && !leadership.isReady);
   }
 
-  /** Whether this member leads a copied store, whose log may not yet say that it is a copy. */
-  get isAdoptingCopy(): boolean {
-    return this.#parts.leadership.isAdoptingCopy;
+  /** Whether this member leads a copied or restored store, whose log may not yet say so. */
+  get isAdoptingStore(): boolean {
+    return this.#parts.leadership.isAdoptingStore;
   }
 
   /** The state's index minus the engine's. */

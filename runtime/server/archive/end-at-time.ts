@@ -4,6 +4,7 @@
  * indexes say what came later.
  */
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import { GAP_MIN } from "../../protocol/shared/id-gap.ts";
 import { ahead } from "./ahead.ts";
 import type { Chain, ChainFiles, LogFile } from "./names.ts";
 import { damagedArchive } from "./sealing.ts";
@@ -35,7 +36,7 @@ export async function endAtTime(
   // chain.
   for (const [at, other] of ends.entries())
     if (other !== undefined && (await continues(other, end, chains.slice(at), filesOf))) end = other;
-  if (end.atUnixMs <= atUnixMs) await assertNothingBetween(end, all.slice(0, position + 1), atUnixMs, breakBefore);
+  if (end.atUnixMs <= atUnixMs) await assertNothingBetween(end, all, position, atUnixMs, breakBefore);
   return end;
 }
 
@@ -56,14 +57,16 @@ function hadBegun({ chain, snapshot }: ChainFiles, end: End | undefined, atUnixM
   return end.index > snapshot.index || (end.index === snapshot.index && snapshot.atUnixMs <= atUnixMs);
 }
 
-/** `files`: the files of the later chains and, last, those of the chain that was being written at the time. */
+/** `position`: that of the chain that was being written at the time. */
 async function assertNothingBetween(
   end: End,
-  files: readonly ChainFiles[],
+  all: readonly ChainFiles[],
+  position: number,
   atUnixMs: number,
   breakBefore: BreakBefore,
 ): Promise<void> {
   const { index } = end;
+  const files = all.slice(0, position + 1);
   const logs = files.flatMap((one) => one.logs).filter((log) => log.index > index);
   const snapshots = files.slice(0, -1).flatMap(({ snapshot }) => snapshot ?? []);
   /** The later times at which the archive continues, each with the last entry that must be known before. */
@@ -75,7 +78,7 @@ async function assertNothingBetween(
     ...snapshots.map((snapshot) => ({ atUnixMs: snapshot.atUnixMs, after: snapshot.index })),
   ].filter((point) => point.atUnixMs > atUnixMs);
   const [next] = later.sort((a, b) => a.atUnixMs - b.atUnixMs || a.after - b.after);
-  const cause = next !== undefined && next.after <= index ? await breakAfter(end, logs, breakBefore) : undefined;
+  const cause = next && (await breakBetween(end, next.after, logs, breakBefore));
   if (next === undefined || cause !== undefined) {
     // An idle service writes no entries, but it begins chains.
     const wasIdle = files.some(
@@ -87,8 +90,12 @@ async function assertNothingBetween(
     if (wasIdle || end.atUnixMs === atUnixMs) return;
     const [what, chain] =
       next === undefined ? ["the archive", ""] : [`the history before ${cause}`, ` --chain ${end.chain.name}`];
+    const other = all.slice(position + 1).findLast((one) => one.logs.some((log) => log.atUnixMs >= atUnixMs));
+    const hint = other
+      ? `. An earlier chain has later times, so a clock may have been wrong: try --chain ${other.chain.name}`
+      : "";
     throw new ArchiveEndsError(
-      `${what} ends with entry ${index} of ${new Date(end.atUnixMs).toJSON()}, so it may lack changes before that time. --at ${index}${chain} gives its last state`,
+      `${what} ends with entry ${index} of ${new Date(end.atUnixMs).toJSON()}, so it may lack changes before that time. --at ${index}${chain} gives its last state${hint}`,
     );
   }
   if (next.after <= index) return;
@@ -99,12 +106,22 @@ async function assertNothingBetween(
   throw new InvalidArgumentError(`${among}, whose clock was ahead. ${advice}, and --at ${next.after} that after them`);
 }
 
-/** `undefined` if the same store wrote the next entry. A restored store knows nothing of changes that never reached the archive. */
-async function breakAfter(
+/**
+ * `undefined` if the same store went on after the end. A restored store knows nothing of changes that never reached the
+ * archive. `nextAfter`: the entry after which the archive continues.
+ */
+async function breakBetween(
   { index, epoch }: End,
+  nextAfter: number,
   logs: readonly LogFile[],
   breakBefore: BreakBefore,
 ): Promise<Break | undefined> {
+  if (nextAfter > index) {
+    // The restore of a backup file skips indexes, so these entries never existed. Half of its gap allows for wrong clocks.
+    const [first] = logs.toSorted((a, b) => a.firstIndex - b.firstIndex);
+    const isJump = first !== undefined && first.epoch !== first.epochBefore && first.firstIndex - index > GAP_MIN / 2;
+    return isJump ? breakBefore(first) : undefined;
+  }
   if (logs.some((log) => log.epoch === epoch && log.firstIndex <= index + 1)) return undefined;
   let cause: Break | undefined = "a restore";
   for (const log of logs)

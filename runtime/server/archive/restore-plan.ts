@@ -217,7 +217,9 @@ async function leadingTo(
 }
 
 function twoWriters(one: Chain, other: Chain): InvalidArgumentError {
-  return ambiguous(`two servers with different histories have written ${one.name} and ${other.name} side by side`);
+  return ambiguous(
+    `two servers with different histories have written ${one.name} and ${other.name} side by side, or one of them had a wrong clock`,
+  );
 }
 
 function ambiguous(problem: string): InvalidArgumentError {

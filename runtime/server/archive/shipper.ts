@@ -182,9 +182,8 @@ export class Shipper {
       const problem = `${this.#archive.name} is the archive of the store ${foreign.storeId}, and this one is ${storeId}`;
       throw new EngineError("ERR_STORE_NOT_EMPTY", `${problem}: ${advice}`);
     }
-    const { history, service } = this.#member.replicated;
-    const ahead =
-      this.#successor === writer ? undefined : await chainAhead(this.#archive, history, service.owedGap !== undefined);
+    const { history } = this.#member.replicated;
+    const ahead = this.#successor === writer ? undefined : await chainAhead(this.#archive, history);
     if (ahead !== undefined) {
       const advice =
         "if this store is a copy, give it no such backup. If it is the service, as after a restore of etcd, the archive has more: stop it and restore from the archive, or give it another place";

@@ -7,12 +7,7 @@ import { type Listing, tipOf } from "./restore-plan.ts";
  * Returns the chain, if any, that has entries which the store lacks. The store must not follow that chain, or an old copy
  * would become the newest state. A store that was restored since may follow any chain.
  */
-export async function chainAhead(
-  listing: Listing,
-  history: History,
-  isBeingRestored: boolean,
-): Promise<Chain | undefined> {
-  if (isBeingRestored) return undefined;
+export async function chainAhead(listing: Listing, history: History): Promise<Chain | undefined> {
   const { epochs, restoreIndex } = history;
   const restoreEpoch = epochs.find(
     ({ index }, at) => index <= restoreIndex && restoreIndex < (epochs[at + 1]?.index ?? Infinity),

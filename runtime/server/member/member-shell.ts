@@ -259,8 +259,8 @@ export class MemberShell {
   /** A stopping leader keeps uploading its backup, even after the handover. */
   #updateShipper(): void {
     if (this.shipper === undefined || this.core.phase !== "serving") return;
-    // A snapshot of the unchanged copy would tell a restore that the service was idle, though the original may have served.
-    this.#isShipperHeld = this.core.isAdoptingCopy;
+    // A snapshot of the unchanged state would tell a restore that the service was idle, though the original may have served.
+    this.#isShipperHeld = this.core.isAdoptingStore;
     this.shipper.setLeading(this.#options.engine.leadership.role === "leader" && !this.#isShipperHeld);
   }
 
