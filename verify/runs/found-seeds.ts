@@ -62,4 +62,6 @@ export const foundSeeds: readonly Step[] = [
   "npm run verify -- schemas --seed 400482 --count 1",
   // An import read 3,154e22 as 3154e22. The model of histories did not accept a removed field that is absent.
   "HAWSER_SEED=672756673 HAWSER_EFFORT=2 npx vitest run test/system-tables/csv test/short-form/histories -t delimiter|672756673003",
+  // The programs in Go and Rust did not expect the order of a map's entries to change their padding.
+  "npm run verify -- schemas --seed 721234118 --count 1 --languages go,rust",
 ];

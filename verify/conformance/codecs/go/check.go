@@ -114,9 +114,11 @@ func problemOf(one *testCase) (problem string) {
 	if bytes.Equal(written[5:], frame) {
 		return ""
 	}
-	// Entries of a map go by the order of their keys. The bytes are as many then, and say the same.
+	// Entries of a map go by the order of their keys. The bytes say the same then, and only padding can change their number.
 	again, _, err := codec.decode(written[5:])
-	if len(written[5:]) == len(frame) && err == nil && hasMap(wanted) && same(reflect.ValueOf(again), wanted) {
+	nonZeros := func(all []byte) int { return len(all) - bytes.Count(all, []byte{0}) }
+	isAsLong := len(written[5:]) == len(frame) || nonZeros(written[5:]) == nonZeros(frame)
+	if isAsLong && err == nil && hasMap(wanted) && same(reflect.ValueOf(again), wanted) {
 		return ""
 	}
 	return fmt.Sprintf("%s is written as %x, expected %x", shownValue(found), written[5:], frame)

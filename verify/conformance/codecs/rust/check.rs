@@ -93,12 +93,14 @@ pub fn check<Message: Family>(case: &Json) -> Result<(), String> {
     if Message::frame_length(written).is_some_and(|length| length != Some(written.len())) {
         return Err(format!("has another length than its frame says: {hex}"));
     }
-    // Entries of a map go by the order of their keys. The bytes are as many then, and say the same.
+    // Entries of a map go by the order of their keys. The bytes say the same then, and only padding can change their number.
     let is_sorted = || {
         format!("{wanted:?}").contains("{\"")
             && Message::decode(written).is_ok_and(|(again, _)| is_same(&again, &wanted))
     };
-    match written == frame || (written.len() == frame.len() && is_sorted()) {
+    let non_zeros = |all: &[u8]| all.iter().filter(|&&byte| byte != 0).count();
+    let is_as_long = written.len() == frame.len() || non_zeros(written) == non_zeros(&frame);
+    match written == frame || (is_as_long && is_sorted()) {
         true => Ok(()),
         false => Err(format!(
             "{wanted:?} is written as {written:02x?}, expected {hex}"
