@@ -64,4 +64,10 @@ export const foundSeeds: readonly Step[] = [
   "HAWSER_SEED=672756673 HAWSER_EFFORT=2 npx vitest run test/system-tables/csv test/short-form/histories -t delimiter|672756673003",
   // The programs in Go and Rust did not expect the order of a map's entries to change their padding.
   "npm run verify -- schemas --seed 721234118 --count 1 --languages go,rust",
+  // The model did not know that a handler cannot cancel a job whose accepted end waits for a migration.
+  "npm run verify -- simulate --seed 143658250 --seeds 1",
+  // The model did not expect a waiting `done` to throw in the entry that drops its job.
+  "npm run verify -- simulate --system --seed 143658073 --seeds 1",
+  // The model let `failed` cancel its own job in a version without system tables.
+  "npm run verify -- simulate --system --seed 143658287 --seeds 1",
 ];

@@ -20,7 +20,7 @@ interface Job {
    * Whether `done` or `failed` has thrown. The job then waits for another call of the handler, and not for a worker.
    */
   awaitsCall: boolean;
-  /** Whether it was listed as failed after the last entry, or has ended an attempt since. */
+  /** Whether it was listed as failed after the last entry, or an attempt or its handler has ended since. */
   mayHaveFailed: boolean;
 }
 
@@ -30,6 +30,8 @@ export class JobChecks {
   #lastWorkId = 0;
   /** The jobs that were retried since the last call of `done` or `failed` began. */
   readonly #retried = new Set<number>();
+  /** The jobs whose end was accepted, and waits for a migration. Only an operator can cancel them. */
+  readonly #ending = new Set<number>();
 
   get isSettled(): boolean {
     return this.#jobs.size === 0;
@@ -47,7 +49,11 @@ export class JobChecks {
     else if (note.type === "add") this.#add(note);
     else if (note.type === "returned" && !this.#retried.has(note.workId)) this.#end(note.workId);
     else if (note.type === "cancel")
-      check(this.#end(note.workId) === note.result, "events kept", () => `cancel is wrong about job ${note.workId}`);
+      check(
+        (!this.#ending.has(note.workId) && this.#end(note.workId)) === note.result,
+        "events kept",
+        () => `cancel is wrong about job ${note.workId}`,
+      );
     else if (note.type === "retry" && note.result) this.#retried.add(this.#head(note.workId).workId);
   }
 
@@ -68,7 +74,9 @@ export class JobChecks {
     const listed = all.filter(({ state }) => state !== "handled").sort((a, b) => a.workId - b.workId);
     const [ids, owed] = [listed.map(({ workId }) => workId), [...this.#jobs.keys()].sort((a, b) => a - b)];
     check(ids.join() === owed.join(), "events kept", () => `the jobs [${ids}] are listed, and [${owed}] are owed`);
-    for (const { workId, state, line, piece, waitsForMigration } of listed) {
+    this.#ending.clear();
+    for (const { workId, state, line, piece, throws, waitsForMigration } of listed) {
+      if (waitsForMigration && !throws) this.#ending.add(workId);
       const job = this.#jobs.get(workId) as Job;
       const told = () =>
         `job ${workId} is ${state} in ${line} with ${JSON.stringify(piece)}, not ${JSON.stringify(job)}`;
@@ -112,8 +120,11 @@ export class JobChecks {
       () => `${type} gets [${letters}] for [${job.letters}]`,
     );
     this.#retried.clear();
+    this.#ending.delete(workId);
     job.awaitsCall = !isKept && hasSwitched;
-    if (!isKept && !hasSwitched && type === "failed") this.#end(workId);
+    job.mayHaveFailed ||= job.awaitsCall;
+    // Without system tables, a job has ended before `failed` runs.
+    if (!hasSwitched && type === "failed") this.#end(workId);
   }
 
   #head(workId: number): Job {
