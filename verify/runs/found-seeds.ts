@@ -70,4 +70,6 @@ export const foundSeeds: readonly Step[] = [
   "npm run verify -- simulate --system --seed 143658073 --seeds 1",
   // The model let `failed` cancel its own job in a version without system tables.
   "npm run verify -- simulate --system --seed 143658287 --seeds 1",
+  // A rollback to format 2 stored a gateway as a silent worker, and a member that had restored this crashed.
+  "npm run verify -- simulate --seed 719600670 --seeds 1",
 ];

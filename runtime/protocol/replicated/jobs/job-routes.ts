@@ -157,7 +157,8 @@ export class JobRoutes {
   /** Gives a session no more jobs until `heardFrom`. */
   silence(sessionId: SessionId): void {
     const load = this.#loads.get(sessionId);
-    if (load === undefined) return;
+    // A gateway gets only what it asks for. A snapshot does not restore its load once it is idle, and `heardFrom` needs one.
+    if (load === undefined || load.workers.size === 0) return;
     this.#silent.add(sessionId);
     this.#updateTurns(load);
   }
