@@ -72,4 +72,6 @@ export const foundSeeds: readonly Step[] = [
   "npm run verify -- simulate --system --seed 143658287 --seeds 1",
   // A rollback to format 2 stored a gateway as a silent worker, and a member that had restored this crashed.
   "npm run verify -- simulate --seed 719600670 --seeds 1",
+  // A session that survived its expiry was continued on a connection that had ended meanwhile, and lost attempts at jobs.
+  "npm run verify -- simulate --seed 719600712 --seeds 1",
 ];

@@ -578,6 +578,10 @@ export class MemberProcess extends SimulatedProcess {
 
   #send({ connectionId, version, message: own }: ServerEffect & { type: "send" }): void {
     const link = this.links.get(connectionId);
+    const isWelcome = own.type === "SessionCreated" || own.type === "SessionContinued";
+    check(!isWelcome || link !== undefined, "no internal error", () => {
+      return `${this.memberId} gives a session to connection ${connectionId}, which has ended`;
+    });
     const message = this.#manner === undefined ? own : this.#manner.said(connectionId, own);
     if (link === undefined || message === undefined) return;
     check(version <= link.client.versionMax, "versions", () => {

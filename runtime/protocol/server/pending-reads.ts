@@ -1,4 +1,5 @@
-import type { CorrelationId, Nonce, Position, SessionId } from "../../../generated/protocol/messages.ts";
+import type { CorrelationId, Position, SessionId } from "../../../generated/protocol/messages.ts";
+import type { WaitingHandshake } from "./live-session.ts";
 import { type QuotaSwitch, Quotas } from "./quotas/quotas.ts";
 import type { Recipient } from "./server-events.ts";
 import type { ServerOutput } from "./server-output.ts";
@@ -17,14 +18,12 @@ export type PendingRead =
       readonly account: string | undefined;
     }
   | { readonly type: "watch"; readonly sessionId: SessionId; readonly watch: Watch }
-  | {
+  | (WaitingHandshake & {
       readonly type: "continue";
-      readonly recipient: Recipient;
       readonly sessionId: SessionId;
-      readonly nonce: Nonce;
       /** The entry that the client has seen and this member lacked. */
       readonly seen?: Position;
-    };
+    });
 
 /**
  * Reads that wait for a barrier. At most one barrier is in progress. Reads that arrive meanwhile wait for the next one,
