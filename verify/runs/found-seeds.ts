@@ -74,4 +74,6 @@ export const foundSeeds: readonly Step[] = [
   "npm run verify -- simulate --seed 719600670 --seeds 1",
   // A session that survived its expiry was continued on a connection that had ended meanwhile, and lost attempts at jobs.
   "npm run verify -- simulate --seed 719600712 --seeds 1",
+  // The change to format 3 dropped the route of a silent worker, and every member crashed at the worker's next record.
+  "npm run verify -- simulate --jobs --seed 810000246 --seeds 1",
 ];

@@ -14,3 +14,16 @@ test("a gateway is never stored as a silent worker, which a restored member coul
   routes.heardFrom("g");
   expect(records).toEqual([]);
 });
+
+test("a silent worker whose route ended with a change of format gets jobs again", () => {
+  const worker = { sessionId: "w", capabilities: { Mail: "1" } };
+  const parts = { sessions: new Map([["w", worker]]), service: { format: 3 }, limits: { workHeldMax: 1 } };
+  const given: string[] = [];
+  const routes = new JobRoutes(parts as never, (_, { load }) => given.push(load.sessionId) > 0);
+  // The change drops the demands of gateways, and only such a record named the route.
+  routes.restore([{ type: "SilentWorker", sessionId: "w" }], []);
+  routes.heardFrom("w");
+  routes.enqueue({ workId: 1, capability: "Mail" } as never);
+  routes.assign("Mail");
+  expect(given).toEqual(["w"]);
+});

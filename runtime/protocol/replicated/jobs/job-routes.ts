@@ -54,7 +54,7 @@ export class JobRoutes {
    * The sessions that get no jobs until their next record. A dead worker keeps its session until the lease ends, and
    * would use up the attempts of one job after the other meanwhile.
    */
-  readonly #silent = new Set<SessionId>();
+  readonly #silent = new Map<SessionId, Workload>();
   /** The withdrawals of the last entry that had any. They are not replicated state; only the leader reads them. */
   #withdrawn: { readonly index: number; readonly all: Withdrawal[] } = { index: 0, all: [] };
 
@@ -157,15 +157,17 @@ export class JobRoutes {
   /** Gives a session no more jobs until `heardFrom`. */
   silence(sessionId: SessionId): void {
     const load = this.#loads.get(sessionId);
-    // A gateway gets only what it asks for. A snapshot does not restore its load once it is idle, and `heardFrom` needs one.
+    // A gateway gets only what it asks for, and hawser 0.2.0 cannot restore one that is silent.
     if (load === undefined || load.workers.size === 0) return;
-    this.#silent.add(sessionId);
+    this.#silent.set(sessionId, load);
     this.#updateTurns(load);
   }
 
   heardFrom(sessionId: SessionId): void {
-    if (this.#silent.size === 0 || !this.#silent.delete(sessionId)) return;
-    this.#updateTurns(this.#loads.get(sessionId) as Workload);
+    const load = this.#silent.size === 0 ? undefined : this.#silent.get(sessionId);
+    if (load === undefined) return;
+    this.#silent.delete(sessionId);
+    this.#updateTurns(load);
     this.offerTo(sessionId);
   }
 
@@ -223,7 +225,7 @@ export class JobRoutes {
       }
       if (workers.length === 0 && this.#parts.service.format > 1) yield { type: "Route", capability };
     }
-    for (const sessionId of [...this.#silent].sort()) yield { type: "SilentWorker", sessionId };
+    for (const sessionId of [...this.#silent.keys()].sort()) yield { type: "SilentWorker", sessionId };
   }
 
   /** Replaces the routes by those of a snapshot. The sessions must already be restored. */
@@ -239,7 +241,7 @@ export class JobRoutes {
       const session = record.type === "Route" ? undefined : sessions.get(record.sessionId);
       if (session === undefined) continue;
       if (record.type === "Worker") this.#restoreTurn(record, session);
-      else this.#silent.add(session.sessionId);
+      else this.silence(session.sessionId);
     }
     for (const job of jobs) {
       const holder = job.holder === undefined ? undefined : sessions.get(job.holder);
