@@ -112,12 +112,13 @@ async function simulate({ firstSeed, run, mutation, ...bounds }: Options): Promi
   const { violated } = totals;
   if (violated === undefined) return 0;
   const last: string[] = [];
-  await run(violated.seed, (line) => {
+  // Only a traced run records the stack of a crash.
+  const traced = await run(violated.seed, (line) => {
     last.push(line);
     if (last.length > LAST_LINES) last.shift();
   });
   process.stdout.write(
-    `\nThe end of world ${violated.seed}:\n\n${last.join("\n")}\n\n${failure(violated, mutation)}\n`,
+    `\nThe end of world ${violated.seed}:\n\n${last.join("\n")}\n\n${failure(traced.violation ? traced : violated, mutation)}\n`,
   );
   return 1;
 }
