@@ -64,6 +64,7 @@ import { arrow, formatServerMessage, formatValue, parseClientMessage, versionOf,
  *     lost 1                  connection 1 is gone
  *     commit [N]              the first N proposals (all) become one entry of the log and are applied
  *     fail [WHY [MEMBER]]     every proposal fails, also an entry for `wake`: ambiguous (as usual), unavailable, or notLeader because MEMBER leads
+ *     refuse                  only the newest proposal fails, as when the queue is full
  *     read, read fails        the barrier under way is passed, or not
  *     advance 10s             time passes
  *     member node-2           what follows happens to another member, which has applied the same log; the former one is gone
@@ -323,6 +324,10 @@ export function serverConversation(): (command: string) => readonly string[] {
         return commit(argument === undefined ? proposals.length : Number(argument));
       case "fail":
         return fail(argument ?? "ambiguous", detail);
+      case "refuse":
+        return proposals
+          .splice(-1)
+          .flatMap((record) => step({ type: "proposalFailed", record, failure: { type: "unavailable" } }));
       case "members":
         return step({ type: "members", members: parseMembers(argument ?? "") });
       case "read":

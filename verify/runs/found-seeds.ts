@@ -76,4 +76,8 @@ export const foundSeeds: readonly Step[] = [
   "npm run verify -- simulate --seed 719600712 --seeds 1",
   // The change to format 3 dropped the route of a silent worker, and every member crashed at the worker's next record.
   "npm run verify -- simulate --jobs --seed 810000246 --seeds 1",
+  // A restarted worker got a job again that it had just returned, and ran it while the state said that nobody had.
+  "npm run verify -- simulate --jobs --seed 810002459 --seeds 1",
+  // The leader timed an attempt out while its report waited for the log, because a second report had been refused.
+  "npm run verify -- simulate --jobs --seed 810002938 --seeds 1",
 ];

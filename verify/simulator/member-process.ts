@@ -579,7 +579,8 @@ export class MemberProcess extends SimulatedProcess {
   #send({ connectionId, version, message: own }: ServerEffect & { type: "send" }): void {
     const link = this.links.get(connectionId);
     const isWelcome = own.type === "SessionCreated" || own.type === "SessionContinued";
-    check(!isWelcome || link !== undefined, "no internal error", () => {
+    // A member that stops is not told of the connections that end with its listener, and starts no attempts.
+    check(!isWelcome || link !== undefined || !this.#isListening, "no internal error", () => {
       return `${this.memberId} gives a session to connection ${connectionId}, which has ended`;
     });
     const message = this.#manner === undefined ? own : this.#manner.said(connectionId, own);

@@ -154,7 +154,7 @@ export class Dispatcher implements JobLeader {
     const outageMs = now - this.#failingSince + retryAfterMs;
     this.#leases.stalled(outageMs, now);
     const lease = record?.type === "FinishWork" ? this.#leases.get((extensionIn(record) ?? record).workId) : undefined;
-    if (lease?.request === undefined || lease.state !== "sent") return;
+    if (lease?.lastRequest === undefined || lease.state !== "sent") return;
     // Extends the lease, so that the worker has time to send its report again.
     this.#ending.delete(lease);
     this.#leases.holdAfter(lease, outageMs + retryAfterMs, now);
@@ -240,7 +240,7 @@ export class Dispatcher implements JobLeader {
       if (!session.isGateway) this.#workers.heard(session.sessionId);
       return request;
     }
-    lease.request = { session, requestId: request.requestId };
+    lease.requested({ session, requestId: request.requestId });
     if (lease.state === "unconfirmed") this.#setState(lease, "sent");
     if (lease.state === "sent" && this.#ending.delete(lease)) this.#leases.hold(lease, now + REPORT_CHECK_MS);
     if (extension !== undefined) return request;
@@ -266,7 +266,8 @@ export class Dispatcher implements JobLeader {
   #noteReports(records: readonly LogRecord[]): void {
     for (const record of records) {
       const lease = record.type === "FinishWork" ? this.#leases.get(record.workId) : undefined;
-      if (record.type !== "FinishWork" || lease?.request?.requestId !== record.requestId || !lease.isReported) continue;
+      if (record.type !== "FinishWork" || lease?.lastRequest?.requestId !== record.requestId || !lease.isReported)
+        continue;
       this.#scheduler.ending(lease.job.capability, lease.worker?.way === "pushed" ? lease.worker : undefined);
     }
   }
@@ -436,7 +437,7 @@ export class Dispatcher implements JobLeader {
     if (isWanted && lease.state === "sent" && !isBarred) {
       lease.isRepeated = true;
       // A worker that has forgotten the job would run it again, while its report is on the way.
-      if (!isReadable || lease.workerEndsAt - now < 1) return this.#recall(lease, now);
+      if (!isReadable || lease.isReported || lease.workerEndsAt - now < 1) return this.#recall(lease, now);
     } else if (!isReadable) {
       if (isWanted && lease.state === "unsent") this.#giveBack(lease);
       return way === "pulled" ? overNotice({ workId, attempt, capability }) : undefined;

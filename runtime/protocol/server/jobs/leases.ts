@@ -38,8 +38,8 @@ export class Lease {
   isReported = false;
   /** The job as it was sent to a worker that has named no versions. */
   guess: TranscodedJob | undefined;
-  /** The last report or request to extend the timeout. */
-  request: { readonly session: LiveSession; readonly requestId: RequestId } | undefined;
+  /** Oldest first. The last one is not enough, because a full queue can refuse it while an earlier one still waits. */
+  readonly #requests: LeaseRequest[] = [];
 
   constructor(job: Job, worker: WorkerSlots | undefined, now: number) {
     this.job = job;
@@ -54,8 +54,28 @@ export class Lease {
 
   /** Whether a report or a request to extend the timeout is on its way into the log. */
   get awaitsCommit(): boolean {
-    return this.request?.session.proposals.has(this.request.requestId) === true;
+    return this.#requests.some(isProposed);
   }
+
+  get lastRequest(): LeaseRequest | undefined {
+    return this.#requests.at(-1);
+  }
+
+  requested(request: LeaseRequest): void {
+    const requests = this.#requests;
+    while (requests[0] !== undefined && !isProposed(requests[0])) requests.shift();
+    requests.push(request);
+  }
+}
+
+/** A report, or a request to extend the timeout. */
+interface LeaseRequest {
+  readonly session: LiveSession;
+  readonly requestId: RequestId;
+}
+
+function isProposed({ session, requestId }: LeaseRequest): boolean {
+  return session.proposals.has(requestId);
 }
 
 /**
