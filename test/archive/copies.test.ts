@@ -1,8 +1,13 @@
+import { randomUUID } from "node:crypto";
 import { cpSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { connect } from "hawser/client";
 import { startService } from "hawser/run";
 import { beforeEach, expect, test } from "vitest";
+import { encodeLogMessage } from "../../generated/log/codec.ts";
+import { Archive } from "../../runtime/server/archive/archive.ts";
+import { endAtTime } from "../../runtime/server/archive/end-at-time.ts";
+import { chainOf, type LogFile, logPath } from "../../runtime/server/archive/names.ts";
 import { cleanup } from "../support/admin-stage.ts";
 import { freePort } from "../support/child-server.ts";
 import { desk } from "../support/desk.ts";
@@ -95,4 +100,25 @@ describeWithEtcd("on etcd", () => {
     await serveOnce(copied);
     expect(await restore(at("archive"), "--check", "--at", time.toJSON())).toEqual(saying(2, "may lack changes"));
   });
+});
+
+test.each([
+  { type: "SkipUsedIds", idGap: 1 },
+  { type: "Version", version: 2 },
+] as const)("two leaders die after a roll call, and the third writes %j", async (record) => {
+  const archive = new Archive(at("archive"), undefined);
+  const chain = chainOf(1, 0, randomUUID(), "00000000");
+  const logs: LogFile[] = [];
+  for (const one of [{ type: "RollCall" }, { type: "RollCall" }, record] as const) {
+    const [index, atUnixMs] = [logs.length + 2, 9_000];
+    const first = { firstIndex: index, firstAtUnixMs: atUnixMs, epochBefore: index - 1 };
+    const log = { chain, index, epoch: index, atUnixMs, ...first };
+    const entry = encodeLogMessage({ type: "LogEntry", proposedAt: atUnixMs, records: [], service: [one] }, 3);
+    await archive.write(logPath(log), { type: "Entries", payloads: [entry] });
+    logs.push(log);
+  }
+  const snapshot = { chain, index: 1, epoch: 1, atUnixMs: 1_000, attempt: 1, partCount: 1 };
+  const end = endAtTime([chain], async () => ({ chain, snapshot, logs }), 5_000, archive.breakBefore);
+  if (record.type === "SkipUsedIds") await expect(end).rejects.toThrow("may lack changes");
+  else expect(await end).toBe(snapshot);
 });

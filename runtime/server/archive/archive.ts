@@ -4,7 +4,7 @@ import { readLogEntry } from "../../engine/log-reading.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { directoryPlace } from "./directory-place.ts";
-import type { BreakBefore } from "./end-at-time.ts";
+import { type BreakBefore, follows } from "./end-at-time.ts";
 import {
   type Chain,
   type ChainFiles,
@@ -68,14 +68,19 @@ export class Archive {
     return new Set(names.map((name) => `${chain.name}/${name}`));
   }
 
-  /** One file is enough, because a leader ships nothing before it has skipped the ids of a restore or a copy. */
-  readonly breakBefore: BreakBefore = async (log) => {
+  /**
+   * A leader ships nothing before it has skipped the ids of a restore or a copy, so its first file tells. If it died
+   * during the roll call before that, the file of its successor does.
+   */
+  readonly breakBefore: BreakBefore = async (log, later) => {
     try {
       const { payloads } = await this.read(logPath(log), "Entries");
-      const isRestore = payloads
-        .flatMap((payload, at) => readLogEntry({ index: log.firstIndex + at, term: 0, payload }).service ?? [])
-        .some(({ type }) => type === "EndSessions" || type === "SkipUsedIds");
-      return isRestore ? "a restore" : undefined;
+      const entries = payloads.map((payload, at) => readLogEntry({ index: log.firstIndex + at, term: 0, payload }));
+      const types = entries.flatMap(({ records, service = [] }) => [...records, ...service].map(({ type }) => type));
+      if (types.includes("EndSessions") || types.includes("SkipUsedIds")) return "a restore";
+      if (types.some((type) => type !== "RollCall")) return undefined;
+      const next = later.find((one) => one.epoch !== log.epoch && follows(one, log));
+      return next && (await this.breakBefore(next, later));
     } catch (error) {
       if (error instanceof DamagedFileError || isForeign(error)) return "an unreadable file";
       throw error;

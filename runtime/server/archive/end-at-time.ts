@@ -14,7 +14,7 @@ import { continues, type End, type FilesOf } from "./trail.ts";
 type Break = "a restore" | "an unreadable file";
 
 /** Reads the first file of an epoch. Resolves with `undefined` if the store of the entry before it wrote it. */
-export type BreakBefore = (log: LogFile) => Promise<Break | undefined>;
+export type BreakBefore = (log: LogFile, later: readonly LogFile[]) => Promise<Break | undefined>;
 
 /**
  * Returns the end of the file that holds the last change up to the time, even if a restore has since abandoned that history.
@@ -120,13 +120,16 @@ async function breakBetween(
     // The restore of a backup file skips indexes, so these entries never existed. Half of its gap allows for wrong clocks.
     const [first] = logs.toSorted((a, b) => a.firstIndex - b.firstIndex);
     const isJump = first !== undefined && first.epoch !== first.epochBefore && first.firstIndex - index > GAP_MIN / 2;
-    return isJump ? breakBefore(first) : undefined;
+    return isJump ? breakBefore(first, logs) : undefined;
   }
   if (logs.some((log) => log.epoch === epoch && log.firstIndex <= index + 1)) return undefined;
   let cause: Break | undefined = "a restore";
-  for (const log of logs)
-    if (log.epochBefore === epoch && log.firstIndex === index + 1) cause &&= await breakBefore(log);
+  for (const log of logs) if (follows(log, { index, epoch })) cause &&= await breakBefore(log, logs);
   return cause;
+}
+
+export function follows(log: LogFile, { index, epoch }: Pick<End, "index" | "epoch">): boolean {
+  return log.epochBefore === epoch && log.firstIndex === index + 1;
 }
 
 /** The time that was asked for lies after all that the archive has of its history. */
