@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect, type WorkAttempt } from "hawser/client";
+import { httpApi } from "hawser/http";
 import { type ServerOptions, startServer } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
 import { lmdbEngine } from "hawser/server/lmdb";
@@ -12,6 +13,7 @@ import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { until } from "../support/until.ts";
 import { courier } from "./programs/courier/courier.ts";
 import { clientCodec } from "./programs/courier/generated/codec.ts";
+import { api } from "./programs/courier/generated/http.ts";
 
 type Members = Readonly<Record<string, string>>;
 
@@ -83,6 +85,36 @@ export function jobFormatTests(sources: () => string): void {
     await old();
     await pass();
     expect(started()).toEqual(all);
+  });
+
+  test("it serves a store that was rolled back while an HTTP worker had a job, and keeps that attempt", async () => {
+    const directory = mkdtempSync(join(tmpdir(), "hawser-released-data-"));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const members = { a: `tcp://127.0.0.1:${await freePort()}` };
+    const today = async () => {
+      const server = await startToday(members, "a", lmdbEngine({ directory }));
+      const http = httpApi({ server, api, user: () => ({ name: "worker", claims: { depot: "north" } }) });
+      onTestFinished(() => http.stop());
+      const post = (path: string, body: string | null = null) => {
+        const init = { method: "POST", body, headers: { "content-type": "application/json" } };
+        return http.fetch(new Request(`http://localhost/${path}`, init), { address: "127.0.0.1" });
+      };
+      return { server, post };
+    };
+    const first = await today();
+    await first.server.upgrade();
+    await first.post("commands/Send", '{"name":"polled"}');
+    const taken = await first.post("work/Carry?waitMs=20000");
+    expect(await taken.json()).toEqual({ type: "Carry", name: "polled" });
+    await first.server.upgrade({ logFormat: 2 });
+    await first.server.stop();
+    const old = await startReleased({ directory, members });
+    const { pass, started, all } = await startWork(members, 2);
+    await pass();
+    expect(started()).toEqual(all);
+    await old.kill();
+    const { post } = await today();
+    expect((await post("work/Carry/1/1/done", '{"signature":"x"}')).status).toBe(204);
   });
 
   describeWithEtcd("its member", () => {
