@@ -80,4 +80,6 @@ export const foundSeeds: readonly Step[] = [
   "npm run verify -- simulate --jobs --seed 810002459 --seeds 1",
   // The leader timed an attempt out while its report waited for the log, because a second report had been refused.
   "npm run verify -- simulate --jobs --seed 810002938 --seeds 1",
+  // The model took a repeated record, which changes nothing, for a second undo of a migration.
+  "npm run verify -- simulate --system --seed 821000636 --seeds 1",
 ];

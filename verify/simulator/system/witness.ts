@@ -56,7 +56,8 @@ export class Witness {
     const inspection = migratorOf(stateMachine)?.inspect(replicated.scheduled) as Inspection;
     const moment = { now: entry.proposedAt, hasSwitched: service.version > 1 };
     if (from !== service.version) this.#observer.count(`system: version ${from} to ${service.version}`);
-    if (entry.service?.some((record) => record.type === "Version" && record.mode === "Undo")) {
+    const asksForUndo = entry.service?.some((record) => record.type === "Version" && record.mode === "Undo");
+    if (asksForUndo && from !== service.version) {
       this.#observer.count("system: a migration is called off");
       this.#rows.undoBegan();
     } else if ((from === 3) !== (service.version === 3)) this.#rows.migrationBegan();
