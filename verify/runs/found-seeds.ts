@@ -82,4 +82,10 @@ export const foundSeeds: readonly Step[] = [
   "npm run verify -- simulate --jobs --seed 810002938 --seeds 1",
   // The model took a repeated record, which changes nothing, for a second undo of a migration.
   "npm run verify -- simulate --system --seed 821000636 --seeds 1",
+  // The check did not know that a new store goes to format 3 by the members' notes, without a roll call.
+  "npm run verify -- simulate --jobs --seed 830002685 --seeds 1",
+  // The check of starvation did not know that the higher priority can be the one that has waited longest.
+  "npm run verify -- simulate --jobs --seed 830003072 --seeds 1",
+  // The model kept the failure of a timer whose first time was moved by new rules of its zone.
+  "npm run verify -- simulate --system --seed 840001442 --seeds 1",
 ];

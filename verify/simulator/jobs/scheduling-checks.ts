@@ -82,16 +82,17 @@ export class SchedulingChecks {
     const isFree = capability === "Job" || (concurrency ?? attemptsPerSecond) === undefined;
     const hadRival = isFree && left.some((other) => other.capability !== capability);
     const last = [
-      ...(this.#choices.get(worker) ?? []).slice(-9),
+      ...(this.#choices.get(worker) ?? []).slice(-10),
       hadRival ? (capability as "Job" | "Chore") : ("neither" as const),
     ];
     this.#choices.set(worker, last);
     if (hadRival) this.#world.count("jobs: two types compete");
-    const countOf = (type: string) => last.filter((each) => each === type).length;
-    check(countOf("Job") <= 1, "job order", () => `${worker} gets the lower priority twice in ten jobs`);
+    const countOf = (type: string, among: number) => last.slice(-among).filter((each) => each === type).length;
+    check(countOf("Job", 10) <= 1, "job order", () => `${worker} gets the lower priority twice in ten jobs`);
     // Starvation is checked only with a single worker, because jobs that other workers got also count as turns.
     const isAlone = this.#world.clients.filter(({ name }) => !name.startsWith("caller")).length === 1;
-    check(countOf("Chore") < 10 || !isAlone, "job order", () => `${worker} lets the lower priority starve`);
+    // Ten in a row are possible: a tenth job goes to the higher priority if the lower one had the job just before.
+    check(countOf("Chore", 11) < 11 || !isAlone, "job order", () => `${worker} lets the lower priority starve`);
   }
 }
 

@@ -37,7 +37,7 @@ export interface ReleaseMemberWorld {
   /** Checks that a leader may ask this member to take over. */
   invited(leader: ReleaseMember, memberId: string): void;
   /** Checks that all members have agreed to format 3. */
-  beganFormat3(): void;
+  beganFormat3(from: number): void;
   count(what: string): void;
   note(text: () => string): void;
 }
@@ -226,7 +226,7 @@ export class ReleaseMember {
         return asLeader(() => {
           const { version, format } = store.facts;
           store.append(request.entry, request.format, appliedIndex, outcomes);
-          if (format < 3 && store.facts.format === 3 && appliedIndex > 0) this.#world.beganFormat3();
+          if (format < 3 && store.facts.format === 3 && appliedIndex > 0) this.#world.beganFormat3(format);
           this.#world.note(() => `entry ${store.lastIndex} of ${memberId}: ${JSON.stringify(request, short)}`);
           const isMigration = appliedIndex > 0 && store.facts.version !== version;
           check(

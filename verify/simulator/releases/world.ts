@@ -211,9 +211,12 @@ export class ReleaseWorld implements ReleaseMemberWorld {
     });
   }
 
-  beganFormat3(): void {
+  beganFormat3(from: number): void {
     this.count("upgrade to format 3");
-    const able = [...this.#withFormat3];
+    // A new store leaves format 1 without a roll call, so there a member that has stopped since counts too.
+    const able = this.#members
+      .filter(({ memberId, code }) => this.#withFormat3.has(memberId) || (from === 1 && code.formatMax > 2))
+      .map(({ memberId }) => memberId);
     check(able.length === this.memberIds.length, "upgrade agreed", () => `format 3 begins, and only [${able}] have it`);
   }
 
