@@ -38,7 +38,7 @@ describe.each(codecs)("$family.name $version.number", (codec) => {
     for (let count = 0; count < BAD_FRAMES; count++) {
       const frame = damaged(encode(messages.message(family.name)), messages);
       const outcome = attempt(decode, frame);
-      if (outcome.error === undefined) expectStable(outcome.message, encode, decode);
+      if (outcome.error === undefined) expectStable(frame, codec);
       else {
         refused += 1;
         expectWireError(outcome.error, frame);
@@ -136,13 +136,13 @@ function expectWireError(error: unknown, frame: Uint8Array): void {
 }
 
 /** A decoded message must encode to the same message, or break a rule that only encoders check. */
-function expectStable(message: unknown, encode: Codec["encode"], decode: Codec["decode"]): void {
+function expectStable(given: Uint8Array, { reencode, decode }: Codec): void {
   let frame: Uint8Array;
   try {
-    frame = encode(message);
+    frame = reencode(given);
   } catch (error) {
     expect(error).toMatchObject({ name: "WireError", code: "ERR_WIRE_OUT_OF_RANGE" });
     return;
   }
-  expect(decode(frame)).toEqual(message);
+  expect(decode(frame)).toEqual(decode(given));
 }

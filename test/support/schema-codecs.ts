@@ -26,6 +26,8 @@ export interface Codec {
   readonly encodeInto: (message: unknown, target: Uint8Array, offset: number) => number;
   readonly byteLength: (message: unknown) => number;
   readonly decode: (frame: Uint8Array) => unknown;
+  /** Decodes a frame, and encodes its message in the version that the frame names. */
+  readonly reencode: (frame: Uint8Array) => Uint8Array;
 }
 
 const root = join(import.meta.dirname, "../..");
@@ -52,6 +54,10 @@ function codecsOf(file: string, functions: Readonly<Record<string, unknown>>): C
       encodeInto: (message, target, offset) => encodeInto(message, ...number, target, offset) as number,
       byteLength: (message) => byteLength(message, ...number) as number,
       decode: (frame) => (isVersioned ? (decode(frame) as { message: unknown }).message : decode(frame)),
+      reencode(frame) {
+        const decoded = decode(frame) as { message: unknown; version: number };
+        return (isVersioned ? encode(decoded.message, decoded.version) : encode(decoded)) as Uint8Array;
+      },
     };
   });
 }

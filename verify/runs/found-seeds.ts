@@ -88,4 +88,8 @@ export const foundSeeds: readonly Step[] = [
   "npm run verify -- simulate --jobs --seed 830003072 --seeds 1",
   // The model kept the failure of a timer whose first time was moved by new rules of its zone.
   "npm run verify -- simulate --system --seed 840001442 --seeds 1",
+  // Damage gave a frame a later version, and the test encoded its message in the earlier one.
+  "HAWSER_SEED=520009593 HAWSER_EFFORT=2 npx vitest run test/property/codec.test.ts",
+  // The test did not expect Go and Rust, which sort maps, to name another of two bad entries.
+  "HAWSER_SEED=727362127 npx vitest run verify/conformance/json-streams/languages.test.ts",
 ];

@@ -79,6 +79,7 @@ for (const [language, ...version] of [
       const [expected, found = []] = [answerOf(task), answers[index]];
       if (found.length === expected.length && found.every((line, at) => isSame(task.subject, line, expected[at] ?? "")))
         return [];
+      if (found.length === 1 && isErrorOfOtherEntry(task, found[0] ?? "", expected[0] ?? "")) return [];
       const at = Math.max(
         0,
         found.findIndex((line, at) => line !== expected[at]),
@@ -149,6 +150,23 @@ function isSame({ schema: { model }, family }: Subject, found: string, expected:
   // A function can take -0 for an integer, which only TypeScript keeps.
   if (hasFunction(family.frame, model.all) && found === expected.replaceAll("-0.0", "0")) return true;
   return hasMap(family.frame, model.all) && isDeepStrictEqual(JSON.parse(found), JSON.parse(expected));
+}
+
+/** Among several bad entries of a map, each language names its first. TypeScript must name the same one if it is alone. */
+function isErrorOfOtherEntry({ subject, kind, bytes, version }: Task, found: string, expected: string): boolean {
+  if (kind !== "frame" || !expected.startsWith("ERR_")) return false;
+  const keepNamedEntry = (value: unknown): void => {
+    if (typeof value !== "object" || value === null) return;
+    const named = Object.keys(value).find((key) => found.includes(`[${JSON.stringify(key)}]`));
+    for (const [key, inner] of Object.entries(value)) {
+      if (key === (named ?? key)) keepNamedEntry(inner);
+      else Reflect.deleteProperty(value, key);
+    }
+  };
+  const message = subject.codec.decode(bytes);
+  keepNamedEntry(message);
+  const error = outcome(() => subject.json.toJson(message, { version }));
+  return error instanceof WireError && found === `${error.code} ${error.path}`;
 }
 
 const hasMap = stepSearch((step) => step.kind === "list" && step.key !== undefined);
