@@ -113,7 +113,8 @@ test.each([
     const [index, atUnixMs] = [logs.length + 2, 9_000];
     const first = { firstIndex: index, firstAtUnixMs: atUnixMs, epochBefore: index - 1 };
     const log = { chain, index, epoch: index, atUnixMs, ...first };
-    const entry = encodeLogMessage({ type: "LogEntry", proposedAt: atUnixMs, records: [], service: [one] }, 3);
+    const service = [{ type: "Limits", values: {} }, one] as const;
+    const entry = encodeLogMessage({ type: "LogEntry", proposedAt: atUnixMs, records: [], service }, 3);
     await archive.write(logPath(log), { type: "Entries", payloads: [entry] });
     logs.push(log);
   }

@@ -76,9 +76,9 @@ export class Archive {
     try {
       const { payloads } = await this.read(logPath(log), "Entries");
       const entries = payloads.map((payload, at) => readLogEntry({ index: log.firstIndex + at, term: 0, payload }));
-      const types = entries.flatMap(({ records, service = [] }) => [...records, ...service].map(({ type }) => type));
+      const types = entries.flatMap(({ service = [] }) => service.map(({ type }) => type));
       if (types.includes("EndSessions") || types.includes("SkipUsedIds")) return "a restore";
-      if (types.some((type) => type !== "RollCall")) return undefined;
+      if (!types.includes("RollCall") || entries.some(({ records }) => records.length > 0)) return undefined;
       const next = later.find((one) => one.epoch !== log.epoch && follows(one, log));
       return next && (await this.breakBefore(next, later));
     } catch (error) {
