@@ -45,7 +45,7 @@ export const serverMutations: readonly Mutation[] = [
     name: "denied-without-barrier",
     doc: "a member denies an unknown session without checking that it still leads",
     file: "server/server-handshakes.ts",
-    original: '      this.#reads.add({ type: "continue", recipient, sessionId, nonce });',
+    original: '      this.#reads.add({ type: "continue", ...this.#waiting(recipient, nonce), sessionId });',
     mutated: '      this.reject(recipient, nonce, "SessionExpired");',
   },
   {
