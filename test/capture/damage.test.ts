@@ -89,6 +89,7 @@ describe.each(protocols)(`$name (HAWSER_SEED=${seed})`, ({ codecs, family, frame
     for (let run = 0; run < tries(100); run++) {
       const hurt = 1 + below(8);
       const frames = Array.from({ length: 14 }, frame);
+      const intact = Buffer.from(frames[hurt] ?? []);
       frames[hurt] = damages[run % damages.length]?.(Buffer.from(frames[hurt] ?? [])) ?? hex("");
       const [bytes, offsets] = [Buffer.concat(frames), offsetsOf(frames)];
       const result = await decoded(codecs, bytes, { family });
@@ -100,7 +101,10 @@ describe.each(protocols)(`$name (HAWSER_SEED=${seed})`, ({ codecs, family, frame
       const isHidden = codecs !== receiver && result.exitCode === 0;
       const isCompared = (offset: number | undefined) => codecs === receiver || offset !== offsets[hurt];
       const found = result.lines.map(({ offset }) => offset).filter(isCompared);
-      if (!isHidden && String(found) !== String(offsets.toSpliced(hurt, 1))) faults.push(bytes.toString("hex"));
+      // If the next frame begins with the lost end, the same bytes arise when that frame loses its start.
+      const isCompleted = codecs === receiver && bytes.indexOf(intact, offsets[hurt]) === offsets[hurt];
+      if (!isHidden && String(found) !== String(offsets.toSpliced(isCompleted ? hurt + 1 : hurt, 1)))
+        faults.push(bytes.toString("hex"));
     }
     // Without a checksum, about one damage in a thousand gives the same bytes as another damage of other frames.
     expect(faults.slice(codecs === receiver ? 0 : Math.ceil(tries(100) / 50))).toEqual([]);

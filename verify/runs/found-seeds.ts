@@ -92,4 +92,8 @@ export const foundSeeds: readonly Step[] = [
   "HAWSER_SEED=520009593 HAWSER_EFFORT=2 npx vitest run test/property/codec.test.ts",
   // The test did not expect Go and Rust, which sort maps, to name another of two bad entries.
   "HAWSER_SEED=727362127 npx vitest run verify/conformance/json-streams/languages.test.ts",
+  // A frame lost its last byte, which was also the first of the next frame, and the test expected the wrong one to be lost.
+  "HAWSER_SEED=917797895 HAWSER_EFFORT=2 npx vitest run test/capture/damage.test.ts",
+  // The law of damaged frames did not know that an overlong varint can be what makes a length a multiple of its unit.
+  "npm run verify -- schemas --seed 349693134 --count 1",
 ];
