@@ -21,6 +21,11 @@ export class BitGroups {
     this.#version = version;
   }
 
+  /** Whether decoders read one integer at a time here, without checking first that the next ones are there. */
+  get isBitwise(): boolean {
+    return this.#place === undefined;
+  }
+
   /** Runs `read` for a field or a tag. `read` gets the value's position if the value can be a member of a group. */
   within<Result>(step: Step, read: (place: BitPlace | undefined) => Result): Result {
     const start = this.#place;

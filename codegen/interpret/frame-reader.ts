@@ -397,7 +397,7 @@ export class FrameReader {
   #sequence({ type, parts }: SequenceStep, path: string, names: Names, isMessage = false): ValueRecord {
     const value: Record<string, Value | undefined> = type === undefined ? {} : { type: type.name };
     const present = parts.filter(({ step }) => step.kind !== "lacking");
-    const firstShared = present.findIndex(({ step }) => sharesByte(step, this.#version));
+    const firstShared = this.#groups.isBitwise ? 0 : present.findIndex(({ step }) => sharesByte(step, this.#version));
     const runs = fixedRunsOf(firstShared === -1 ? present : present.slice(0, firstShared), path, this.#version);
     const outerEnd = this.#cursor.end;
     const checks: (() => void)[] = [];

@@ -96,4 +96,6 @@ export const foundSeeds: readonly Step[] = [
   "HAWSER_SEED=917797895 HAWSER_EFFORT=2 npx vitest run test/capture/damage.test.ts",
   // The law of damaged frames did not know that an overlong varint can be what makes a length a multiple of its unit.
   "npm run verify -- schemas --seed 349693134 --count 1",
+  // In a struct that may start inside a byte, the interpreter reported missing bytes before an earlier invalid value.
+  "npm run verify -- schemas --seed 349692986 --count 1",
 ];
