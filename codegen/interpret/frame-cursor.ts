@@ -26,6 +26,7 @@ export class FrameCursor {
   end: number;
   /** Whether a pending error has replaced an error in an earlier field. */
   hasHiddenProblem = false;
+  hasOverlongNumber = false;
   #copy = new Uint8Array(0);
 
   constructor(frame: Uint8Array) {
@@ -117,8 +118,11 @@ export class FrameCursor {
     const bits = this.bit - from;
     if (step.bytesMax !== undefined && bits > step.bytesMax * 8)
       throw outOfRange(path, at, number, `which takes more than ${step.bytesMax} bytes`);
-    if (step.isShortest && bits > shortestForm(step, number).reduce((sum, piece) => sum + piece.bits, 0))
-      throw outOfRange(path, at, number, "which is not in its shortest form");
+    const isLong = bits > (step.coding === "fixed" ? step.bits : 8);
+    if (isLong && bits > shortestForm(step, number).reduce((sum, piece) => sum + piece.bits, 0)) {
+      if (step.isShortest) throw outOfRange(path, at, number, "which is not in its shortest form");
+      this.hasOverlongNumber = true;
+    }
     return number;
   }
 

@@ -24,6 +24,8 @@ export interface FrameReading {
    * instead.
    */
   readonly hasHiddenProblem?: boolean;
+  /** Set if a valid frame has a number that encoders write in fewer bytes. */
+  readonly hasOverlongNumber?: boolean;
 }
 
 /** Reads a frame and explains every bit of it. It accepts any bytes. With `isEncoder` it also applies `check: encode`. */
@@ -45,7 +47,8 @@ export function readFrame(
     const found = familyOf(version, family);
     reader = new FrameReader({ cursor, version, family: found, functions, isEncoder });
     const value = reader.frame({ ...found.frame, parts: found.frame.parts.slice(opening.count) });
-    return { family, version, message: reader.message, value, parts, problem: undefined };
+    const { hasOverlongNumber } = cursor;
+    return { family, version, message: reader.message, value, parts, problem: undefined, hasOverlongNumber };
   } catch (problem) {
     if (!(problem instanceof WireProblem)) throw problem;
     const { hasHiddenProblem } = cursor;

@@ -114,9 +114,10 @@ function damaged(frame: Uint8Array, messages: RandomMessages): Uint8Array {
   }
 }
 
-function attempt(decode: (frame: Uint8Array) => unknown, frame: Uint8Array): { message?: unknown; error?: unknown } {
+function attempt(decode: (frame: Uint8Array) => unknown, frame: Uint8Array): { error?: unknown } {
   try {
-    return { message: decode(frame) };
+    decode(frame);
+    return {};
   } catch (error) {
     return { error };
   }

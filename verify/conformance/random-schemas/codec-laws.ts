@@ -94,7 +94,7 @@ class CodecLaws {
       version?: number;
     };
     for (const frame of [...this.#samples.written.map((one) => one.frame), ...this.#samples.damaged]) {
-      const [read, { value, problem, parts }] = [
+      const [read, { value, problem, parts, hasOverlongNumber }] = [
         outcome(() => codec.decode(frame)),
         readFrame(frame, schema.model, family.name, functions),
       ];
@@ -116,9 +116,9 @@ class CodecLaws {
       // With `trailing: ignore` the skipped bytes can be what made a length a multiple of its unit, or long enough.
       const hasSkipped = parts.some(({ text }) => text === "ignored");
       if (again instanceof WireError && hasSkipped && again.problem.startsWith("has a length of")) continue;
-      // So can an overlong varint, which ends with a zero after a continuation byte.
-      const mayBeOverlong = frame.some((byte, at) => byte >= 0x80 && frame[at + 1] === 0);
-      if (again instanceof WireError && mayBeOverlong && again.problem.includes("which is no multiple of")) continue;
+      // So can an overlong varint.
+      if (again instanceof WireError && hasOverlongNumber && again.problem.includes("which is no multiple of"))
+        continue;
       this.#requireBack(
         read,
         accepted(again, "the encoder refuses what the decoder gave", () => hexOf(frame)),
