@@ -475,7 +475,13 @@ export class OldDispatcher implements JobLeader {
     const transcoded = this.#transcodeFor(session, attempt);
     if (transcoded === undefined) this.#problemsOf(workId).isUnread = true;
     const isFull = state === "unsent" && this.#isFull(session);
-    if (transcoded !== undefined && !isFull && !this.#isLate(followed, timeout, isNew, now)) {
+    // A worker that has forgotten the job would run it again, while its report is on the way.
+    if (
+      transcoded !== undefined &&
+      !isFull &&
+      followed.isReported !== true &&
+      !this.#isLate(followed, timeout, isNew, now)
+    ) {
       const problems = this.#problems.get(workId);
       if (problems !== undefined) problems.isUnread = false;
       followed.transcoded = transcoded;
