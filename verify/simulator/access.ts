@@ -72,6 +72,10 @@ export function drawAccess(random: Random, clientCount: number, frameRequestsMax
 export class RateWatch {
   readonly #access: Access;
   readonly #meters = new Map<string, Meter>();
+  /** The accepted requests, and those that a member may have held until it began to lead. */
+  readonly #charged = new Meter("charged requests");
+  /** The number of requests in each connection's held frame. */
+  readonly #held = new Map<number, number>();
 
   constructor(access: Access) {
     this.#access = access;
@@ -82,6 +86,11 @@ export class RateWatch {
     this.#let(client, "connectionsPerSecond", 1, now);
   }
 
+  /** A frame of version 1 has arrived while no leader serves. If the member keeps it, it is charged later. */
+  mayHold(connectionId: number, message: ClientMessage): void {
+    this.#held.set(connectionId, requestsIn(message));
+  }
+
   /** A leader has accepted a frame. `reports` are the refusals. */
   received(
     client: ClientIdentity,
@@ -90,10 +99,12 @@ export class RateWatch {
     reports: readonly (ServerReport & { readonly type: "rateLimited" })[],
     now: number,
   ): void {
+    for (const count of this.#held.values()) this.#charge(count, now);
+    this.#held.clear();
     for (const { scope, rate } of reports) {
       const total =
         scope !== "client" && rate === "requestsPerSecond" ? this.#access.admission?.total[rate] : undefined;
-      const used = total && this.#meter(`${rate} of all`).levelAt(total, now) + requestsIn(message);
+      const used = total && this.#charged.levelAt(total, now) + requestsIn(message);
       check(total === undefined || (used ?? 0) + ROUNDING >= total.burst, "fair share", () => {
         return `${keyOf(client)} is refused for the sake of the others, who have used only ${used} of ${total?.burst}`;
       });
@@ -107,6 +118,12 @@ export class RateWatch {
     if (requests === 0) return;
     this.#let(client, "requestsPerSecond", requests, now);
     this.#let(client, "bytesPerSecond", byteLength, now);
+    this.#charge(requests, now);
+  }
+
+  #charge(requests: number, now: number): void {
+    const total = this.#access.admission?.total.requestsPerSecond;
+    if (total !== undefined) this.#charged.raise(requests, total, now);
   }
 
   #let(client: ClientIdentity, rate: RateName, count: number, now: number): void {
@@ -144,10 +161,15 @@ class Meter {
     return Math.max(0, this.#level - ((now - this.#atMs) / 1_000) * perSecond);
   }
 
-  add(count: number, allowance: Allowance, now: number): void {
-    const { burst } = allowance;
+  raise(count: number, allowance: Allowance, now: number): void {
     this.#level = this.levelAt(allowance, now) + count;
     this.#atMs = now;
+  }
+
+  /** Raises the level, and checks it against the burst. */
+  add(count: number, allowance: Allowance, now: number): void {
+    const { burst } = allowance;
+    this.raise(count, allowance, now);
     check(this.#level <= burst + count + ROUNDING, "rates", () => {
       return `${this.#name}: ${this.#level} at once, it may be ${burst} and a frame of ${count}`;
     });

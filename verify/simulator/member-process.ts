@@ -314,8 +314,10 @@ export class MemberProcess extends SimulatedProcess {
       this.#limited = [];
       this.#hasRedirected = false;
       this.step({ type: "received", connectionId: link.id, version, message, byteLength: frame.length });
-      if (this.leadsInTerm === undefined || this.core.phase !== "serving" || this.#hasRedirected) return;
-      this.#rates?.received(link.client.identity, message, frame.length, this.#limited, this.nowMs);
+      if (this.leadsInTerm !== undefined && this.core.phase === "serving" && !this.#hasRedirected)
+        this.#rates?.received(link.client.identity, message, frame.length, this.#limited, this.nowMs);
+      else if (version === 1 && (this.#role.role === "leader" || this.#role.leader === undefined))
+        this.#rates?.mayHold(link.id, message);
     });
   }
 
