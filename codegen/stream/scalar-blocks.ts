@@ -89,7 +89,7 @@ export class ScalarBlocks {
   #order({ bits, order }: NumberStep): "big" | "little" | "lowFirst" {
     const { bit, isAfterFlag } = this.place;
     if (bits % 8 === 0 && (bit === 0 || isAfterFlag)) return order;
-    return (bits % 8 === 0 ? this.place.order : order) === "big" ? "big" : "lowFirst";
+    return (bit === 0 ? order : this.place.order) === "big" ? "big" : "lowFirst";
   }
 }
 

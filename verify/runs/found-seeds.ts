@@ -98,4 +98,8 @@ export const foundSeeds: readonly Step[] = [
   "npm run verify -- schemas --seed 349693134 --count 1",
   // In a struct that may start inside a byte, the interpreter reported missing bytes before an earlier invalid value.
   "npm run verify -- schemas --seed 349692986 --count 1",
+  // The check of fair shares did not count the requests that a member had held until it began to lead.
+  "npm run verify -- simulate --seed 551035958 --seeds 1",
+  // Kaitai readers and the dissector read the fields after a flag with the frame's bit order.
+  "npm run verify -- schemas --seed 518360553 --count 1 --languages all",
 ];

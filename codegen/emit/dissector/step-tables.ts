@@ -119,7 +119,7 @@ export class StepTables {
       is_little: isLittle(step),
       value,
       scaling: scaling && { times: scaling.times, plus: scaling.plus, over: scaling.over },
-      is_packed_flag: (isFlagBit(step) && this.#version.packing === "bit" && step.order === "big") || undefined,
+      is_packed_flag: (isFlagBit(step) && this.#version.packing === "bit") || undefined,
       names: names && Object.fromEntries(names.map((one) => [one.number, one.name])),
       keeps_unknown: keepsUnknown,
       is_shortest: step.isShortest,

@@ -55,8 +55,10 @@ export class BitAttributes {
     }
     const type = this.#type(bits);
     if (step.kind !== "number") return [{ ...named, type }];
-    if (isPartial(step))
-      return [{ ...named, ...numberAttribute(this.#file, step, { checks, isOptional, enumName: composite?.name }) }];
+    if (isPartial(step)) {
+      const place = { checks, isOptional, enumName: composite?.name };
+      return [{ ...named, ...numberAttribute(this.#file, { ...step, order: this.position.order }, place) }];
+    }
     if (step.value === "name") return [{ ...named, type, ...enumPart(this.#file, step, composite?.name ?? "") }];
     const valid = step.isSigned ? undefined : validNumber({ type, isOptional }, checks);
     return [{ ...named, type, ...(valid === undefined ? {} : { valid }) }];

@@ -26,7 +26,7 @@ export class BitPosition {
    * is returned as its bytes.
    */
   #isOwnOrder = false;
-  /** Which bit of a byte comes first. */
+  /** Which bit of a byte comes first. The first field after a byte boundary decides that. */
   order: BitOrder = "big";
 
   constructor(version: VersionModel) {
@@ -48,15 +48,18 @@ export class BitPosition {
   pass({ step, presence }: Pick<PlacedValue, "step" | "presence">): ShiftedForm {
     this.#isPacked ||= this.#isBitPacked;
     if (presence?.kind === "prefix") {
+      if (this.bitsLeft === 0) this.order = presence.number.order;
       this.#bitCount++;
       this.#isAfterFlag = true;
     }
     if (step.kind === "number" && isPartial(step)) {
-      if (this.bitsLeft === 0) this.#isOwnOrder = false;
+      if (this.bitsLeft === 0) {
+        this.#isOwnOrder = false;
+        this.order = step.order;
+      }
       this.#isOwnOrder ||= writtenOrder(step) !== "";
-      this.#isAfterFlag = this.#isBitPacked && isFlagBit(step) && step.order === "big";
+      this.#isAfterFlag = this.#isBitPacked && isFlagBit(step) && this.order === "big";
       this.#bitCount += step.bits;
-      this.order = step.order;
       return { kind: "bits" };
     }
     if (step.kind !== "number" && step.kind !== "float") return { kind: "bytes", order: "big" };

@@ -143,7 +143,8 @@ class Tags {
     const tags = cases.flatMap(({ is }) => is);
     this.#start = start;
     this.isShared = start.bit !== 0 || (by.tag.kind === "number" && by.tag.bits % 8 !== 0);
-    this.#isSwapped = start.isAfterFlag && by.tag.kind === "number" && by.tag.order === "little";
+    this.#isSwapped =
+      start.isAfterFlag && by.tag.kind === "number" && by.tag.order === "little" && by.tag.bits % 8 === 0;
     const isSmall = tags.every(isEnumTag) && !this.#isOpen && !this.#isSwapped;
     this.isOwn = by.tag.kind === "number" && isOwnNumber(by.tag) && !this.isShared;
     this.isNamed = by.tag.kind === "number" && !this.isOwn && isSmall && tags.length > 0;

@@ -95,7 +95,8 @@ function Walk:halves(step, path)
     if is_little then bytes = bytes:reverse() end
     return unsigned(bytes:sub(1, -5)), unsigned(bytes:sub(-4))
   end
-  self.is_packed = step.is_packed_flag
+  if self.bit ~= 0 then is_little = self.lowest_first end
+  self.is_packed = step.is_packed_flag and not is_little
   local size = math.ceil((self.bit + bits) / 8)
   if self.at + size > self.last then truncated(path, self.at, self.last, size) end
   if bits <= 32 then return 0, self:bits(bits, is_little) end
