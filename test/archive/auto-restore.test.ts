@@ -42,7 +42,7 @@ test("a state that this code could not start is not restored, and the error name
 });
 
 describeWithEtcd("members that keep snapshots on their disks", () => {
-  test("all come back after the loss of etcd, and one of them restores", async () => {
+  test("all come back after the loss of etcd, one of them restores, and one survives the loss of its disk", async () => {
     const { ship, stop } = await start("data");
     await ship("a");
     await stop();
@@ -60,5 +60,21 @@ describeWithEtcd("members that keep snapshots on their disks", () => {
     expect(await commandsOf(members)).toBe("a");
     for (const { server } of started) expect(server.status().phase).toBe("serving");
     expect((await restore(at("archive"), "--etcd", etcd, "--if-empty")).printed).toContain("The store has data");
+
+    // The log still begins with the restore's entry, so a member that loses its disk cannot replay it.
+    await started[2]?.stop();
+    const emptyDisk = {
+      snapshots: at("empty-disk"),
+      snapshotsAddress: `http://127.0.0.1:${await freePort()}`,
+      snapshotsInEtcd: false,
+    };
+    const again = await startLost({
+      etcd,
+      members: list.join(),
+      member: "c",
+      address: members["c"] as string,
+      ...emptyDisk,
+    });
+    expect(again.server.status().phase).toBe("serving");
   });
 });

@@ -488,8 +488,6 @@ export const mutations: readonly Mutation[] = [
     name: "refused-entry-replayed",
     seed: 141,
     doc: "a member that could not apply an entry begins before it again, although another one has a snapshot with it",
-    edits: [
-      { file: "core/snapshot-search.ts", original: "isOffered ? refusedIndex : 0", mutated: "isOffered ? 0 : 0" },
-    ],
+    edits: [{ file: "core/snapshot-search.ts", original: "isOffered ? index : 0", mutated: "isOffered ? 0 : 0" }],
   },
 ];

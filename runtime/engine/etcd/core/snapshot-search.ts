@@ -67,11 +67,13 @@ export function nextRecoveryStep(grounds: SearchInputs): RecoveryStep {
 /**
  * Returns the index up to which the log is skipped. At startup, the log up to the refused entry counts as deleted, as long
  * as a member may still provide a snapshot that contains that entry. Otherwise the log is replayed as usual, because the
- * code may have been fixed.
+ * code may have been fixed. A member that had a snapshot, or began to fetch one, skips at least the first entry, which in a
+ * restored store only stands for a snapshot.
  */
-function skippedIndex({ copies, committedIndex, refusedIndex, avoided }: SearchInputs): number {
-  const isOffered = usableCopies(copies, refusedIndex).some(({ memberId }) => !avoided.has(memberId));
-  return committedIndex === 0 && isOffered ? refusedIndex : 0;
+function skippedIndex({ copies, memberId, committedIndex, refusedIndex, avoided }: SearchInputs): number {
+  const index = Math.max(refusedIndex, copies.some((copy) => copy.memberId === memberId) ? 1 : 0);
+  const isOffered = usableCopies(copies, index).some((copy) => !avoided.has(copy.memberId));
+  return committedIndex === 0 && isOffered ? index : 0;
 }
 
 function stepFromOtherMembers(grounds: SearchInputs, goneIndex: number, own: SeenCopy | undefined): RecoveryStep {
