@@ -102,6 +102,30 @@ const releasedFormats: readonly ReleasedFormat[] = [
     version: 1,
     wire: "sha256:14482d6e851b0d75d418c1823d4548480b40182ff545ce079e913b283e53519b",
   },
+  {
+    schema: "schema/messages.yaml",
+    protocol: "zraft",
+    version: 4,
+    wire: "sha256:e08211ae4b7db50d8c86ed2e70896828568b1901b2d22a695961a6fb2dc5c568",
+  },
+  {
+    schema: "schema/log.yaml",
+    protocol: "hawserlog",
+    version: 3,
+    wire: "sha256:3cc6b515e04e511c9c8676f63dd40ad2e01e3111995467d8cda8aaf6a40854e8",
+  },
+  {
+    schema: "schema/tables.yaml",
+    protocol: "hawsertables",
+    version: 3,
+    wire: "sha256:2c41d17fc782f776f5b49ef86cf74f7a4be5b2034498ee9c48eeb66e9d36d466",
+  },
+  {
+    schema: "schema/page-cursor.yaml",
+    protocol: "hawsercursor",
+    version: 1,
+    wire: "sha256:6f0bcf3060d9be090555704875f54de03ef91289ae6dc5b9ecaf4d0d1704a777",
+  },
 ];
 
 process.chdir(fileURLToPath(new URL("../..", import.meta.url)));
@@ -114,7 +138,7 @@ async function run(args: readonly string[]): Promise<ExitCode> {
   }
   const older = parseOlder(args);
   let exitCode: ExitCode = 0;
-  for (const { schema } of projectTasks) {
+  for (const schema of new Set(projectTasks.map((task) => task.schema))) {
     const permissions = { rules: [], source: false, because: undefined };
     if ((await checkSchema({ schema, older, permissions }, processOutput)) !== 0) exitCode = 1;
   }
