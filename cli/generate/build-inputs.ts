@@ -21,6 +21,10 @@ export class BuildInputs {
     this.#paths.add(this.#isAbsolute ? resolve(path) : relative("", path));
   }
 
+  get paths(): readonly string[] {
+    return [...this.#paths];
+  }
+
   /** The lines that make Cargo run a build script again. */
   cargoLines(): readonly string[] {
     return [...this.#paths].map((path) => `cargo:rerun-if-changed=${oneLine(path)}`);

@@ -100,12 +100,49 @@ export interface GenerateTask extends Omit<GenerateOptions, "sourceName" | "func
 
 /** Generates the files of a schema, or compares them with the existing files and prints the differences. */
 export async function generateFiles(task: GenerateTask, output: CommandOutput): Promise<ExitCode> {
+  const generated = await generateInMemory(task, output);
+  if (generated === undefined) return 1;
+  const { document, files, inputs } = generated;
+  if (task.isForCargo) for (const line of inputs.cargoLines()) output.print(line);
+  if (!task.check) {
+    for (const change of await writeOutput(task.out, files, document.protocol))
+      output.print(`${changeVerbs[change.kind]} ${fileText(change)}`);
+    // The depfile comes last, so the rule of a build runs again after any failure.
+    const outputs = files.map(({ name }) => join(task.out, name));
+    if (task.depfile !== undefined) await inputs.writeDepfile(task.depfile, outputs);
+    return 0;
+  }
+  const changes = await compareOutput(task.out, files, document.protocol);
+  for (const change of changes) output.printError(`${change.kind} ${fileText(change)}`);
+  if (changes.length > 0)
+    output.printError(`${task.out} is out of date with ${task.schema}; generate it again without --check`);
+  return changes.length === 0 ? 0 : 1;
+}
+
+/** What writing does to a file that differs. */
+export const changeVerbs: Readonly<Record<OutputChange["kind"], string>> = {
+  leftover: "removed",
+  missing: "created",
+  stale: "updated",
+};
+
+interface Generated {
+  readonly document: SchemaDocument;
+  readonly files: readonly GeneratedFile[];
+  readonly inputs: BuildInputs;
+}
+
+/** Generates the files of a schema without writing them. Prints the schema's errors, and then returns `undefined`. */
+export async function generateInMemory(
+  task: Omit<GenerateTask, "check">,
+  output: CommandOutput,
+): Promise<Generated | undefined> {
   const inputs = new BuildInputs(task.schema);
   const loaded = await loadSchemaFile(task.schema, output, (path) => inputs.add(path));
-  if (loaded === undefined) return 1;
+  if (loaded === undefined) return undefined;
   const document = retired(inByteOrder(loaded, task.byteOrder), task.withoutVersions ?? []);
   const { generate } = await import("../../codegen/generate.ts");
-  const { emit, wireImport, importExtension, typesFrom } = task;
+  const { emit, wireImport, importExtension } = task;
   const hasExamples = emit.includes("vectors") || emit.includes("manual");
   const functions = await ownFunctions(task.schema, hasExamples ? document.functions : undefined);
   const { seriousLints } = await import("../../codegen/schema-warnings.ts");
@@ -115,7 +152,7 @@ export async function generateFiles(task: GenerateTask, output: CommandOutput): 
     ...(task.isChecked ? [] : seriousLints(schema)),
     ...(emit.includes("vectors") ? exampleWarnings({ ...schema, document: one }, functions) : []),
   ]);
-  if (warnings === undefined) return 1;
+  if (warnings === undefined) return undefined;
   if (warnings.length > 0) await printDiagnostics(warnings, output);
   const { copyOfInstalledFunctions } = await import("./installed-functions.ts");
   const hasTypeScript = emit.includes("typescript") || emit.includes("arbitraries");
@@ -127,32 +164,15 @@ export async function generateFiles(task: GenerateTask, output: CommandOutput): 
   const { packageOptions } = await import("./package-options.ts");
   const packages = packageOptions(document, task, output.printError, (path) => inputs.add(path));
   const isCatalogTaken = await isHandWritten(join(task.out, "catalog.ts"));
-  const imports = { wireImport, importExtension, typesFrom, schemaFolder };
+  const imports = { wireImport, importExtension, schemaFolder };
   const options = { emit, ...imports, sourceName, functions, isCatalogTaken, ...packages };
   const generated = await orDiagnostics(schema, output, (one) =>
     copy ? [...generate({ ...one, functions: `./${copy.name}` }, options), copy] : generate(one, options),
   );
-  if (generated === undefined) return 1;
+  if (generated === undefined) return undefined;
   const wanted = generated.filter(({ name }) => ![task.leaveOut].flat().includes(name));
   const files = await withoutTaken(wanted, task.out, output);
-  if (task.isForCargo) for (const line of inputs.cargoLines()) output.print(line);
-  if (!task.check) {
-    for (const change of await writeOutput(task.out, files, document.protocol)) {
-      const { kind } = change;
-      output.print(
-        `${kind === "leftover" ? "removed" : kind === "missing" ? "created" : "updated"} ${fileText(change)}`,
-      );
-    }
-    // The depfile comes last, so the rule of a build runs again after any failure.
-    const outputs = files.map(({ name }) => join(task.out, name));
-    if (task.depfile !== undefined) await inputs.writeDepfile(task.depfile, outputs);
-    return 0;
-  }
-  const changes = await compareOutput(task.out, files, document.protocol);
-  for (const change of changes) output.printError(`${change.kind} ${fileText(change)}`);
-  if (changes.length > 0)
-    output.printError(`${task.out} is out of date with ${task.schema}; generate it again without --check`);
-  return changes.length === 0 ? 0 : 1;
+  return { document, files, inputs };
 }
 
 /**

@@ -1,37 +1,109 @@
-import { existsSync, readFileSync } from "node:fs";
-import { dirname } from "node:path";
-import { makeDirectory } from "../../codegen/make-directory.ts";
-import { replaceFile } from "../../codegen/output.ts";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join, parse } from "node:path";
+import { compareOutput, isHandWritten } from "../../codegen/output.ts";
 import type { CommandOutput, ExitCode } from "../command.ts";
-import { generateFiles } from "../generate/generate.ts";
+import { changeVerbs, generateInMemory } from "../generate/generate.ts";
 import { adminPageModule, bundleAdminPage } from "./admin-page.ts";
+import { applyChanges, type FileChange } from "./apply-changes.ts";
+import { BuildRecord, type Digests, digestsOf } from "./build-record.ts";
 import { etcdDefinition, etcdDefinitionModule } from "./etcd-definition.ts";
-import { projectTasks } from "./tasks.ts";
+import { type ProjectTask, projectTasks } from "./tasks.ts";
 
 /**
- * Generates everything in this repository that is derived from a schema or from the sources of the admin page, or only
- * compares it. The working directory is the root of the repository.
+ * Generates everything in this repository that is derived from a schema or from the sources of the admin page, or with
+ * `check` only compares it. The working directory is the root of the repository.
+ *
+ * All files are generated in memory first, so a failure changes none. Tasks whose files are unchanged since their last
+ * run are skipped, except by `check`.
  */
 export async function generateProject(check: boolean, output: CommandOutput): Promise<ExitCode> {
-  let exitCode: ExitCode = 0;
+  const record = new BuildRecord("generated/.codegen-record.json");
+  const generator = digestsOf(GENERATOR_SOURCES);
+  const changes = await abandonedFiles();
+  const inputsByTask = new Map<ProjectTask, Digests>();
   for (const task of projectTasks) {
-    if ((await generateFiles({ ...task, check, isChecked: true }, output)) !== 0) exitCode = 1;
+    const knownInputs = { ...generator, ...digestsOf(filesOfSchema(task.schema)) };
+    if (!check && record.isCurrent(nameOf(task), knownInputs)) continue;
+    const plan = await planTask(task, output);
+    if (plan === undefined) {
+      output.printError("no file was changed");
+      return 1;
+    }
+    changes.push(...plan.changes);
+    inputsByTask.set(task, { ...plan.inputs, ...knownInputs });
   }
-  if (!(await generateModule(adminPageModule, await bundleAdminPage(), check, output))) exitCode = 1;
-  if (!(await generateModule(etcdDefinitionModule, etcdDefinition(), check, output))) exitCode = 1;
-  return exitCode;
+  changes.push(...planModule(adminPageModule, await bundleAdminPage()));
+  changes.push(...planModule(etcdDefinitionModule, etcdDefinition()));
+  if (check) return reportDifferences(changes, output);
+
+  await applyChanges(changes);
+  for (const { kind, path } of changes) output.print(`${changeVerbs[kind]} ${path}`);
+  for (const [task, inputs] of inputsByTask) record.add(nameOf(task), inputs, [task.out]);
+  if (inputsByTask.size > 0) await record.save();
+  return 0;
 }
 
-/** Returns whether the module is up to date now. */
-async function generateModule(path: string, text: string, check: boolean, output: CommandOutput): Promise<boolean> {
-  const isThere = existsSync(path);
-  if (isThere && readFileSync(path, "utf8") === text) return true;
-  if (check) {
-    output.printError(`${isThere ? "stale" : "missing"} ${path}`);
-    return false;
-  }
-  await makeDirectory(dirname(path));
-  await replaceFile(path, text);
-  output.print(`${isThere ? "updated" : "created"} ${path}`);
-  return true;
+interface TaskPlan {
+  readonly changes: readonly FileChange[];
+  readonly inputs: Digests;
 }
+
+async function planTask(task: ProjectTask, output: CommandOutput): Promise<TaskPlan | undefined> {
+  const generated = await generateInMemory({ ...task, isChecked: true }, output);
+  if (generated === undefined) return undefined;
+  const { document, inputs } = generated;
+  const { runtimeModules } = await import("./runtime-modules.ts");
+  const files = [...generated.files, ...runtimeModules(task, document, output.printError)];
+  const texts = new Map(files.map(({ name, text }) => [join(task.out, name), text]));
+  const differences = await compareOutput(task.out, files, document.protocol);
+  const changes = differences.map(({ kind, path }) => ({ kind, path, text: texts.get(path) }));
+  return { changes, inputs: digestsOf(inputs.paths) };
+}
+
+function planModule(path: string, text: string): readonly FileChange[] {
+  if (!existsSync(path)) return [{ kind: "missing", path, text }];
+  return readFileSync(path, "utf8") === text ? [] : [{ kind: "stale", path, text }];
+}
+
+/** Files that tasks of another commit have left in `generated/`. Git ignores them, but the compiler would not. */
+async function abandonedFiles(): Promise<FileChange[]> {
+  const changes: FileChange[] = [];
+  if (!existsSync("generated")) return changes;
+  for (const entry of readdirSync("generated", { withFileTypes: true })) {
+    const folder = `generated/${entry.name}`;
+    if (!entry.isDirectory() || projectTasks.some(({ out }) => out === folder)) continue;
+    for (const name of readdirSync(folder)) {
+      const path = join(folder, name);
+      if (name.endsWith(".ts") && !(await isHandWritten(path)))
+        changes.push({ kind: "leftover", path, text: undefined });
+    }
+  }
+  return changes;
+}
+
+function reportDifferences(changes: readonly FileChange[], output: CommandOutput): ExitCode {
+  if (changes.length === 0) return 0;
+  for (const { kind, path } of changes) output.printError(`${kind} ${path}`);
+  output.printError("npm run codegen brings these files up to date");
+  return 1;
+}
+
+/** A schema and the files that are named after it. A history, for example, becomes an input as soon as it exists. */
+function filesOfSchema(schema: string): readonly string[] {
+  const { dir, name } = parse(schema);
+  const siblings = existsSync(dir) ? readdirSync(dir) : [];
+  return siblings.filter((sibling) => sibling.startsWith(`${name}.`)).map((sibling) => join(dir, sibling));
+}
+
+function nameOf({ schema, out }: ProjectTask): string {
+  return `${schema} to ${out}`;
+}
+
+const GENERATOR_SOURCES = [
+  "codegen",
+  "cli/generate",
+  "cli/project",
+  "cli/schema",
+  "schema/meta-schema.json",
+  "package-lock.json",
+];

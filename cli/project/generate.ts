@@ -19,9 +19,7 @@ async function run(args: readonly string[]): Promise<ExitCode> {
     processOutput.print(usage);
     return 0;
   }
-  const exitCode = await generateProject(check, processOutput);
-  if (exitCode !== 0 && check) processOutput.printError("npm run codegen brings these files up to date");
-  return exitCode;
+  return generateProject(check, processOutput);
 }
 
 function parseOptions(args: readonly string[]): { check: boolean; help: boolean } {

@@ -1,5 +1,5 @@
 import type { Position, WorkOutcome, WorkRequest } from "../../generated/protocol/messages.ts";
-import { decodeExtensionMessage } from "../../generated/web-work-extension/codec.ts";
+import { decodeExtensionMessage } from "../../generated/work-extension/web-codec.ts";
 import { extensionOf } from "../protocol/client/extension-calls.ts";
 import { GatewayJobs, type IsAttemptOver } from "../protocol/client/gateway-jobs.ts";
 import { bugDetail } from "../protocol/shared/bug-detail.ts";

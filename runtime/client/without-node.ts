@@ -3,14 +3,10 @@ import { describe, withMethods } from "../shell/check-options.ts";
 import type { Transport } from "../transport/transport.ts";
 import { webSocket } from "../transport/websocket/client.ts";
 
+export { decodeClientSessionMessage, encodeClientSessionMessage } from "../../generated/client-session/web-codec.ts";
+export { decodeServerMessage, encodeClientMessage } from "../../generated/protocol/web-codec.ts";
 // Shared memory would make short copies cheaper, but a page makes few of them.
 export { copyOut as copyIn } from "../protocol/shared/own-bytes.ts";
-export {
-  decodeClientSessionMessage,
-  decodeServerMessage,
-  encodeClientMessage,
-  encodeClientSessionMessage,
-} from "./page-codecs.ts";
 
 /** The same functions as in `with-node.ts`, for browsers and other places without Node's modules. */
 type WithNode = typeof import("./with-node.ts");

@@ -5,6 +5,7 @@
 import {
   invalidUtf8,
   invalidValue,
+  notInVersion,
   outOfRange,
   trailingBytes,
   unknownDiscriminator,
@@ -26,6 +27,8 @@ class Frame {
   bytes: Uint8Array;
   view!: DataView;
   at = 0;
+  /** The version that is being written. */
+  version = 0;
   end: number;
 
   /** `end` is infinite for a frame that is written: it grows. */
@@ -107,6 +110,16 @@ export const u32: Form<number> = /* @__PURE__ */ number(
   (view, at) => view.getUint32(at),
   (view, at, value) => view.setUint32(at, value),
 );
+export const i8: Form<number> = /* @__PURE__ */ number(
+  1,
+  (view, at) => view.getInt8(at),
+  (view, at, value) => view.setInt8(at, value),
+);
+export const i16: Form<number> = /* @__PURE__ */ number(
+  2,
+  (view, at) => view.getInt16(at),
+  (view, at, value) => view.setInt16(at, value),
+);
 export const i32: Form<number> = /* @__PURE__ */ number(
   4,
   (view, at) => view.getInt32(at),
@@ -119,6 +132,26 @@ export const i64: Form<bigint> = /* @__PURE__ */ number(
   (view, at) => view.getBigInt64(at),
   (view, at, value) => view.setBigInt64(at, value),
 );
+export const u64: Form<bigint> = /* @__PURE__ */ number(
+  8,
+  (view, at) => view.getBigUint64(at),
+  (view, at, value) => view.setBigUint64(at, value),
+);
+
+export const f64: Form<number> = {
+  read: (frame) => frame.view.getFloat64(frame.take(8)),
+  write(frame, value) {
+    const at = frame.take(8);
+    frame.view.setFloat64(at, value);
+  },
+};
+
+const flag = /* @__PURE__ */ limited(u8, 0, 1);
+
+export const bool: Form<boolean> = {
+  read: (frame) => flag.read(frame) === 1,
+  write: (frame, value) => flag.write(frame, Number(value)),
+};
 
 /** A number from `min` to `max`. */
 export function limited(form: Form<number>, min: number, max?: number): Form<number> {
@@ -207,7 +240,6 @@ const encoder = /* @__PURE__ */ new TextEncoder();
 
 /** A value after a presence flag. */
 export function optional<Value>(form: Form<Value>): Form<Value | undefined> {
-  const flag = limited(u8, 0, 1);
   return {
     read: (frame) => (flag.read(frame) === 1 ? form.read(frame) : undefined),
     write(frame, value) {
@@ -215,6 +247,21 @@ export function optional<Value>(form: Form<Value>): Form<Value | undefined> {
       if (value !== undefined) form.write(frame, value);
     },
   };
+}
+
+/** A field that only other versions have. Writing refuses any value but its default, because the value would be lost. */
+export function absent(preset?: unknown): Form<unknown> {
+  return {
+    read: () => preset,
+    write(frame, value) {
+      if (value !== preset) throw notInVersion("", frame.at, value, frame.version);
+    },
+  };
+}
+
+/** An `ignorable` field that only other versions have. Each message gets its own copy of the default. */
+export function ignored(makeDefault: () => unknown): Form<unknown> {
+  return { read: makeDefault, write() {} };
 }
 
 export function list<Value>(size: Form<number>, item: Form<Value>): Form<readonly Value[]> {
@@ -363,52 +410,50 @@ function mapped<From, To>(
   return Object.fromEntries(Object.entries(from).map(([name, value]) => [name, map(value, name)]));
 }
 
-/** The header before the tag of each message. */
-export function header(magic: string, version: number): Form<number> {
-  return {
-    read(frame) {
-      const start = inside(".signature", () => frame.take(magic.length));
-      const found = String.fromCharCode(...frame.bytes.subarray(start, frame.at));
-      if (found !== magic) {
-        const problem = `is ${JSON.stringify(found)}, expected "${magic}"`;
-        throw new WireError("ERR_WIRE_BAD_SIGNATURE", ".signature", start, problem);
-      }
-      const { at } = frame;
-      const given = inside(".version", () => u8.read(frame));
-      if (given !== version) throw unsupportedVersion(".version", at, given, String(version));
-      return version;
-    },
-    write(frame) {
-      const start = frame.take(magic.length);
-      frame.bytes.set(encoder.encode(magic), start);
-      u8.write(frame, version);
-    },
-  };
+/** The frames of a family of messages: a magic text, one byte for the version, and a message of that version. */
+export interface Frames<Message> {
+  readonly magic: string;
+  readonly versions: Readonly<Record<number, Form<Message>>>;
 }
 
-export function encode<Message>(head: Form<number>, form: Form<Message>, message: Message): Uint8Array {
+export function encode<Message>(frames: Frames<Message>, message: Message, version: number): Uint8Array {
   const frame = new Frame(new Uint8Array(FRAME_BYTES), Number.POSITIVE_INFINITY);
-  head.write(frame, 0);
+  const form = formIn(frames, version, "version");
+  frame.version = version;
+  for (const byte of [...encoder.encode(frames.magic), version]) u8.write(frame, byte);
   form.write(frame, message);
   return frame.bytes.subarray(0, frame.at);
 }
 
 /** `isComplete`: bytes after the last field are refused. */
-export function decode<Message extends Tagged>(
-  head: Form<number>,
-  form: Form<Message>,
+export function decode<Version extends number, Message extends Tagged>(
+  frames: Frames<Message>,
   bytes: Uint8Array,
   isComplete: boolean,
-): Message {
+): { readonly version: Version; readonly message: Message } {
   const frame = new Frame(bytes, bytes.length);
   try {
-    head.read(frame);
-    const message = form.read(frame);
+    inside(".signature", () => readMagic(frame, frames.magic));
+    const version = inside(".version", () => u8.read(frame)) as Version;
+    const message = formIn(frames, version, ".version").read(frame);
     if (isComplete && frame.at < frame.end) throw trailingBytes(message.type, frame.at, frame.end);
-    return message;
+    return { version, message };
   } catch (error) {
     throw error instanceof WireError && error.path.startsWith(".") ? within(error, "frame") : error;
   }
+}
+
+function readMagic(frame: Frame, magic: string): void {
+  const start = frame.take(magic.length);
+  const found = String.fromCharCode(...frame.bytes.subarray(start, frame.at));
+  if (found !== magic)
+    throw new WireError("ERR_WIRE_BAD_SIGNATURE", "", start, `is ${JSON.stringify(found)}, expected "${magic}"`);
+}
+
+function formIn<Message>({ magic, versions }: Frames<Message>, version: number, path: string): Form<Message> {
+  const form = versions[version];
+  if (form === undefined) throw unsupportedVersion(path, magic.length, version, Object.keys(versions).join(" or "));
+  return form;
 }
 
 /** Enough for most messages without a payload. */

@@ -1,77 +1,43 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { transform } from "esbuild";
 import { describe, expect, test } from "vitest";
+import { runtimeModules } from "../../cli/project/runtime-modules.ts";
+import { projectTasks } from "../../cli/project/tasks.ts";
 import { emitSmallCodec } from "../../codegen/emit/typescript/emit-small-codec.ts";
 import { type GoldenVector, goldenVectors } from "../../codegen/emit/vectors/golden-vectors.ts";
 import { refusedVectors } from "../../codegen/emit/vectors/refused-vectors.ts";
-import { generate } from "../../codegen/generate.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
+import type { VersionModel } from "../../codegen/model/model.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
-import * as session from "../../generated/web-client-session/codec.ts";
-import * as session2 from "../../generated/web-client-session-2/codec.ts";
-import * as protocol from "../../generated/web-protocol/codec.ts";
-import * as protocol3 from "../../generated/web-protocol-3/codec.ts";
-import * as protocol4 from "../../generated/web-protocol-4/codec.ts";
-import * as extension from "../../generated/web-work-extension/codec.ts";
 import { parseVectors } from "../../verify/conformance/vector-files.ts";
 import { root } from "../support/run-program.ts";
 import { minimalSchema } from "./minimal-schema.ts";
 
+const webVersions = projectTasks.flatMap(({ schema, out, webCodecSince }) => {
+  if (webCodecSince === undefined) return [];
+  const model = lowerSchema(documentOf(schema));
+  return model.versions
+    .filter(({ number }) => number >= webCodecSince)
+    .map((version) => ({ schema, out, model, version }));
+});
+
 /** The codecs of web pages have code of their own for the bytes that all others write and read. */
-describe.each([
-  {
-    file: "schema/messages.yaml",
-    number: 2,
-    codecs: {
-      client: { encode: protocol.encodeClientMessage, decode: protocol.decodeClientMessage },
-      server: { encode: protocol.encodeServerMessage, decode: protocol.decodeServerMessage },
-    },
-  },
-  {
-    file: "schema/client-session.yaml",
-    number: 1,
-    codecs: {
-      clientSession: { encode: session.encodeClientSessionMessage, decode: session.decodeClientSessionMessage },
-    },
-  },
-  {
-    file: "schema/messages.yaml",
-    number: 3,
-    codecs: {
-      client: { encode: protocol3.encodeClientMessage, decode: protocol3.decodeClientMessage },
-      server: { encode: protocol3.encodeServerMessage, decode: protocol3.decodeServerMessage },
-    },
-  },
-  {
-    file: "schema/messages.yaml",
-    number: 4,
-    codecs: {
-      client: { encode: protocol4.encodeClientMessage, decode: protocol4.decodeClientMessage },
-      server: { encode: protocol4.encodeServerMessage, decode: protocol4.decodeServerMessage },
-    },
-  },
-  {
-    file: "schema/client-session.yaml",
-    number: 2,
-    codecs: {
-      clientSession: { encode: session2.encodeClientSessionMessage, decode: session2.decodeClientSessionMessage },
-    },
-  },
-  {
-    file: "schema/work-extension.yaml",
-    number: 1,
-    codecs: { extension: { encode: extension.encodeExtensionMessage, decode: extension.decodeExtensionMessage } },
-  },
-])("$file in version $number", ({ file, number, codecs }) => {
-  const model = lowerSchema(documentOf(file));
-  const version = model.versions.find((each) => each.number === number)!;
+describe.each(webVersions)("$schema in version $version.number", async ({ out, model, version }) => {
+  const { number } = version;
+  const codecs = codecsIn(await import(join(root, out, "web-codec.ts")), version);
+  const fullCodecs = codecsIn(await import(join(root, out, "codec.ts")), version);
 
   test("every vector is read and written", () => {
     const vectors: readonly GoldenVector[] = parseVectors(JSON.stringify(goldenVectors(model, version)));
     for (const { id, family, message, hex, decodeOnly } of vectors) {
       const { encode, decode } = Reflect.get(codecs, family);
-      expect({ id, ...decode(bytesOf(hex)) }).toEqual({ id, version: number, message });
-      if (!decodeOnly) expect({ id, hex: Buffer.from(encode(message)).toString("hex") }).toEqual({ id, hex });
+      const decoded = decode(bytesOf(hex));
+      expect(decoded, id).toMatchObject({ version: number, message });
+      // Vectors leave out the defaults of fields that only later versions have.
+      expect(decoded, id).toEqual(Reflect.get(fullCodecs, family).decode(bytesOf(hex)));
+      if (!decodeOnly) expect({ id, hex: Buffer.from(encode(decoded.message)).toString("hex") }).toEqual({ id, hex });
     }
   });
 
@@ -93,16 +59,63 @@ describe.each([
   });
 });
 
-test("schemas with steps that small codecs do not know are refused", () => {
-  const options = {
-    emit: ["typescript"],
-    wireImport: "",
-    importExtension: ".ts",
-    sourceName: "",
-    typesFrom: "./messages.ts",
-  } as const;
-  expect(() => generate(documentOf("schema/protocols/mqtt.yaml"), options)).toThrow("a small codec cannot express");
+test("pages get the full codec, with a warning, if the small one lacks a feature", () => {
+  const warnings: string[] = [];
+  const document = withNewField("type: v32?, example: 1");
+  const files = runtimeModules({ ...projectTasks[0]!, webCodecSince: 1 }, document, (line) => warnings.push(line));
+  expect(files.find(({ name }) => name === "web-codec.ts")?.text).toContain('export * from "./codec.ts"');
+  expect(warnings).toEqual([expect.stringContaining("cannot express a varint")]);
 });
+
+test.each([
+  ["type: bool, default: false, example: true", false],
+  ["type: bool?, example: true", undefined],
+  ["type: i8, range: ..5, default: 0, example: -3", 0],
+  ["type: i16, default: -1, ignorable: true, example: 2", -1],
+  ["type: u64, default: 7, example: 9", 7n],
+  ["type: f64?, ignorable: true, example: 0.25", undefined],
+  ["type: string<u8>, default: a, example: b", "a"],
+  ['type: "list<u8, u16>", default: [1], ignorable: true, example: [2]', [1]],
+])("a new field with %s is read, written and refused as the vectors of each version say", async (field, preset) => {
+  const model = lowerSchema(withNewField(field));
+  const wireImport = pathToFileURL(join(root, "runtime/wire/small.ts")).href;
+  const text = emitSmallCodec(model, 1, { emit: [], wireImport, importExtension: ".ts", sourceName: "small.yaml" });
+  const { code } = await transform(text, { loader: "ts" });
+  const codec = await import(`data:text/javascript,${encodeURIComponent(code)}`);
+  for (const version of model.versions) {
+    const vectors: readonly GoldenVector[] = parseVectors(JSON.stringify(goldenVectors(model, version)));
+    for (const { message: fields, hex, decodeOnly } of vectors) {
+      const message = { added: preset, ...Object(fields) };
+      expect(codec.decodePeerMessage(bytesOf(hex))).toEqual({ version: version.number, message });
+      if (!decodeOnly) expect(codec.encodePeerMessage(message, version.number)).toEqual(bytesOf(hex));
+    }
+    for (const { id, hex, code } of refusedVectors(model, version))
+      expect(problemOf(() => codec.decodePeerMessage(bytesOf(hex))).code, id).toBe(code);
+  }
+  const [example]: readonly GoldenVector[] = parseVectors(JSON.stringify(goldenVectors(model, model.versions[1]!)));
+  const inOldVersion = problemOf(() => codec.encodePeerMessage(example?.message, 1));
+  expect(inOldVersion.code).toBe(field.includes("ignorable") ? undefined : "ERR_WIRE_NOT_IN_VERSION");
+});
+
+function withNewField(field: string) {
+  const text = `
+protocol: small
+doc: A protocol.
+versions: { 1: { status: frozen, packing: byte, doc: Old. }, 2: { status: draft, packing: byte, doc: New. } }
+frame: { version: u8, tag: u8 }
+messages: { peer: { Note: { tag: 1, doc: A note., fields: { added: { ${field}, since: 2, doc: A field. } } } } }`;
+  const loaded = loadSchema(text, "small.yaml");
+  if (!loaded.ok) throw new Error(loaded.diagnostics.map(({ message }) => message).join("\n"));
+  return loaded.document;
+}
+
+function codecsIn(module: object, { number, families }: VersionModel): object {
+  const codecOf = (typeName: string) => ({
+    encode: (message: unknown) => Reflect.get(module, `encode${typeName}`)(message, number),
+    decode: Reflect.get(module, `decode${typeName}`),
+  });
+  return Object.fromEntries(families.map(({ name, typeName }) => [name, codecOf(typeName)]));
+}
 
 function documentOf(file: string) {
   const loaded = loadSchema(readFileSync(join(root, file), "utf8"), file);
@@ -129,6 +142,7 @@ test.each([
   ["{ type: bytes<u8+1>, example: a, doc: A field. }", "a scaled length"],
   ['{ type: "null<0, u8>", example: 1, doc: A field. }', "null"],
   ["{ type: u8, scale: 0.5, example: 1, doc: A field. }", "a scale"],
+  ["{ type: u64, range: 1..9, example: 1, doc: A field. }", "a range of a bigint"],
   ["{ type: v32, example: 1, doc: A field. }", "a varint"],
   ["{ type: u16le, example: 1, doc: A field. }", "u16le"],
   ["{ type: u8, not: [0], example: 1, doc: A field. }", "not"],
@@ -138,5 +152,5 @@ test.each([
   const loaded = loadSchema(text, "small.yaml");
   if (!loaded.ok) throw new Error(loaded.diagnostics.map(({ message }) => message).join("\n"));
   const options = { emit: [], wireImport: "", importExtension: ".ts", sourceName: "small.yaml" } as const;
-  expect(() => emitSmallCodec(lowerSchema(loaded.document), "", options)).toThrow(`cannot express ${what}`);
+  expect(() => emitSmallCodec(lowerSchema(loaded.document), 1, options)).toThrow(`cannot express ${what}`);
 });

@@ -23,7 +23,6 @@ const copied = [
   "generated/tables",
   "generated/work-extension",
   "generated/page-cursor",
-  "generated/web-work-extension",
   "test/support/deployed-client.ts",
   "test/support/deployed-server.ts",
   "test/support/seeded-random.ts",

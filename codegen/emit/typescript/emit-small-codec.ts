@@ -4,8 +4,10 @@ import type {
   ChoiceStep,
   Extent,
   Family,
+  FloatStep,
   Model,
   NumberStep,
+  Part,
   SequenceStep,
   Step,
   VersionModel,
@@ -13,73 +15,105 @@ import type {
 import { camelCase } from "../../model/naming.ts";
 import { headerOf, wireNumberOf } from "../../plan/frame-header.ts";
 import { bodyIn, choiceOf } from "../../plan/frame-parts.ts";
+import { literalOf } from "../../plan/literals.ts";
 import { isVarint } from "../../plan/numbers.ts";
+import { type Shape, Shapes } from "../../plan/shapes.ts";
 import type { GenerateOptions } from "../generated-file.ts";
+import { Unsupported } from "../unsupported.ts";
 import { numberName } from "./number-functions.ts";
+import { literalText } from "./schema-literals.ts";
 import { printSourceFile } from "./source-file.ts";
 
 /**
- * Emits the text of `codec.ts` for web pages: the layouts of the messages as data, which `runtime/wire/small.ts`
- * interprets. It is slower than the other codec, and much smaller. It supports only the features that the schemas of
- * hawser's own client use, in one version. `test/codegen/small-codec.test.ts` compares the two codecs.
+ * Emits the text of `web-codec.ts`, the codec for web pages: the layouts of the messages as data, which
+ * `runtime/wire/small.ts` interprets. It is slower than `codec.ts`, and much smaller. It has the versions from `since` on,
+ * and only the usual features of the schema language. For any other feature it throws `Unsupported`.
  */
-export function emitSmallCodec(model: Model, typesFrom: string, options: GenerateOptions): string {
-  const [version, ...others] = model.versions;
-  if (version === undefined || others.length > 0) throw new Error("a small codec has one version");
-  if (version.packing === "bit") throw unsupportedFeature("a bit-packed version");
+export function emitSmallCodec(model: Model, since: number, options: GenerateOptions): string {
+  const versions = model.versions.filter(({ number }) => number >= since);
+  if (versions.some(({ packing }) => packing === "bit")) throw unsupportedFeature("a bit-packed version");
   if (headerOf(model).version?.bits !== 8) throw unsupportedFeature("a frame without a version of one byte");
-  const file = new SmallCodec(version);
-  const families = version.families.map((family) => file.family(family));
-  const types = version.families.map(({ typeName }) => typeName).join(", ");
+  if (versions.some((version) => wireNumberOf(version) !== version.number))
+    throw unsupportedFeature("a version with another number on the wire");
+  if (versions.some(({ trailing }) => trailing !== versions[0]?.trailing))
+    throw unsupportedFeature("versions that treat trailing bytes differently");
+  const constants = new Constants();
+  const shapes = new Shapes(model.all);
   const magic = JSON.stringify(String.fromCharCode(...headerOf(model).magic));
+  const families = model.all.families.map(({ name, typeName }) => {
+    const forms = versions.flatMap((version) => {
+      const family = version.families.find((candidate) => candidate.name === name);
+      return family ? [`${version.number}: ${new VersionForms(version, shapes, constants).family(family)}`] : [];
+    });
+    return `
+const ${name}Frames = { magic: ${magic}, versions: { ${forms.join(", ")} } };
+
+export function encode${typeName}(message: ${typeName}, version: ProtocolVersion): Uint8Array {
+  return wire.encode(${name}Frames, message, version);
+}
+
+export function decode${typeName}(frame: Uint8Array): { readonly version: ProtocolVersion; readonly message: ${typeName} } {
+  return wire.decode(${name}Frames, frame, ${versions[0]?.trailing === "refuse"});
+}`;
+  });
+  const types = model.all.families.map(({ typeName }) => typeName).join(", ");
   return printSourceFile(
     [
       `import * as wire from ${JSON.stringify(options.wireImport)};`,
-      `import type { ${types} } from ${JSON.stringify(typesFrom)};`,
+      `import type { ProtocolVersion } from "./codec${options.importExtension}";`,
+      `import type { ${types} } from "./messages${options.importExtension}";`,
       "",
-      `const header = wire.header(${magic}, ${wireNumberOf(version)});`,
-      ...file.constants,
+      ...constants.declarations,
       ...families,
     ],
     options,
   );
 }
 
-/** Collects the constants of a codec, each before those that use it. */
-class SmallCodec {
+/** The constants of a codec, each after those that it uses. Versions share a constant as long as its value stays the same. */
+class Constants {
+  readonly declarations: string[] = [];
+  readonly #identifiers = new Map<string, string>();
+
+  /** Returns the identifier of the constant. */
+  declare(name: string, version: number, value: string): string {
+    const key = `${name} = ${value}`;
+    const known = this.#identifiers.get(key);
+    if (known !== undefined) return known;
+    const identifier = `${name}V${version}`;
+    this.#identifiers.set(key, identifier);
+    this.declarations.push(`const ${identifier} = ${value};`);
+    return identifier;
+  }
+}
+
+/** Prints the forms of one version. */
+class VersionForms {
   readonly #version: VersionModel;
-  readonly #constants = new Map<string, string>();
+  readonly #shapes: Shapes;
+  readonly #constants: Constants;
 
-  constructor(version: VersionModel) {
+  constructor(version: VersionModel, shapes: Shapes, constants: Constants) {
     this.#version = version;
+    this.#shapes = shapes;
+    this.#constants = constants;
   }
 
-  get constants(): readonly string[] {
-    return [...this.#constants].map(([declared, form]) => `const ${declared} = ${form};`);
-  }
-
-  /** The functions of a family. */
+  /** The form of a family's messages. */
   family(family: Family): string {
     const { name, typeName, frame, held } = family;
     const choice = choiceOf(frame);
-    if (choice === undefined) throw new Error(`a small codec needs a tag before the messages of ${name}`);
+    if (choice === undefined) throw unsupportedFeature("messages without a tag");
     if (bodyIn(this.#version, family).parts.length > 1) throw unsupportedFeature("a header with fields");
-    const inside = this.#cases(held ?? { ...choice, cases: [] }, family);
-    this.#constants.set(`${name}MessagesInside: wire.Cases`, objectText(inside));
-    const others = this.#cases(choice, family).filter((one) => !inside.includes(one));
-    const messages = this.#constant(
-      `${name}Messages`,
-      `wire.messages<${typeName}>("${typeName}", ${objectText([`...${name}MessagesInside`, ...others])})`,
-    );
-    const { number, trailing } = this.#version;
-    return `
-export function encode${typeName}(message: ${typeName}): Uint8Array {
-  return wire.encode(header, ${messages}, message);
-}
+    const nested = held === undefined ? [] : this.#cases(held, family);
+    const others = this.#cases(choice, family).filter((text) => !nested.includes(text));
+    const cases = held === undefined ? others : [`...${this.#nestedCases(held, family)}`, ...others];
+    return this.#constant(`${name}_messages`, `wire.messages<${typeName}>("${typeName}", ${objectText(cases)})`);
+  }
 
-export function decode${typeName}(frame: Uint8Array): { readonly version: ${number}; readonly message: ${typeName} } {
-  return { version: ${number}, message: wire.decode(header, ${messages}, frame, ${trailing === "refuse"}) };
-}`;
+  /** The messages that can stand inside another one. */
+  #nestedCases(held: ChoiceStep, family: Family): string {
+    return this.#constant(`${family.name}_nested`, `${objectText(this.#cases(held, family))} as const`);
   }
 
   /** The form of a step. Only steps of messages have a family. */
@@ -91,6 +125,8 @@ export function decode${typeName}(frame: Uint8Array): { readonly version: ${numb
       case "number":
         if (step.names !== undefined) break;
         return limitedForm(numberForm(step), step.checks, "range");
+      case "float":
+        return numberForm(step);
       case "bytes": {
         const size = sizeForm(step, "length");
         if (step.form === "utf8") return `wire.text(${size})`;
@@ -110,7 +146,7 @@ export function decode${typeName}(frame: Uint8Array): { readonly version: ${numb
         return `wire.sized(${sizeForm(step, "length")}, ${this.#form(step.step, family)})`;
       case "held":
         if (family?.held === undefined) break;
-        return `wire.messages("${family.typeName}", ${family.name}MessagesInside)`;
+        return `wire.messages("${family.typeName}", ${this.#nestedCases(family.held, family)})`;
       case "sequence":
         return `wire.struct(${this.#fields(step, family)})`;
       default:
@@ -135,37 +171,40 @@ export function decode${typeName}(frame: Uint8Array): { readonly version: ${numb
     if (size !== undefined) throw unsupportedFeature("a union with a size");
     const hasTag = by.kind === "prefix" && by.tag.kind === "number" && by.tag.bits === 8 && keepsUnknown !== true;
     if (!hasTag || by.tag.isSigned)
-      throw new Error("small codecs need a byte before each union, and refuse unknown ones");
+      throw unsupportedFeature("a union without a tag of one byte, or with unknown cases");
     return cases.map(({ is, step }) => {
       if (is.length !== 1) throw unsupportedFeature("a message with several tags");
-      if (step.kind !== "sequence" || step.type === undefined)
-        throw new Error("small codecs need a name for each case");
+      if (step.kind !== "sequence" || step.type === undefined) throw unsupportedFeature("a case without a name");
       return `${step.type.name}: [${is.join()}, ${this.#fields(step, family)}]`;
     });
   }
 
   #fields({ parts }: SequenceStep, family?: Family): string {
-    const fields = parts.filter(isPresent).map(({ name, step, role }) => {
-      if (name === undefined || role !== undefined) throw new Error("small codecs need a value for each field");
-      const form = this.#form(step, family);
-      return name === form ? form : `${name}: ${form}`;
+    const fields = parts.flatMap((part) => {
+      const { name, step, role, isOptionalLater } = part;
+      if (name === undefined || role !== undefined) throw unsupportedFeature("a field that the encoder computes");
+      if (isOptionalLater) throw unsupportedFeature(`a field that becomes optional: ${name}`);
+      const form = step.kind === "lacking" ? this.#absentForm(part) : this.#form(step, family);
+      return form === undefined ? [] : [`${name}: ${form}`];
     });
     return fields.length === 0 ? "{}" : `{ ${fields.join(", ")} }`;
   }
 
-  /** A constant comes after those that its form uses. */
-  #constant(name: string, form: string): string {
-    this.#constants.set(name, form);
-    return name;
+  /** The form of a field that only other versions have; `undefined` if it can be left out. */
+  #absentForm({ name, step, default: preset, isIgnorable }: Part): string | undefined {
+    if (preset === undefined) return isIgnorable ? undefined : "wire.absent()";
+    const literal = literalOf(preset, this.#shapes.of(step), this.#shapes);
+    const text = literalText(literal, this.#shapes);
+    if (isIgnorable) return `wire.ignored(() => (${text}))`;
+    // `absent` compares by identity.
+    if (literal.kind !== "name" && !primitiveShapes.has(literal.shape.kind))
+      throw unsupportedFeature(`the default of ${name}, unless it is ignorable`);
+    return `wire.absent(${text})`;
   }
-}
 
-/**
- * An optional field of a later version is left out. Callers of a small codec must not set such a field if its value
- * must not be lost.
- */
-function isPresent({ step, default: preset }: SequenceStep["parts"][number]): boolean {
-  return step.kind !== "lacking" || preset !== undefined;
+  #constant(name: string, form: string): string {
+    return this.#constants.declare(name, this.#version.number, form);
+  }
 }
 
 /** Throws if a step has a feature that `small.ts` would silently ignore. */
@@ -178,6 +217,9 @@ function requireExpressible(step: Step): void {
   const constructs = {
     "a pattern": checks.some(({ pattern }) => pattern !== undefined),
     "not, except for a bigint on both sides": checks.some(({ not, encodeOnly }) => not && (!isLong || encodeOnly)),
+    "a range of a bigint or a float": (isLong || step.kind === "float") && checks.some(({ range }) => range),
+    "a number with longer forms": number?.longer !== undefined,
+    "a length that is a bigint": prefix !== undefined && isLong,
     "a constraint on a named type": step.kind === "named" && checks.length > 0,
     "a scaled length": prefix !== undefined && (prefix.scale.times !== 1 || prefix.scale.more !== 0),
     null: prefix?.null !== undefined || number?.null !== undefined,
@@ -193,7 +235,7 @@ function requireExpressible(step: Step): void {
 }
 
 function unsupportedFeature(what: string): Error {
-  return new Error(`a small codec cannot express ${what}`);
+  return new Unsupported(`a small codec cannot express ${what}`);
 }
 
 function objectText(properties: readonly string[]): string {
@@ -215,17 +257,22 @@ function limitedForm(form: string, checks: readonly Checks[] = [], bound: "range
   return checks.reduce((inner, { [bound]: range, not = [], encodeOnly }) => {
     const others = not.reduce<string>((each, value) => `wire.except(${each}, ${value}n)`, inner);
     if (range === undefined) return others;
-    const bounds = [range.min ?? 0, ...(range.max === undefined ? [] : [range.max])];
+    const bounds = [
+      range.min ?? (bound === "range" ? "-Infinity" : 0),
+      ...(range.max === undefined ? [] : [range.max]),
+    ];
     return `wire.${encodeOnly === true ? "limitedWhenWritten" : "limited"}(${others}, ${bounds.join(", ")})`;
   }, form);
 }
 
 /** `wire.u16` */
-function numberForm(step: NumberStep): string {
+function numberForm(step: NumberStep | FloatStep): string {
   const name = numberName(step).toLowerCase();
   if (!smallNumbers.has(name)) throw unsupportedFeature(step.notation ?? name);
   return `wire.${name}`;
 }
 
 /** The numbers that `small.ts` has. */
-const smallNumbers: ReadonlySet<string> = new Set(["u8", "u16", "u32", "i32", "i53", "u53", "i64"]);
+const smallNumbers: ReadonlySet<string> = new Set("bool u8 u16 u32 u53 u64 i8 i16 i32 i53 i64 f64".split(" "));
+
+const primitiveShapes: ReadonlySet<Shape["kind"]> = new Set(["bool", "integer", "text"]);

@@ -1,5 +1,5 @@
 import type { WorkOutcome, WorkRequest } from "../../../generated/protocol/messages.ts";
-import { decodeExtensionMessage, encodeExtensionMessage } from "../../../generated/web-work-extension/codec.ts";
+import { decodeExtensionMessage, encodeExtensionMessage } from "../../../generated/work-extension/web-codec.ts";
 import { InvalidArgumentError, RequestError } from "../shared/errors.ts";
 import { extensionWorkId } from "../shared/job-notices.ts";
 import { limits } from "../shared/limits.ts";
@@ -40,7 +40,7 @@ export function extensionOf(
   { workId, attempt }: Pick<WorkRequest, "workId" | "attempt">,
   timeoutMs: number,
 ): Extension {
-  const result = encodeExtensionMessage({ type: "Extend", workId, attempt, timeout: timeoutMs });
+  const result = encodeExtensionMessage({ type: "Extend", workId, attempt, timeout: timeoutMs }, 1);
   const report = { type: "FinishWork", workId: extensionWorkId, attempt, outcome: { type: "Done", result } } as const;
   return { report, timeLeftIn };
 }
