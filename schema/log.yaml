@@ -222,7 +222,13 @@ types:
       Ordered: { tag: 1, doc: "Events that meet a closed table wait in their order, and the migration can be undone." }
       Undo: { tag: 2, doc: "Calls off the migration that is under way, and returns to the version before it." }
 
-  LogFormat: { type: u8, since: 3, range: 2..3, example: 3, doc: "A version of this schema, and its rules." }
+  LogFormat:
+    type: u8
+    since: 3
+    # Each new version widens this range, with `before` for the earlier ones.
+    range: 2..3
+    example: 3
+    doc: A version of this schema, and its rules.
 
   EndAttempt:
     since: 3

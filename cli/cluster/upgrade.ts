@@ -14,13 +14,13 @@ A service's migration first has a dry run on a copy, and nothing changes if that
 then waits until all rows are rewritten. Give the admin endpoints of all members.
 
 Usage:
-  hawser upgrade URL... [--to VERSION] [--log-format 2|3] [--accept-loss] [--try]
+  hawser upgrade URL... [--to VERSION] [--log-format N] [--accept-loss] [--try]
 
 Options:
   --to VERSION        the version, which may be a lower one. Default: the one that the code of all members declares.
                       If a migration has stalled, naming the previous version cancels the migration
-  --log-format 2|3    the format of the log. With 2, hawser 0.2.0 can use the store again. Without --to the version
-                      stays. Default: 3 if all members can use it, unless --to names a lower version
+  --log-format N      the format of the log. With 2, hawser 0.2.0 can use the store again. Without --to the version
+                      stays. Default: the newest that all members can use, unless --to names a lower version
   --accept-loss       proceed even if data is lost that the version cannot hold. Run without it first to see which
   --try               a dry run on the leader's copy, which prints the rows that each migration step reads and changes
 ${operatorUsage}
@@ -36,8 +36,9 @@ Example:
     const own = { to: text, "log-format": text, "accept-loss": flag, try: flag } as const;
     const { values, positionals } = parseOptions("upgrade", args, { ...operatorOptions, ...own });
     const { to, "log-format": logFormat } = values;
-    if (logFormat !== undefined && logFormat !== "2" && logFormat !== "3")
-      throw new CommandError(`--log-format is "${logFormat}", it must be 2 or 3`);
+    const { targetLogFormats } = await import("../../runtime/protocol/replicated/log-formats.ts");
+    if (logFormat !== undefined && !targetLogFormats.map(String).includes(logFormat))
+      throw new CommandError(`--log-format is "${logFormat}", it must be ${targetLogFormats.join(" or ")}`);
     if (to !== undefined && !/^[1-9]\d{0,9}$/.test(to)) {
       throw new CommandError(`--to is "${to}", it must be a whole number from 1`);
     }
@@ -67,8 +68,10 @@ Example:
     else if (leader.version === undefined) output.print(`version ${version} is active at entry ${index}`);
     else if (leader.version === version) output.print(`version ${version} is already active`);
     else output.print(`version ${version} is active from entry ${index} on`);
-    if (newLogFormat === 3)
-      output.printError("the log has format 3 now. Before a rollback to hawser 0.2.0, use --log-format 2");
+    if (Number(newLogFormat) > 2)
+      output.printError(
+        `the log has format ${newLogFormat} now. Before a rollback to hawser 0.2.0, use --log-format 2`,
+      );
     else if (logFormat !== undefined) output.printError(`the log has format ${logFormat}`);
     return 0;
   },

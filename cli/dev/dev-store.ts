@@ -11,6 +11,7 @@ import { lmdbEngine } from "../../runtime/engine/lmdb/index.ts";
 import { dataFile } from "../../runtime/engine/lmdb/lmdb-data-file.ts";
 import { readLogEntry } from "../../runtime/engine/log-reading.ts";
 import { encodeChunk } from "../../runtime/protocol/replicated/entry-format.ts";
+import { formatOfSnapshot } from "../../runtime/protocol/replicated/log-formats.ts";
 import type { ServiceDefinition } from "../../runtime/service/definition.ts";
 import { type Carried, type CarryTarget, carrySnapshot } from "./carry-snapshot.ts";
 import { devFolder } from "./dev-folder.ts";
@@ -157,7 +158,7 @@ async function writeStore(
   records: readonly SnapshotRecord[],
   tail: readonly Entry[],
 ): Promise<void> {
-  const format = records.some(({ type }) => type === "Service") ? 2 : 1;
+  const format = formatOfSnapshot(records.find((record) => record.type === "Service"));
   async function* chunks(): AsyncGenerator<Uint8Array> {
     let [from, bytes] = [0, 0];
     for (const [at, record] of records.entries()) {

@@ -6,11 +6,11 @@ import type {
   SessionCreated,
   SessionRejected,
 } from "../../generated/protocol/messages.ts";
+import { newestVersion } from "../../generated/protocol/versions.ts";
 import type { ClientEffect, ClientEvent } from "../../runtime/protocol/client/client-events.ts";
 import { ClientSession } from "../../runtime/protocol/client/client-session.ts";
 import { limits as clientSessionLimits } from "../../runtime/protocol/client/limits.ts";
 import { limits as sharedLimits } from "../../runtime/protocol/shared/limits.ts";
-import { newestVersion } from "../../runtime/protocol/shared/negotiation.ts";
 import { Alarm } from "../../runtime/shell/alarm.ts";
 import { WireError } from "../../runtime/wire/index.ts";
 import type { ServerLink } from "./handshake.ts";

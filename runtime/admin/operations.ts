@@ -1,5 +1,6 @@
 import type { ServerResponse } from "node:http";
 import { EngineError, NotLeaderError, UnavailableError } from "../engine/consensus.ts";
+import { targetLogFormats } from "../protocol/replicated/log-formats.ts";
 import { AdminCommandError } from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { failureFrame } from "../server/backup/backup-file.ts";
@@ -96,13 +97,14 @@ function leaderOf(server: Server): LeaderAnswer {
 
 function upgradeOf(parameters: URLSearchParams): UpgradeOptions {
   checkParameters(parameters, ["version", "log-format"], ["accept-loss"]);
-  const [version, logFormat] = [parameters.get("version"), parameters.get("log-format")];
+  const version = parameters.get("version");
+  const logFormat = targetLogFormats.find((format) => String(format) === parameters.get("log-format"));
   if (version !== null && !/^\d{1,10}$/.test(version)) throw new InvalidArgumentError("version must be a whole number");
-  if (logFormat !== null && logFormat !== "2" && logFormat !== "3")
-    throw new InvalidArgumentError("log-format must be 2 or 3");
+  if (parameters.has("log-format") && logFormat === undefined)
+    throw new InvalidArgumentError(`log-format must be ${targetLogFormats.join(" or ")}`);
   return {
     ...(version !== null && { version: Number(version) }),
-    ...(logFormat !== null && { logFormat: logFormat === "2" ? 2 : 3 }),
+    ...(logFormat !== undefined && { logFormat }),
     acceptLoss: parameters.has("accept-loss"),
   };
 }

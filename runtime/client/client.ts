@@ -20,6 +20,7 @@ import type { SavedSession } from "../protocol/client/request-id-reserve.ts";
 import type { VersionedParts } from "../protocol/client/schema-fit.ts";
 import { InvalidArgumentError, RequestError, SessionError } from "../protocol/shared/errors.ts";
 import { copyOut } from "../protocol/shared/own-bytes.ts";
+import { unhandled } from "../protocol/shared/unhandled.ts";
 import { hasWatchGroups } from "../protocol/shared/versions.ts";
 import { Alarm, afterAwake } from "../shell/alarm.ts";
 import { inNextTurn } from "../shell/next-turn.ts";
@@ -509,6 +510,8 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
       case "report":
         this.#report(effect.status);
         return;
+      default:
+        unhandled(effect);
     }
   }
 

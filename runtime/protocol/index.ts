@@ -33,6 +33,7 @@ export type { SavedSession } from "./client/request-id-reserve.ts";
 export type { EntryChanges } from "./replicated/entry-changes.ts";
 export type { WorkCounts } from "./replicated/jobs/job-queue.ts";
 export type { ReplicatedLimits as SessionTableLimits } from "./replicated/limits.ts";
+export type { LogFormat, OlderLogFormat, TargetLogFormat } from "./replicated/log-formats.ts";
 export type { OutcomeChecks } from "./replicated/outcome-checks.ts";
 export type { Crc32 } from "./replicated/outcome-digest.ts";
 export {
@@ -42,7 +43,7 @@ export {
   type StateFigures as TableFigures,
 } from "./replicated/replicated-state.ts";
 export type { CachedResponse, KeptResponses } from "./replicated/response-cache.ts";
-export type { LogFormat, ServiceState } from "./replicated/service-state.ts";
+export type { ServiceState } from "./replicated/service-state.ts";
 export type { CommandState, PendingServerRequest, Session, SessionOrigin } from "./replicated/session.ts";
 export type { AttemptEnded, RunningAttempt } from "./replicated/state-effect.ts";
 export type {

@@ -2,6 +2,7 @@ import { resolve, sep } from "node:path";
 import { type AdminEndpoint, startAdminEndpoint } from "../admin/endpoint.ts";
 import type { AdminOptions } from "../admin/options.ts";
 import { Probes } from "../admin/probes.ts";
+import type { OlderLogFormat } from "../protocol/replicated/log-formats.ts";
 import { versionsOf } from "../protocol/replicated/machine-versions.ts";
 import { migratorOf } from "../protocol/replicated/migrator.ts";
 import type { ContinuousBackupOptions } from "../server/archive/options.ts";
@@ -197,7 +198,7 @@ function optionsFrom(settings: Settings, program: ProgramOptions): Partial<Serve
     insecure: settings.isOn("insecure"),
     continuousBackup: continuousBackupOf(settings),
     // `createServer` refuses any other number.
-    logFormatMax: settings.number("logFormatMax") as 1 | 2 | undefined,
+    logFormatMax: settings.number("logFormatMax") as OlderLogFormat | undefined,
     acceptDivergence: settings.number("acceptDivergence"),
     refuseEntries: settings.numbers("refuseEntries"),
   };

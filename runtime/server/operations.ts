@@ -1,3 +1,4 @@
+import type { TargetLogFormat } from "../protocol/replicated/log-formats.ts";
 import type { MigrationStep } from "../protocol/replicated/system-port.ts";
 
 /** Options of `Server.upgrade`. */
@@ -16,10 +17,10 @@ export interface UpgradeOptions {
    */
   readonly acceptLoss?: boolean | undefined;
   /**
-   * The format of the log. With 2, hawser 0.2.0 can use the store again. Without `version` the active version stays. Default: 3 if all
-   * members can use it, unless the version is a lower one.
+   * The format of the log. With 2, hawser 0.2.0 can use the store again. Without `version` the active version stays. Default: the
+   * newest that all members can use, unless the version is a lower one.
    */
-  readonly logFormat?: 2 | 3 | undefined;
+  readonly logFormat?: TargetLogFormat | undefined;
   /**
    * Only does a dry run on a copy of the service's state, and rejects as the real change would. No other member is
    * asked.

@@ -1,3 +1,4 @@
+import type { EventJob } from "../../generated/tables/messages.ts";
 import type { StoredMessages } from "../protocol/replicated/migrator.ts";
 import type { ApplyContext, WorkId } from "../protocol/replicated/state-machine.ts";
 import { DATE_MS_MAX } from "../protocol/shared/limits.ts";
@@ -62,15 +63,14 @@ export function storedMessageProblems(
   for (const { line, workId, piece } of system?.jobParts.all() ?? [])
     check("work", system?.heads.get(line)?.workId ?? workId, piece);
   const waiting = [...(system?.waiting.all() ?? [])];
-  const waitingJobs = waiting.flatMap(({ event }) => (event.type === "Job" ? [event] : []));
-  for (const job of concat(system?.failedJobs.all() ?? [], waitingJobs)) {
-    const { workId, piece, end } = job;
-    const isReported = "endedAt" in job;
+  const checkEnded = ({ workId, piece, end }: Pick<EventJob, "workId" | "piece" | "end">, isReported: boolean) => {
     check("work", workId, piece, undefined, isReported);
     if (end.type === "Done") check("workResult", workId, end.result, undefined, isReported);
     if (end.type === "Done" && end.claims !== undefined)
       check("callerClaims", workId, end.claims, undefined, isReported);
-  }
+  };
+  for (const job of system?.failedJobs.all() ?? []) checkEnded(job, false);
+  for (const { event } of waiting) if (event.type === "Job") checkEnded(event, true);
   // A removed kind of timer need not have a handler.
   const handled = definition.timers.filter(({ name }) => handlers.timers?.[name]);
   const timers = new Map(handled.map((timer) => [timer.storedAs ?? timer.name, timer]));

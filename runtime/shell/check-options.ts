@@ -1,6 +1,6 @@
+import { newestVersion, versions } from "../../generated/protocol/versions.ts";
 import type { Member, ProtocolVersion } from "../protocol/index.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { newestVersion } from "../protocol/shared/negotiation.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 
 /** Throws unless `options` is an object with only known keys, because a misspelt option would otherwise be ignored. */
@@ -31,9 +31,22 @@ export function optionalDuration(name: string, value: number | undefined): numbe
 
 /** Checks the newest protocol version to speak. Default: the newest version of all. */
 export function protocolVersion(value: number | undefined): ProtocolVersion {
-  if (value === undefined) return newestVersion;
-  if (value === 1 || value === 2 || value === 3 || value === 4) return value;
-  throw wrongOption("protocolVersionMax", `is ${describe(value)}, it must be 1, 2, 3 or 4`);
+  return value === undefined ? newestVersion : numberAmong("protocolVersionMax", value, versions);
+}
+
+export function numberAmong<Allowed extends number>(
+  name: string,
+  value: unknown,
+  allowed: readonly Allowed[],
+): Allowed {
+  const found = allowed.find((candidate) => candidate === value);
+  if (found === undefined) throw wrongOption(name, `is ${describe(value)}, it must be ${alternativesText(allowed)}`);
+  return found;
+}
+
+/** `1, 2 or 3` */
+function alternativesText(numbers: readonly number[]): string {
+  return numbers.join(", ").replace(/, (?=\d+$)/, " or ");
 }
 
 /** Checks a count of at least 1, or returns its default. */

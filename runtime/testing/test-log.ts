@@ -7,6 +7,7 @@ import { MemberCore } from "../protocol/member/member-core.ts";
 import type { MemberCall, MemberEvent, MemberRequest } from "../protocol/member/member-events.ts";
 import type { Outcome } from "../protocol/member/procedures.ts";
 import { encodeEntry } from "../protocol/replicated/entry-format.ts";
+import { newestLogFormat } from "../protocol/replicated/log-formats.ts";
 import { migratorOf, REWRITE_TIMER, type VersionChange } from "../protocol/replicated/migrator.ts";
 import type { AppliedEntry, StateEffect } from "../protocol/replicated/replicated-state.ts";
 import type { RunningAttempt } from "../protocol/replicated/state-effect.ts";
@@ -70,7 +71,7 @@ export class TestLog {
       newEpoch: () => 1,
       // A test expects all records of a step in one entry.
       limits: { ...limits, batchBytesMax: NEVER, batchRecordsMax: NEVER, proposalQueueBytesMax: NEVER },
-      logFormatMax: 3,
+      logFormatMax: newestLogFormat,
       decide: (records) => this.#jobs?.decide(records),
       snapshotEntries: NEVER,
       snapshotBytes: NEVER,

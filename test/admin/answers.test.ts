@@ -1,6 +1,7 @@
 import { limits } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { describe, expect, test } from "vitest";
+import { newestVersion } from "../../generated/protocol/versions.ts";
 import type { SessionsAnswer } from "../../runtime/admin/answers.ts";
 import { ask, changed, open, type Served, serve } from "../support/admin-stage.ts";
 import { until } from "../support/until.ts";
@@ -131,7 +132,7 @@ describe("/api/sessions", () => {
       requestsPending: 0,
       serverRequestsPending: 0,
       workHeld: 0,
-      protocolVersion: 4,
+      protocolVersion: newestVersion,
       owner: null,
       address: expect.stringContaining("127.0.0.1"),
     });

@@ -6,6 +6,7 @@ import { fieldId, UniqueNames, valueId } from "../../codegen/emit/kaitai/names.t
 import { generate } from "../../codegen/generate.ts";
 import { snakeCase } from "../../codegen/model/naming.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
+import { versions } from "../../generated/protocol/versions.ts";
 
 /** Tests names and shapes in .ksy files. verify/conformance compiles the files and runs the readers. */
 const root = join(import.meta.dirname, "../..");
@@ -57,16 +58,9 @@ describe("the .ksy of a family", () => {
   const files = kaitaiFiles("schema/messages.yaml");
 
   test("is one for each version", () => {
-    expect([...files.keys()]).toEqual([
-      "kaitai/zraft_v1_client.ksy",
-      "kaitai/zraft_v1_server.ksy",
-      "kaitai/zraft_v2_client.ksy",
-      "kaitai/zraft_v2_server.ksy",
-      "kaitai/zraft_v3_client.ksy",
-      "kaitai/zraft_v3_server.ksy",
-      "kaitai/zraft_v4_client.ksy",
-      "kaitai/zraft_v4_server.ksy",
-    ]);
+    expect([...files.keys()]).toEqual(
+      versions.flatMap((version) => [`kaitai/zraft_v${version}_client.ksy`, `kaitai/zraft_v${version}_server.ksy`]),
+    );
   });
 
   test("reads what stands behind a flag bit by bit", () => {

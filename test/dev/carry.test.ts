@@ -5,6 +5,7 @@ import { changedMessages } from "../../cli/dev/schema-changes.ts";
 import { stalledIn } from "../../cli/dev/snapshot-facts.ts";
 import { encodeSnapshotMessage } from "../../generated/log/codec.ts";
 import { readSnapshotChunk } from "../../runtime/engine/log-reading.ts";
+import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
 import { backupFrames } from "../../runtime/server/backup/backup-file.ts";
 import { snapshotChunks, viewOf } from "../../runtime/server/snapshots/snapshot.ts";
 import { NEVER } from "../../runtime/service/system/failures.ts";
@@ -57,7 +58,7 @@ async function carry(edits: Edits, own: Own = {}) {
   const next = await edited(edits);
   const { records, changes, misfits } = await carrySnapshot(stored, built.definition, clubOf(next, own));
   async function* chunks() {
-    yield encodeSnapshotMessage({ type: "SnapshotChunk", records }, 3);
+    yield encodeSnapshotMessage({ type: "SnapshotChunk", records }, newestLogFormat);
   }
   const backup = backupFrames(chunks(), START);
   const machine = await replay(() => clubOf(next, own), { backup, codec: next.clientCodec(1), expectedErrors: /./ });

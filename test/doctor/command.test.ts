@@ -9,6 +9,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi 
 import { type CommandOutput, runCommand } from "../../cli/command.ts";
 import { doctorCommand } from "../../cli/doctor/command.ts";
 import { colourful, type Paint, plain } from "../../codegen/paint.ts";
+import { newestVersion } from "../../generated/protocol/versions.ts";
 import { writeKeyFiles } from "../../runtime/security/key-file-writing.ts";
 import { generateKeyPair } from "../../runtime/security/key-pair.ts";
 import { sourceFlags } from "../support/node-flags.ts";
@@ -98,7 +99,7 @@ describe("hawser doctor", () => {
   ✓ resolve    127.0.0.1  … ms
   ✓ connect    from CLIENT  … ms
   ✓ handshake  ZMTP, NULL: no keys and no encryption  … ms
-  ✓ session    opened, protocol version 4, a leads  … ms
+  ✓ session    opened, protocol version ${newestVersion}, a leads  … ms
   ✓ clock      the server's …
   ✓ close      the session is closed  … ms
 

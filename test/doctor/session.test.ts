@@ -1,6 +1,7 @@
 import { memoryEngine } from "hawser/server/memory";
 import { afterEach, describe, expect, test } from "vitest";
 import { decodeClientMessage, encodeServerMessage } from "../../generated/protocol/codec.ts";
+import { newestVersion } from "../../generated/protocol/versions.ts";
 import {
   type ConsensusEngine,
   type Leadership,
@@ -36,7 +37,7 @@ describe("a server that is well", () => {
     expect(told).toEqual(found.steps.map(({ name }) => name));
     const timed = found.steps.filter(({ name }) => name !== "clock");
     expect(timed.every(({ durationMs = -1 }) => durationMs >= 0)).toBe(true);
-    expect(found.steps[3]?.detail).toBe("opened, protocol version 4, a leads");
+    expect(found.steps[3]?.detail).toBe(`opened, protocol version ${newestVersion}, a leads`);
     expect(server.sessionCount).toBe(0);
   });
 

@@ -17,6 +17,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import { type EtcdCluster, freePorts, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
 import { decodeFileMessage } from "../../generated/member-snapshots/codec.ts";
 import { readinessOf } from "../../runtime/admin/readiness.ts";
+import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
 import { administer, base64, describeWithEtcd, newPrefix } from "../support/real-etcd.ts";
 
 // Tests new releases of a state machine, and members that diverge, on three servers.
@@ -60,7 +61,7 @@ describeWithEtcd("releases on a cluster", () => {
       expect(leader.status().logFormat).toBe(1);
       const wrong = await cluster.start("c", machines.c);
       // A new cluster gets the format with checks by itself, once all members have started.
-      await expect.poll(() => leader.status().logFormat).toBe(3);
+      await expect.poll(() => leader.status().logFormat).toBe(newestLogFormat);
       await cluster.pay();
       await expect.poll(() => cluster.reported("memberDiverged")).toMatchObject([{ memberId: "c" }]);
       await cluster.pay();
@@ -269,7 +270,7 @@ describeWithEtcd("releases on a cluster", () => {
     const leader = await cluster.leader();
     await cluster.start("b", till());
     await cluster.start("c", till({}, 7), optionsOfC);
-    await expect.poll(() => leader.status().logFormat).toBe(3);
+    await expect.poll(() => leader.status().logFormat).toBe(newestLogFormat);
     return cluster;
   }
 

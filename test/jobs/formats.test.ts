@@ -6,6 +6,7 @@ import { restoreBackup } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { jobState } from "hawser/service";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
 import { type Context, mail } from "../support/club.ts";
 import { post } from "../support/post.ts";
 import { built, combining, newDirectory, type PostOffice, SENT, startPostOffice, withJobs } from "./post-office.ts";
@@ -32,7 +33,7 @@ describe("a store in format 2", () => {
     const office = await startPostOffice(withJobs(), { directory: await oldStore() });
     expect(formatOf(office)).toBe(2);
     const { index } = await office.server.upgrade();
-    expect(office.reports).toContainEqual({ type: "logFormatChanged", index, logFormat: 3 });
+    expect(office.reports).toContainEqual({ type: "logFormatChanged", index, logFormat: newestLogFormat });
   });
 
   test("stays so under logFormatMax, and says why if format 3 is asked for", async () => {
@@ -85,7 +86,7 @@ describe("a store in format 3", () => {
   test("goes back at a start with logFormatMax, and forgets the parts of a combined job", async () => {
     const before = await startPostOffice(withJobs(combining));
     await before.run(({ work }) => [[1, 2, 3].map((to) => work.inOrder("x", mail(to))), work.cancel(1)]);
-    expect(formatOf(before)).toBe(3);
+    expect(formatOf(before)).toBe(newestLogFormat);
     await before.stop();
     const office = await startPostOffice(withJobs(combining), { directory: before.directory, logFormatMax: 2 });
     const { to, partKeys } = await (await workerKinds.native(office)).next();

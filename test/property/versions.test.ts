@@ -4,6 +4,7 @@ import { baseOf, sequencesOf } from "../../codegen/model/measure.ts";
 import type { Part, Step, VersionModel } from "../../codegen/model/model.ts";
 import { clientMessage, serverMessage } from "../../generated/protocol/arbitraries.ts";
 import type { ProtocolVersion } from "../../generated/protocol/codec.ts";
+import { versions } from "../../generated/protocol/versions.ts";
 import { WireError } from "../../runtime/wire/index.ts";
 import { tries } from "../support/effort.ts";
 import { defaultOf } from "../support/random-message.ts";
@@ -34,14 +35,12 @@ const pairs: readonly Pair[] = oldest.flatMap((older) =>
 );
 
 test("there are versions to compare", () => {
-  expect(pairs.map(({ newer: { family, version } }) => `${family.name} ${version.number}`).sort()).toEqual([
-    "client 2",
-    "client 3",
-    "client 4",
-    "server 2",
-    "server 3",
-    "server 4",
-  ]);
+  expect(pairs.map(({ newer: { family, version } }) => `${family.name} ${version.number}`).sort()).toEqual(
+    versions
+      .slice(1)
+      .flatMap((version) => [`client ${version}`, `server ${version}`])
+      .sort(),
+  );
 });
 
 describe.each(pairs)(

@@ -6,6 +6,7 @@ import type { Server, ServerOptions } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { createMemoryTransport } from "hawser/transport/memory";
 import { expect, onTestFinished, test } from "vitest";
+import { newestVersion } from "../../generated/protocol/versions.ts";
 import { until } from "../support/until.ts";
 import { open, StatusLog, serve, submit } from "./scenarios/stage.ts";
 
@@ -109,7 +110,7 @@ test("a client that has seen nothing since the copy goes on, as over restarts wi
     const { open, copy, putBack, restart } = await service({ snapshotAtStop });
     const client = await open();
     const statuses = new StatusLog(client);
-    expect(await statuses.next("connected")).toMatchObject({ protocolVersion: 4 });
+    expect(await statuses.next("connected")).toMatchObject({ protocolVersion: newestVersion });
     for (const count of [1, 2]) {
       expect(await submit(client, "add one")).toBe(String(count));
       await restart();

@@ -6,7 +6,10 @@ import { type ServerOptions, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
 import { afterEach, describe, expect, onTestFinished, test } from "vitest";
+import { newestVersion, versions } from "../../generated/protocol/versions.ts";
 import { Notebook } from "../support/notebook.ts";
+
+const allVersions = `${versions.slice(0, -1).join(", ")} or ${newestVersion}`;
 
 /** Impossible options are refused at once with one clear error, and leave nothing running. */
 const directory = mkdtempSync(join(tmpdir(), "hawser-refusals-"));
@@ -34,7 +37,10 @@ describe("a server's options", () => {
       'sessionTimeoutMs is "90s", it must be a number of milliseconds from 1 to 2147483647',
     ],
     [{ snapshotEntries: 1.5 }, "snapshotEntries is 1.5, it must be a whole number from 1"],
-    [{ protocolVersionMax: 5 }, "protocolVersionMax is 5, it must be 1, 2, 3 or 4"],
+    [
+      { protocolVersionMax: newestVersion + 1 },
+      `protocolVersionMax is ${newestVersion + 1}, it must be ${allVersions}`,
+    ],
     [
       { sessionTimeoutMinMs: 5_000, sessionTimeoutMaxMs: 4_000 },
       "sessionTimeoutMinMs is 5000, more than sessionTimeoutMaxMs, 4000: lower the one or raise the other",
@@ -118,7 +124,7 @@ describe("a client's options", () => {
       { members, capabilities: { "zraft-versions": "1..2" } },
       "capabilities.zraft-versions is taken: names that begin with zraft- belong to the protocol, choose another",
     ],
-    [{ members, protocolVersionMax: "2" }, 'protocolVersionMax is "2", it must be 1, 2, 3 or 4'],
+    [{ members, protocolVersionMax: "2" }, `protocolVersionMax is "2", it must be ${allVersions}`],
     [
       { members, protocolVersionMax: 1, sessionTimeoutMs: 5_000 },
       "sessionTimeoutMs is 5000, but version 1 of the protocol cannot ask for it: leave it out, or let protocolVersionMax be 2",

@@ -13,6 +13,7 @@ import {
 } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
 
 /** Tests new releases of a state machine on one machine. */
 const bytes = (text: string) => new TextEncoder().encode(text);
@@ -93,7 +94,7 @@ describe("after a clean stop", () => {
     const versionChanged = (from: number, { version }: { version: number }) => void changes.push([from, version]);
     const server = await start(shop(() => 1, { version: 3, versionChanged }));
     expect(changes).toEqual([[1, 3]]);
-    expect(server.status()).toMatchObject({ version: 3, logFormat: 3 });
+    expect(server.status()).toMatchObject({ version: 3, logFormat: newestLogFormat });
     expect(await buy(server)).toBe("0 A7,A8");
     await server.stop();
     await expect(start(shop(() => 0, { version: 1 }))).rejects.toMatchObject({
@@ -264,7 +265,7 @@ describe("a log in format 1", () => {
     expect(server.status().logFormat).toBe(1);
     expect(reported("logUnchecked")).toHaveLength(1);
     await server.upgrade();
-    expect(server.status().logFormat).toBe(3);
+    expect(server.status().logFormat).toBe(newestLogFormat);
   });
 
   test("changes when the state machine declares a version", async () => {
@@ -283,7 +284,7 @@ test.each([
   [{ version: 1, oldestVersion: 2 }, {}, "oldestVersion must not be the greater one"],
   [{ oldestVersion: 1 }, {}, "both must be whole numbers"],
   [{ version: 2 }, { logFormatMax: 1 }, "that format has only version 1"],
-  [{}, { logFormatMax: 3 }, "it must be 1 or 2"],
+  [{}, { logFormatMax: newestLogFormat }, ` or ${newestLogFormat - 1}`],
 ])("%j with %j is refused", async (machine, options, problem) => {
   await expect(
     start(

@@ -6,6 +6,7 @@ import { limits, type ServerReport } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
 import { afterAll, expect, test } from "vitest";
+import { newestVersion } from "../../generated/protocol/versions.ts";
 import { slowed } from "../support/slowed-engine.ts";
 import { open, StatusLog, serve, submit } from "./scenarios/stage.ts";
 
@@ -38,7 +39,7 @@ test("a server lists its sessions, oldest first, with what is on their way", asy
     sessionId: young.sessionId,
     capabilities: { b: "2" },
     connected: true,
-    protocolVersion: 4,
+    protocolVersion: newestVersion,
     sessionTimeoutMs: 5_000,
     serverRequestsPending: 1,
   });

@@ -270,6 +270,8 @@ function formatEffect(effect: ClientEffect): string {
       return `stop work ${effect.request.workId}, attempt ${effect.request.attempt}: ${effect.error.code}`;
     case "report":
       return `status ${formatStatus(effect.status)}`;
+    default: // A new effect can be tested before it has a notation.
+      return JSON.stringify(effect);
   }
 }
 

@@ -2,7 +2,7 @@ import type { LogEntry, ServiceRecord } from "../../generated/log/messages.ts";
 import { AmbiguousCommitError, NotLeaderError, UnavailableError } from "../../runtime/engine/consensus.ts";
 import type { Outcome } from "../../runtime/protocol/member/procedures.ts";
 import { encodeEntry } from "../../runtime/protocol/replicated/entry-format.ts";
-import type { LogFormat } from "../../runtime/protocol/replicated/service-state.ts";
+import type { LogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
 import type { SimulatedProcess } from "./process.ts";
 import type { SessionOracle, Simulation } from "./simulation.ts";
 import { check } from "./violation.ts";

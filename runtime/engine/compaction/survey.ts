@@ -45,7 +45,7 @@ export async function* surveySnapshot(
     if (search.isEmpty) break;
     for (const type of placesIn(record, state, search)) {
       const { count = 0, expiresAt: former = 0 } = found.get(type) ?? {};
-      const expiresAt = Math.max(former, "expiresAt" in record ? record.expiresAt : 0);
+      const expiresAt = Math.max(former, record.type === "Key" ? record.expiresAt : 0);
       found.set(type, { type: "inSnapshot", index, record: type, count: count + 1, expiresAt });
     }
   }

@@ -391,7 +391,8 @@ export class ClientCalls {
 
   /** The call that a message belongs to; `undefined` for a late or repeated one. */
   #callOf(message: RequestErrorMessage | QueryError | AnswerHead): Call | undefined {
-    if ("requestId" in message) return this.#pending.command(message.requestId);
+    if (message.type === "RequestError" || message.type === "ClientResponse")
+      return this.#pending.command(message.requestId);
     return this.#pending.query(message.correlationId);
   }
 

@@ -1,4 +1,13 @@
-import type { Capabilities, ContinueSession, CreateSession, SessionId } from "../../../generated/protocol/messages.ts";
+import type {
+  Capabilities,
+  ContinueSession,
+  CreateSession,
+  ServerMessage,
+  SessionContinued,
+  SessionCreated,
+  SessionId,
+  SessionRejected,
+} from "../../../generated/protocol/messages.ts";
 import { type ClientOffer, offeringVersion3, withOffer } from "../shared/negotiation.ts";
 import type { ClientSessionOptions } from "./client-events.ts";
 
@@ -28,4 +37,10 @@ export class ClientHandshakes {
     this.#creation ??= { type: "CreateSession", capabilities: this.#capabilities, nonce: this.#newNonce() };
     return this.#creation;
   }
+}
+
+export function answersHandshake(
+  message: ServerMessage,
+): message is SessionCreated | SessionContinued | SessionRejected {
+  return message.type === "SessionCreated" || message.type === "SessionContinued" || message.type === "SessionRejected";
 }

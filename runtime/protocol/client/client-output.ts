@@ -43,8 +43,8 @@ export class ClientOutput {
     return this.#version;
   }
 
-  /** Adds an effect of a watch or of a job. */
-  add(effect: ClientEffect & { type: `${string}Watch` | `${string}Work` | "outdated" | "resolve" }): void {
+  /** Adds any effect but those on the connection, whose methods keep track of its version and its last frame. */
+  add(effect: Exclude<ClientEffect, { readonly type: "dial" | "hangUp" | "send" }>): void {
     this.#effects.push(effect);
   }
 

@@ -19,13 +19,14 @@ import { RequestError, SessionError } from "../shared/errors.ts";
 import { hasReached, positionOf } from "../shared/history.ts";
 import { isOtherCaller } from "../shared/identity.ts";
 import { storeIn } from "../shared/job-notices.ts";
+import { unhandled } from "../shared/unhandled.ts";
 import { hasHistory, hasServices } from "../shared/versions.ts";
 import { visibleText } from "../shared/visible-text.ts";
 import type { Call } from "./call.ts";
 import { tooOldText } from "./call-errors.ts";
 import { ClientCalls } from "./client-calls.ts";
 import type { ClientEffect, ClientEvent, ClientSessionOptions, ClientStatus } from "./client-events.ts";
-import { ClientHandshakes } from "./client-handshakes.ts";
+import { answersHandshake, ClientHandshakes } from "./client-handshakes.ts";
 import { ClientJobs } from "./client-jobs.ts";
 import { ClientOutput } from "./client-output.ts";
 import { ClientRoute } from "./client-route.ts";
@@ -443,8 +444,13 @@ export class ClientSession {
         this.#output.tally.keptAlive(state.keepAlives.roundTripMs(message.timestamp, this.#now));
         this.#gatewayWork?.confirmed(state.keepAlives.answered(), this.#now);
         return;
-      default: // Other messages are signs of life, which were noted before, or late answers to an earlier handshake.
+      case "SessionCreated": // These are late answers to an earlier handshake.
+      case "SessionContinued":
+      case "SessionRejected":
+      case "Batch": // Decoders refuse a batch inside a batch.
         return;
+      default:
+        unhandled(message);
     }
   }
 
@@ -505,7 +511,7 @@ export class ClientSession {
     } else if (message.type === "SessionClosed") {
       this.#route.answered();
       this.#closed(message);
-    } else if ("nonce" in message && message.nonce === state.nonce) {
+    } else if (answersHandshake(message) && message.nonce === state.nonce) {
       this.#route.answered();
       if (message.type === "SessionRejected") this.#rejected(message);
       else if (this.#isBehind(message.history)) this.#showSeen(state, version);

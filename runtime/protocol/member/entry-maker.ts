@@ -1,8 +1,8 @@
 import type { JobDecisions, LogRecord, ServiceRecord } from "../../../generated/log/messages.ts";
+import type { LogFormat } from "../replicated/log-formats.ts";
 import type { LoggedValues } from "../replicated/logged-limits.ts";
 import { needsFormat2 } from "../replicated/machine-versions.ts";
 import { migratorOf } from "../replicated/migrator.ts";
-import type { LogFormat } from "../replicated/service-state.ts";
 import type { EntryClock } from "../server/entry-clock.ts";
 import { LeaderLimits, type LimitRule } from "../server/limit-rules.ts";
 import type { ServerEndpoint } from "../server/server-endpoint.ts";
@@ -15,8 +15,8 @@ import { limitsForMigration } from "./version-dry-run.ts";
 /** Decides what a leader's entry holds besides the records of sessions: its time, format, check, limits, epoch and decisions about jobs. */
 export class EntryMaker {
   readonly limits: LeaderLimits;
-  /** Whether a member of a new cluster is known not to support format 3. */
-  hasOlderMember = false;
+  /** The newest format that the known members of a new cluster support. */
+  commonFormat: LogFormat | undefined;
   readonly #member: MemberContext;
   readonly #clock: EntryClock;
   readonly #endpoint: ServerEndpoint | undefined;
@@ -60,7 +60,7 @@ export class EntryMaker {
   get firstFormat(): LogFormat {
     const { engine, stateMachine, versions, logFormatMax } = this.#member.options;
     const asksFirst = engine.hasNotes && !needsFormat2(stateMachine, versions) && this.#member.memberIds.length > 1;
-    return asksFirst ? 1 : this.hasOlderMember && logFormatMax > 2 ? 2 : logFormatMax;
+    return asksFirst || logFormatMax === 1 ? 1 : (this.commonFormat ?? logFormatMax);
   }
 
   renewEpoch(): void {

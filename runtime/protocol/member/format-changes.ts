@@ -1,15 +1,16 @@
 import type { ServiceRecord } from "../../../generated/log/messages.ts";
+import { type LogFormat, laterFormat } from "../replicated/log-formats.ts";
 import { EngineError } from "./engine-errors.ts";
 import type { GroupCommit } from "./group-commit.ts";
 import type { MemberContext } from "./member-context.ts";
 import type { MemberNotes, Notes } from "./member-notes.ts";
 import type { Procedure } from "./procedures.ts";
-import type { Roll } from "./roll-call.ts";
+import { commonFormat, type Roll, withoutFormat } from "./roll-call.ts";
 import type { Snapshots } from "./snapshots.ts";
 
 /**
- * The changes between formats 2 and 3 of the log. Only an operator switches an existing store to format 3, because
- * hawser 0.2.0 cannot read it. The rollback is possible while no job needs format 3.
+ * The changes between the log's formats from 2 on. Only an operator switches an existing store to a later format, because
+ * an older hawser cannot read it. The rollback to format 2 is possible while no job needs format 3.
  */
 interface FormatParts {
   readonly member: MemberContext;
@@ -17,8 +18,6 @@ interface FormatParts {
   readonly snapshots: Snapshots;
   readonly notes: MemberNotes;
 }
-
-export const FORMAT_3: ServiceRecord = { type: "Format", format: 3 };
 
 /** The error for code that uses an option which the store's log format would ignore. */
 export function formatRefusal(member: MemberContext): EngineError | undefined {
@@ -36,25 +35,34 @@ export function beginsFormat3(member: MemberContext): boolean {
 }
 
 /**
- * Whether an upgrade to this version also switches to format 3. Throws if the operator has asked for that, and a member
- * does not support it.
+ * The record with which an upgrade to this version also switches to a later format, if it does. Throws if the operator
+ * has asked for a format that a member does not support.
  */
-export function upgradesFormat(member: MemberContext, version: number, wanted: 2 | 3 | undefined, roll: Roll): boolean {
+export function formatUpgrade(
+  member: MemberContext,
+  version: number,
+  wanted: LogFormat | undefined,
+  { answers }: Roll,
+): readonly ServiceRecord[] {
   const { appliedIndex, service } = member.replicated;
-  const older = member.options.logFormatMax < 3 ? ["the leader"] : roll.withoutFormat3;
-  if (service.format === 3 || wanted === 2) return false;
+  const { logFormatMax } = member.options;
+  const format = wanted ?? commonFormat(logFormatMax, answers);
+  // Format 2 needs no such record: it begins with any record of the service.
+  if (format <= laterFormat(service.format, 2)) return [];
   // After a rollback the previous release will be deployed, and it may use an older hawser.
-  if (wanted === undefined) return older.length === 0 && (appliedIndex === 0 || version >= service.version);
-  if (older.length === 0) return true;
+  if (wanted === undefined && appliedIndex > 0 && version < service.version) return [];
+  const older = logFormatMax < format ? ["the leader"] : withoutFormat(format, answers);
+  if (older.length === 0) return [{ type: "Format", format }];
   throw new EngineError(
     "ERR_MEMBERS_NOT_READY",
-    `${older.join(", ")} cannot use format 3 of the log: run this release of hawser on all members, without logFormatMax`,
+    `${older.join(", ")} cannot use format ${format} of the log: run this release of hawser on all members, without logFormatMax`,
   );
 }
 
-/** Why the log cannot go back to format 2; `undefined` if it can. */
-export function rollbackRefusal(member: MemberContext, notes: Notes): EngineError | undefined {
-  const problem = member.replicated.service.format < 3 ? undefined : rollbackProblem(member, notes);
+/** Why the log cannot go back to this format; `undefined` if it can. */
+export function rollbackRefusal(member: MemberContext, format: LogFormat, notes: Notes): EngineError | undefined {
+  const losesFormat3 = format < 3 && member.replicated.service.format >= 3;
+  const problem = losesFormat3 ? rollbackProblem(member, notes) : undefined;
   if (problem === undefined) return undefined;
   const text = `the log cannot go back to format 2, because ${problem}. Until then no member can lead with LOG_FORMAT_MAX=2`;
   return new EngineError("ERR_STATE_MACHINE_VERSION", text);
@@ -82,14 +90,14 @@ function rollbackProblem(
   );
 }
 
-/** Goes back to format 2, and stores the snapshot from which an older hawser can start. */
-export function* rollBackFormat({ member, commits, snapshots, notes }: FormatParts): Procedure {
+/** Goes back to an earlier format, and stores the snapshot from which an older hawser can start. */
+export function* rollBackFormat({ member, commits, snapshots, notes }: FormatParts, format: LogFormat): Procedure {
   function* commit(): Procedure<number> {
     yield* member.ask({ type: "readBarrier" });
-    const refusal = rollbackRefusal(member, yield* notes.read());
+    const refusal = rollbackRefusal(member, format, yield* notes.read());
     if (refusal !== undefined) throw refusal;
     const { service, appliedIndex } = member.replicated;
-    return service.format === 3 ? yield* commits.commit({ type: "Format", format: 2 }) : appliedIndex;
+    return service.format > format ? yield* commits.commit({ type: "Format", format }) : appliedIndex;
   }
   yield* snapshots.saveAnswered(yield* commits.alone(commit()));
 }

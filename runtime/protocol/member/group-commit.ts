@@ -321,7 +321,8 @@ export class GroupCommit {
 
 function dependsOnVersion(record: LogRecord): boolean {
   if (record.type === "FinishWork" && record.outcome.type === "Done") return true;
-  return "caller" in record && callerParts(record.caller ?? "").claims !== undefined;
+  if (record.type !== "Commands" && record.type !== "FinishWork") return false;
+  return callerParts(record.caller ?? "").claims !== undefined;
 }
 
 function isOneCommand(record: LogRecord): boolean {

@@ -1,16 +1,17 @@
 import type { MemberNote, ServiceRecord } from "../../../generated/log/messages.ts";
 import type { MemberId } from "../../../generated/protocol/messages.ts";
+import { type LogFormat, laterFormat } from "../replicated/log-formats.ts";
 import { needsFormat2 } from "../replicated/machine-versions.ts";
 import type { AdminCommands } from "./admin-commands.ts";
 import { adoptCopy, type CopyParts } from "./copied-store.ts";
 import { EngineError } from "./engine-errors.ts";
 import type { EntryGuard } from "./entry-guard.ts";
-import { beginsFormat3, FORMAT_3, rollBackFormat } from "./format-changes.ts";
+import { beginsFormat3, rollBackFormat } from "./format-changes.ts";
 import type { LayoutSnapshots } from "./layout-snapshots.ts";
 import type { MemberContext } from "./member-context.ts";
 import type { Notes } from "./member-notes.ts";
 import { outcomeOf, type Procedure, until } from "./procedures.ts";
-import { withoutFormat3 } from "./roll-call.ts";
+import { commonFormat, withoutFormat } from "./roll-call.ts";
 import type { ChangingParts, VersionChanges } from "./version-changes.ts";
 
 export interface LeadingParts extends ChangingParts, Pick<CopyParts, "time"> {
@@ -100,7 +101,7 @@ export class Leadership {
   }
 
   /**
-   * Handles a change between formats 2 and 3. Each format has its own job dispatcher, which builds its state from the
+   * Handles a change of the format. A format can have its own job dispatcher, which builds its state from the
    * log and from what clients say when they connect. So the member restarts its leadership, and its clients reconnect.
    */
   formatChanged(): void {
@@ -130,7 +131,12 @@ export class Leadership {
   }
 
   get #exceedsFormat(): boolean {
-    return this.#member.replicated.service.format === 3 && this.#member.options.logFormatMax < 3;
+    return this.#member.replicated.service.format > this.#formatLimit;
+  }
+
+  /** A log never goes back to format 1. */
+  get #formatLimit(): LogFormat {
+    return laterFormat(this.#member.options.logFormatMax, 2);
   }
 
   get #hasUnchecked(): boolean {
@@ -181,13 +187,17 @@ export class Leadership {
     if (this.refusedIndex > 0) yield* outcomeOf(snapshots.save(this.refusedIndex));
   }
 
-  /** A new store starts in format 2 if a member with an older hawser has started already. */
+  /** A new store starts in an earlier format if a member with an older hawser has started already. */
   *#askAboutFirstFormat(): Procedure {
     const { member, notes, entries } = this.#parts;
     const read = yield* outcomeOf(notes.read());
     const needsFormat3 = member.replicated.jobPort?.optionOfFormat3 !== undefined;
-    entries.hasOlderMember =
-      !needsFormat3 && "value" in read && withoutFormat3(read.value, member.memberIds).length > 0;
+    const common = commonFormat(
+      member.options.logFormatMax,
+      "value" in read ? read.value : new Map(),
+      member.memberIds,
+    );
+    entries.commonFormat = needsFormat3 ? laterFormat(common, 3) : common;
   }
 
   /**
@@ -199,7 +209,7 @@ export class Leadership {
     while (!term.isOver() && !member.replicated.hasTenants) {
       const read = yield* outcomeOf(notes.read());
       if ("value" in read) {
-        const memberIds = withoutFormat3(read.value, member.memberIds);
+        const memberIds = withoutFormat(3, read.value, member.memberIds);
         term.withholdsTenants = memberIds.length > 0;
         if (term.withholdsTenants) member.report({ type: "tenantsNotLogged", memberIds });
         return;
@@ -216,12 +226,12 @@ export class Leadership {
     const { member, notes, changes } = this.#parts;
     while (!term.isOver()) {
       try {
-        if (beginsFormat3(member)) yield* this.#parts.commits.commit(FORMAT_3);
+        if (beginsFormat3(member)) yield* this.#parts.commits.commit({ type: "Format", format: 3 });
         // Ids are skipped first, because a version change calls handlers, which get new ids.
         if (this.#wasCopy) yield* adoptCopy(this.#parts);
         if (changes.lacksVersion) yield* changes.leaveOldVersion();
         if (!term.isOver()) yield* this.#endSessionsIfOwed();
-        if (!term.isOver() && this.#exceedsFormat) yield* rollBackFormat(this.#parts);
+        if (!term.isOver() && this.#exceedsFormat) yield* rollBackFormat(this.#parts, this.#formatLimit);
         return;
       } catch (error) {
         if (error instanceof EngineError || !notes.isShared) throw error;
@@ -272,11 +282,12 @@ export class Leadership {
       if (term.isOver()) return;
       const notes: Notes = "value" in read ? read.value : new Map();
       for (const [memberId, note] of notes) member.procedures.run(this.#repair(memberId, note));
-      if ("value" in read && withoutFormat3(notes, member.memberIds).length === 0) term.withholdsTenants = false;
+      if ("value" in read && withoutFormat(3, notes, member.memberIds).length === 0) term.withholdsTenants = false;
       const wantsFormat2 = this.#isNewStore && replicated.service.format === 1 && logFormatMax > 1;
       const isAsking = wantsFormat2 && (replicated.appliedIndex > 0 || entries.firstFormat === 1);
       const format = Math.min(logFormatMax, ...member.memberIds.map((memberId) => notes.get(memberId)?.formatMax ?? 1));
-      if (isAsking && member.memberIds.length > 0 && format > 1) this.#endFormat1(...(format > 2 ? [FORMAT_3] : []));
+      if (isAsking && member.memberIds.length > 0 && format > 1)
+        this.#endFormat1(...(format > 2 ? [{ type: "Format", format } as const] : []));
       yield* until(term.isOver, member.now + (isAsking ? NEW_STORE_READ_MS : limits.readNotesEveryMs));
     }
   }

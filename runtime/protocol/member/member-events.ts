@@ -1,10 +1,10 @@
 import type { JobDecisions, LogEntry, LogRecord } from "../../../generated/log/messages.ts";
 import type { MemberId, QueryFailure, SessionId } from "../../../generated/protocol/messages.ts";
 import type { ZoneRules } from "../../../generated/tables/messages.ts";
+import type { LogFormat, TargetLogFormat } from "../replicated/log-formats.ts";
 import type { MachineVersions } from "../replicated/machine-versions.ts";
 import type { DryRunInput, VersionChange, VersionDryRun } from "../replicated/migrator.ts";
 import type { AppliedEntry, ReplicatedState } from "../replicated/replicated-state.ts";
-import type { LogFormat } from "../replicated/service-state.ts";
 import type { StateMachine } from "../replicated/state-machine.ts";
 import type { AdminCommand, AdminCommandDone, MigrationStep } from "../replicated/system-port.ts";
 import type { HeapBudget } from "../server/heap-budget.ts";
@@ -122,7 +122,7 @@ export type MemberCall =
       readonly version: number | undefined;
       readonly timeoutMs: number;
       readonly acceptsLoss: boolean;
-      readonly logFormat?: 2 | 3 | undefined;
+      readonly logFormat?: TargetLogFormat | undefined;
     }
   /**
    * Does a dry run of a version and activates it, without a roll call, and without waiting for rows to be rewritten.

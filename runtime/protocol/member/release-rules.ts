@@ -1,7 +1,7 @@
 import type { ServiceRecord } from "../../../generated/log/messages.ts";
+import type { LogFormat } from "../replicated/log-formats.ts";
 import type { MachineVersions } from "../replicated/machine-versions.ts";
 import type { AppliedEntry, ReplicatedState } from "../replicated/replicated-state.ts";
-import type { LogFormat } from "../replicated/service-state.ts";
 
 /** What an entry has besides its time and the records of sessions. */
 export type EntryHead = Pick<AppliedEntry, "check" | "service"> & { readonly format: LogFormat };

@@ -1,4 +1,5 @@
 import type { MemberId } from "../../../generated/protocol/messages.ts";
+import { type LogFormat, targetLogFormats } from "../replicated/log-formats.ts";
 import { EngineError, UnavailableError } from "./engine-errors.ts";
 import type { GroupCommit } from "./group-commit.ts";
 import type { MemberContext } from "./member-context.ts";
@@ -9,8 +10,8 @@ import { type Procedure, until } from "./procedures.ts";
 export interface Roll {
   readonly unable: readonly MemberId[];
   readonly silent: readonly MemberId[];
-  /** The members that can run the version, but accept no entry in format 3. */
-  readonly withoutFormat3: readonly MemberId[];
+  /** The notes of the members that have answered. */
+  readonly answers: Notes;
 }
 
 interface RollParts {
@@ -25,7 +26,7 @@ export function canRun({ formatMax, oldestVersion, version }: SupportedVersions,
 
 /** Asks the members whether they can run a version, until all have answered, one has said no, or the call times out. */
 export function* callRoll({ member, notes, commits }: RollParts, version: number, timeoutMs: number): Procedure<Roll> {
-  if (!notes.isShared) return { unable: [], silent: [], withoutFormat3: [] };
+  if (!notes.isShared) return { unable: [], silent: [], answers: new Map() };
   const { role } = member;
   const isOver = () => member.role !== role || member.isStopping;
   const call = () => askForNotes({ member, commits });
@@ -53,16 +54,26 @@ export function* format3Problem(parts: RollParts): Procedure<string | undefined>
   const { member, notes } = parts;
   if (notes.abilities.formatMax < 3) return `logFormatMax is ${notes.abilities.formatMax}: remove that setting`;
   yield* callRoll(parts, member.replicated.service.version, ABSENT_AFTER_MS);
-  const older = withoutFormat3(yield* notes.read(), member.memberIds);
+  const older = withoutFormat(3, yield* notes.read(), member.memberIds);
   if (older.length === 0) return undefined;
   return `${older.join(", ")} cannot read format 3 of the log: run this release of hawser on all members, without logFormatMax`;
 }
 
-/** The members whose last note says that they cannot read format 3. */
-export function withoutFormat3(notes: Notes, memberIds: readonly MemberId[]): readonly MemberId[] {
+/** The members whose last note says that they cannot read a format. Without `memberIds`, all notes count. */
+export function withoutFormat(
+  format: LogFormat,
+  notes: Notes,
+  memberIds: readonly MemberId[] = [],
+): readonly MemberId[] {
   return [...notes].flatMap(([memberId, { formatMax }]) =>
-    formatMax < 3 && (memberIds.length === 0 || memberIds.includes(memberId)) ? [memberId] : [],
+    formatMax < format && (memberIds.length === 0 || memberIds.includes(memberId)) ? [memberId] : [],
   );
+}
+
+/** The newest format up to `formatMax` that no member's note rules out, and at least format 2. */
+export function commonFormat(formatMax: LogFormat, notes: Notes, memberIds: readonly MemberId[] = []): LogFormat {
+  const isUsable = (format: LogFormat) => format <= formatMax && withoutFormat(format, notes, memberIds).length === 0;
+  return targetLogFormats.findLast(isUsable) ?? 2;
 }
 
 /** Commits an entry at which every member posts a note, and returns its index. */
@@ -85,7 +96,7 @@ function rollOf(notes: Notes, memberIds: readonly MemberId[], version: number, i
   const answers = [...notes].filter(([, note]) => note.index >= index && !note.isStopped);
   const unable = answers.filter(([, note]) => !canRun(note, version)).map(([memberId]) => memberId);
   const silent = memberIds.filter((memberId) => !answers.some(([answered]) => answered === memberId));
-  return { unable, silent, withoutFormat3: withoutFormat3(new Map(answers), []) };
+  return { unable, silent, answers: new Map(answers) };
 }
 
 export function refuseUnless({ unable, silent }: Roll, change: string): void {

@@ -1,4 +1,5 @@
 import type { MigrationMode, ServiceRecord } from "../../../generated/log/messages.ts";
+import { newestLogFormat } from "../replicated/log-formats.ts";
 import { activeVersionOf, isVersion } from "../replicated/machine-versions.ts";
 import {
   type Migrator,
@@ -12,13 +13,13 @@ import { InvalidArgumentError } from "../shared/errors.ts";
 import { textOfThrown } from "../shared/thrown-text.ts";
 import { EngineError, UnavailableError } from "./engine-errors.ts";
 import type { EntryMaker } from "./entry-maker.ts";
-import { FORMAT_3, formatRefusal, rollBackFormat, rollbackRefusal, upgradesFormat } from "./format-changes.ts";
+import { formatRefusal, formatUpgrade, rollBackFormat, rollbackRefusal } from "./format-changes.ts";
 import type { GroupCommit } from "./group-commit.ts";
 import type { MemberContext } from "./member-context.ts";
 import type { Answers, MemberCall, Upgraded } from "./member-events.ts";
 import type { MemberNotes } from "./member-notes.ts";
 import { outcomeOf, type Pending, type Procedure, until } from "./procedures.ts";
-import { ABSENT_AFTER_MS, callRoll, canRun, type Roll, refuseNewer, refuseUnless } from "./roll-call.ts";
+import { ABSENT_AFTER_MS, callRoll, canRun, commonFormat, type Roll, refuseNewer, refuseUnless } from "./roll-call.ts";
 import type { ServiceTime } from "./service-time.ts";
 import type { Snapshots } from "./snapshots.ts";
 import {
@@ -101,14 +102,15 @@ export class VersionChanges {
     const roll = yield* callRoll(this.#parts, version, isCallOff ? Math.min(timeoutMs, ABSENT_AFTER_MS) : timeoutMs);
     const change = logFormat !== undefined && version === active ? `format ${logFormat}` : `version ${version}`;
     refuseUnless(isCallOff && this.#modeOf(version) === "Undo" ? { ...roll, silent: [] } : roll, change);
-    const refusal = logFormat === 2 ? rollbackRefusal(member, yield* notes.read()) : undefined;
+    const isOlderFormat = logFormat !== undefined && logFormat < newestLogFormat;
+    const refusal = isOlderFormat ? rollbackRefusal(member, logFormat, yield* notes.read()) : undefined;
     if (refusal !== undefined) throw refusal;
     if (asked === undefined) refuseNewer(yield* notes.read(), member.memberIds, version);
-    const before = upgradesFormat(member, version, logFormat, roll) ? [FORMAT_3] : [];
+    const before = formatUpgrade(member, version, logFormat, roll);
     const upgraded = yield* this.#activate({ to: version, acceptsLoss }, roll, before);
     const thrown = this.#thrown?.index === upgraded.index ? this.#thrown : undefined;
     const problems = thrown ? [`versionChanged has thrown: ${textOfThrown(thrown.error)}`] : yield* this.#outcome();
-    if (problems.length === 0 && logFormat === 2) yield* rollBackFormat(this.#parts);
+    if (problems.length === 0 && isOlderFormat) yield* rollBackFormat(this.#parts, logFormat);
     if (problems.length === 0) return upgraded;
     const text = `version ${version} is active, but its migration is incomplete: ${problems.join(". Also, ")}`;
     throw errorOf({ text, cause: thrown?.error });
@@ -199,7 +201,7 @@ export class VersionChanges {
   #modeOf(to: number, roll?: Roll): MigrationMode | undefined {
     const { appliedIndex, service } = this.#member.replicated;
     const mode = appliedIndex === 0 ? undefined : this.#migrator?.system?.modeOf(service.version, to);
-    const isAccepted = this.#parts.notes.abilities.formatMax >= 3 && !roll?.withoutFormat3.length;
+    const isAccepted = commonFormat(this.#member.options.logFormatMax, roll?.answers ?? new Map()) >= 3;
     return isAccepted || mode === "Undo" ? mode : undefined;
   }
 

@@ -1,7 +1,8 @@
 import type { ProtocolVersion } from "../../../generated/protocol/codec.ts";
 import type { SessionId } from "../../../generated/protocol/messages.ts";
+import { newestVersion } from "../../../generated/protocol/versions.ts";
 import { RecentMap } from "../collections/recent-map.ts";
-import { answerVersion, newestVersion } from "../shared/negotiation.ts";
+import { answerVersion } from "../shared/negotiation.ts";
 import { canRefuseRequests, hasIdentities } from "../shared/versions.ts";
 import type { Session } from "./session.ts";
 

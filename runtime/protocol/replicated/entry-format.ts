@@ -1,6 +1,6 @@
 import { encodeLogMessage, encodeSnapshotMessage } from "../../../generated/log/codec.ts";
 import type { LogEntry, LogRecord, ServiceRecord, SnapshotRecord } from "../../../generated/log/messages.ts";
-import type { LogFormat } from "./service-state.ts";
+import { type LogFormat, laterFormat } from "./log-formats.ts";
 
 /**
  * Encodes an entry of a log in the given format. In format 2, an entry with something that only format 3 can express is
@@ -9,13 +9,16 @@ import type { LogFormat } from "./service-state.ts";
  */
 export function encodeEntry(entry: LogEntry, format: LogFormat): Uint8Array {
   const needsFormat3 =
-    format === 3 || entry.service?.some(isServiceRecordOfFormat3) || entry.records.some(isRecordOfFormat3);
-  return encodeLogMessage(entry, needsFormat3 ? 3 : format);
+    format < 3 && (entry.service?.some(isServiceRecordOfFormat3) || entry.records.some(isRecordOfFormat3));
+  const frameVersion = needsFormat3 ? 3 : format;
+  // An earlier format cannot name the format that an upgrade switches to.
+  const change = entry.service?.findLast((record) => record.type === "Format");
+  return encodeLogMessage(entry, change ? laterFormat(frameVersion, change.format as LogFormat) : frameVersion);
 }
 
 /** Encodes a chunk of a snapshot. Like an entry, a chunk is written in format 3 only if its content needs that format. */
 export function encodeChunk(records: readonly SnapshotRecord[], format: LogFormat): Uint8Array {
-  const needsFormat3 = format === 3 || records.some(isSnapshotRecordOfFormat3);
+  const needsFormat3 = format < 3 && records.some(isSnapshotRecordOfFormat3);
   return encodeSnapshotMessage({ type: "SnapshotChunk", records }, needsFormat3 ? 3 : format);
 }
 
@@ -34,7 +37,8 @@ function isSnapshotRecordOfFormat3(record: SnapshotRecord): boolean {
   if (record.type === "Service") return record.format !== undefined;
   if (record.type === "Work") return record.attempts?.mayHaveRun !== undefined;
   if (record.type === "WorkEnd") return record.uncertainUpTo !== undefined;
-  return record.type === "JobRate" || ("tenant" in record && record.tenant !== undefined);
+  if (record.type === "Session" || record.type === "Key") return record.tenant !== undefined;
+  return record.type === "JobRate";
 }
 
 function isRecordOfFormat3(record: LogRecord): boolean {

@@ -9,6 +9,7 @@ import type {
 import type { History, SessionId } from "../../../generated/protocol/messages.ts";
 import { copyIn } from "../shared/own-bytes.ts";
 import { readableError } from "../shared/refusal.ts";
+import { unhandled } from "../shared/unhandled.ts";
 import { checkedResult } from "./application-bytes.ts";
 import { CurrentEntry } from "./current-entry.ts";
 import { EndedSessions } from "./ended-sessions.ts";
@@ -19,6 +20,7 @@ import { type JobPort, jobPortOf } from "./jobs/job-port.ts";
 import { JobQueue, type Restoring, type SendJob, type WorkCounts } from "./jobs/job-queue.ts";
 import { IdempotencyKeys } from "./keys/idempotency-keys.ts";
 import { limits, type ReplicatedLimits, withDefaults } from "./limits.ts";
+import type { LogFormat } from "./log-formats.ts";
 import { LoggedLimits, type LoggedValues } from "./logged-limits.ts";
 import { MachineCalls } from "./machine-calls.ts";
 import { MachineEvents } from "./machine-events.ts";
@@ -32,7 +34,7 @@ import {
 } from "./migrator.ts";
 import { NumberedRequests } from "./numbered-requests.ts";
 import { type Crc32, OutcomeDigest } from "./outcome-digest.ts";
-import { type LogFormat, ServiceState } from "./service-state.ts";
+import { ServiceState } from "./service-state.ts";
 import { Session } from "./session.ts";
 import type { RunningAttempt, StateEffect } from "./state-effect.ts";
 import type { ApplyContext, Guard, QueryContext, SessionInfo, StateMachine, WorkId } from "./state-machine.ts";
@@ -394,7 +396,7 @@ export class ReplicatedState {
     let session: Session | undefined;
     const work = this.#work.restoring();
     const add = (record: SnapshotRecord) => {
-      if (this.service.format === 1 && "createdAt" in record)
+      if (this.service.format === 1 && (record.type === "Session" || record.type === "ServerRequest"))
         this.#newestUnixMs = Math.max(this.#newestUnixMs, record.createdAt);
       if (record.type === "Service") {
         this.service.restore(record);
@@ -517,17 +519,21 @@ export class ReplicatedState {
       case "Restoring":
       case "Wake":
         return;
+      default:
+        unhandled(record);
     }
   }
 
   #changeFormat(format: number): void {
     if (format === this.service.format) return;
+    // Only format 2 has other rules for jobs.
+    const changesJobs = format < 3 || this.service.format < 3;
     if (format < 3 && this.jobPort !== undefined) {
       this.jobPort.leaveFormat3(this.#calls.beginEvent());
       this.#calls.commit();
     }
     this.service.setFormat(format);
-    this.#work.formatChanged();
+    if (changesJobs) this.#work.formatChanged();
   }
 
   /** Skips ids, because this store has forked from a history in which they may have been used. */
@@ -574,6 +580,8 @@ export class ReplicatedState {
         if (session.activeIndex > record.unlessActiveAfter) effects.push({ type: "survived", sessionId });
         else this.#end(session, "Expired");
         return;
+      default:
+        unhandled(record);
     }
   }
 

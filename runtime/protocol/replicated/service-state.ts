@@ -1,10 +1,8 @@
 import type { EpochStart, SnapshotRecord } from "../../../generated/log/messages.ts";
 import { EPOCHS_MAX } from "../shared/history.ts";
+import { formatOfSnapshot, type LogFormat } from "./log-formats.ts";
 import { OutcomeChecks } from "./outcome-checks.ts";
 import { identityIn, identityValues, type StoreIdentity } from "./store-identity.ts";
-
-/** The version of `schema/log.yaml` whose rules apply, and in which snapshots and ordinary entries are stored. */
-export type LogFormat = 1 | 2 | 3;
 
 /**
  * After a rollback: marks the idempotency keys whose commands only a rolled-back version can encode. It holds the first and
@@ -37,7 +35,7 @@ export class ServiceState {
 
   /**
    * The log format, which selects the rules for applying entries. The first entry in a later format ends format 1, and
-   * a record `Format` chooses between 2 and 3.
+   * a record `Format` chooses among the formats from 2 on.
    */
   get format(): LogFormat {
     return this.#format;
@@ -142,7 +140,7 @@ export class ServiceState {
   }
 
   restore(record: ServiceSnapshot | undefined): void {
-    this.#format = record === undefined ? 1 : ((record.format ?? 2) as LogFormat);
+    this.#format = formatOfSnapshot(record);
     this.#lastId = record?.lastId ?? 0;
     this.version = record?.version ?? 1;
     this.isRetired = record?.isRetired ?? false;

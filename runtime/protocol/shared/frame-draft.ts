@@ -1,5 +1,6 @@
 import type { ClientMessage, ServerMessage, WorkRequest } from "../../../generated/protocol/messages.ts";
 import { limits } from "./limits.ts";
+import { hasDetail } from "./refusal.ts";
 
 /**
  * A frame to one connection that can still take more messages during the present step. With a second message it becomes
@@ -77,7 +78,7 @@ export function serverBytesInBatch(message: ServerMessage): number | undefined {
     case "RequestError":
     case "WatchError":
     case "WatchRefused":
-      return MESSAGE_BYTES + ("detail" in message.reason ? textBytes(message.reason.detail) : 0);
+      return MESSAGE_BYTES + (hasDetail(message.reason) ? textBytes(message.reason.detail) : 0);
     case "KeepAliveResponse":
     case "WatchesCurrent":
       return MESSAGE_BYTES;

@@ -12,9 +12,6 @@ import type { Capabilities } from "../../../generated/protocol/messages.ts";
  * next handshake begins again.
  */
 
-/** The newest version of the protocol that this package speaks. */
-export const newestVersion: ProtocolVersion = 4;
-
 /** Capabilities with this prefix belong to the protocol, not to the application. */
 export const reservedPrefix = "zraft-";
 

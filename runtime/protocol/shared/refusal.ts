@@ -1,3 +1,4 @@
+import type { QueryFailure, RequestFailure } from "../../../generated/protocol/messages.ts";
 import { limits } from "./limits.ts";
 
 /**
@@ -36,4 +37,10 @@ export class UnusableResult extends Error {
   constructor(cause: unknown) {
     super("the result of the command cannot be encoded", { cause });
   }
+}
+
+export function hasDetail<Reason extends RequestFailure | QueryFailure>(
+  reason: Reason,
+): reason is Reason & { readonly type: "InvalidRequest" | "Unsupported" } {
+  return reason.type === "InvalidRequest" || reason.type === "Unsupported";
 }

@@ -5,6 +5,7 @@ import type { LogEntry, SnapshotRecord } from "../../../generated/log/messages.t
 import { EngineError } from "../../engine/consensus.ts";
 import { readLogEntry } from "../../engine/log-reading.ts";
 import { encodeChunk } from "../../protocol/replicated/entry-format.ts";
+import { formatOfSnapshot, laterFormat } from "../../protocol/replicated/log-formats.ts";
 import { type ClockReport, EntryClock } from "../../protocol/server/entry-clock.ts";
 import { limits } from "../../protocol/server/limits.ts";
 import { idGapSince } from "../../protocol/shared/id-gap.ts";
@@ -85,7 +86,7 @@ class Course {
   #limits: Readonly<Record<string, number>> | undefined;
 
   constructor({ snapshot }: RestorePlan, service: Chunk["service"], oldestVersion: number | undefined, say: Print) {
-    this.reached = { ...snapshot, hasFormat3: service?.format === 3 };
+    this.reached = { ...snapshot, hasFormat3: formatOfSnapshot(service) >= 3 };
     this.#version = service?.version ?? 1;
     this.#limits = service?.limits;
     this.#oldestVersion = oldestVersion;
@@ -94,7 +95,7 @@ class Course {
 
   add({ index, atUnixMs, service = [] }: Moment & Pick<LogEntry, "service">): void {
     const change = service.findLast((record) => record.type === "Format");
-    this.reached = { index, atUnixMs, hasFormat3: change ? change.format === 3 : this.reached.hasFormat3 };
+    this.reached = { index, atUnixMs, hasFormat3: change ? change.format >= 3 : this.reached.hasFormat3 };
     for (const record of service) {
       if (record.type === "Limits") this.#limits = record.values;
       if (record.type !== "Version" || record.version === this.#version) continue;
@@ -126,11 +127,14 @@ async function* chunksOf(archive: Archive, { snapshot }: RestorePlan): AsyncGene
   await archive.read(snapshotPath(snapshot), "BackupComplete");
   const paths = partPathsOf(snapshot);
   const parts = ahead(paths, PARTS_AHEAD, async (path) => (await archive.read(path, "BackupPart")).bytes);
-  for await (const { records, info } of readBackup(parts)) {
+  for await (const { records, format, info } of readBackup(parts)) {
     if (info.index !== snapshot.index)
       throw new DamagedFileError(snapshotPath(snapshot), "has the parts of another snapshot");
     const own = records.map((record) => (record.type === "Service" ? { ...record, isRetired: false } : record));
-    yield { bytes: encodeChunk(own, 2), service: records[1]?.type === "Service" ? records[1] : undefined };
+    yield {
+      bytes: encodeChunk(own, laterFormat(format, 2)),
+      service: records[1]?.type === "Service" ? records[1] : undefined,
+    };
   }
 }
 

@@ -5,8 +5,7 @@ import { decodeSnapshotMessage } from "../../../generated/log/codec.ts";
 import type { SnapshotRecord } from "../../../generated/log/messages.ts";
 import { EngineError } from "../../engine/consensus.ts";
 import { StateChunks, systemRowIn } from "../../engine/inspection/state-chunks.ts";
-import { logFormatOf } from "../../protocol/replicated/entry-format.ts";
-import type { LogFormat } from "../../protocol/replicated/service-state.ts";
+import { formatOfSnapshot, type LogFormat } from "../../protocol/replicated/log-formats.ts";
 import { identityIn, type StoreIdentity } from "../../protocol/replicated/store-identity.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { isBytes } from "../../protocol/shared/own-bytes.ts";
@@ -131,17 +130,16 @@ class Contents {
   };
   hasEnded = false;
   #recordCount = 0;
-  #hasFormat3 = false;
+  #format: LogFormat = 1;
   /** Becomes `undefined` at a chunk that no service has written. */
   #tables: StateChunks | undefined = new StateChunks();
 
   add(chunk: Uint8Array): BackupPart {
     const { version, message } = snapshotChunkOf(chunk);
-    const format = logFormatOf(version);
     if (message.records.length === 0) throw damaged("a chunk of its snapshot is empty");
-    if (this.#recordCount === 0 && format > 1 && message.records[1]?.type !== "Service") throw outOfOrder();
+    if (this.#recordCount === 0 && version > 1 && message.records[1]?.type !== "Service") throw outOfOrder();
     for (const record of message.records) this.#count(record);
-    return { format, records: message.records, info: { ...this.info } };
+    return { format: this.#format, records: message.records, info: { ...this.info } };
   }
 
   #count(record: SnapshotRecord): void {
@@ -153,7 +151,7 @@ class Contents {
     else if (record.type === "State") this.#countQueuedJobs(record.chunk);
     else if (record.type === "Service") {
       if (position !== 1) throw outOfOrder();
-      this.#hasFormat3 = record.format === 3;
+      this.#format = formatOfSnapshot(record);
       this.info.version = record.version;
       this.info.isFinal = record.isRetired;
       const identity = identityIn(record.limits);
@@ -171,7 +169,7 @@ class Contents {
     if (message?.type !== "SystemRows") return;
     const count = message.rows.filter((row) => systemRowIn(row)?.type === "Queued").length;
     this.info.workCount += count;
-    if (count > 0 && !this.#hasFormat3) this.info.lacksPartKeys = true;
+    if (count > 0 && this.#format < 3) this.info.lacksPartKeys = true;
   }
 }
 

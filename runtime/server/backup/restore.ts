@@ -1,6 +1,7 @@
 import type { SnapshotRecord } from "../../../generated/log/messages.ts";
 import type { ConsensusEngine } from "../../engine/consensus.ts";
 import { encodeChunk } from "../../protocol/replicated/entry-format.ts";
+import { laterFormat } from "../../protocol/replicated/log-formats.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { checkKeys, flag, withMethods } from "../../shell/check-options.ts";
 import { type BackupBytes, type BackupInfo, type BackupPart, readBackup } from "./backup-file.ts";
@@ -53,7 +54,7 @@ export async function restoreBackup(
     const chunkOf = (records: readonly SnapshotRecord[]) =>
       encodeChunk(
         records.map((record) => repaired(record, repair)),
-        2,
+        laterFormat(first.format, 2),
       );
     const counted = (record: SnapshotRecord) =>
       record.type === "End" && service === undefined ? { ...record, recordCount: record.recordCount + 1 } : record;

@@ -94,7 +94,7 @@ test("the log does not go back to format 2 if a job with its own key has arrived
   const member = { ask: giving(undefined), replicated: { service: { format: 3 }, jobPort: { hasCustomKeys: true } } };
   const commits = { alone: (procedure: unknown) => procedure };
   expect(() =>
-    rollBackFormat({ member, commits, snapshots: {}, notes: { read: giving(new Map()) } } as never).next(),
+    rollBackFormat({ member, commits, snapshots: {}, notes: { read: giving(new Map()) } } as never, 2).next(),
   ).toThrow(expect.objectContaining({ code: "ERR_STATE_MACHINE_VERSION" }));
 });
 
@@ -109,7 +109,7 @@ test("the log does not go back to format 2 while the code of another member need
   });
   const refusals = [undefined, "work.Mail.concurrency"].map((option) => {
     new MemberNotes(memberWith(option) as never).post();
-    return rollbackRefusal(memberWith(undefined) as never, readNotes(new Map([["b", posted.at(-1) as Uint8Array]])));
+    return rollbackRefusal(memberWith(undefined) as never, 2, readNotes(new Map([["b", posted.at(-1) as Uint8Array]])));
   });
   expect(refusals.map((one) => one?.message)).toEqual([undefined, expect.stringContaining("the code of b has a job")]);
 });

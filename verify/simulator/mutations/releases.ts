@@ -135,8 +135,8 @@ export const releaseMutations: readonly Mutation[] = [
     name: "majority-upgrades",
     doc: "an upgrade does not wait for all members",
     file: roll,
-    original: "return { unable, silent, withoutFormat3:",
-    mutated: "return { unable, silent: 2 * silent.length < memberIds.length ? [] : silent, withoutFormat3:",
+    original: "return { unable, silent, answers:",
+    mutated: "return { unable, silent: 2 * silent.length < memberIds.length ? [] : silent, answers:",
   },
   {
     name: "restore-forgotten",

@@ -14,8 +14,8 @@ import type {
   ClientSessionOptions,
 } from "../../../runtime/protocol/client/client-events.ts";
 import { ClientSession } from "../../../runtime/protocol/client/client-session.ts";
+import type { LogFormat } from "../../../runtime/protocol/replicated/log-formats.ts";
 import { type AppliedEntry, ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
-import type { LogFormat } from "../../../runtime/protocol/replicated/service-state.ts";
 import type { StateMachine } from "../../../runtime/protocol/replicated/state-machine.ts";
 import { ServerEndpoint } from "../../../runtime/protocol/server/server-endpoint.ts";
 import type { ServerEffect, ServerEvent } from "../../../runtime/protocol/server/server-events.ts";

@@ -1,6 +1,6 @@
 import type { LogEntry } from "../../../generated/log/messages.ts";
 import { encodeEntry } from "../../../runtime/protocol/replicated/entry-format.ts";
-import type { LogFormat } from "../../../runtime/protocol/replicated/service-state.ts";
+import type { LogFormat } from "../../../runtime/protocol/replicated/log-formats.ts";
 
 export interface LedgerState {
   readonly total: number;

@@ -10,8 +10,8 @@ import type {
 } from "../../../runtime/protocol/member/member-events.ts";
 import type { Outcome } from "../../../runtime/protocol/member/procedures.ts";
 import type { ReplicatedLimits } from "../../../runtime/protocol/replicated/limits.ts";
+import type { LogFormat } from "../../../runtime/protocol/replicated/log-formats.ts";
 import { migratorOf } from "../../../runtime/protocol/replicated/migrator.ts";
-import type { LogFormat } from "../../../runtime/protocol/replicated/service-state.ts";
 import { TestJobs } from "../../../runtime/testing/test-jobs.ts";
 import { TestMember, type TestSnapshot } from "../../../runtime/testing/test-member.ts";
 import { MemberShell, type Settle } from "../member-shell.ts";

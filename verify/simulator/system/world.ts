@@ -2,7 +2,7 @@ import type { LogEntry, LogRecord, WorkOutcome } from "../../../generated/log/me
 import { readLogEntry } from "../../../runtime/engine/log-reading.ts";
 import { encodeEntry } from "../../../runtime/protocol/replicated/entry-format.ts";
 import { limits, type ReplicatedLimits } from "../../../runtime/protocol/replicated/limits.ts";
-import type { LogFormat } from "../../../runtime/protocol/replicated/service-state.ts";
+import type { LogFormat } from "../../../runtime/protocol/replicated/log-formats.ts";
 import type { AdminCommand } from "../../../runtime/protocol/replicated/system-port.ts";
 import { viewOf } from "../../../runtime/server/snapshots/snapshot.ts";
 import { snapshotOf, type TestSnapshot } from "../../../runtime/testing/test-member.ts";

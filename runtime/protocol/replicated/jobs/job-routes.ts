@@ -233,8 +233,9 @@ export class JobRoutes {
     this.clear();
     const { sessions } = this.#parts;
     const routed = jobs.filter(({ stage }) => stage === "Waiting" || stage === "Held");
-    for (const named of [...records, ...routed]) {
-      if ("capability" in named && !this.#routes.has(named.capability)) this.#routes.set(named.capability, newRoute());
+    const typeRecords = records.filter((record) => record.type !== "SilentWorker");
+    for (const { capability } of [...typeRecords, ...routed]) {
+      if (!this.#routes.has(capability)) this.#routes.set(capability, newRoute());
     }
     for (const session of sessions.values()) this.#join(session);
     for (const record of records) {

@@ -1,10 +1,11 @@
 import type { EndAttempt, JobDecisions, LogRecord } from "../../../../generated/log/messages.ts";
 import type { FinishWork, SessionId, TakeWork, WorkId } from "../../../../generated/protocol/messages.ts";
+import { newestVersion } from "../../../../generated/protocol/versions.ts";
 import { isRunning, type Job } from "../../replicated/jobs/job.ts";
 import { extensionIn } from "../../replicated/jobs/job-extensions.ts";
 import type { RunningAttempt, StateEffect } from "../../replicated/state-effect.ts";
 import { cancelNotice, readsIn, recallNotice } from "../../shared/job-notices.ts";
-import { answerVersion, newestVersion } from "../../shared/negotiation.ts";
+import { answerVersion } from "../../shared/negotiation.ts";
 import { readableError } from "../../shared/refusal.ts";
 import { hasJobKeys } from "../../shared/versions.ts";
 import type { LoggedCommand } from "../commands.ts";
