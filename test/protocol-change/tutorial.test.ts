@@ -1,0 +1,91 @@
+/** The tutorial's steps on a copy of this checkout, with the compiler in place of the slow `npm run check`. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { build } from "esbuild";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { digestsOf } from "../../cli/project/build-record.ts";
+import { projectTasks } from "../../cli/project/tasks.ts";
+import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
+import { copyWorkingTree } from "../support/copy-clone.ts";
+import { sourceFlags } from "../support/node-flags.ts";
+import { addLogFormat, followTutorial, runIn } from "./follow-tutorial.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "hawser-change-"));
+const node = (...args: string[]) => runIn(folder, process.execPath, ...sourceFlags, ...args);
+
+beforeAll(() => {
+  copyWorkingTree(folder);
+  addLogFormat(folder);
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+// The later tests use the changed copy.
+test("only the schemas and the files with real behaviour change", async () => {
+  await followTutorial(folder, { "npm run api:report": "true", "npm run check": "npx tsc" });
+  expect(runIn(folder, "git", "diff", "--name-only", "--", ":!generated").printed.trim().split("\n")).toEqual([
+    "runtime/client/client.ts",
+    "runtime/protocol/client/client-events.ts",
+    "runtime/protocol/client/client-observation.ts",
+    "runtime/protocol/client/client-session.ts",
+    "runtime/protocol/server/session-requests.ts",
+    "schema/log.yaml",
+    "schema/messages.yaml",
+  ]);
+});
+
+test("a page's bundle gets the new answer, with the small codec", async () => {
+  const { metafile } = await build({
+    absWorkingDir: folder,
+    entryPoints: ["runtime/browser.ts"],
+    outfile: "page.js",
+    bundle: true,
+    format: "esm",
+    target: "es2022",
+    platform: "browser",
+    conditions: ["hawser-source"],
+    metafile: true,
+  });
+  expect(Object.keys(metafile.inputs)).toContain("generated/protocol/web-codec.ts");
+  expect(Object.keys(metafile.inputs)).not.toContain("generated/protocol/codec.ts");
+  expect(node("test/protocol-change/page.child.ts", join(folder, "page.js"))).toEqual({ status: 0, printed: "1\n" });
+});
+
+test("stores use the new format of the log only after an upgrade, and can go back", () => {
+  const { status, printed } = node("test/protocol-change/formats.child.ts", join(folder, "data"));
+  expect(status, printed).toBe(0);
+  const next = newestLogFormat + 1;
+  expect(JSON.parse(printed)).toEqual({
+    limited: newestLogFormat,
+    restarted: newestLogFormat,
+    upgraded: next,
+    rolledBack: newestLogFormat,
+    restored: next,
+    limitedAgain: newestLogFormat,
+    created: next,
+  });
+});
+
+test("an error in the last schema keeps npm run codegen from writing the files of an earlier one", () => {
+  const outputs = projectTasks.map(({ out }) => join(folder, out));
+  const before = digestsOf(outputs);
+  edit("schema/page-cursor.yaml", (text) => text.replace(/^protocol: \w+/m, "$&x"));
+  const undo = edit(projectTasks.at(-1)!.schema, (text) => `${text}\nunknownKey: 1\n`);
+  expect(node("cli/project/generate.ts")).toEqual({ status: 1, printed: expect.stringContaining("unknownKey") });
+  expect(digestsOf(outputs)).toEqual(before);
+
+  undo();
+  rmSync(join(folder, "generated/backup/codec.ts"));
+  const { printed } = node("cli/project/generate.ts");
+  expect(printed).toContain("updated generated/page-cursor/");
+  expect(printed).toContain("created generated/backup/codec.ts");
+});
+
+function edit(path: string, change: (text: string) => string): () => void {
+  const file = join(folder, path);
+  const text = readFileSync(file, "utf8");
+  const undo = () => writeFileSync(file, text);
+  writeFileSync(file, change(text));
+  onTestFinished(undo);
+  return undo;
+}
