@@ -6,6 +6,7 @@ import { leaderCommand } from "./cluster/leader.ts";
 import { statusCommand } from "./cluster/status.ts";
 import { upgradeCommand } from "./cluster/upgrade.ts";
 import type { Command } from "./command.ts";
+import { conformCommand } from "./conform/conform.ts";
 import { devCommand } from "./dev/dev.ts";
 import { doctorCommand } from "./doctor/command.ts";
 import { decodeCommand } from "./frames/decode.ts";
@@ -48,6 +49,7 @@ export const allCommands: readonly Command[] = [
   tryCommand,
   decodeCommand,
   encodeCommand,
+  conformCommand,
   keygenCommand,
   doctorCommand,
   statusCommand,

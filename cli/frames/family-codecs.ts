@@ -8,13 +8,14 @@ import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { frameEnd } from "../../codegen/stream/frame-ends.ts";
 import { checkedBits, unlistedOf } from "../../codegen/stream/frame-marker.ts";
 import * as wire from "../../runtime/wire/index.ts";
+import { JsonReader } from "../../runtime/wire/json/json-reader.ts";
 import { JsonWriter } from "../../runtime/wire/json/json-writer.ts";
 import type { JsonUnionShape } from "../../runtime/wire/json/shapes.ts";
 import type { Decoded } from "../../runtime/wire/stream/frame-format.ts";
 import { CommandError } from "../command.ts";
 import { ownFunctions } from "../schema/own-functions.ts";
 
-/** What the commands `decode`, `encode` and `try` do with the frames of a family. Its functions throw WireError. */
+/** What the commands `decode`, `encode`, `try` and `conform` do with the frames of a family. Its functions throw WireError. */
 export interface FamilyCodec {
   readonly name: string;
   /** How the end of a frame is found, or why frames have none. */
@@ -23,6 +24,10 @@ export interface FamilyCodec {
   readonly json: wire.JsonCodec<unknown>;
   /** The JSON that shows bytes as text where they are valid text. */
   toTextJson(message: unknown): string;
+  /** The JSON of one version, or of all. Unlike `json`, it takes values that only decoders accept. */
+  writeJson(message: unknown, version: number | undefined): string;
+  /** The reverse of `writeJson`, for parsed JSON. */
+  readJson(json: unknown, version: number | undefined): unknown;
   decode(frame: Uint8Array): Decoded;
   /** Writes the newest version unless another is given. */
   encode(message: unknown, version: number | undefined): Uint8Array;
@@ -77,11 +82,15 @@ function familyCodec(
     encode: (message: unknown) => write(message, version),
     decode: (frame: Uint8Array) => decode(frame).message,
   }));
+  const shape = shapes[typeName] as JsonUnionShape;
   return {
     name,
     end: frameEnd(model, family),
     checkedBits: checkedBits(family, model.all),
-    toTextJson: (message) => new JsonWriter(shapes, true).message(message, shapes[typeName] as JsonUnionShape),
+    toTextJson: (message) => new JsonWriter(shapes, true).message(message, shape),
+    writeJson: (message, version) =>
+      new JsonWriter(shapes, false, version === undefined ? undefined : { version }).message(message, shape),
+    readJson: (json, version) => new JsonReader(shapes, false, true, version).message(json, shape, undefined),
     json: wire.jsonCodec(shapes, typeName, () => checks),
     decode,
     encode: (message, version) => write(message, version ?? newestFirst[0]),

@@ -1,0 +1,17 @@
+/** The time for one answer. The first one includes the adapter's start, so it must be enough for a JVM. */
+export const defaultTimeoutSeconds: number = 10;
+
+/** A day is enough for a session in a debugger, and fits a timer. */
+export const timeoutSecondsMax: number = 86_400;
+
+/** Timeouts outside the known failures after which a run stops, because thousands of them would take hours. */
+export const timeoutsMax: number = 10;
+
+/** Bytes in a line of the adapter. It bounds the memory for an adapter that prints without end. */
+export const lineBytesMax: number = 67_108_864;
+
+/** Lines of other output that are shown for each process, so that a printing loop cannot flood a log. */
+export const noiseLinesMax: number = 20;
+
+/** Characters of a value in a report. Some vectors have 64 KiB. */
+export const shownLengthMax: number = 200;
