@@ -90,7 +90,7 @@ export interface DecodedServerMessage {
  * Writes them in the given version, and reads them in every one.
  */
 export function clientMessageCodec(version: ProtocolVersion): {
-  readonly encode: (message: ClientMessage) => Uint8Array;
+  readonly encode: (message: ClientMessage) => wire.EncodedFrame;
   readonly decode: (frame: Uint8Array) => ClientMessage;
 } {
   return {
@@ -104,7 +104,7 @@ export function clientMessageCodec(version: ProtocolVersion): {
  * Writes them in the given version, and reads them in every one.
  */
 export function serverMessageCodec(version: ProtocolVersion): {
-  readonly encode: (message: ServerMessage) => Uint8Array;
+  readonly encode: (message: ServerMessage) => wire.EncodedFrame;
   readonly decode: (frame: Uint8Array) => ServerMessage;
 } {
   return {
@@ -121,7 +121,7 @@ let readEnd = 0;
  * Throws WireError where the message breaks the schema. The result shares its memory with other results but no
  * bytes; it is the caller's to keep and to change.
  */
-export function encodeClientMessage(message: ClientMessage, version: ProtocolVersion): Uint8Array {
+export function encodeClientMessage(message: ClientMessage, version: ProtocolVersion): wire.EncodedFrame {
   const slab = wire.reserve(sizeMaxClientFrame(message, version));
   const start = slab.used;
   try {
@@ -2481,7 +2481,7 @@ function readFailureCause(tag: number, path: string, offset: number): FailureCau
  * Throws WireError where the message breaks the schema. The result shares its memory with other results but no
  * bytes; it is the caller's to keep and to change.
  */
-export function encodeServerMessage(message: ServerMessage, version: ProtocolVersion): Uint8Array {
+export function encodeServerMessage(message: ServerMessage, version: ProtocolVersion): wire.EncodedFrame {
   const slab = wire.reserve(sizeMaxServerFrame(message, version));
   const start = slab.used;
   try {

@@ -14,6 +14,8 @@ import {
   within,
 } from "./wire-error.ts";
 
+export type { EncodedFrame } from "./encoded-frame.ts";
+
 /** Reads and writes one kind of values. Errors give the path from the value on, and the offset in the frame. */
 export interface Form<Value> {
   read(frame: Frame): Value;

@@ -56,7 +56,7 @@ interface CodecMember {
 
 function encodeMember({ typeName }: Family, hasVersion: boolean): CodecMember {
   const value = hasVersion ? `(message) => encode${typeName}(message, version)` : `encode${typeName}`;
-  return { name: "encode", type: `(message: ${typeName}) => Uint8Array`, value };
+  return { name: "encode", type: `(message: ${typeName}) => wire.EncodedFrame`, value };
 }
 
 function decodeMember({ typeName }: Family, hasVersion: boolean): CodecMember {

@@ -48,7 +48,7 @@ export function emitSmallCodec(model: Model, since: number, options: GenerateOpt
     return `
 const ${name}Frames = { magic: ${magic}, versions: { ${forms.join(", ")} } };
 
-export function encode${typeName}(message: ${typeName}, version: ProtocolVersion): Uint8Array {
+export function encode${typeName}(message: ${typeName}, version: ProtocolVersion): wire.EncodedFrame {
   return wire.encode(${name}Frames, message, version);
 }
 

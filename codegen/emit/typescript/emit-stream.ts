@@ -45,7 +45,7 @@ function lineTexts({ line }: Model): readonly string[] {
 const line: wire.Line = ${JSON.stringify(line)};
 
 ${commentText("The bytes that carry an encoded frame on the line. Throws WireError if the line cannot carry it.")}
-export function toLine(frame: Uint8Array): Uint8Array {
+export function toLine(frame: Uint8Array): wire.EncodedFrame {
   return wire.frameOnLine(line, frame);
 }`,
   ];

@@ -1,3 +1,4 @@
+import type { EncodedFrame } from "../encoded-frame.ts";
 import { isBytes } from "../strings.ts";
 import { invalidValue, WireError } from "../wire-error.ts";
 
@@ -13,7 +14,7 @@ export type Line =
  * Adds the escaping and the delimiters of a line to a frame. Throws WireError if a reader would not get this frame
  * back.
  */
-export function frameOnLine(line: Line, frame: Uint8Array): Uint8Array {
+export function frameOnLine(line: Line, frame: Uint8Array): EncodedFrame {
   if (!isBytes(frame)) throw invalidValue("frame", 0, frame, "a Uint8Array");
   if (line.kind === "cobs") return stuffed(frame);
   if (line.kind === "delimiter") return delimited(frame, line.bytes);
