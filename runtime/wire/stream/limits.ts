@@ -1,6 +1,12 @@
 /** Bytes of a frame in a stream, if the schema has no `maxSize`. A peer cannot make a reader collect more. Python and Go have the same. */
 export const frameSizeMax: number = 67_108_864;
 
+/**
+ * How long a socket may stay idle after `read` has reached the end of its input, unless it has a timeout of its own.
+ * Without this limit, a program that never ends its side, or a peer that never reads, would keep it open for ever.
+ */
+export const halfOpenIdleMs: number = 60_000;
+
 /** The bounds that keep the memory of a search for frames, and its time for each byte, independent of the stream's size. */
 export interface SearchLimits {
   /**

@@ -1,4 +1,5 @@
 import type { FrameEnd } from "./instructions.ts";
+import { isNodeSocket, socketChunks } from "./socket-chunks.ts";
 import { type DecodeAt, type DecoderOptions, StreamDecoder } from "./stream-decoder.ts";
 
 /**
@@ -6,7 +7,11 @@ import { type DecodeAt, type DecoderOptions, StreamDecoder } from "./stream-deco
  * chunks. A bad frame, or an end within a frame, gives a WireError after all earlier messages.
  */
 export interface MessageStream<Message> {
-  /** The messages of a socket, a file, a `ReadableStream` or any other source of chunks. Leaving the loop closes the source; a `MessageReader` leaves it open. */
+  /**
+   * The messages of a socket, a file, a `ReadableStream` or any other source of chunks. Leaving the loop closes the
+   * source; a `MessageReader` leaves it open. At the end of its input a Node socket stays open for answers, until it is
+   * ended or has been idle for its `timeout`, by default a minute.
+   */
   readonly read: (source: ChunkSource, options?: DecoderOptions) => AsyncGenerator<Message, void, undefined>;
   /** Returns a transform stream for `pipeThrough`. */
   readonly transformStream: (options?: DecoderOptions) => TransformStream<Uint8Array, Message>;
@@ -37,14 +42,19 @@ async function* messagesOf<Message>(
   source: ChunkSource,
   decoder: StreamDecoder<Message>,
 ): AsyncGenerator<Message, void, undefined> {
-  for await (const chunk of "getReader" in source ? chunksOf(source) : source) {
+  for await (const chunk of chunksOf(source)) {
     for (const message of decoder.push(chunk)) yield message;
   }
   yield* decoder.finish();
 }
 
+function chunksOf(source: ChunkSource): AsyncIterable<Uint8Array> | Iterable<Uint8Array> {
+  if ("getReader" in source) return webChunks(source);
+  return isNodeSocket(source) ? socketChunks(source) : source;
+}
+
 /** Not every browser can iterate over a `ReadableStream`. */
-async function* chunksOf(stream: ReadableStream<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* webChunks(stream: ReadableStream<Uint8Array>): AsyncGenerator<Uint8Array> {
   const reader = stream.getReader();
   try {
     for (let next = await reader.read(); !next.done; next = await reader.read()) yield next.value;

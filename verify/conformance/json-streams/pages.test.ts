@@ -1,7 +1,10 @@
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync, spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { connect } from "node:net";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { buffer } from "node:stream/consumers";
+import { afterAll, expect, onTestFinished, test } from "vitest";
 import { runCommand } from "../../../cli/command.ts";
 import { generateCommand } from "../../../cli/generate/generate.ts";
 import { plain } from "../../../codegen/paint.ts";
@@ -47,6 +50,21 @@ for (const [language, page, section, file, command, ...args] of [
     expect(output.toString()).toBe(blockOf("streams.md", ""));
   });
 }
+
+test("the TCP server answers a client that has ended its side, also after another client's bad frame", async () => {
+  const program = blockOf("streams.md", "js").replaceAll('.js"', '.ts"').replace("1883", "0");
+  writeFileSync(join(folder, "server.ts"), program);
+  const server = spawn(process.execPath, [...sourceFlags, "server.ts"], {
+    cwd: folder,
+    env: { ...process.env, FORCE_COLOR: "0" },
+  });
+  onTestFinished(() => void server.kill());
+  const [port] = await once(server.stdout, "data");
+  const exchange = async (hex: string) =>
+    (await buffer(connect(Number(port), "127.0.0.1").end(hex, "hex"))).toString("hex");
+  expect(await exchange("0000")).toBe("");
+  expect(await exchange("c000".repeat(30))).toBe("d000".repeat(30));
+});
 
 test("the message and the errors on the page of JSON are real", async () => {
   const { fromJson, toJson } = (await import(join(folder, "generated/json.ts"))).packetMessageJson;
