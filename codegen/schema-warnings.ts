@@ -1,15 +1,42 @@
 import { exampleWarnings } from "./example-warnings.ts";
+import { lowerSchema } from "./model/lower.ts";
 import { describesService } from "./model/service-model.ts";
+import { conflictingLengths } from "./model/shared-lengths.ts";
 import { type Diagnostic, DiagnosticSink } from "./schema/diagnostics.ts";
 import { lintSchema } from "./schema/lint/lint-schema.ts";
 import { loadSchema } from "./schema/load.ts";
+import { child } from "./schema/schema-source.ts";
 
 /**
- * The warnings of `check` for a valid schema: the serious lints, a service without system tables, and messages without
- * vectors.
+ * The warnings of `check` for a valid schema: the serious lints, a service without system tables, conflicting lengths,
+ * and messages without vectors.
  */
 export function schemaWarnings(schema: Parameters<typeof exampleWarnings>[0]): readonly Diagnostic[] {
-  return [...seriousLints(schema), ...systemTablesWarnings(schema), ...exampleWarnings(schema)];
+  return [
+    ...seriousLints(schema),
+    ...systemTablesWarnings(schema),
+    ...lengthWarnings(schema),
+    ...exampleWarnings(schema),
+  ];
+}
+
+/** P015. It is not an error, because such schemas were always valid, and work while the lengths agree. */
+function lengthWarnings({ document, text, file }: Parameters<typeof exampleWarnings>[0]): readonly Diagnostic[] {
+  const conflicts = new Map<string, { readonly family: string; readonly length: string }>();
+  for (const version of lowerSchema(document).versions) {
+    for (const { name: family, frame } of version.families) {
+      for (const length of conflictingLengths(frame, version)) conflicts.set(`${family}.${length}`, { family, length });
+    }
+  }
+  const loaded = conflicts.size === 0 ? undefined : loadSchema(text, file);
+  if (loaded?.ok !== true) return [];
+  const sink = new DiagnosticSink(text, file);
+  for (const { family, length } of conflicts.values()) {
+    const message = `"${length}" is the length of a value with trailingZeros: omit and has another use, so encoders refuse a message in which the two disagree`;
+    const hint = "give that value a length of its own, or remove trailingZeros";
+    sink.report("P015", loaded.source.key(child("/messages", family)), message, hint, "warning");
+  }
+  return sink.diagnostics;
 }
 
 /** D011. It is not a lint, because `hawser lint` would then fail for schemas that it used to pass. */

@@ -54,6 +54,7 @@ export type RuleId =
   | "P012"
   | "P013"
   | "P014"
+  | "P015"
   | "B001"
   | "B002"
   | "R001"
@@ -278,6 +279,11 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
     topic: "precision",
     summary:
       "A physical value is at most 2^49 steps of its scale away from 0, so that a double determines its raw number exactly.",
+  },
+  P015: {
+    topic: "shared length",
+    summary:
+      "The length of a value with `trailingZeros: omit` serves only that value. Otherwise `check` warns, because encoders refuse some decoded messages.",
   },
 
   B001: { topic: "line", summary: "A line has an escaping or a delimiter. `escaped` lists bytes, and is for `hdlc`." },

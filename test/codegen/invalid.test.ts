@@ -26,7 +26,7 @@ describe("bad schemas", () => {
         .flatMap((name) => diagnosticsOf(readFileSync(new URL(name, directory), "utf8"), name))
         .map(({ rule }) => rule),
     );
-    // D011, D012 and E007 are warnings about valid schemas: see *-warnings.test.ts and old-clients.test.ts.
+    // D011, D012, E007 and P015 are warnings about valid schemas: see *-warnings.test.ts and old-clients.test.ts.
     // H001 to H004 are about the short form: see test/short-form.
     // I002 to I004 need several files: see imports.test.ts.
     // V010, G001 and G002 come from running the codec: see proof.test.ts.
@@ -35,6 +35,7 @@ describe("bad schemas", () => {
       "I003",
       "I004",
       "V010",
+      "P015",
       "E007",
       "D011",
       "D012",

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { schemaWarnings } from "../../codegen/schema-warnings.ts";
+import { completed } from "../support/short-schema.ts";
 
 /** The rules of the errors, or else of the warnings. `Ping` has no fields. */
 function findingsOf(frame: string): readonly string[] {
@@ -32,4 +33,43 @@ test.each([
   const loaded = loadSchema(text, "p.yaml");
   const found = loaded.ok ? schemaWarnings({ document: loaded.document, text, file: "p.yaml" }) : loaded.diagnostics;
   expect(found.map(({ rule, severity }) => `${rule} ${severity}`)).toEqual(expected);
+});
+
+const trimmed = '{ type: "sized<n, u32>", trailingZeros: omit, example: 2 }';
+
+test.each([
+  [
+    "shared by the header and a message (random schema 9190275)",
+    `frame: { header: { f1: tag<u8>, n: u16, f3: ${trimmed}, f4: length<u8> }, trailer: { f11: u16 } },
+      types: { T12: { type: f32, example: 0 } }, messages: { M: { tag: 1, fields: { f13: "sized<n, T12>" } } }`,
+    1,
+  ],
+  [
+    "shared by two fields",
+    `messages: { M: { tag: 1, fields: { n: u8, a: { type: bytes<n>, example: abcd }, b: ${trimmed} } } }`,
+    1,
+  ],
+  [
+    "shared by the elements of a list",
+    `types: { Item: { struct: { a: ${trimmed} } } },
+      messages: { M: { tag: 1, fields: { n: { type: u8, example: 4 }, items: "list<u8, Item>" } } }`,
+    1,
+  ],
+  [
+    "used once in each message",
+    `frame: { header: { kind: tag<u8>, n: u8 } },
+      messages: { A: { tag: 1, fields: { a: ${trimmed} } }, B: { tag: 2, fields: { b: ${trimmed} } } }`,
+    0,
+  ],
+  [
+    "private to each element",
+    `types: { Item: { struct: { n: u8, a: ${trimmed} } } }, messages: { M: { tag: 1, fields: { items: "list<u8, Item>" } } }`,
+    0,
+  ],
+])("the length of a value without trailing zeros is %s", (_, schema, count) => {
+  const text = JSON.stringify(completed(`{ ${schema} }`));
+  const loaded = loadSchema(text, "p.yaml");
+  const found = loaded.ok ? schemaWarnings({ document: loaded.document, text, file: "p.yaml" }) : loaded.diagnostics;
+  const warning = { rule: "P015", severity: "warning", message: expect.stringContaining('"n" is the length') };
+  expect(found).toMatchObject(Array(count).fill(warning));
 });

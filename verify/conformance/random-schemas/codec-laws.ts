@@ -1,5 +1,6 @@
 import { fail } from "node:assert";
 import { readFrame } from "../../../codegen/interpret/read-frame.ts";
+import { conflictingLengths } from "../../../codegen/model/shared-lengths.ts";
 import { isVersioned } from "../../../codegen/plan/frame-parts.ts";
 import { WireError } from "../../../runtime/wire/index.ts";
 import { seededRandom } from "../../../test/support/seeded-random.ts";
@@ -113,6 +114,7 @@ class CodecLaws {
       // Overlong varints get shorter, which can leave less space for the padding that was kept.
       // And encoders omit the trailing zeros that a frame had, so a size that the message gives no longer fits.
       if (again instanceof WireError && this.#padded.has(again.path.split(".").at(-1))) continue;
+      if (again instanceof WireError && this.#isAnnouncedConflict(again)) continue;
       // With `trailing: ignore` the skipped bytes can be what made a length a multiple of its unit, or long enough.
       const hasSkipped = parts.some(({ text }) => text === "ignored");
       if (again instanceof WireError && hasSkipped && again.problem.startsWith("has a length of")) continue;
@@ -147,6 +149,13 @@ class CodecLaws {
     const frames = this.#samples.written.map(({ frame }) => frame).filter((frame) => frame.length < 200);
     const sendable = frames.filter((frame) => !(outcome(() => inStream(subject, frame)) instanceof WireError));
     if (subject.stream !== undefined) checkStream(subject, subject.stream, sendable.slice(0, 12), seededRandom(1));
+  }
+
+  /** Whether two fields disagree about a length of which `check` warns with P015. */
+  #isAnnouncedConflict({ problem }: WireError): boolean {
+    return this.#subject.schema.model.versions
+      .flatMap((version) => version.families.flatMap(({ frame }) => conflictingLengths(frame, version)))
+      .some((length) => problem.includes(` as ${length}, others need `));
   }
 
   #namesOf(isWanted: (definition: Definition) => boolean): ReadonlySet<string | undefined> {
