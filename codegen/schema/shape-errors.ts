@@ -2,6 +2,7 @@ import type { ErrorObject } from "ajv/dist/2020.js";
 import { nearestName } from "../nearest-name.ts";
 import type { Span } from "./diagnostics.ts";
 import type { SchemaValue } from "./document.ts";
+import { bcdHint } from "./rules/foreign-types.ts";
 import type { RuleId } from "./rules.ts";
 import { child, type SchemaSource } from "./schema-source.ts";
 
@@ -28,9 +29,18 @@ export function describeShapeErrors(
   const others = errors.filter((error) => !cut.has(subjectOf(error)) && !isExplained(error, errors));
   const described = others.map((error) => {
     const problem = describe(error, source);
-    return { ...problem, hint: ownAdvice(error) ?? problem.hint };
+    return { ...problem, hint: ownAdvice(error) ?? alternativeFor(error) ?? problem.hint };
   });
   return [...problems, ...described];
+}
+
+/** How to describe the same bytes, if the value asks for something that the language lacks. */
+function alternativeFor(error: ErrorObject): string | undefined {
+  const key = nameOf(error.instancePath);
+  if (typeof error.data !== "string") return undefined;
+  if (key === "encoding" && error.data.toLowerCase() === "bcd") return bcdHint;
+  if (key !== "enum" || definitionNameOf(error) !== "tagType" || !/^[ui]64(le|be)?$/.test(error.data)) return undefined;
+  return `an enum has up to 32 bits: write a plain ${error.data}, or enum: u32 beside a field { type: u32, value: 0 } for the upper half`;
 }
 
 /** The pointer to the subject of an error: a key or a value. */

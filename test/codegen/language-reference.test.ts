@@ -87,6 +87,29 @@ describe("the manual of the schema language", () => {
     expect(frame).toEqual(parseHex(hex));
   });
 
+  test.each(["Unions with a size", "Integer keys, wide enums and BCD"])("shows the bytes in %j", async (heading) => {
+    const section = reference.slice(reference.indexOf(`### ${heading}`));
+    const [, types, type, text = "", hex = ""] =
+      /```yaml\n(.*?)```\s+The `(\w+)` `(.*?)` is `(.*?)`/s.exec(section) ?? [];
+    const schema = `protocol: p\ndoc: Any.\nframe: {}\n${types}messages: { m: { M: { doc: Any., fields: { value: ${type} } } } }`;
+    const codec = (await buildCodec(documentOf(schema), folder)).get("m");
+    const message = { type: "M", value: parse(text) };
+    expect(codec?.encode(message, 1)).toEqual(parseHex(hex));
+    expect(codec?.decode(parseHex(hex))).toEqual(message);
+  });
+
+  test.each([
+    ["", "type: u8", "frame: {}"],
+    ["frame: {}", 'type: "map<u8, u16, u8>"', "list<L, Entry>"],
+    ["frame: {}", "enum: u64, values: { A: { tag: 1, doc: Any. } }", "{ type: u32, value: 0 }"],
+    ["frame: {}", "type: bcd", "list[4, Digit]"],
+    ["frame: {}", "type: string<u8>, encoding: bcd", "list[4, Digit]"],
+  ])("agrees with the hint for %j and %j", (frame, type, hint) => {
+    const messages = "messages: { m: { M: { doc: Any., fields: { value: Value } } } }";
+    const schema = `protocol: p\ndoc: Any.\n${frame}\ntypes: { Value: { ${type}, doc: Any. } }\n${messages}`;
+    expect(() => documentOf(schema)).toThrow(hint);
+  });
+
   test("shows a valid service in the short form", () => {
     const [, schema = ""] = /```yaml\n([\s\S]*?)```/.exec(read("reference/short-form.md")) ?? [];
     expect(Object.keys(documentOf(schema).flows ?? {})).toHaveLength(4);

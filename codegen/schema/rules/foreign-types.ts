@@ -6,8 +6,12 @@ export function foreignTypeHint(name: string): string | undefined {
   const lower = name.toLowerCase();
   const otherName = otherNames.get(lower);
   if (otherName !== undefined) return `write ${otherName}`;
+  if (/^bcd\d*$/.test(lower)) return bcdHint;
   return missing.get(lower) ?? orderedHint(lower) ?? widthHint(lower);
 }
+
+export const bcdHint: string =
+  "BCD is a list of digits: write list[4, Digit], and declare Digit: { type: u4, range: 0..9 } under types";
 
 /** `uint16le` */
 function orderedHint(name: string): string | undefined {

@@ -31,7 +31,8 @@ function checkSite(context: RuleContext, site: TypeSite): void {
     if (part.kind === "map") {
       const base = context.baseOf(part.key);
       if (base !== undefined && base.type.kind !== "string") {
-        const hint = "use string<u16>, or a list of structs with a key and a value";
+        const hint =
+          "for other keys write list<L, Entry>, where the struct Entry has a key and a value: the bytes are the same";
         context.reportType("T003", site, part.key, "a key of a map is a string, or an alias of one", hint);
       }
     }

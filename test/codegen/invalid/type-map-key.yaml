@@ -1,7 +1,7 @@
 # type-map-key.yaml:19:32 T003 map key: a key of a map is a string, or an alias of one
 #    |
 # 19 |         map: { type: "map<u16, Id, Id>", doc: "By number." }
-#    |                                ^^ use string<u16>, or a list of structs with a key and a value
+#    |                                ^^ for other keys write list<L, Entry>, where the struct Entry has a key and a value: the bytes are the same
 
 protocol: bad
 doc: A protocol.
