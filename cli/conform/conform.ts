@@ -14,10 +14,10 @@ difference. The adapter answers each line of JSON on its standard input with one
 It can also answer {"id","error":"why"} or {"id","skip":"why"}. docs/protocols/conformance.md has an example.
 
 Usage:
-  hawser conform --schema FILE [OPTIONS] -- PROGRAM [ARGUMENT...]
+  hawser conform OPTIONS -- PROGRAM [ARGUMENT...]
 
 Options:
-  --schema FILE            the schema of the protocol
+  --schema FILE            the schema of the protocol (required)
   --only PATTERN           run only these tests, such as 'v2/*' or '*/client.*'; can be repeated
   --known-failures FILE    tests that are expected to fail, with one id or pattern in each line
   --update                 create or update that file, so that it lists the tests that fail now
