@@ -34,9 +34,7 @@ let files: readonly string[] = [];
 let unpackedSize = 0;
 
 beforeAll(() => {
-  // On CI `npm ci` has just built the package.
-  const built = process.env["CI"] === undefined ? [] : ["--ignore-scripts"];
-  const output = execFileSync("npm", ["pack", "--json", "--silent", "--pack-destination", folder, ...built], {
+  const output = execFileSync("npm", ["pack", "--json", "--silent", "--pack-destination", folder], {
     cwd: root,
     encoding: "utf8",
   });
