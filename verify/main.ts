@@ -1,5 +1,6 @@
-/** `npm run verify` starts one of the three runs, or one of the programs that they are made of. See verify/README.md. */
+/** `npm run verify` starts one of the runs, or one of the programs that they are made of. See verify/README.md. */
 const programs: Readonly<Record<string, () => Promise<unknown>>> = {
+  changed: () => import("./runs/changed.ts"),
   conformance: () => import("./conformance/main.ts"),
   coverage: () => import("./coverage/main.ts"),
   full: () => import("./runs/full.ts"),
@@ -15,10 +16,12 @@ const programs: Readonly<Record<string, () => Promise<unknown>>> = {
   "simulate-etcd": () => import("./etcd-simulation/simulate.ts"),
   "simulate-mutations": () => import("./simulator/mutation-table.ts"),
   tests: () => import("./runs/tests.ts"),
+  times: () => import("./runs/times.ts"),
 };
 
 const usage = `npm run verify                          the full run: all that the gate leaves out, with fixed seeds
-npm run verify -- full --resume         continues it, without what has passed with the same sources
+npm run verify -- changed               the checks that have not passed with their present inputs
+npm run verify -- times                 the slowest checks
 npm run verify -- gate                  what every change must pass, with fixed seeds
 npm run verify -- search --minutes N    a search for bugs, with new seeds
 npm run verify -- NAME [--help] …       one of: ${Object.keys(programs).join(", ")}`;

@@ -1,5 +1,5 @@
-/** `npm run verify -- gate` */
+/** `npm run verify -- gate` records what passes, and skips nothing. */
+import { CheckRun } from "./check-run.ts";
 import { gatePlan } from "./gate-plan.ts";
-import { runPlan } from "./steps.ts";
 
-process.exitCode = await runPlan(gatePlan);
+process.exitCode = await new CheckRun().run(gatePlan);

@@ -1,9 +1,4 @@
-import { execSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { StoredProgress, sourcesOf } from "./progress.ts";
 import { Searches } from "./searches.ts";
 import { runPlan } from "./steps.ts";
 
@@ -33,59 +28,6 @@ test("the summary names the tests that have failed", async () => {
   const step = `OUTPUT=${encodeURIComponent(output)} node -e console.log(decodeURIComponent(process.env.OUTPUT));process.exit(1)`;
   await runPlan({ alone: [], together: [step] });
   expect(printed()).toContain("exit(1)\n    FAIL  a.test.ts > adds\n    AssertionError: 1 is not 2\nsteps: 0 passed");
-});
-
-function temporaryFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), "hawser-runs-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  return folder;
-}
-
-test("a resumed run repeats only what has not passed with the same sources", async () => {
-  printedLines();
-  const folder = temporaryFolder();
-  const [marker, file] = [join(folder, "marker"), join(folder, "progress.json")];
-  const plan = { alone: [`touch ${marker}`], together: [`rmdir ${folder}/missing`] };
-  const ranFirstStep = async (sources: string, resumes: boolean, status: number) => {
-    rmSync(marker, { force: true });
-    expect(await runPlan(plan, new StoredProgress(file, sources, resumes))).toBe(status);
-    return existsSync(marker);
-  };
-  expect(await ranFirstStep("a", true, 1)).toBe(true);
-  expect(await ranFirstStep("a", true, 1)).toBe(false);
-  mkdirSync(join(folder, "missing"));
-  expect(await ranFirstStep("a", true, 0)).toBe(false);
-  expect(await ranFirstStep("a", false, 1)).toBe(true);
-  expect(await ranFirstStep("b", true, 1)).toBe(true);
-});
-
-test.each([
-  [" FAIL  |slow| a.test.ts > x\n FAIL   slow  a.test.ts > y\n Test Files  1 failed | 3 passed", " a.test.ts"],
-  [" FAIL  |slow| a.test.ts > x\n Test Files  2 failed | 3 passed", ""],
-  [" FAIL  |slow| a.test.ts > x\n Unhandled Errors\n Test Files  1 failed", ""],
-  [" FAIL  |slow| a.test.ts > x", ""],
-])("a resumed run repeats single files of tests only if those explain the failure: %j", async (output, files) => {
-  printedLines();
-  const progress = new StoredProgress(join(temporaryFolder(), "progress.json"), "a", false);
-  const print = `OUTPUT=${encodeURIComponent(output)} node -e console.log(decodeURIComponent(process.env.OUTPUT));process.exit(1)`;
-  const step = "npx vitest run --project slow";
-  await runPlan({ alone: [step], together: [] }, { leftOf: () => print, ended: progress.ended.bind(progress) });
-  expect(progress.leftOf(step)).toBe(step + files);
-});
-
-test("the sources differ after a commit, an edit or a new file", () => {
-  const cwd = temporaryFolder();
-  const git = (line: string) => execSync(`git -c user.name=a -c user.email=a@example.com ${line}`, { cwd });
-  git("init -q");
-  git("commit -q --allow-empty -m first");
-  const digests = [sourcesOf(cwd)];
-  for (const change of ["1", "2", "add .", "commit -q -m second", "3"]) {
-    if (change.length === 1) writeFileSync(join(cwd, "file"), change);
-    else git(change);
-    digests.push(sourcesOf(cwd));
-  }
-  expect(new Set(digests).size).toBe(6);
-  expect(sourcesOf(cwd)).toBe(digests[5]);
 });
 
 test("a step has the seed that it names, and never that of the shell", async () => {

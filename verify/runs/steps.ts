@@ -1,9 +1,12 @@
 import { spawn } from "node:child_process";
+import { randomUUID } from "node:crypto";
 import { once } from "node:events";
-import { availableParallelism } from "node:os";
+import { existsSync, readFileSync, rmSync } from "node:fs";
+import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { sourceFlags } from "../../test/support/node-flags.ts";
+import type { Outcome } from "./record.ts";
 
 /**
  * A step is a command as a developer types it in the project's folder, so a failed step can be copied and repeated:
@@ -17,37 +20,30 @@ export interface Result {
   readonly seconds: number;
   /** The first lines of a failed step that name a failed test or an error. */
   readonly causes: readonly string[];
-  /** The files of tests that have failed, if vitest has finished and nothing else has failed. */
-  readonly failedFiles: readonly string[];
-}
-
-/** Knows which steps of a run need not be repeated. */
-export interface RunProgress {
-  /** The command for what is left of a step; `undefined` if it has passed. */
-  leftOf(step: Step): Step | undefined;
-  ended(step: Step, result: Result): void;
+  /** How each test file has ended, if the step has run vitest. */
+  readonly testFiles: readonly Outcome[];
 }
 
 export interface Plan {
   /** Steps that use all processors. They run first, one after the other. */
   readonly alone: readonly Step[];
-  /** Steps that use one processor each. The longest come first, so that the processors finish together. */
+  /** Steps that use one processor each. They begin in this order. */
   readonly together: readonly Step[];
+  /** How many of those run at once. Default: one for each processor. */
+  readonly width?: number;
 }
 
 /** Runs all steps, also after one has failed, so that one run shows every failure. Returns the exit code. */
-export async function runPlan({ alone, together }: Plan, progress?: RunProgress): Promise<number> {
+export async function runPlan({ alone, together, width }: Plan, onEnd?: (result: Result) => void): Promise<number> {
   const results: Result[] = [];
   const run = async (step: Step, prints: Printing) => {
-    const left = progress === undefined ? step : progress.leftOf(step);
-    if (left === undefined) return console.log(`passed before: ${step}`);
-    const result = await runStep(left, prints);
+    const result = await runStep(step, prints);
     results.push(result);
-    progress?.ended(step, result);
+    onEnd?.(result);
   };
   for (const step of alone) await run(step, "at once");
   const queue = [...together];
-  await onEveryProcessor(() => queue.shift(), run);
+  await inParallel(() => queue.shift(), run, width);
   console.log(`\n${summary(results)}`);
   return results.every(({ hasPassed }) => hasPassed) ? 0 : 1;
 }
@@ -55,27 +51,32 @@ export async function runPlan({ alone, together }: Plan, progress?: RunProgress)
 /** Keeps every processor busy with a step, until `next` gives none. */
 export async function runTogether(next: () => Step | undefined): Promise<readonly Result[]> {
   const results: Result[] = [];
-  await onEveryProcessor(next, async (step, prints) => void results.push(await runStep(step, prints)));
+  await inParallel(next, async (step, prints) => void results.push(await runStep(step, prints)));
   return results;
 }
 
-async function onEveryProcessor(
+async function inParallel(
   next: () => Step | undefined,
   run: (step: Step, prints: Printing) => Promise<void>,
+  width: number = availableParallelism(),
 ): Promise<void> {
   const work = async () => {
     for (let step = next(); step !== undefined; step = next()) await run(step, "at its end");
   };
-  await Promise.all(Array.from({ length: availableParallelism() }, work));
+  await Promise.all(Array.from({ length: width }, work));
 }
 
 export function summary(results: readonly Result[]): string {
   const lines = results.flatMap(({ step, hasPassed, seconds, causes }) => [
-    `${hasPassed ? "ok    " : "FAILED"} ${seconds.toFixed(0).padStart(4)} s  ${step}`,
+    `${hasPassed ? "ok    " : "FAILED"} ${seconds.toFixed(0).padStart(4)} s  ${hasPassed ? abbreviated(step) : step}`,
     ...causes.map((cause) => `    ${cause}`),
   ]);
   const failed = results.filter(({ hasPassed }) => !hasPassed).length;
   return [...lines, `steps: ${results.length - failed} passed, ${failed} failed`].join("\n");
+}
+
+function abbreviated(step: Step): string {
+  return step.length > 140 ? `${step.slice(0, 140)}…` : step;
 }
 
 /** Steps that run at the same time print at their end, so that their lines do not mix. */
@@ -85,7 +86,12 @@ async function runStep(step: Step, prints: Printing): Promise<Result> {
   const { command, args, env } = processOf(step);
   const begunAt = performance.now();
   if (prints === "at once") console.log(`\n$ ${step}`);
-  const child = spawn(command, args, { cwd: root, env, stdio: ["ignore", "pipe", "pipe"] });
+  const outcomesFile = join(tmpdir(), `hawser-outcomes-${randomUUID()}.json`);
+  const child = spawn(command, args, {
+    cwd: root,
+    env: { ...env, HAWSER_OUTCOMES: outcomesFile },
+    stdio: ["ignore", "pipe", "pipe"],
+  });
   const printed: Buffer[] = [];
   for (const name of ["stdout", "stderr"] as const) {
     child[name].on("data", (data: Buffer) => {
@@ -99,13 +105,9 @@ async function runStep(step: Step, prints: Printing): Promise<Result> {
   const hasPassed = status === 0;
   const text = hasPassed ? "" : stripVTControlCharacters(output);
   const seconds = (performance.now() - begunAt) / 1_000;
-  return { step, hasPassed, seconds, causes: causesIn(text), failedFiles: failedFilesIn(text) };
-}
-
-function failedFilesIn(text: string): readonly string[] {
-  const files = new Set(Array.from(text.matchAll(/^ *FAIL .*?(\S+\.test\.ts)/gm), ([, file]) => file as string));
-  const counted = [...text.matchAll(/^ *Test Files +(\d+) failed/gm)].at(-1)?.[1];
-  return Number(counted) === files.size && !text.includes("Unhandled Errors") ? [...files] : [];
+  const testFiles = existsSync(outcomesFile) ? JSON.parse(readFileSync(outcomesFile, "utf8")) : [];
+  rmSync(outcomesFile, { force: true });
+  return { step, hasPassed, seconds, causes: causesIn(text), testFiles };
 }
 
 /** The summary repeats these lines, because a log of CI is long and is often cut to its end. */

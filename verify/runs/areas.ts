@@ -1,0 +1,133 @@
+/**
+ * The parts of the repository that checks name as their inputs. Areas are declared and not derived from imports, because
+ * nearly every test imports nearly all of the runtime, and imports miss child processes. If the nightly run fails where
+ * `changed` has passed, an input is missing here.
+ */
+
+/** Files and folders. `!` before a folder leaves it out, unless another entry names it. */
+export type Paths = readonly string[];
+
+/** A check with `"everything"` runs after any change, but does not count as naming a file. */
+export type Inputs = Paths | "everything";
+
+/** Inputs of every check. So is each file that no check names. */
+export const sharedInputs: Paths = [
+  "package.json",
+  "package-lock.json",
+  "tsconfig.json",
+  "vitest.config.ts",
+  ...within("test/support", "node-flags.ts typescript-hooks.mjs seed.ts seeded-properties.ts effort.ts"),
+];
+
+const commandLine = within(
+  "cli",
+  "main.ts all-commands.ts command.ts discreet-command.ts describe.ts input-file.ts process-output.ts progress.ts",
+);
+const otherOutputs = within("codegen/emit", "c dissector go kaitai manual python rust");
+/** The generator as far as TypeScript needs it. */
+const generator = [
+  "codegen",
+  ...without(otherOutputs),
+  "schema",
+  "runtime/wire",
+  ...within("cli", "generate schema short-form"),
+  ...commandLine,
+];
+export const toolkit: Paths = [...generator, ...otherOutputs, ...within("cli", "frames conform project")];
+export const conformance: Paths = [...toolkit, "verify/conformance", "test/codegen", "test/protocols"];
+
+export const etcd: Paths = ["runtime/engine/etcd", "examples/cluster"];
+const backups = ["runtime/server/archive", "runtime/server/backup", "cli/backup"];
+/** What every client and server runs. It depends on the generated text, and not on the generator. */
+export const core: Paths = [
+  "generated",
+  ...within(
+    "runtime",
+    "index.ts browser.ts limits.ts wire protocol shell security network access transport engine client server",
+  ),
+  ...without(["runtime/engine/etcd", "runtime/server/archive"]),
+];
+export const services: Paths = [...core, ...generator, "runtime/service", "runtime/testing"];
+const http = [...services, "runtime/http", "runtime/run", "runtime/telemetry"];
+const admin = [...within("runtime", "admin telemetry run"), ...within("cli", "cluster state store")];
+export const servers: Paths = [...http, ...admin, ...etcd, ...backups];
+const projects = [...http, "runtime/react", "templates", ...within("cli", "init dev project")];
+const product = ["cli", "codegen", "generated", "runtime", "schema", "templates", "examples", "tsconfig.build.json"];
+
+/**
+ * The inputs of test files, by the beginning of their paths. The longest match counts, and a test without one has
+ * everything as its input. Each test also depends on its folder, and on the files that it and its helpers mention.
+ */
+export const testInputs: Readonly<Record<string, Inputs>> = {
+  "test/admin/": servers,
+  "test/archive/": servers,
+  "test/bench": [...product, "bench"],
+  "test/browser/": [...projects, "examples/tickets", "docs/services"],
+  "test/build-recipes": [...toolkit, "docs/protocols"],
+  "test/capture/": [...generator, "generated", "cli/capture", "cli/frames"],
+  "test/cluster-example": [...servers, "examples"],
+  "test/codegen/": [...toolkit, "cli", "generated", "runtime/security", "examples", "templates"],
+  "test/codegen/init": [...toolkit, ...projects, ...admin],
+  "test/codegen/payload-codecs": services,
+  "test/conform/": [...toolkit, "examples/python-client"],
+  "test/dev/": [...projects, ...admin],
+  "test/device-example": [...toolkit, "examples/device"],
+  "test/dissector/": [...toolkit, "generated", "runtime/transport"],
+  "test/dissector/traffic": [...toolkit, ...core],
+  "test/doctor/": [...core, ...commandLine, "cli/doctor"],
+  "test/engine/": [...services, ...etcd, ...admin],
+  "test/engine/own-": [...servers, "examples/own-engine"],
+  "test/evolution/": [...toolkit, "examples", "templates"],
+  "test/examples": [...http, "examples"],
+  "test/export-example": [...http, "examples/export"],
+  "test/go-client": [...http, "examples/go-client", "examples/key-value"],
+  "test/http/": [...http, ...etcd, "runtime/admin"],
+  "test/jobs/": http,
+  "test/key-value-command-line": [...http, "examples/key-value"],
+  "test/limits-page": ["runtime", "docs/reference"],
+  "test/log/": [...services, ...etcd, "cli/store"],
+  "test/operations/": [...product, "docs/operating"],
+  "test/package/": product,
+  "test/package/init-react": projects,
+  "test/package/install": ["cli/project", "tsconfig.build.json", ".npmrc", ".gitignore"],
+  "test/package/links": "everything",
+  "test/peers/": [...core, ...etcd],
+  "test/postgresql-example": ["runtime/wire", "examples/postgresql"],
+  "test/property/": http,
+  "test/protocol-change/": [...core, ...toolkit],
+  "test/protocol-change/all-checks": ["cli/project", "schema/messages.yaml", "schema/log.yaml"],
+  "test/protocols/": [...toolkit, "cli/capture"],
+  "test/python-client": [...http, "examples/python-client", "examples/key-value"],
+  "test/readme": [...projects, ...toolkit, "README.md", "examples"],
+  "test/released/": [...product, "api"],
+  "test/runtimes/": [...http, "test/service"],
+  "test/rust-guide": [...generator, "codegen/emit/rust"],
+  "test/service/": [...services, ...etcd, "runtime/telemetry"],
+  "test/short-form/": [...http, ...admin],
+  "test/system-tables/": [...services, ...admin],
+  "test/tables/": [...services, ...etcd, "runtime/run"],
+  "test/telemetry/": [...servers, "docs"],
+  "test/testing/": services,
+  "test/transcript/": services,
+  "test/transport/": core,
+  "test/tutorials/": [...projects, ...toolkit, "docs/services"],
+  "test/unit/": ["runtime", "generated"],
+  "verify/conformance/": [...conformance, "docs/protocols"],
+  "verify/conformance/codecs/shared-answers": [...conformance, ...http],
+  "verify/conformance/http-": [...conformance, ...http, ...etcd, "templates"],
+  "verify/conformance/openapi-clients/": [...http, "templates", "docs/services"],
+  "verify/coverage/": [],
+  "verify/etcd-simulation/": [...core, ...etcd],
+  "verify/fuzz/": product,
+  "verify/nemesis/": servers,
+  "verify/shared/": [],
+  "verify/simulator/": services,
+};
+
+function within(folder: string, names: string): Paths {
+  return names.split(" ").map((name) => `${folder}/${name}`);
+}
+
+function without(folders: Paths): Paths {
+  return folders.map((folder) => `!${folder}`);
+}
