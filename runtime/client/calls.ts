@@ -34,12 +34,18 @@ export class Calls {
   readonly #handlers: CallHandlers;
   #made: Call[] = [];
   #madeBytes = 0;
+  #pendingCount = 0;
   #lastCallId: CallId = 0;
   readonly #due = (): void => this.#handlers.due();
 
   constructor(options: Pick<CheckedConnectOptions, "codec" | "requestTimeoutMs" | "takeWork">, handlers: CallHandlers) {
     this.#options = options;
     this.#handlers = handlers;
+  }
+
+  /** Number of calls whose promises have not settled. */
+  get pendingCount(): number {
+    return this.#pendingCount;
   }
 
   /** Number of calls that the session has not been told of. */
@@ -81,6 +87,7 @@ export class Calls {
       return Promise.reject(error);
     }
     this.#lastCallId = call.callId;
+    this.#pendingCount += 1;
     this.#madeBytes += call.payload.length;
     // Each call of a gateway comes from another socket, so only a whole turn of the event loop has several.
     if (this.#made.push(call) === 1) (this.#options.takeWork ? inNextTurn : atEndOfTurn)(this.#due);
@@ -109,6 +116,7 @@ export class Calls {
       answer = Promise.reject(error);
       outcome = "ERR_INVALID_RESULT";
     }
+    this.#pendingCount -= 1;
     detach(call, outcome);
     call.settle(answer);
   }
@@ -124,6 +132,7 @@ export class Calls {
 
   /** A call has failed. */
   reject(call: Call, error: RequestError | SessionError): void {
+    this.#pendingCount -= 1;
     detach(call, error.code);
     call.settle(rejectedFor(error));
   }

@@ -14,7 +14,7 @@ import {
   type ClientStatus,
   isLastStatus,
 } from "../protocol/client/client-events.ts";
-import { type ClientObservation, observations } from "../protocol/client/client-observation.ts";
+import { type ClientObservation, type ClientStateName, observations } from "../protocol/client/client-observation.ts";
 import { ClientSession } from "../protocol/client/client-session.ts";
 import type { SavedSession } from "../protocol/client/request-id-reserve.ts";
 import type { VersionedParts } from "../protocol/client/schema-fit.ts";
@@ -161,6 +161,19 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   /** The session's name in the cluster. It changes only with `renewSession`, when the client has its new session. */
   get sessionId(): SessionId {
     return this.#sessionId;
+  }
+
+  /** The state of the connection at this moment. `status()` reports the changes, with their reasons. */
+  get connectionState(): ClientStateName {
+    return this.#session.state;
+  }
+
+  /**
+   * Number of calls of `submit` and `query` that have neither resolved nor rejected, including those that wait for a
+   * connection. Watches and jobs do not count.
+   */
+  get pendingCallCount(): number {
+    return this.#calls.pendingCount;
   }
 
   /**

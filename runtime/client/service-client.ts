@@ -22,7 +22,7 @@ export type ServiceClientOptions<Codec extends ClientCodec> = Omit<ConnectOption
 
 /** The members of a generated client besides its calls. They begin with `$`, so that no call's name can collide with them. */
 export interface ServiceClient<Codec extends ClientCodec> extends AsyncDisposable {
-  /** The client underneath, with its status, its session and `drain`. */
+  /** The client underneath, with `connectionState`, `pendingCallCount`, `status()`, its session and `drain()`. */
   readonly $client: Client<Codec>;
   /** Ends the session. */
   $close(): Promise<void>;

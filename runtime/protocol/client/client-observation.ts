@@ -3,7 +3,16 @@ import type { RequestId, ServerMessage } from "../../../generated/protocol/messa
 import type { CallId } from "./call.ts";
 import type { ClientEvent } from "./client-events.ts";
 
-/** The name of a state of a client's connection. */
+/**
+ * The state of a client's connection.
+ *
+ * - `connecting`: the client has asked a member for its session.
+ * - `connected`: the session has a connection.
+ * - `waiting`: the client pauses before its next attempt.
+ * - `idle`: the application has called `disconnect()`.
+ * - `closing`: the client waits until the cluster confirms `close()`.
+ * - `over`: the client is closed, or its session has expired or was refused. This state is final.
+ */
 export type ClientStateName = "idle" | "waiting" | "connecting" | "connected" | "closing" | "over";
 
 /**
