@@ -132,7 +132,7 @@ async function openServer(mechanism: "CURVE" | "NULL"): Promise<OpenServer> {
   };
   const anywhere = "tcp://127.0.0.1:0";
   const options = serverSocketOptions(anywhere, settings, "test");
-  const socket = new FrameSocket("Server", options, Buffer.from("the end of a connection"), settings.waiting);
+  const socket = await FrameSocket.open("Server", options, Buffer.from("the end of a connection"), settings.waiting);
   stage.defer(() => socket.close(0));
   const heard: string[] = [];
   const address = await socket.bind(anywhere);

@@ -1,13 +1,12 @@
 import { type Socket, connect as tcpConnect } from "node:net";
 import { performance } from "node:perf_hooks";
 import { setTimeout as delay, setImmediate as nextTurn } from "node:timers/promises";
-import { afterEach, describe, expect, test } from "vitest";
-import { withDoorbell } from "../../runtime/transport/zeromq/doorbell.ts";
+import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { createZeromqTransport, zeromq } from "../../runtime/transport/zeromq/index.ts";
+import { awaitReaper, closeSocket, openWithDoorbell } from "../../runtime/transport/zeromq/opening.ts";
 import { loadZeromq, type ZeromqSocketOptions } from "../../runtime/transport/zeromq/package.ts";
 import { freePort } from "../support/child-server.ts";
 import { portIn, Stage } from "../support/interop.ts";
-import { until } from "../support/until.ts";
 import { connectAsClient, frame, greeting, ping, pingWithoutLifetime } from "../support/zmtp.ts";
 
 /** Tests that need real sockets: invalid input, and the cost of waiting. */
@@ -27,16 +26,20 @@ test.runIf(process.platform === "linux")("a socket finds its own doorbell while 
   const sockets = loadZeromq();
   const open = () => sockets.open("Client", {} as ZeromqSocketOptions);
   for (let round = 0; round < 400; round++) {
-    const kept = Array.from({ length: 20 }, () => {
-      for (const other of [open(), open()]) other.close();
-      return withDoorbell(open, sockets.awaitReaper);
-    });
+    const opening = [];
+    for (let count = 0; count < 20; count++) {
+      for (const other of [open(), open()]) closeSocket(other);
+      opening.push(openWithDoorbell(open));
+      // The next sockets are closed while this one waits for the reaper.
+      await nextTurn();
+    }
+    const kept = await Promise.all(opening);
     // The reaper has closed its own descriptors then, so ringing one of them would throw.
-    await until(sockets.awaitReaper);
+    await awaitReaper();
     const bells = kept.flatMap(({ doorbell }) => doorbell ?? []);
     expect(bells.length).toBeGreaterThan(0);
     for (const bell of bells) expect(() => bell.silence()).not.toThrow();
-    for (const { made } of kept) made.close();
+    for (const { made } of kept) closeSocket(made);
   }
 });
 
@@ -44,13 +47,53 @@ test("the reaper has taken all closed sockets when the wait for it ends", async 
   const sockets = loadZeromq();
   for (let round = 0; round < 200; round++) {
     const router = sockets.openRouter();
-    router.bindSync("inproc://again");
+    await router.bind("inproc://again");
     router.close();
-    await until(sockets.awaitReaper);
+    await awaitReaper();
   }
   const last = sockets.openRouter();
-  expect(() => last.bindSync("inproc://again")).not.toThrow();
+  await expect(last.bind("inproc://again")).resolves.toBeUndefined();
   last.close();
+});
+
+test("100 clients that change their server together leave the event loop running", async () => {
+  const follower = await stage.listen(zeromq, { echoes: true });
+  const leader = await stage.listen(zeromq, { echoes: true });
+  const clients = Array.from({ length: 100 }, () => stage.connect(zeromq, follower.listener.address));
+  await Promise.all(clients.map((client) => client.echo("who leads?")));
+  onTestFinished(() => void vi.restoreAllMocks());
+  const blockingWait = vi.spyOn(Atomics, "wait");
+  const sockets = loadZeromq();
+  const { open } = sockets;
+  const turns = new Set<number>();
+  vi.spyOn(sockets, "open").mockImplementation((kind, options) => {
+    turns.add(performance.nodeTiming.uvMetricsInfo.loopCount);
+    return open(kind, options);
+  });
+  const answers = clients.map((client) => {
+    void client.connection.close();
+    return stage.connect(zeromq, leader.listener.address).echo("hello");
+  });
+  expect(await Promise.all(answers)).toEqual(clients.map(() => "hello"));
+  expect(blockingWait).not.toHaveBeenCalled();
+  expect(turns.size).toBeGreaterThan(4);
+});
+
+test("a connection that is closed while it waits for its socket leaves no socket open", async () => {
+  const server = await stage.listen(zeromq);
+  const open = vi.spyOn(loadZeromq(), "open");
+  onTestFinished(() => open.mockRestore());
+  await stage.connect(zeromq, server.listener.address).connection.close();
+  expect(new Set(open.mock.results.map(({ value }) => value.closed))).toEqual(new Set([true]));
+});
+
+test("a socket that cannot be opened fails alone", async () => {
+  const failing = openWithDoorbell(() => {
+    throw new Error("Too many open files");
+  });
+  const next = openWithDoorbell(() => loadZeromq().open("Client", {} as ZeromqSocketOptions));
+  await expect(failing).rejects.toThrow("Too many open files");
+  closeSocket((await next).made);
 });
 
 describe("guests that are no peers", () => {

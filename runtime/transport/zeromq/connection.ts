@@ -25,6 +25,7 @@ export class ZeromqConnection implements ClientConnection {
   readonly #outbox: Outbox;
   readonly #dialled: Promise<void>;
   readonly #attempt: DialAttempt;
+  #opening: Promise<FrameSocket> | undefined;
   #socket: FrameSocket | undefined;
   #dispatcher: Dispatcher | undefined;
   /** Whether the connection was lost or closed, so that its socket must not be opened any more. */
@@ -67,12 +68,14 @@ export class ZeromqConnection implements ClientConnection {
       const host = isIP(address.host) === 0 ? await this.#attempt.address() : address.host;
       const endpoint = formatTcpAddress({ host, port: address.port });
       if (this.#isOver) return;
-      const socket = new FrameSocket(
+      this.#opening = FrameSocket.open(
         "Client",
         clientSocketOptions(endpoint, this.#settings, this.#serverKey),
         this.#hiccup,
         this.#settings.waiting,
       );
+      const socket = await this.#opening;
+      if (this.#isOver) return await socket.close(0);
       this.#socket = socket;
       this.#dispatcher = new Dispatcher(socket, (error) => this.#lose(error.message));
       socket.connect(endpoint);
@@ -111,9 +114,11 @@ export class ZeromqConnection implements ClientConnection {
   }
 
   async #close(linger: Linger): Promise<void> {
-    // Frames may still wait for the host name to be resolved.
+    // Frames may still wait for the host name to be resolved, or for the socket.
     if (!this.#outbox.isEmpty) await linger.wait(this.#dialled);
     this.#isOver = true;
+    // `#dial` closes a socket that comes too late.
+    if (this.#opening !== undefined) await this.#dialled;
     await this.#dispatcher?.finish(linger);
     await this.#socket?.close(linger.remainingMs);
   }

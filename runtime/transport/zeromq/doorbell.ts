@@ -43,24 +43,23 @@ export class Doorbell {
  *
  * The system always assigns the lowest free number. Suppose that 20 and 23 are the lowest free numbers. If only `make`
  * opens a descriptor, 20 is then the bell and 23 is the lowest free number. If another thread opens or closes a
- * descriptor at the same moment, this check fails. The new socket is then closed before its first use, and another one
+ * descriptor at the same moment, this check fails. The new socket is then passed to `discard`, and another one
  * is opened.
  *
- * libzmq's reaper thread opens an event descriptor for each closed socket, which could pass this check in the bell's
- * place. So each attempt begins with `awaitReaper`.
+ * libzmq's reaper thread opens an event descriptor for each closed CLIENT or SERVER, which could pass this check in the
+ * bell's place. So the reaper must have taken all such sockets before this call, and `discard` must not close at once.
  */
-export function withDoorbell<T extends { close(): void }>(
+export function withDoorbell<T>(
   make: () => T,
-  awaitReaper: () => boolean,
+  discard: (unused: T) => void,
 ): { readonly made: T; readonly doorbell: Doorbell | undefined } {
   if (!existsSync(directory)) return { made: make(), doorbell: undefined };
   for (let attempt = 1; ; attempt += 1) {
-    if (!awaitReaper()) return { made: make(), doorbell: undefined };
     const [lowest = -1, next] = freeDescriptors(2);
     const made = make();
     const isBell = freeDescriptors(1)[0] === next && isEventDescriptor(lowest);
     if (isBell || attempt === attemptsMax) return { made, doorbell: isBell ? new Doorbell(lowest) : undefined };
-    made.close();
+    discard(made);
   }
 }
 

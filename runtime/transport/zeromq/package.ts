@@ -1,4 +1,3 @@
-import { randomUUID } from "node:crypto";
 import { optionalPackage, requireInstalled } from "../../shell/optional-package.ts";
 
 /** The part of a CLIENT or SERVER socket of the `zeromq` package that is used here. */
@@ -21,7 +20,6 @@ export interface ZeromqSocket {
 export interface ZeromqRouter {
   readonly events: ZeromqEvents;
   bind(address: string): Promise<void>;
-  bindSync(address: string): void;
   send(parts: readonly (Uint8Array | string)[]): Promise<void>;
   receive(): Promise<readonly Buffer[]>;
   close(): void;
@@ -78,11 +76,6 @@ export interface ZeromqSocketOptions {
 export interface ZeromqSockets {
   open(kind: "Client" | "Server", options: ZeromqSocketOptions): ZeromqSocket;
   openRouter(): ZeromqRouter;
-  /**
-   * Blocks until libzmq's reaper thread has taken over all sockets that were closed before.
-   * Returns false if that thread has not done so after `reaperPausesMax` pauses.
-   */
-  awaitReaper(): boolean;
 }
 
 /**
@@ -121,38 +114,9 @@ function load(): ZeromqSockets {
   const openRouter = () => new Router({ context, linger: 0 });
   // The first socket starts the context's threads, which open descriptors of their own. This socket makes that happen
   // now, so that later sockets open only their own descriptors.
-  let spare = openRouter();
-  const awaitReaper = (): boolean => {
-    const last = spare;
-    spare = openRouter();
-    return closeAndAwait(last, spare);
-  };
-  return { open, openRouter, awaitReaper };
+  openRouter().close();
+  return { open, openRouter };
 }
-
-/**
- * The reaper takes sockets in the order of their closing, and frees their addresses. So once `probe` can bind an address of
- * `last`, the reaper has taken all earlier sockets.
- */
-function closeAndAwait(last: ZeromqRouter, probe: ZeromqRouter): boolean {
-  const address = `inproc://reaped-${randomUUID()}`;
-  last.bindSync(address);
-  last.close();
-  for (let pauses = 0; pauses < reaperPausesMax; pauses += 1) {
-    Atomics.wait(neverSet, 0, 0, reaperPauseMs);
-    try {
-      probe.bindSync(address);
-      return true;
-    } catch {
-      // The address is still in use.
-    }
-  }
-  return false;
-}
-
-const neverSet = new Int32Array(new SharedArrayBuffer(4));
-const reaperPauseMs = 0.05;
-const reaperPausesMax = 2_000;
 
 /**
  * Hides the package's warning that its draft sockets may change. The package's version is pinned, and users cannot act

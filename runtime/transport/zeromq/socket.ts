@@ -3,7 +3,7 @@ import { nextBackoffMs } from "../../protocol/shared/doubling.ts";
 import { nextTurn } from "../../shell/next-turn.ts";
 import type { RoutingId } from "../transport.ts";
 import type { Doorbell } from "./doorbell.ts";
-import { withDoorbell } from "./doorbell.ts";
+import { closeSocket, type OpenedSocket, openWithDoorbell } from "./opening.ts";
 import type { ZeromqSocket, ZeromqSocketOptions } from "./package.ts";
 import { loadZeromq } from "./package.ts";
 import { ConnectionEvents, watchEvents } from "./socket-events.ts";
@@ -61,15 +61,22 @@ export class FrameSocket {
   #endTimer: NodeJS.Timeout | undefined;
 
   /**
-   * Throws if no more sockets are available. `endFrame`: the frame that the socket receives when a connection has
+   * Rejects if no more sockets are available. `endFrame`: the frame that the socket receives when a connection has
    * ended.
    */
-  constructor(kind: "Client" | "Server", options: ZeromqSocketOptions, endFrame: Buffer, waiting: Waiting) {
+  static async open(
+    kind: "Client" | "Server",
+    options: ZeromqSocketOptions,
+    endFrame: Buffer,
+    waiting: Waiting,
+  ): Promise<FrameSocket> {
+    const make = (): ZeromqSocket => loadZeromq().open(kind, options);
+    const opened = waiting === "doorbell" ? await openWithDoorbell(make) : { made: make(), doorbell: undefined };
+    return new FrameSocket(kind, opened, endFrame);
+  }
+
+  private constructor(kind: "Client" | "Server", { made, doorbell }: OpenedSocket, endFrame: Buffer) {
     this.#kind = kind;
-    const sockets = loadZeromq();
-    const open = (): ZeromqSocket => sockets.open(kind, options);
-    const { made, doorbell } =
-      waiting === "doorbell" ? withDoorbell(open, sockets.awaitReaper) : { made: open(), doorbell: undefined };
     this.#socket = made;
     this.#doorbell = doorbell;
     this.#socket.setStringOption(kind === "Server" ? disconnectMessageOption : hiccupMessageOption, endFrame);
@@ -202,7 +209,7 @@ export class FrameSocket {
     clearTimeout(this.#endTimer);
     const gone = this.#events?.gone ?? watchEvents(this.#socket);
     this.#socket.linger = lingerMs;
-    this.#socket.close();
+    closeSocket(this.#socket);
     await gone;
     await this.#receiving;
   }
