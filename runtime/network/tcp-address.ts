@@ -18,6 +18,9 @@ const hostNameBytesMax = 253;
  * the machine, and `*` or 0 as the port for any free port. Throws `InvalidArgumentError`.
  */
 export function parseTcpAddress(address: string, use: "connect" | "listen"): TcpAddress {
+  if (/^(ipc|inproc):\/\//.test(address)) {
+    throw malformed(address, 'the transports "zmtp" and "zeromq" support only TCP, also within one machine');
+  }
   const parts = /^tcp:\/\/(?:\[([^\]]*)\]|([^:[\]]*)):(\*|\d{1,5})$/.exec(address);
   if (parts === null) throw malformed(address, "it is not of the form tcp://HOST:PORT");
   const [, bracketed, bare, portText] = parts;

@@ -13,6 +13,11 @@ afterEach(() => stage.clear());
 describe.each(["zmtp", "zeromq"] as const)("%s", (name) => {
   const transport = createTransport(name);
 
+  test.each(["ipc://hawser-test", "inproc://hawser-test"])("%s is refused with the reason", async (address) => {
+    expect(() => transport.checkAddress(address)).toThrow("support only TCP");
+    await expect(stage.listen(transport, { address })).rejects.toThrow("support only TCP");
+  });
+
   test.each([
     ["tcp://*:*", /^tcp:\/\/0\.0\.0\.0:(\d+)$/, "127.0.0.1"],
     ["tcp://*:0", /^tcp:\/\/0\.0\.0\.0:(\d+)$/, "localhost"],
