@@ -157,7 +157,7 @@ describeWithLibzmq("CURVE", () => {
         curveServer: true,
         curveSecretKey: keys.secretKey,
       });
-      await server.bind("tcp://127.0.0.1:*");
+      server.bindSync("tcp://127.0.0.1:*");
       const transport = createTransport("zmtp", { curve: { keys: listed, serverKey: keys.publicKey } });
       const client = stage.connect(transport, server.lastEndpoint ?? "");
       const answer = client.echo("hello");

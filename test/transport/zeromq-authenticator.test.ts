@@ -118,7 +118,7 @@ async function openRouter(): Promise<ZeromqRouter> {
     router.close();
     await gone;
   });
-  await router.bind("inproc://zeromq.zap.01");
+  router.bindSync("inproc://zeromq.zap.01");
   return router;
 }
 
@@ -135,7 +135,7 @@ async function openServer(mechanism: "CURVE" | "NULL"): Promise<OpenServer> {
   const socket = await FrameSocket.open("Server", options, Buffer.from("the end of a connection"), settings.waiting);
   stage.defer(() => socket.close(0));
   const heard: string[] = [];
-  const address = await socket.bind(anywhere);
+  const address = socket.bind(anywhere);
   socket.start({ received: (frame) => heard.push(Buffer.from(frame).toString()), failed: () => {} });
   return { mechanism, address, heard };
 }

@@ -47,12 +47,12 @@ test("the reaper has taken all closed sockets when the wait for it ends", async 
   const sockets = loadZeromq();
   for (let round = 0; round < 200; round++) {
     const router = sockets.openRouter();
-    await router.bind("inproc://again");
+    router.bindSync("inproc://again");
     router.close();
     await awaitReaper();
   }
   const last = sockets.openRouter();
-  await expect(last.bind("inproc://again")).resolves.toBeUndefined();
+  expect(() => last.bindSync("inproc://again")).not.toThrow();
   last.close();
 });
 

@@ -3,6 +3,7 @@ import type { ClientIdentity } from "../transport.ts";
 import type { ZeromqRouter } from "./package.ts";
 import { loadZeromq } from "./package.ts";
 import { watchEvents } from "./socket-events.ts";
+import { closeAtThreadExit } from "./worker-thread.ts";
 
 /** Decides which clients a listener admits. */
 export interface Admission {
@@ -73,9 +74,10 @@ class Authenticator {
     if (this.#router !== undefined) return;
     await this.#gone;
     const router = loadZeromq().openRouter();
-    this.#gone = watchEvents(router);
+    const cancelExitHook = closeAtThreadExit(() => router.close());
+    this.#gone = watchEvents(router).finally(cancelExitHook);
     try {
-      await router.bind(zapAddress);
+      router.bindSync(zapAddress);
     } catch (error) {
       router.close();
       throw error;
@@ -95,6 +97,7 @@ class Authenticator {
   async #answer(router: ZeromqRouter): Promise<void> {
     try {
       for (;;) {
+        router.receiveTimeout = router.readable ? 0 : -1;
         const [peer = nothing, delimiter = nothing, , requestId = nothing, ...question] = await router.receive();
         const status = this.#judge(question);
         await router.send([peer, delimiter, zapVersion, requestId, status, "", "", nothing]);

@@ -36,7 +36,7 @@ export async function listenZeromq(
     const taken = handlers.tooLong === undefined ? settings : { ...settings, frameBytesMax: wholeBytesMax(settings) };
     const options = serverSocketOptions(endpoint, taken, admission.domain);
     socket = await FrameSocket.open("Server", options, disconnect, settings.waiting);
-    listener = new ZeromqListener(await socket.bind(endpoint), socket, admission, disconnect, settings, handlers);
+    listener = new ZeromqListener(socket.bind(endpoint), socket, admission, disconnect, settings, handlers);
     return listener;
   } catch (error) {
     await socket?.close(0);

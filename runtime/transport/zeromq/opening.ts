@@ -29,7 +29,7 @@ export function closeSocket(socket: ZeromqSocket): void {
 
 /** Resolves when the reaper has taken all sockets that were closed before the call. It takes them in order. */
 export function awaitReaper(): Promise<void> {
-  const marker = loadZeromq().openRouter();
+  const marker = loadZeromq().openMarker();
   try {
     // Reading `events` here throws if they are not available, whereas `watchEvents` would resolve at once.
     return watchEvents({ events: marker.events });

@@ -1,4 +1,5 @@
 import { optionalPackage, requireInstalled } from "../../shell/optional-package.ts";
+import { guardWorkerThread } from "./worker-thread.ts";
 
 /** The part of a CLIENT or SERVER socket of the `zeromq` package that is used here. */
 export interface ZeromqSocket {
@@ -8,7 +9,13 @@ export interface ZeromqSocket {
   /** Events of the socket's connections. The first access costs two sockets and two descriptors. */
   readonly events: ZeromqEvents;
   linger: number;
-  bind(address: string): Promise<void>;
+  /**
+   * 0 if a frame is there, and -1 to wait for one. With -1 the package defers every 513th receive in a row, which cannot
+   * be cancelled when a worker thread ends.
+   */
+  receiveTimeout: 0 | -1;
+  /** Does not wait if the host is an IP address. The asynchronous `bind` cannot be cancelled when a worker thread ends. */
+  bindSync(address: string): void;
   connect(address: string): void;
   send(frame: Uint8Array, peer?: { readonly routingId: number }): Promise<void>;
   receive(): Promise<readonly [frame: Buffer, peer?: { readonly routingId: number }]>;
@@ -17,9 +24,8 @@ export interface ZeromqSocket {
 }
 
 /** The part of a ROUTER socket of the package that is used here. */
-export interface ZeromqRouter {
-  readonly events: ZeromqEvents;
-  bind(address: string): Promise<void>;
+export interface ZeromqRouter extends Pick<ZeromqSocket, "events" | "readable" | "receiveTimeout"> {
+  bindSync(address: string): void;
   send(parts: readonly (Uint8Array | string)[]): Promise<void>;
   receive(): Promise<readonly Buffer[]>;
   close(): void;
@@ -28,6 +34,7 @@ export interface ZeromqRouter {
 /** The events of one socket. Wait for only one at a time. The last one is `end`. */
 export interface ZeromqEvents {
   receive(): Promise<ZeromqEvent>;
+  close(): void;
 }
 
 /** One event of a socket. */
@@ -76,6 +83,8 @@ export interface ZeromqSocketOptions {
 export interface ZeromqSockets {
   open(kind: "Client" | "Server", options: ZeromqSocketOptions): ZeromqSocket;
   openRouter(): ZeromqRouter;
+  /** Opens a socket that is only there to be closed. The reaper needs no descriptor for it. */
+  openMarker(): Pick<ZeromqRouter, "events" | "close">;
 }
 
 /**
@@ -97,7 +106,11 @@ export function loadZeromq(): ZeromqSockets {
 
 interface ZeromqPackage {
   readonly Context: new (options: { readonly maxSockets: number }) => object;
-  readonly Router: new (options: { readonly context: object; readonly linger: 0 }) => ZeromqRouter;
+  readonly Router: new (options: {
+    readonly context: object;
+    readonly linger: 0;
+    readonly sendTimeout: 0;
+  }) => ZeromqRouter;
 }
 
 type DraftPackage = Readonly<
@@ -109,13 +122,14 @@ function load(): ZeromqSockets {
     requireInstalled("zeromq"),
   );
   const draft = withoutDraftWarning(() => requireInstalled("zeromq/draft") as DraftPackage);
+  guardWorkerThread();
   const context = new Context({ maxSockets: socketsMax });
   const open: ZeromqSockets["open"] = (kind, options) => new draft[kind]({ ...options, context });
-  const openRouter = () => new Router({ context, linger: 0 });
+  const openRouter = () => new Router({ context, linger: 0, sendTimeout: 0 });
   // The first socket starts the context's threads, which open descriptors of their own. This socket makes that happen
   // now, so that later sockets open only their own descriptors.
   openRouter().close();
-  return { open, openRouter };
+  return { open, openRouter, openMarker: openRouter };
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { ZeromqEvent, ZeromqEvents } from "./package.ts";
+import { closeAtThreadExit } from "./worker-thread.ts";
 
 /**
  * Watches the events of a socket's connections. Resolves when libzmq has released the socket, which happens some time
@@ -9,10 +10,16 @@ export async function watchEvents(
   happened?: (event: ZeromqEvent) => void,
 ): Promise<void> {
   const events = eventsOf(socket);
-  while (events !== undefined) {
-    const event = await events.receive();
-    if (event.type === "end") return;
-    happened?.(event);
+  if (events === undefined) return;
+  const cancelExitHook = closeAtThreadExit(() => events.close());
+  try {
+    for (;;) {
+      const event = await events.receive();
+      if (event.type === "end") return;
+      happened?.(event);
+    }
+  } finally {
+    cancelExitHook();
   }
 }
 

@@ -7,6 +7,7 @@ import { closeSocket, type OpenedSocket, openWithDoorbell } from "./opening.ts";
 import type { ZeromqSocket, ZeromqSocketOptions } from "./package.ts";
 import { loadZeromq } from "./package.ts";
 import { ConnectionEvents, watchEvents } from "./socket-events.ts";
+import { closeAtThreadExit } from "./worker-thread.ts";
 
 /**
  * How a socket waits for its next frame.
@@ -54,6 +55,7 @@ export class FrameSocket {
   readonly #socket: ZeromqSocket;
   readonly #doorbell: Doorbell | undefined;
   readonly #events: ConnectionEvents | undefined;
+  readonly #cancelExitHook = closeAtThreadExit(() => void this.close(0));
   #handlers: SocketHandlers | undefined;
   #closed: Promise<void> | undefined;
   #receiving: Promise<void> | undefined;
@@ -94,9 +96,9 @@ export class FrameSocket {
     return this.#events?.handshake ?? Promise.resolve();
   }
 
-  /** Listens at `endpoint` and returns the actual endpoint. Rejects with the system's error. */
-  async bind(endpoint: string): Promise<string> {
-    await this.#socket.bind(endpoint);
+  /** Listens at `endpoint` and returns the actual endpoint. Throws the system's error. */
+  bind(endpoint: string): string {
+    this.#socket.bindSync(endpoint);
     return this.#socket.lastEndpoint ?? endpoint;
   }
 
@@ -149,6 +151,7 @@ export class FrameSocket {
 
   async #receive(handlers: SocketHandlers): Promise<void> {
     let burst = 0;
+    let isSetToWait = true;
     while (!this.isClosed) {
       if (burst === receiveBurstMax) {
         burst = 0;
@@ -163,6 +166,8 @@ export class FrameSocket {
       }
       let message: Awaited<ReturnType<ZeromqSocket["receive"]>>;
       try {
+        if (mustWait !== isSetToWait) this.#socket.receiveTimeout = mustWait ? -1 : 0;
+        isSetToWait = mustWait;
         const receiving = this.#socket.receive();
         if (mustWait) {
           // If the sweep throws, closing the socket rejects this promise, which nobody awaits then.
@@ -204,6 +209,7 @@ export class FrameSocket {
   }
 
   async #close(lingerMs: number): Promise<void> {
+    this.#cancelExitHook();
     swept.delete(this);
     clearTimeout(this.#settleTimer);
     clearTimeout(this.#endTimer);

@@ -1,0 +1,42 @@
+import { once } from "node:events";
+import { isMainThread, parentPort, Worker } from "node:worker_threads";
+import { connect, type TransportName } from "hawser/client";
+import { startServer } from "hawser/server";
+import { memoryEngine } from "hawser/server/memory";
+import { Notebook } from "../support/notebook.ts";
+
+/** Runs a server and a client in a worker thread, which ends as the arguments say. Only `side` uses the transport. */
+const [transport, side, ending] = process.argv.slice(2);
+
+if (isMainThread) {
+  const worker = new Worker(new URL(import.meta.url), { argv: process.argv.slice(2) });
+  worker.on("message", () => void worker.terminate());
+  worker.on("error", (error) => console.log(error.message));
+  worker.on("exit", (code) => console.log(`exit ${code}`));
+} else {
+  const transportOf = (user: string) => (user === side ? (transport as TransportName) : "zmtp");
+  const server = await startServer({
+    memberId: "a",
+    address: "tcp://127.0.0.1:0",
+    transport: transportOf("server"),
+    engine: memoryEngine(),
+    stateMachine: new Notebook(),
+  });
+  const client = await connect({ members: { a: server.address }, transport: transportOf("client") });
+  await client.submit(Buffer.from("add a"));
+  if (ending === "exit") process.exit(7);
+  if (ending === "reject") throw new Error("a bug");
+  if (ending === "throw") {
+    await new Promise(() =>
+      setTimeout(() => {
+        throw new Error("a bug");
+      }),
+    );
+  }
+  if (ending === "close") {
+    await client.close();
+    await server.stop();
+  }
+  parentPort?.postMessage("terminate me");
+  if (parentPort !== null) await once(parentPort, "message");
+}
