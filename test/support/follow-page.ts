@@ -15,6 +15,7 @@
  * - A command goes on in the next line after `\`.
  * - A command that ends with a comment `# keeps running …` runs beside the later ones, as in a second terminal. The runner
  *   waits until it has printed the lines below it. A line `^C` in a `console` block interrupts the last such command.
+ *   `^C  # server.ts` interrupts the command that runs this file, and the paragraph before a `text` block can name one too.
  * - In output, `…` stands for any text within a line. A line with only `…` stands for any number of lines.
  * - `vitest -u` writes the real output into the page, where it differs.
  */
@@ -77,7 +78,7 @@ class Reader {
     if (language === "console") return this.#converse(body);
     const text = this.#replaced(body);
     if (language === "sh") for (const command of text.match(/^(?:.*\\\n)*.+/gm) ?? []) await this.#run(command, "");
-    else if (language === "text") await this.#lastRunning().waitFor(text);
+    else if (language === "text") await this.#lastRunning(filesNamedIn(paragraph)).waitFor(text);
     else this.#write(language === "diff", text, paragraph);
     return body;
   }
@@ -88,11 +89,11 @@ class Reader {
 
   async #converse(body: string): Promise<string> {
     let shown = "";
-    for (const step of body.split(/^(?=\$ |\^C$)/m)) {
-      const [typed, command] = /^\^C\n|^\$ ((?:.*\\\n)*.+)\n/.exec(step) ?? [];
+    for (const step of body.split(/^(?=\$ |\^C(?: +# .+)?$)/m)) {
+      const [typed, file = "", command] = /^\^C(?: +# (.+))?\n|^\$ ((?:.*\\\n)*.+)\n/.exec(step) ?? [];
       if (typed === undefined) throw new Error(`a console block must begin with a command:\n${step}`);
       const expected = this.#replaced(step.slice(typed.length));
-      const printed = await (command ? this.#run(this.#replaced(command), expected) : this.#interrupt(expected));
+      const printed = await (command ? this.#run(this.#replaced(command), expected) : this.#interrupt(file, expected));
       shown += new RegExp(`^${patternOf(expected)}$`).test(printed) ? step : typed + printed;
     }
     return shown;
@@ -117,17 +118,16 @@ class Reader {
     return ended;
   }
 
-  async #interrupt(expected: string): Promise<string> {
-    const command = this.#lastRunning();
+  async #interrupt(file: string, expected: string): Promise<string> {
+    const command = this.#lastRunning([file]);
     await command.stop("SIGINT");
-    this.#running.pop();
+    this.#running.splice(this.#running.indexOf(command), 1);
     await command.waitFor(expected);
     return expected;
   }
 
   #write(isDiff: boolean, text: string, paragraph: string): void {
-    const names = [...paragraph.matchAll(/`([\w./-]+\.[a-z]+|Makefile)`/g)];
-    const named = names.map(([, name = ""]) => join(this.#env["PWD"] ?? "", name));
+    const named = filesNamedIn(paragraph).map((name) => join(this.#env["PWD"] ?? "", name));
     const file = isDiff ? (named.find((path) => existsSync(path)) ?? this.#lastFile) : named[0];
     if (!file) throw new Error(`the paragraph before this block names no file:\n${text}`);
     this.#lastFile = file;
@@ -139,8 +139,10 @@ class Reader {
     return Object.entries(this.#options.replace ?? {}).reduce((all, [from, to]) => all.replaceAll(from, to), text);
   }
 
-  #lastRunning(): Command {
-    const command = this.#running.at(-1);
+  /** Prefers a command that runs one of these files. */
+  #lastRunning(files: readonly string[] = []): Command {
+    const named = this.#running.findLast(({ words }) => words.some((word) => files.includes(word)));
+    const command = named ?? this.#running.at(-1);
     if (command === undefined) throw new Error("the page expects a command that keeps running, but none does");
     return command;
   }
@@ -148,6 +150,7 @@ class Reader {
 
 /** A command in Bash. It has a process group of its own, because npm starts further processes. */
 class Command {
+  readonly words: readonly string[];
   readonly ended: Promise<Ended>;
   readonly envAfter: Promise<NodeJS.ProcessEnv>;
   readonly #group: number;
@@ -156,6 +159,7 @@ class Command {
   #hasEnded = false;
 
   constructor(command: string, env: NodeJS.ProcessEnv) {
+    this.words = command.match(/\S+/g) ?? [];
     const script = `set -a -o pipefail; exec 2>&1; trap 'env -0 >&3' EXIT\n${command}`;
     const stdio = ["ignore", "pipe", "inherit", "pipe"] as const;
     const child = spawn("bash", ["-c", script], { cwd: env["PWD"], env, detached: true, stdio: [...stdio] });
@@ -188,6 +192,10 @@ class Command {
     if (!this.#hasEnded) process.kill(-this.#group, signal);
     await this.ended;
   }
+}
+
+function filesNamedIn(paragraph: string): readonly string[] {
+  return [...paragraph.matchAll(/`([\w./-]+\.[a-z]+|Makefile)`/g)].map(([, name = ""]) => name);
 }
 
 function patternOf(output: string): string {
