@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { sourceFlags } from "../support/node-flags.ts";
+import { buildRelease, compilePackage } from "./build-release.ts";
 
 /** A commit that docs/reference/compatibility.md names as released. */
 export interface Release {
@@ -89,7 +90,7 @@ export function describeWithReleasedSources(
   name: string,
   tests: (sources: () => string) => void,
 ): void {
-  describeWithHistory(release, name, unpackSources, tests);
+  describeWithHistory(release, name, copySources, tests);
 }
 
 /** Runs a program in the released sources, with `programs/` of today's tests. Returns its output. */
@@ -105,7 +106,7 @@ export function runReleased(sources: string, program: string, ...args: readonly 
 function describeWithHistory<Prepared>(
   release: Release,
   name: string,
-  prepare: (release: Release, folder: string) => Prepared,
+  prepare: (built: string, folder: string) => Prepared,
   tests: (prepared: () => Prepared) => void,
 ): void {
   const problem = missingHistory(release);
@@ -121,9 +122,9 @@ function describeWithHistory<Prepared>(
   describe(name, () => {
     let folder = "";
     let prepared: Prepared | undefined;
-    beforeAll(() => {
+    beforeAll(async () => {
       folder = mkdtempSync(join(tmpdir(), "hawser-released-"));
-      prepared = prepare(release, folder);
+      prepared = prepare(await buildRelease(release.commit, release.generator), folder);
     });
     afterAll(() => rmSync(folder, { recursive: true }), 60_000);
     tests(() => prepared ?? notInstalled());
@@ -140,27 +141,25 @@ function notInstalled(): never {
   throw new Error("the released code is not installed yet");
 }
 
-function unpackSources({ commit, generator }: Release, folder: string): string {
+/** Each file of tests gets its own copy, because tests write into it. */
+function copySources(built: string, folder: string): string {
   symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
   const sources = join(folder, "sources");
-  mkdirSync(sources);
-  const archive = execFileSync("git", ["archive", commit], { cwd: root, maxBuffer: 2 ** 30 });
-  execFileSync("tar", ["-x", "-C", sources], { input: archive });
+  cpSync(join(built, "sources"), sources, { recursive: true, verbatimSymlinks: true });
   cpSync(join(import.meta.dirname, "programs"), join(sources, "programs"), { recursive: true });
-  if (generator !== undefined) runReleased(sources, generator);
   return sources;
 }
 
-function installBoth(release: Release, folder: string): Packages {
-  const sources = unpackSources(release, folder);
-  return {
-    sources,
-    released: install(sources, join(folder, "released")),
-    today: install(root, join(folder, "today")),
-  };
+function installBoth(built: string, folder: string): Packages {
+  const sources = copySources(built, folder);
+  const released = install(sources, join(folder, "released"));
+  const today = install(root, join(folder, "today"));
+  cpSync(join(built, "dist"), join(released, "node_modules/hawser/dist"), { recursive: true });
+  compilePackage(root, join(today, "node_modules/hawser/dist"));
+  return { sources, released, today };
 }
 
-/** Builds the package from sources, installs it like npm, and copies the test programs beside it. */
+/** Installs the package like npm, except for its `dist`, and copies the test programs beside it. */
 function install(sources: string, folder: string): string {
   const place = join(folder, "node_modules/hawser");
   mkdirSync(place, { recursive: true });
@@ -173,8 +172,5 @@ function install(sources: string, folder: string): string {
   // them.
   writeFileSync(join(place, "package.json"), JSON.stringify({ ...manifest, version: `0.0.0-${basename(folder)}` }));
   for (const name of ["codegen", "generated", "runtime", "schema"]) symlinkSync(join(sources, name), join(place, name));
-  const tsc = join(root, "node_modules/typescript/bin/tsc");
-  const args = ["-p", join(sources, "tsconfig.build.json"), "--outDir", join(place, "dist"), "--noCheck"];
-  execFileSync(process.execPath, [tsc, ...args, "--declarationMap", "false", "--sourceMap", "false"]);
   return folder;
 }

@@ -1,0 +1,41 @@
+import { execFileSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { buildOnce } from "../support/build-once.ts";
+import { sourceFlags } from "../support/node-flags.ts";
+import { root } from "../support/run-program.ts";
+
+/** Returns a cached folder with the commit's `sources`, including what its `generator` writes, and its compiled `dist`. */
+export function buildRelease(commit: string, generator: string | undefined): Promise<string> {
+  return buildOnce(`released/${commit}-${digestOfTools()}`, (result) => {
+    // The cache is below node_modules, where Node and the compiler treat TypeScript differently.
+    const folder = mkdtempSync(join(tmpdir(), "hawser-released-build-"));
+    try {
+      symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
+      const sources = join(folder, "sources");
+      mkdirSync(sources);
+      const archive = execFileSync("git", ["archive", commit], { cwd: root, maxBuffer: 2 ** 30 });
+      execFileSync("tar", ["-x", "-C", sources], { input: archive });
+      if (generator !== undefined) execFileSync(process.execPath, [...sourceFlags, generator], { cwd: sources });
+      compilePackage(sources, join(result, "dist"));
+      cpSync(sources, join(result, "sources"), { recursive: true, verbatimSymlinks: true });
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  });
+}
+
+export function compilePackage(sources: string, dist: string): void {
+  const tsc = join(root, "node_modules/typescript/bin/tsc");
+  const args = ["-p", join(sources, "tsconfig.build.json"), "--outDir", dist, "--noCheck"];
+  execFileSync(process.execPath, [tsc, ...args, "--declarationMap", "false", "--sourceMap", "false"]);
+}
+
+/** A commit never changes, but these steps and the dependencies that they use may. */
+function digestOfTools(): string {
+  const hash = createHash("sha256");
+  for (const file of [import.meta.filename, join(root, "package-lock.json")]) hash.update(readFileSync(file));
+  return hash.digest("hex").slice(0, 8);
+}
