@@ -242,10 +242,12 @@ const compilerOptions = {
 
 /**
  * Helpers that find the names in a type: keys, and for unions each text and `type`. Released names must still exist.
+ * Of symbols only the well-known ones count, because a `unique symbol` differs between two copies of a package.
  * `NewlyRequired` compares each member of a union with the released one of the same `type`.
  */
 const HELPERS = `
-type Words<T> = T extends string | number ? T : T extends { readonly type: infer Kind } ? keyof T | Kind : keyof T;
+type Words<T> = T extends string | number ? T : T extends { readonly type: infer Kind } ? Names<T> | Kind : Names<T>;
+type Names<T> = Exclude<keyof T, symbol> | Extract<SymbolConstructor[keyof SymbolConstructor], keyof T>;
 type RequiredKeys<T> = { [Key in keyof T]-?: {} extends Pick<T, Key> ? never : Key }[keyof T];
 type Alike<Today, Released> = Today extends { readonly type: infer Kind } ? Extract<Released, { readonly type: Kind }> : Released;
 type KeysOfEach<T> = T extends unknown ? RequiredKeys<T> : never;

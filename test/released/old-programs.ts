@@ -13,7 +13,7 @@ import { type Packages, type Release, runReleased } from "./released-code.ts";
  * They are compiled twice: with the code that the release has generated, and in `anew` with that of today's generator.
  */
 export async function compileOldPrograms(
-  { command, internals }: Release,
+  { command, internals, guidesSchema }: Release,
   { sources, today }: Packages,
 ): Promise<string> {
   const tests = testsOfEntryPoints(sources, internals);
@@ -22,7 +22,7 @@ export async function compileOldPrograms(
     const folder = join(today, place);
     cpSync(join(sources, "examples"), join(folder, "examples"), { recursive: true });
     for (const file of tests) cpSync(join(sources, file), join(folder, file));
-    const schema = writeDocumentPrograms(sources, join(folder, "documents"));
+    const schema = writeDocumentPrograms(sources, join(folder, "documents"), guidesSchema);
     const args = ["--out", join(folder, "documents/generated")];
     if (schema !== undefined && place === ".") runReleased(sources, command, "generate", schema, ...args);
     if (schema !== undefined && place === "anew") await generateToday(schema, ...args);
@@ -63,16 +63,21 @@ export async function generateToday(...args: readonly string[]): Promise<void> {
   if (exitCode !== 0) throw new Error(`hawser generate ${args.join(" ")} has ended with ${exitCode}`);
 }
 
-/** Returns the file with the schema of the README, if its programs need generated code. */
-function writeDocumentPrograms(sources: string, folder: string): string | undefined {
+/** Returns the file with the schema that the programs need, if they import generated code. */
+function writeDocumentPrograms(sources: string, folder: string, guidesSchema: string | undefined): string | undefined {
   mkdirSync(folder);
-  const documents = ["README.md", ...readdirSync(join(sources, "docs")).map((name) => `docs/${name}`)];
+  // A tutorial builds a project of its own, step by step.
+  const documents =
+    guidesSchema === undefined
+      ? ["README.md", ...readdirSync(join(sources, "docs")).map((name) => `docs/${name}`)]
+      : filesIn(sources, "docs", /^docs\/(?!tutorials\/)/);
   for (const document of documents.filter((name) => name.endsWith(".md"))) {
     const programs = readFileSync(join(sources, document), "utf8").matchAll(/```ts\n([\s\S]*?)```/g);
     for (const [index, [, program = ""]] of [...programs].entries()) {
       writeFileSync(join(folder, `${document.replaceAll("/", "-")}-${index + 1}.ts`), program);
     }
   }
+  if (guidesSchema !== undefined) return join(sources, guidesSchema);
   const readme = readFileSync(join(sources, "README.md"), "utf8");
   if (!readme.includes('from "./generated/')) return undefined;
   writeFileSync(join(folder, "readme.yaml"), /```yaml\n([\s\S]*?)```/.exec(readme)?.[1] ?? "");
@@ -100,14 +105,14 @@ function testsOfEntryPoints(sources: string, internals: RegExp | undefined): rea
   return [...kept.keys()];
 }
 
-/** Replaces the generated TypeScript below a folder. Its schema is beside it in the sources, or among the shipped ones. */
+/** Replaces the generated TypeScript below a folder. Its schema is beside it or its `src` in the sources, or among the shipped ones. */
 async function generateAnew(sources: string, place: string, folder: string): Promise<void> {
   for (const codec of filesIn(place, folder, /\/generated\/codec\.ts$/)) {
     const name = /^\/\/ Generated from (\S+)/.exec(readFileSync(join(place, codec), "utf8"))?.[1] ?? "";
-    const beside = join(sources, codec, "../..", name);
+    const nearby = ["../..", "../../.."].map((up) => join(sources, codec, up, name));
     const out = join(place, dirname(codec));
     rmSync(out, { recursive: true });
-    const schema = existsSync(beside) ? beside : join(sources, "schema/protocols", name);
+    const schema = nearby.find(existsSync) ?? join(sources, "schema/protocols", name);
     await generateToday(schema, "--out", out, "--import-extension", ".ts");
   }
 }

@@ -17,8 +17,12 @@ export interface Release {
   readonly generator?: string;
   /** The examples with a `demo.ts`. */
   readonly demos: readonly string[];
-  /** The options that its own tests use, although its package has no types for them. */
+  /** The options and methods that its own tests use, although its package has no types for them. */
   readonly internals?: RegExp;
+  /** The schema of the service that its guides call, if they are in the subfolders of `docs`. */
+  readonly guidesSchema?: string;
+  /** The claims that a caller needs in its project of `hawser init`. */
+  readonly projectClaims?: object;
   /** The types that have got required properties since. Each breaks programs, so no list may grow. */
   readonly grown: readonly string[];
 }
@@ -61,8 +65,17 @@ export const commit4cc4c648: Release = {
   ...commit8c7fee1,
   commit: "4cc4c648fc6bbb93998b3e63a84a7ba32b7159ec",
   fixtures: "0.2.0",
+  guidesSchema: "templates/typescript/schema.yaml",
   internals: /httpRefusalsPerSecond|jwtKeysPauseMs|continuousBackup:/,
   grown: [],
+};
+export const commit04a4acd8: Release = {
+  ...commit4cc4c648,
+  commit: "04a4acd88b514504772819ae2f069c6f7cc911fb",
+  fixtures: "0.3.0",
+  internals:
+    /httpRefusalsPerSecond|httpRecheckMs|jwtKeysPauseMs|continuousBackup\b|nameOption|server\.(order|inspect)\(/,
+  projectClaims: { role: "Admin" },
 };
 
 const root = join(import.meta.dirname, "../..");

@@ -2,14 +2,15 @@
 # Writes the fixtures of a released commit anew, by the code of that commit: README.md says what they are.
 set -euo pipefail
 
-commit=${1:?usage: write-fixtures.sh fcb8afe|e0564ad|8c7fee1|4cc4c648|COMMIT-OF-0.3.0}
+commit=${1:?usage: write-fixtures.sh fcb8afe|e0564ad|8c7fee1|4cc4c648|04a4acd8}
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)
 keys=$here/fixtures/keys
 case $commit in
   fcb8afe | e0564ad | 8c7fee1) release=$commit ;;
   4cc4c648) release=0.2.0 ;;
-  *) release=0.3.0 ;;
+  04a4acd8) release=0.3.0 ;;
+  *) echo "$commit is not a release" >&2 && exit 2 ;;
 esac
 fixtures=$here/fixtures/$release
 

@@ -7,6 +7,8 @@ import { freePort } from "../support/child-server.ts";
 import { type Ended, followPage } from "../support/follow-page.ts";
 import { root } from "../support/run-program.ts";
 
+const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+
 test.each(["zeromq", "zmtp"])("the tutorial for a client and a server works as printed on %s", async (transport) => {
   const folder = mkdtempSync(join(tmpdir(), "hawser-tutorial-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -19,7 +21,12 @@ test.each(["zeromq", "zmtp"])("the tutorial for a client and a server works as p
       ":7001": `:${await freePort()}`,
       ":7002": `:${await freePort()}`,
     },
-    shortcut: (command) => (command.startsWith("npm install") ? linkSources(project) : undefined),
+    shortcut: (command) => {
+      if (command.startsWith("npm pack")) return Promise.resolve({ exitCode: 0, printed: "" });
+      if (!command.startsWith("npm install")) return undefined;
+      expect(command).toContain(`hawser-${version}.tgz`);
+      return linkSources(project);
+    },
   });
   expect(readFileSync(join(project, "shared.ts"), "utf8")).toContain(`transport = "${transport}"`);
 
