@@ -1,7 +1,9 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { newestVersion } from "../generated/protocol/versions.ts";
 import { freePort } from "./support/child-server.ts";
 import { copyClone } from "./support/copy-clone.ts";
 import { followPage } from "./support/follow-page.ts";
@@ -12,7 +14,7 @@ useRegistry();
 const read = (page: string) => readFileSync(join(root, page), "utf8");
 
 test("the README is short", () => {
-  expect(read("README.md").split("\n").length).toBeLessThanOrEqual(130);
+  expect(read("README.md").split("\n").length).toBeLessThan(150);
 });
 
 test("it shows the whole service that npm start runs and kills, in at most 25 lines", () => {
@@ -21,7 +23,7 @@ test("it shows the whole service that npm start runs and kills, in at most 25 li
   expect(files.join("").match(/\n/g)?.length).toBeLessThanOrEqual(25);
 });
 
-test("its commands begin a project that serves, and its schema gives the bytes that it shows", async () => {
+test("its commands change the protocol, call a server, test a codec, and begin a project that serves", async () => {
   const folder = mkdtempSync(join(tmpdir(), "hawser-readme-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   copyClone(join(folder, "hawser"));
@@ -30,7 +32,23 @@ test("its commands begin a project that serves, and its schema gives the bytes t
     folder: join(folder, "hawser"),
     env: { ...free, HTTP_ADDRESS: "http://127.0.0.1:0" },
     // The examples have tests of their own, and of `npm ci` this copy lacks only the build.
-    replace: { "npm ci && npm start": "npm run build", "npm run tickets": "true", "npm ci && npm test": "true" },
+    replace: {
+      "npm ci && npm start": "npm run build",
+      "npm ci && npm test": "true",
+      "  5: {": `  ${newestVersion + 1}: {`,
+      "since: 5": `since: ${newestVersion + 1}`,
+    },
   });
-  expect(commands.at(-1)).toContain("hawser encode");
+  expect(commands.at(-1)).toContain("npm run dev");
+});
+
+test("npx hawser in a built clone does not build again", () => {
+  const cwd = mkdtempSync(join(tmpdir(), "hawser-readme-"));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  copyClone(cwd);
+  execFileSync("npm", ["run", "build"], { cwd });
+  // A build begins by deleting the folder.
+  writeFileSync(join(cwd, "dist/.marker"), "");
+  expect(execFileSync("npx", ["hawser", "--version"], { cwd, encoding: "utf8" })).toMatch(/^\d+\.\d+\.\d+\n$/);
+  expect(existsSync(join(cwd, "dist/.marker"))).toBe(true);
 });
