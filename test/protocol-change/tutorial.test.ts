@@ -69,7 +69,7 @@ test("stores use the new format of the log only after an upgrade, and can go bac
 test("an error in the last schema keeps npm run codegen from writing the files of an earlier one", () => {
   const outputs = projectTasks.map(({ out }) => join(folder, out));
   const before = digestsOf(outputs);
-  edit("schema/page-cursor.yaml", (text) => text.replace(/^protocol: \w+/m, "$&x"));
+  edit("schema/page-cursor.yaml", (text) => text.replaceAll(/doc: "?(?=[A-Z])/g, "$&New. "));
   const undo = edit(projectTasks.at(-1)!.schema, (text) => `${text}\nunknownKey: 1\n`);
   expect(node("cli/project/generate.ts")).toEqual({ status: 1, printed: expect.stringContaining("unknownKey") });
   expect(digestsOf(outputs)).toEqual(before);
