@@ -1,10 +1,11 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { runCommand } from "../../../cli/command.ts";
 import { generateCommand } from "../../../cli/generate/generate.ts";
+import { packageName } from "../../../codegen/emit/python/names.ts";
 import { plain } from "../../../codegen/paint.ts";
 import { root } from "./schemas.ts";
 
@@ -66,6 +67,33 @@ describe.runIf(has("python3", "--version"))("Python", () => {
     expect(
       outputOf(out, ["python3", "-c", `import ${protocol}wire as p; print(p.encode_client_message(p.Ping(7)).hex())`]),
     ).toBe("0107");
+  });
+
+  test.each(["numbers", "decimal", "logging"])("the protocol %s keeps its name, and works", async (protocol) => {
+    const [out, warnings] = await generated("s.yaml", { "s.yaml": schemaWith(protocol, byte) });
+    const program = `import ${protocol} as p; print(p.encode_client_message(p.Ping(7)).hex())`;
+    expect([warnings, outputOf(out, ["python3", "-S", "-c", program])]).toEqual(["", "0107"]);
+  });
+
+  // If this fails, avoid the new import or make it lazy. Renaming more packages would break their users.
+  test("a package loads no module that its own name could shadow", async () => {
+    const [out] = await generated("s.yaml", { "s.yaml": schemaWith("own", byte) });
+    const runtime = join(root, "codegen/emit/python/runtime");
+    const files = readdirSync(runtime).filter((file) => /^[a-z]\w*\.py$/.test(file));
+    const imports = files.map((file) => `runtime.${file.slice(0, -3)}`);
+    const program = `import sys, own, ${imports}; print(*sys.modules.keys() & sys.stdlib_module_names)`;
+    const loaded = outputOf(out, ["python3", "-SBc", program], { PYTHONPATH: join(runtime, "..") }).split(" ");
+    expect(loaded).toContain("dataclasses");
+    expect(loaded.filter((name) => !name.includes("_") && packageName(name) === name)).toEqual([]);
+  });
+
+  test("JSON has an exponent only where JavaScript writes one", async () => {
+    const [out] = await generated("s.yaml", { "s.yaml": schemaWith("own", byte) });
+    const numbers = ["1", "-1.5", "1.2345678901234567", "-9.999999999999998"].flatMap((digits) =>
+      Array.from({ length: 32 }, (_, index) => String(Number(`${digits}e${index - 9}`))),
+    );
+    const program = `from own.json_text import float_text; print(*(float_text(float(n), 64) for n in [${numbers}]))`;
+    expect(outputOf(out, ["python3", "-c", program]).split(" ")).toEqual(numbers);
   });
 
   test("a subpackage hides no module, and keeps its name", async () => {

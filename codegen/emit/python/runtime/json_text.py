@@ -7,7 +7,6 @@ import math
 import re
 import struct
 from dataclasses import dataclass
-from decimal import Decimal
 from itertools import accumulate
 from typing import Any, NoReturn
 
@@ -124,7 +123,13 @@ def float_text(value: float, bits: int) -> str:
         rounded = (float(f"{number:.{decimals}e}") for decimals in range(9))
         number = next(short for short in rounded if single(short) == number)
     text = repr(number).removesuffix(".0")
-    return f"{Decimal(text):f}" if 1e-6 <= abs(number) < 1e21 else text.replace("e-0", "e-")
+    if "e" not in text or not 1e-6 <= abs(number) < 1e21:
+        return text.replace("e-0", "e-")
+    # The module decimal could do this, but not in a package that is called decimal or numbers.
+    digits, exponent = text.lstrip("-").replace(".", "").split("e")
+    point = int(exponent) + 1
+    plain = digits.ljust(point, "0") if point > 0 else "0." + "0" * -point + digits
+    return "-" + plain if number < 0 else plain
 
 
 def _check_limits(text: str) -> None:

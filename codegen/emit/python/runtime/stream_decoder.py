@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
-import asyncio
 import contextlib
 import weakref
 from collections.abc import AsyncIterable, Callable, Generator, Iterator, Mapping, Sequence
 from functools import partial
-from typing import Any, Generic, Protocol, TypeAlias, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeAlias, TypeVar, cast
 
 from .stream_line import LineCutter, too_large
 from .stream_search import Format, SkipListener, Walk
 from .wire import Buffer, WireError, invalid_value, length_out_of_range
+
+if TYPE_CHECKING:
+    import asyncio
 
 Message = TypeVar("Message")
 Other = TypeVar("Other")
@@ -291,6 +293,9 @@ class MessageReader(Generic[Message]):
             _streams.pop(self._source, None)
 
     async def _fill(self, stream: _Stream) -> None:
+        # Imported late, because asyncio needs many modules, such as signal, that this package's name could shadow.
+        import asyncio
+
         if stream.pending is None and (self._decoder._on_skip is not None or not hasattr(self._source, "read")):
             # Under asyncio a task waits for the chunk, because a cancellation would finish an asynchronous generator,
             # and because a pause must release this call.
