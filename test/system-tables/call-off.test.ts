@@ -35,6 +35,26 @@ test("a rollback calls off a stalled migration, and restores its rows without a 
   expect(await run(({ version, tables }) => [version, tables.users.size])).toEqual([1, 5]);
 });
 
+test("calling off a migration restores no rows from the undo log of the one before it", async () => {
+  const doubled: Step = (row, { tables }) => tables.counts.put({ ...row, paid: Number(row["paid"]) * 2 });
+  // The rollback interrupts the upgrade after each batch in turn. The last ones delete the undo log.
+  for (let batches = 3; batches <= 8; batches++) {
+    const stalling: Step = (row, { atUnixMs }) => {
+      if (row["id"] === 5 && atUnixMs > START + batches) throw new Error("not five");
+    };
+    const migrations = { 2: { up: { counts: doubled }, down: { counts: stalling } } };
+    const { machine, run, rows } = await begin(built, { migrations }, { limits: { rowsRewrittenPerEntryMax: 2 } });
+    await run(({ tables }) => IDS.map((id) => tables.counts.put(count(id, { paid: id }))));
+    await machine.upgrade(2, { wait: false });
+    await machine.advance(batches);
+    await machine.upgrade(1, { wait: false });
+    await machine.advance(10);
+    await machine.upgrade(2);
+    const paid = rows("counts").map((row) => row["paid"]);
+    expect(paid, `after ${batches} batches`).toEqual([2, 4, 6, 8, 10]);
+  }
+});
+
 test("changed hears of the restored rows, and the sum that it keeps is restored once", async () => {
   const own: Own = {
     changed: {

@@ -10,6 +10,7 @@ import type { MemberOptions } from "../../../runtime/protocol/member/member-even
 import { ServiceTime } from "../../../runtime/protocol/member/service-time.ts";
 import { versionsOf } from "../../../runtime/protocol/replicated/machine-versions.ts";
 import { ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
+import type { ServerEndpoint } from "../../../runtime/protocol/server/server-endpoint.ts";
 
 test("what a leadership left behind goes nowhere, and nobody is told of it", () => {
   const stage = new Stage();
@@ -108,6 +109,26 @@ test("after a command without room, a later one of the same step fails too, alth
   expect(stage.entries.map(({ records }) => records)).toEqual([[short]]);
 });
 
+test.each(["the queue", "a read barrier"])(
+  "a job that a worker gets while its expiry waits for %s is returned",
+  (wait) => {
+    const holdsDeadlines = vi.spyOn(EntryMaker.prototype, "holdsDeadlines").mockReturnValue(wait === "a read barrier");
+    onTestFinished(() => holdsDeadlines.mockRestore());
+    // The transcript expiry-in-doubt-with-job.txt shows the endpoint's choice. This test is about when it is asked.
+    const close: LogRecord = { type: "CloseSession", sessionId: "worker", reason: "ClientShutdown" };
+    let hasJob = false;
+    const stage = new Stage({}, { revisedEnd: (record) => (hasJob ? close : record) });
+    stage.add(end("worker"));
+    if (wait === "a read barrier") {
+      stage.commits.begin();
+      stage.endStep(0);
+    }
+    hasJob = true;
+    stage.settle();
+    expect(stage.entries.map(({ records }) => records)).toEqual([[close]]);
+  },
+);
+
 /** Group commit with an engine that the test plays. */
 class Stage {
   readonly entries: LogEntry[] = [];
@@ -116,7 +137,7 @@ class Stage {
   readonly #member: MemberContext;
   readonly #open: number[] = [];
 
-  constructor(lowered = {}) {
+  constructor(lowered = {}, endpoint?: Pick<ServerEndpoint, "revisedEnd">) {
     const stateMachine = { apply() {}, query: () => new Uint8Array(), snapshot: () => [], async restore() {} };
     const options = {
       replicated: new ReplicatedState(stateMachine as never),
@@ -131,7 +152,7 @@ class Stage {
     } as unknown as MemberOptions;
     this.#member = new MemberContext(options, (event) => "record" in event && this.failed.push(event.record));
     const maker = new EntryMaker(this.#member, new ServiceTime(this.#member).clock, undefined);
-    this.commits = new GroupCommit(this.#member, maker);
+    this.commits = new GroupCommit(this.#member, maker, endpoint as ServerEndpoint | undefined);
   }
 
   get lengths(): readonly number[] {
@@ -149,8 +170,8 @@ class Stage {
     do this.commits.stepEnded();
     while (this.#member.procedures.resumeOne(now));
     for (const effect of this.#member.take()) {
-      if (effect.type !== "request" || effect.request.type !== "append") continue;
-      this.entries.push(effect.request.entry);
+      if (effect.type !== "request") continue;
+      if (effect.request.type === "append") this.entries.push(effect.request.entry);
       this.#open.push(effect.requestId);
     }
   }

@@ -67,6 +67,7 @@ const files: readonly string[] = [
     "signals",
     "strict",
   ].map((name) => `test/codegen/emit/steps/${name}.yaml`),
+  ...["chosen-null", "unlisted-text", "wide-counts"].map((name) => `verify/conformance/codecs/${name}.yaml`),
   ...protocolNames.map((name) => `schema/protocols/${name}.yaml`),
   `test/support/${otherSteps}.yaml`,
 ];

@@ -83,3 +83,11 @@ test("strict.yaml: the JSON Schema refuses an empty text whose `when` is its own
     expect([isRead, isValid(text)], text).toEqual([isRight, isRight]);
   }
 });
+
+test("strict.yaml: the JSON Schema refuses bytes to the end after an absent field with `when: rest`", async () => {
+  const [subject] = (await subjectsOf(checkedSchema("test/codegen/emit/steps/strict.yaml", 0), folder)) as [Subject];
+  const isValid = validatorOf(subject);
+  expect(isValid('{"type":"Ending","one":1,"other":2,"data":"0000"}')).toBe(true);
+  expect(isValid('{"type":"Ending","one":1,"data":""}')).toBe(true);
+  expect(isValid('{"type":"Ending","one":1,"data":"0000"}')).toBe(false);
+});

@@ -4,7 +4,8 @@ import { compiledFaults, isPortable } from "./compiled.ts";
 import { examine } from "./examine.ts";
 import { Examined, textOf } from "./examined.ts";
 import { randomSchema } from "./random-schema.ts";
-import { brief, shrink } from "./shrink.ts";
+import { shrink } from "./shrink.ts";
+import { STORED_FILE, storedEntry } from "./stored-schemas.ts";
 
 const help = `Draws random schemas, and holds each valid one against laws that need no expected values.
 
@@ -12,7 +13,7 @@ const help = `Draws random schemas, and holds each valid one against laws that n
   --count N         how many valid schemas to try; default 100
   --languages LIST  also compiles the schemas, and compares their codecs: all, or some of typescript,python,go,rust,c,kaitai,dissector
   --without LIST    features that no schema has, to look behind a known fault; "earlier", or those in draw.ts
-  --shrink          shows each kind of fault in a schema of a few lines
+  --shrink          shows each kind of fault in a schema of a few lines, ready to be stored as a test
   --print           prints the schema of the seed, and does nothing else`;
 
 const options = await readOptions(help, () => {
@@ -49,7 +50,8 @@ else if (options !== undefined) {
     const faultOf = (one: typeof schema, result = examine(one, law)) =>
       result instanceof Examined ? undefined : result;
     const smallest = shrink(schema, (one) => faultOf(one)?.kind === kind);
-    console.log(`${brief(smallest)}\n${faultOf(smallest)?.detail}\n`);
+    console.log(`${faultOf(smallest)?.detail}\n\nWith the fix, add this to ${STORED_FILE}:\n`);
+    console.log(storedEntry(kind, smallest));
   }
   // The messages of a schema do not depend on its batch, so `--seed N --count 1` repeats a fault.
   const compiled = languages === undefined ? [] : await compiledFaults(batch, languages.split(","), 1);

@@ -130,17 +130,3 @@ function nodeEdits(schema: Definition, node: Definition, path: readonly string[]
   );
   return [...keys.map((key) => without([key])), ...groups.map(without), ...others.map(become), ...retyped];
 }
-
-/** A schema in a few lines, without its docs. */
-export function brief({ protocol: _, doc: __, types = {}, messages = {}, ...others }: Definition): string {
-  const flow = (node: unknown) =>
-    JSON.stringify(node, (key, one) => (key === "doc" ? undefined : one))
-      .replaceAll(/"([a-zA-Z]\w*)"/g, "$1")
-      .replaceAll(/([:,])(?! )/g, "$1 ");
-  const inFamilies = Object.entries(messages as Record<string, Definition>).flatMap(([family, all]) =>
-    Object.entries(all).map(([name, one]) => [`${family}.${name}`, one]),
-  );
-  return [...Object.entries(others), ...Object.entries(types as Definition), ...inFamilies]
-    .map(([key, one]) => `    ${key}: ${flow(one)}`)
-    .join("\n");
-}
