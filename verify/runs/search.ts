@@ -25,7 +25,7 @@ if (minutes !== undefined) {
   const results = await runTogether(() => searches.next((endsAt - performance.now()) / 1_000, randomInt(2 ** 30)));
   console.log(`\n${summary(results)}`);
   if (results.some(({ hasPassed }) => !hasPassed)) {
-    console.log("Add each failed command to verify/runs/found-seeds.ts, in the commit that fixes its bug.");
+    console.log("Keep each bug as a case, not as a seed: a transcript, a unit test or a shrunk schema.");
     process.exitCode = 1;
   }
 }
