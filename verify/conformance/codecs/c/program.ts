@@ -9,6 +9,7 @@ import type { Family } from "../../../../codegen/model/model.ts";
 import { isVersioned } from "../../../../codegen/plan/frame-parts.ts";
 import type { Shape } from "../../../../codegen/plan/shapes.ts";
 import { run, runStep } from "../../run-command.ts";
+import { cachedBuild } from "../cached-build.ts";
 import { packageFolder } from "../language.ts";
 import { type CheckedSchema, root } from "../schemas.ts";
 import type { CValue } from "./c-value.ts";
@@ -74,18 +75,31 @@ export class Program {
       `#include "${name}.c"\n`,
     ];
     writeFileSync(join(this.folder, "main.c"), lines.join("\n"));
-    await runStep(this.folder, [...compiler, "-std=c11", "-pedantic", ...warnings, "-c", this.source, "-o", "codec.o"]);
-    await runStep(this.folder, [
-      ...compiler,
-      "-std=c11",
-      "-O0",
-      "-iquote",
-      import.meta.dirname,
-      "main.c",
-      "codec.o",
-      "-o",
-      name,
-    ]);
+    const inputs = { folder: this.folder, sources: [import.meta.dirname], tools: [[...compiler, "--version"]] };
+    await cachedBuild({ ...inputs, program: name }, async () => {
+      await runStep(this.folder, [
+        ...compiler,
+        "-std=c11",
+        "-pedantic",
+        ...warnings,
+        "-c",
+        this.source,
+        "-o",
+        "codec.o",
+      ]);
+      await runStep(this.folder, [
+        ...compiler,
+        "-std=c11",
+        "-O0",
+        "-iquote",
+        import.meta.dirname,
+        "main.c",
+        "codec.o",
+        "-o",
+        name,
+      ]);
+      return [];
+    });
   }
 
   /** A task is `F family "frame"`, `M family version message`, or a stream as check.c says. Throws if the program fails. */

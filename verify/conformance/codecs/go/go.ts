@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { PackageNames } from "../../../../codegen/emit/go/names.ts";
 import { isVersioned } from "../../../../codegen/plan/frame-parts.ts";
 import { run, runStep } from "../../run-command.ts";
+import { cachedBuild } from "../cached-build.ts";
 import { type CodecLanguage, complaintsOf, packageFolder, writePackage } from "../language.ts";
 import { type CheckedSchema, root } from "../schemas.ts";
 import { GoValues, interfaceTypes } from "./go-value.ts";
@@ -31,13 +32,17 @@ export const go: CodecLanguage = {
     writeFileSync(join(folder, "go.mod"), "module check\n\ngo 1.24\n");
     copyFileSync(join(import.meta.dirname, "check.go"), join(folder, "main.go"));
     cpSync(runtime, join(folder, "runtime"), { recursive: true });
-    await runStep(folder, ["go", "build", "-trimpath", "-gcflags=-dwarf=false", "-o", "check", "."]);
     const paths = packages.map(({ path }) => `./${path}`);
-    const complaints = [
-      await run(folder, ["gofmt", "-l", runtime, import.meta.dirname, join(root, "schema/protocols"), ...paths]),
-      // A constant that overflows an int shows only on a 32-bit machine.
-      await run(folder, ["go", "vet", "-trimpath", "./runtime", ...paths], { GOOS: "linux", GOARCH: "386" }),
-    ].flatMap(complaintsOf);
+    const sources = [runtime, import.meta.dirname, join(root, "schema/protocols")];
+    const tools = [["go", "env", "GOVERSION", "GOOS", "GOARCH", "GOFLAGS", "GOEXPERIMENT"]];
+    const complaints = await cachedBuild({ folder, sources, tools, program: "check" }, async () => {
+      await runStep(folder, ["go", "build", "-trimpath", "-gcflags=-dwarf=false", "-o", "check", "."]);
+      return [
+        await run(folder, ["gofmt", "-l", ...sources, ...paths]),
+        // A constant that overflows an int shows only on a 32-bit machine.
+        await run(folder, ["go", "vet", "-trimpath", "./runtime", ...paths], { GOOS: "linux", GOARCH: "386" }),
+      ].flatMap(complaintsOf);
+    });
     return { complaints, check: (_, cases) => run(folder, [join(folder, "check"), cases]) };
   },
 

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { packageName } from "../../../../codegen/emit/python/names.ts";
 import { snakeCase } from "../../../../codegen/model/naming.ts";
 import { run } from "../../run-command.ts";
+import { cachedBuild } from "../cached-build.ts";
 import { type CodecLanguage, complaintsOf, packageFolder, writePackage } from "../language.ts";
 import { type CheckedSchema, root } from "../schemas.ts";
 import { PythonText } from "./python-text.ts";
@@ -45,12 +46,15 @@ export const python: CodecLanguage = {
       "--cache-dir",
       join(tools, "cache"),
     ];
-    const complaints = [
-      await run(folder, [...ruff, ...sources]),
-      // Fewer rules apply to the packages, because their names and line lengths come from the schema.
-      await run(folder, [...ruff, "--select=F", ...packages]),
-      await run(folder, [...mypy, runtime, ...packages], { PYTHONPATH: tools }),
-    ].flatMap(complaintsOf);
+    // tools.ts is among the sources, and has the versions of the linters.
+    const complaints = await cachedBuild({ folder, sources, tools: [python.version] }, async () =>
+      [
+        await run(folder, [...ruff, ...sources]),
+        // Fewer rules apply to the packages, because their names and line lengths come from the schema.
+        await run(folder, [...ruff, "--select=F", ...packages]),
+        await run(folder, [...mypy, runtime, ...packages], { PYTHONPATH: tools }),
+      ].flatMap(complaintsOf),
+    );
     const check = (schema: CheckedSchema, cases: string) => {
       const program = join(import.meta.dirname, "check_codec.py");
       return run(folder, ["python3", program, join(folder, packageFolder(schema)), cases], {

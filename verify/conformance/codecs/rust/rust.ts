@@ -6,6 +6,7 @@ import type { Family } from "../../../../codegen/model/model.ts";
 import { lengthField } from "../../../../codegen/plan/frame-length.ts";
 import { isVersioned } from "../../../../codegen/plan/frame-parts.ts";
 import { run, runStep } from "../../run-command.ts";
+import { cachedBuild } from "../cached-build.ts";
 import { type CodecLanguage, complaintsOf, packageFolder, writePackage } from "../language.ts";
 import { type CheckedSchema, root } from "../schemas.ts";
 import { RustValues, rustTypesOf } from "./rust-value.ts";
@@ -32,19 +33,13 @@ export const rust: CodecLanguage = {
     for (const file of ["check.rs", "values.rs"]) copyFileSync(join(import.meta.dirname, file), join(folder, file));
     // Clippy skips some lints for public items, but a program that has the code as a private module would get them.
     writeFileSync(join(folder, "clippy.toml"), "avoid-breaking-exported-api = false\n");
-    const clippy = await run(folder, ["clippy-driver", "--edition=2021", "--crate-type=lib", "schemas.rs"]);
-    if (clippy.status !== 0) throw new Error(`the codecs for Rust do not compile:\n${clippy.errors.slice(0, 8_000)}`);
-    await runStep(folder, ["rustc", "--edition=2021", "--extern", "schemas=libschemas.rlib", "check.rs"]);
-    const complaints = [clippy, await run(folder, ["rustfmt", "--edition=2021", "--check", ...writtenByHand()])];
-    for (const schema of schemas.filter(({ file }, index) => index === 0 || file.startsWith("awkward"))) {
-      const crate = writePackage("rust", join(folder, "crates", packageFolder(schema)), schema, true);
-      complaints.push(await run(crate, ["cargo", "fmt", "--check"]));
-      complaints.push(
-        await run(crate, ["cargo", "clippy", "--quiet", "--offline", "--all-features", "--", "-D", "warnings"]),
-      );
-    }
+    const crates = schemas
+      .filter(({ file }, index) => index === 0 || file.startsWith("awkward"))
+      .map((schema) => writePackage("rust", join(folder, "crates", packageFolder(schema)), schema, true));
+    const sources = [import.meta.dirname, ...handWrittenFolders];
+    const tools = ["rustc", "clippy-driver", "rustfmt", "cargo"].map((tool) => [tool, "--version"]);
     return {
-      complaints: complaints.flatMap(complaintsOf),
+      complaints: await cachedBuild({ folder, sources, tools, program: "check" }, () => compileAndLint(folder, crates)),
       check: (_, cases) => run(folder, [join(folder, "check"), cases]),
     };
   },
@@ -57,9 +52,25 @@ export const rust: CodecLanguage = {
   }),
 };
 
+async function compileAndLint(folder: string, crates: readonly string[]): Promise<readonly string[]> {
+  const clippy = await run(folder, ["clippy-driver", "--edition=2021", "--crate-type=lib", "schemas.rs"]);
+  if (clippy.status !== 0) throw new Error(`the codecs for Rust do not compile:\n${clippy.errors.slice(0, 8_000)}`);
+  await runStep(folder, ["rustc", "--edition=2021", "--extern", "schemas=libschemas.rlib", "check.rs"]);
+  const complaints = [clippy, await run(folder, ["rustfmt", "--edition=2021", "--check", ...writtenByHand()])];
+  for (const crate of crates) {
+    complaints.push(await run(crate, ["cargo", "fmt", "--check"]));
+    complaints.push(
+      await run(crate, ["cargo", "clippy", "--quiet", "--offline", "--all-features", "--", "-D", "warnings"]),
+    );
+  }
+  return complaints.flatMap(complaintsOf);
+}
+
+const handWrittenFolders = [join(root, "codegen/emit/rust/runtime"), join(root, "schema/protocols")];
+
 function writtenByHand(): readonly string[] {
-  return ["codegen/emit/rust/runtime", "schema/protocols"].flatMap((folder) =>
-    readdirSync(join(root, folder)).flatMap((file) => (file.endsWith(".rs") ? [join(root, folder, file)] : [])),
+  return handWrittenFolders.flatMap((folder) =>
+    readdirSync(folder).flatMap((file) => (file.endsWith(".rs") ? [join(folder, file)] : [])),
   );
 }
 
