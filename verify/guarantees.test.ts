@@ -3,6 +3,8 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { guarantees } from "./guarantees.ts";
 import { features } from "./nemesis/features/index.ts";
+import { readHints } from "./shared/mutated-copy.ts";
+import { mutations } from "./simulator/mutations.ts";
 
 const read = (path: string) => readFileSync(join(import.meta.dirname, path), "utf8");
 
@@ -43,9 +45,7 @@ test("each check of the nemesis exists, and so has its control in checks.test.ts
 });
 
 test("a planted bug breaks each check of the simulator", () => {
-  const broken = Array.from(
-    read("README.md").matchAll(/^\| `[^`]+` \|.*\| \d+ \| (.+) \|$/gm),
-    ([, guarantee]) => guarantee,
-  );
+  const hints = readHints(join(import.meta.dirname, "simulator/mutation-hints.json"));
+  const broken = mutations.map(({ name }) => hints[name]?.guarantee);
   expect(entries.flatMap(([, { simulator = [] }]) => simulator).filter((name) => !broken.includes(name))).toEqual([]);
 });

@@ -4,7 +4,7 @@ import type { GuaranteeName } from "./simulator/violation.ts";
 export interface Evidence {
   /** Names of checks in `nemesis/features/`. Each has its negative control beside it. */
   readonly nemesis?: readonly string[];
-  /** Names of the simulator's checks. The table in README.md must have a planted bug that breaks each of them. */
+  /** Names of the simulator's checks. simulator/mutation-hints.json must have a planted bug that breaks each of them. */
   readonly simulator?: readonly GuaranteeName[];
   /** The sentence promises nothing: it names a limit of a guarantee, or points to another page. */
   readonly isNotAGuarantee?: true;

@@ -14,7 +14,7 @@ const programs: Readonly<Record<string, () => Promise<unknown>>> = {
   search: () => import("./runs/search.ts"),
   simulate: () => import("./simulator/simulate.ts"),
   "simulate-etcd": () => import("./etcd-simulation/simulate.ts"),
-  "simulate-mutations": () => import("./simulator/mutation-table.ts"),
+  "simulate-mutations": () => import("./simulator/find-mutations.ts"),
   tests: () => import("./runs/tests.ts"),
   times: () => import("./runs/times.ts"),
 };

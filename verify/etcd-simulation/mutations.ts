@@ -5,8 +5,6 @@ export interface Mutation {
   readonly name: string;
   /** Describes the bug. */
   readonly doc: string;
-  /** A seed that has shown this bug. It is tried first, which saves the search as long as it still shows the bug. */
-  readonly seed?: number;
   readonly edits: readonly Edit[];
 }
 
@@ -243,13 +241,11 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "start-without-end",
-    seed: 622,
     doc: "a start waits for an etcd that is gone as long as it takes",
     edits: [{ file: "core/start-timeouts.ts", original: "this.#unmet.size === 0", mutated: "this.#unmet.size >= 0" }],
   },
   {
     name: "truncated-means-refused",
-    seed: 128,
     doc: "an empty place in a log that goes on behind it is taken for an entry that never was",
     edits: [
       {
@@ -261,7 +257,6 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "later-term-means-refused",
-    seed: 69,
     doc: "an append is refused at the sight of a later term, whatever the log holds by then",
     edits: [
       {
@@ -462,7 +457,6 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "every-fetch-is-progress",
-    seed: 429,
     doc: "each attempt to fetch a snapshot gives the start its whole time again",
     edits: [
       {
@@ -474,7 +468,6 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "last-entry-promised",
-    seed: 88,
     doc: "a snapshot counts although no entry follows it",
     edits: [
       {
@@ -486,7 +479,6 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "refused-entry-replayed",
-    seed: 141,
     doc: "a member that could not apply an entry begins before it again, although another one has a snapshot with it",
     edits: [{ file: "core/snapshot-search.ts", original: "isOffered ? index : 0", mutated: "isOffered ? 0 : 0" }],
   },

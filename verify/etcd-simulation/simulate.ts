@@ -1,8 +1,9 @@
+import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { anySeed } from "../../test/support/seed.ts";
-import { seedsToSearch } from "../shared/mutated-copy.ts";
+import { editsFit, readHints, seedsToSearch } from "../shared/mutated-copy.ts";
 import { readOptions, wholeNumber } from "../shared/options.ts";
-import { withMutation } from "./mutated-copy.ts";
+import { FOLDER, withMutation } from "./mutated-copy.ts";
 import { mutations } from "./mutations.ts";
 import { runWorld } from "./world.ts";
 
@@ -68,11 +69,14 @@ function simulate(run: typeof runWorld, firstSeed: number, seeds: number): numbe
 }
 
 async function findMutations(seeds: number): Promise<number> {
+  const edits = mutations.flatMap(({ name, edits }) => edits.map((edit) => ({ ...edit, name })));
+  if (!editsFit(FOLDER, edits)) return 1;
+  const hints = readHints(join(import.meta.dirname, "mutation-hints.json"));
   let missed = 0;
   for (const mutation of mutations) {
     const run = await withMutation(mutation);
     let found: string | undefined;
-    for (const seed of seedsToSearch(seeds, mutation.seed)) {
+    for (const seed of seedsToSearch(seeds, hints[mutation.name]?.seed)) {
       const { violation } = run(seed);
       if (violation === undefined) continue;
       found = `world ${seed}, ${violation.message.slice(0, 100)}`;

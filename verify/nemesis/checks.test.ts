@@ -1,7 +1,4 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { edited } from "../shared/mutated-copy.ts";
 import { Example } from "./example.ts";
 import type { Check, Feature } from "./feature.ts";
 import { features } from "./features/index.ts";
@@ -28,7 +25,6 @@ describe.each(features.map((feature) => [Object.keys(feature.checks)[0], feature
   },
 );
 
-test.each(Object.entries(plantedBugs))("%s still fits the sources, and names a check", (_, bug) => {
-  expect(() => edited(readFileSync(join(import.meta.dirname, "../..", bug.file), "utf8"), bug)).not.toThrow();
+test.each(Object.entries(plantedBugs))("%s names a check", (_, bug) => {
   expect(features.flatMap(({ checks }) => Object.keys(checks))).toContain(bug.check);
 });

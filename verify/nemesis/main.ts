@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { findEtcd } from "../../examples/cluster/etcd-process.ts";
 import { anySeed } from "../../test/support/seed.ts";
+import { editsFit } from "../shared/mutated-copy.ts";
 import { readOptions, wholeNumber } from "../shared/options.ts";
 import { commonEvents } from "./events.ts";
 import { features } from "./features/index.ts";
@@ -74,6 +75,8 @@ async function main(given: NonNullable<typeof options>, directory: string): Prom
 }
 
 async function findPlantedBugs(directory: string, seed: number): Promise<boolean> {
+  const edits = Object.entries(plantedBugs).map(([name, bug]) => ({ ...bug, name }));
+  if (!editsFit(".", edits)) return false;
   for (const [name, bug] of Object.entries(plantedBugs)) {
     plant(bug, join(directory, name));
     const { output } = await runIn(join(directory, name), [...bug.args.split(" "), "--seed", String(seed)], directory);

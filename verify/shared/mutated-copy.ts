@@ -26,6 +26,8 @@ export interface MutatedCopy {
 
 /** Loads a module from a copy of the sources with planted bugs. The copy is removed before this resolves. */
 export async function importWithEdits<Module>({ folder, edits, copied, module }: MutatedCopy): Promise<Module> {
+  // The tests' loader finds copied files in its cache. tsx would compile each copy again.
+  await import(pathToFileURL(join(root, "test/support/typescript-hooks.mjs")).href);
   const copy = mkdtempSync(join(folderOfCopies(), "copy-"));
   try {
     const { name, type, imports, exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
@@ -39,6 +41,35 @@ export async function importWithEdits<Module>({ folder, edits, copied, module }:
   } finally {
     rmSync(copy, { recursive: true, force: true });
   }
+}
+
+/** Where a planted bug was last found. A stale hint only costs time. */
+export interface Hint {
+  readonly seed: number;
+  readonly guarantee?: string;
+}
+
+/** Reads hints by the names of their bugs. */
+export function readHints(file: string): Record<string, Hint> {
+  return JSON.parse(readFileSync(file, "utf8"));
+}
+
+/** Whether all edits fit the sources in a folder of the repository. Reports each one that does not. */
+export function editsFit(
+  folder: string,
+  edits: readonly (Edit & { readonly name: string })[],
+  report: (line: string) => void = console.error,
+): boolean {
+  let allFit = true;
+  for (const edit of edits) {
+    try {
+      edited(readFileSync(join(root, folder, edit.file), "utf8"), edit);
+    } catch (error) {
+      report(`${edit.name} no longer fits: ${(error as Error).message}`);
+      allFit = false;
+    }
+  }
+  return allFit;
 }
 
 /** The worlds in which to look for a bug: a known one first, then all from 1 on. */
