@@ -1,6 +1,6 @@
 /**
  * Entry point `hawser/testing`: runs a state machine in a test, without sockets and with a clock that the test moves. It
- * works in any test runner, and uses no timers.
+ * works in any test runner, and uses no timers. `engineConformance` tests an engine, in real time.
  */
 export type {
   AnswerOf,
@@ -17,6 +17,8 @@ export type {
   ServerRequestOf,
 } from "../client/codec.ts";
 export type { TimerSummary } from "../protocol/replicated/system-port.ts";
+export { type EngineCase, engineConformance } from "./engine/conformance.ts";
+export type { EngineCluster, EngineConformanceOptions, EngineFeature } from "./engine/options.ts";
 export { StateMachineFault } from "./fault.ts";
 export { type Replay, type Replayed, type ReplayOptions, replay } from "./replay.ts";
 export { type TestMachine, type TestMachineOptions, type TestSessionOptions, testMachine } from "./test-machine.ts";
