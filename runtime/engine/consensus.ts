@@ -17,6 +17,8 @@ export * from "../protocol/member/engine-errors.ts";
  * 6. One entry has at most `limits.entryBytesMax` bytes.
  * 7. `readBarrier` never resolves on a member that was deposed before the call.
  * 8. A deposed leader is told that it is a follower before it receives an entry of a later term.
+ *
+ * `engineConformance` of `hawser/testing` checks them. An engine of several members also needs `notes` for upgrades.
  */
 export interface ConsensusEngine {
   /**
@@ -76,12 +78,12 @@ export interface ConsensusEngine {
    */
   handOver?(timeoutMs: number): Promise<MemberId | undefined>;
   /**
-   * @internal Asks another member to claim the leadership. This member leads until that happens, and may lead again
+   * Asks another member to claim the leadership. This member leads until that happens, and may lead again
    * later. The promise resolves with the new leader, or with `undefined` if none is known soon after `timeoutMs`. It
    * never rejects.
    *
-   * The server makes one such call at a time, and holds its commands back meanwhile. It also needs `notes` for a
-   * leadership transfer.
+   * The server makes one such call at a time, and holds its commands back meanwhile. It also needs `notes` for
+   * `moveLeadership`.
    */
   invite?(memberId: MemberId, timeoutMs: number): Promise<MemberId | undefined>;
   /**
@@ -100,9 +102,14 @@ export interface ConsensusEngine {
    * of a restored copy. `undefined` until it is known.
    */
   readonly logId?: string | undefined;
+  /** @internal Whether no other member can share this log, even if the option `members` names other servers. */
+  readonly isSingleMember?: boolean | undefined;
   /** @internal Distinguishes a copy of the store from the original. */
   readonly home?: StoreHome | undefined;
-  /** One short note of each member, outside the log. An engine of one member leaves the property out. */
+  /**
+   * One short note of each member, outside the log. The leader learns from them what the other members can run, so a
+   * cluster without notes refuses upgrades. An engine of one member leaves the property out.
+   */
   readonly notes?: MemberNotes | undefined;
   /** Settles outstanding proposals, resigns, and releases every resource. You may call it twice. */
   stop(): Promise<void>;
@@ -217,13 +224,18 @@ export interface EngineFigures {
 
 /** One committed entry of the log. */
 export interface Entry {
-  /** The entry's position in the log. Positions begin at 1 and have no gaps. */
+  /**
+   * The entry's position in the log, from 1 on, and above that of the last entry or snapshot. An index that the engine
+   * leaves out means the same as an empty entry.
+   */
   readonly index: number;
   /** The leadership in which the entry was proposed. */
   readonly term: number;
   /**
    * The proposed bytes. From `onEntry` on they belong to the application, because state machines may keep and change
    * parts of them. An engine that still needs the bytes keeps a copy.
+   *
+   * An empty payload changes nothing. Use it for the engine's own entries, such as Raft's no-op after an election.
    */
   readonly payload: Uint8Array;
 }
@@ -241,7 +253,7 @@ export type Leadership =
 
 /** A stored snapshot, which can be read once. */
 export interface SnapshotRef {
-  /** Index of the last entry that the snapshot contains. */
+  /** Index of the last entry that the snapshot contains: exactly the one that `saveSnapshot` received. */
   readonly index: number;
   /** The chunks that `saveSnapshot` received, in order and with the same boundaries. */
   readonly chunks: AsyncIterable<Uint8Array>;

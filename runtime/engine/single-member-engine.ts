@@ -39,6 +39,7 @@ export interface OwnHome extends StoreHome {
 export class SingleMemberEngine implements ConsensusEngine {
   /** No other engine has this log at the same time. */
   readonly logId: string = randomUUID();
+  readonly isSingleMember = true;
   readonly home: OwnHome | undefined;
   readonly #store: LogStore;
   readonly #delivery: EntryDelivery = new EntryDelivery(

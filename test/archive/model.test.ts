@@ -11,8 +11,8 @@ import {
   snapshotPath,
 } from "../../runtime/server/archive/names.ts";
 import { type Listing, planRestore, type Wanted } from "../../runtime/server/archive/restore-plan.ts";
+import type { ShippedEntry } from "../../runtime/server/archive/shipped-entries.ts";
 import {
-  type ShippedEntry,
   ShipperCore,
   type ShipperEffect,
   type ShipperEvent,

@@ -1,6 +1,6 @@
 import type { LogRecord, SnapshotRecord } from "../../../generated/log/messages.ts";
 import type { AppliedEntry } from "../../protocol/replicated/replicated-state.ts";
-import { readLogEntry, readSnapshotChunk } from "../log-reading.ts";
+import { isEmptyEntry, readLogEntry, readSnapshotChunk } from "../log-reading.ts";
 import { type LogSource, NoStoreError } from "./log-source.ts";
 
 export type { LogRecord, SnapshotRecord };
@@ -20,10 +20,10 @@ export async function* readLog(source: LogSource, from: number, to: number): Asy
     const entries = (await source.entriesFrom(Math.max(next - base, 1))).filter(({ index }) => index <= last);
     if (entries.length === 0) break;
     for (const stored of entries) {
-      const entry = readLogEntry(stored, base);
-      if (entry.index > next) yield { type: "gone", from: next, to: entry.index - 1 };
-      yield { type: "entry", term: stored.term, entry };
-      next = entry.index + 1;
+      const index = base + stored.index;
+      if (index > next) yield { type: "gone", from: next, to: index - 1 };
+      if (!isEmptyEntry(stored)) yield { type: "entry", term: stored.term, entry: readLogEntry(stored, base) };
+      next = index + 1;
     }
   }
   if (next <= base + last) yield { type: "gone", from: next, to: base + last };
@@ -39,7 +39,7 @@ export async function hasData(open: () => Promise<LogSource>): Promise<boolean> 
   const source = await open().catch((error) => (error instanceof NoStoreError ? undefined : Promise.reject(error)));
   try {
     if (source === undefined || source.snapshot !== undefined) return source !== undefined;
-    const [first] = await source.entriesFrom(1);
+    const first = (await source.entriesFrom(1)).find((entry) => !isEmptyEntry(entry));
     return first !== undefined && readLogEntry(first).service?.[0]?.type !== "Restoring";
   } finally {
     await source?.close();
@@ -64,6 +64,6 @@ async function indexBaseOf(source: LogSource): Promise<number> {
   }
   // The snapshot may be on a member's disk. Then the index in an entry's check reveals the base, because a leader
   // checks up to the entry before the one that it proposes.
-  const entries = await source.entriesFrom(Math.max(source.lastIndex, 1));
+  const entries = (await source.entriesFrom(Math.max(source.lastIndex, 1))).filter((entry) => !isEmptyEntry(entry));
   return Math.max(0, ...entries.map((entry) => (readLogEntry(entry).check?.index ?? 0) + 1 - entry.index));
 }

@@ -38,11 +38,13 @@ function* leave(parts: StoppingParts): Procedure {
   notes.post(true);
   const posted = member.procedures.start(notes.posted());
   // If the leader stores the snapshots for all members, it must do so before the handover.
-  const savesFirst = member.isLeader && notes.isShared && !engine.savesOnEveryMember;
+  const savesFirst = member.isLeader && notes.isCluster && !engine.savesOnEveryMember;
   let isSaved = true;
   if (snapshotAtStop && savesFirst) {
     isSaved = yield* snapshots.saveWithin(limits.handOverSnapshotTimeoutMs);
-    if (!isSaved && (yield* isLastMember(parts))) isSaved = yield* snapshots.saveWithin(limits.stopSnapshotTimeoutMs);
+    // Without notes any member may be the last one.
+    if (!isSaved && (notes.areMissing || (yield* isLastMember(parts))))
+      isSaved = yield* snapshots.saveWithin(limits.stopSnapshotTimeoutMs);
   }
   member.tell({ type: "shutdown", successor: yield* handOver(parts) });
   const closed = member.ask({ type: "closeListener" });

@@ -21,6 +21,7 @@ export class EntryApplier {
     // Entries that are replayed at the start were already reported. Those that the member adds as the leader are new.
     const isPast = isStarting && !member.isLeader;
     if (!guard.admits(entry)) return;
+    const isFirst = replicated.appliedIndex === 0;
     const formatBefore = replicated.service.format;
     const effects = replicated.applyEntry(entry);
     heap?.changed();
@@ -40,7 +41,7 @@ export class EntryApplier {
     if (entry.service !== undefined) this.#noteRetirement();
     if (isChange(entry)) snapshots.changed(byteLength);
     else if (!isStarting && isRollCall(entry)) notes.post(member.phase !== "serving");
-    if (!isStarting) this.#parts.layouts.applied();
+    if (!isStarting) this.#parts.layouts.applied(isFirst);
     snapshots.takeIfDue();
   }
 

@@ -74,7 +74,7 @@ export class EntryGuard {
     }
     const isFirst = this.divergedIndex === undefined;
     this.divergedIndex ??= index;
-    if (isFirst && this.#notes.isShared && member.memberIds.length !== 1) {
+    if (isFirst && this.#notes.isCluster && member.memberIds.length !== 1) {
       this.quarantineError = divergedError(index);
       this.#snapshotsDeleted = member.ask({ type: "quarantine", index: index - member.indexBase });
     }

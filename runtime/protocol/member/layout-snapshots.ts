@@ -31,8 +31,8 @@ export class LayoutSnapshots {
     this.#isDone = true;
   }
 
-  /** Notes that an entry was applied after the start. */
-  applied(): void {
+  /** Notes that an entry was applied after the start. `isFirst`: whether it begins the log. */
+  applied(isFirst: boolean): void {
     const { isLeader, options, procedures, replicated } = this.#member;
     if (this.#isDone || !(isLeader || options.engine.savesOnEveryMember)) return;
     if (!hasSystemTables(options.stateMachine, replicated.service.version)) return;
@@ -40,7 +40,7 @@ export class LayoutSnapshots {
     this.#isDone = true;
     if (layouts === "stored") return;
     // A new store's snapshot is short, so its first commands can wait for it.
-    if (isLeader && replicated.appliedIndex === 1) procedures.start(this.#commits.alone(this.#snapshots.save(1)));
+    if (isLeader && isFirst) procedures.start(this.#commits.alone(this.#snapshots.save(replicated.appliedIndex)));
     else this.#snapshots.request();
   }
 

@@ -64,9 +64,10 @@ function* candidatesOf({ member, notes }: StoppingParts, { from, to }: Move): Pr
   // Without the option `members`, the members are known only from their notes.
   const memberIds = member.memberIds.length > 0 ? member.memberIds : [...(yield* notes.read()).keys()];
   const others = memberIds.filter((memberId) => memberId !== from);
-  if (others.length === 0) throw new InvalidArgumentError(`${from} is the only member, so no other one can lead`);
+  if (others.length === 0 && !notes.areMissing)
+    throw new InvalidArgumentError(`${from} is the only member, so no other one can lead`);
   if (!notes.isShared || !member.options.engine.invites)
-    throw new InvalidArgumentError("this server's engine cannot move the leadership");
+    throw new InvalidArgumentError("this server's engine cannot move the leadership: it needs `invite` and `notes`");
   if (to === undefined) return others;
   if (others.includes(to)) return [to];
   throw new InvalidArgumentError(`${JSON.stringify(to)} is not a member; the other members are ${others.join(", ")}`);

@@ -234,7 +234,7 @@ export class Leadership {
         if (!term.isOver() && this.#exceedsFormat) yield* rollBackFormat(this.#parts, this.#formatLimit);
         return;
       } catch (error) {
-        if (error instanceof EngineError || !notes.isShared) throw error;
+        if (error instanceof EngineError || !notes.isCluster) throw error;
         yield* until(term.isOver, member.now + RETRY_MS);
       }
     }
@@ -253,7 +253,7 @@ export class Leadership {
   #leaveFormat1(): void {
     const { stateMachine, versions } = this.#member.options;
     // On one machine, a program that needs format 2 has replaced the last one that needed format 1.
-    if (needsFormat2(stateMachine, versions) && !this.#parts.notes.isShared) this.#endFormat1();
+    if (needsFormat2(stateMachine, versions) && !this.#parts.notes.isCluster) this.#endFormat1();
     else this.#member.report({ type: "logUnchecked" });
   }
 

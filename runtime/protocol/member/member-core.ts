@@ -170,6 +170,7 @@ export class MemberCore {
         return;
       case "role":
         member.role = { ...event.role };
+        this.#parts.notes.checkMembers();
         commits.discard();
         time.clock.roleChanged(member.isLeader, ...member.options.clocks());
         this.#parts.leadership.roleChanged();
@@ -208,6 +209,7 @@ export class MemberCore {
   #passOn(event: ServerEvent): void {
     const { member, commits } = this.#parts;
     if (event.type === "deadline") commits.deadline();
+    else if (event.type === "members") this.#parts.notes.checkMembers();
     else if (member.phase === "draining" && (event.type === "received" || event.type === "tooLong")) {
       // A client that the former leader has just redirected here must get its session, so that it can be redirected
       // again.
@@ -268,10 +270,11 @@ export class MemberCore {
 
   *#start(): Procedure<undefined> {
     const { member, changes, notes, leadership, time } = this.#parts;
+    notes.checkMembers();
     const unfit = member.isStopping ? undefined : changes.checkStart();
     if (unfit !== undefined) member.fail(unfit);
-    // Only a single server waits until it is ready. The leader of a cluster may have to wait for members that are
-    // started after it.
+    // A leader with notes does not wait until it is ready, because its roll call may need members that are started
+    // after it.
     if (!notes.isShared) yield* until(() => !leadership.isPreparing || member.isStopping);
     if (member.isStopping) throw member.failure ?? new UnavailableError("the server was stopped before it had started");
     member.phase = "serving";

@@ -31,6 +31,7 @@ export interface MemberOptions extends MemberState {
   /** What the engine can do. `ConsensusEngine` explains each ability. */
   readonly engine: {
     readonly hasNotes?: boolean;
+    readonly isSingleMember?: boolean;
     readonly savesOnEveryMember?: boolean;
     readonly hasFollowerBarrier?: boolean;
     readonly handsOver?: boolean;

@@ -16,18 +16,42 @@ export type Notes = ReadonlyMap<MemberId, MemberNote>;
  */
 export class MemberNotes {
   readonly abilities: SupportedVersions;
-  /** Whether the engine has other members. */
+  /** Whether the engine has notes. */
   readonly isShared: boolean;
   readonly #member: MemberContext;
   /** The divergence or refused entry, which every later note of this process repeats. */
   #problem: Pick<MemberNote, "divergedIndex" | "refusedIndex"> = {};
   #lastWrite: Pending | undefined;
+  #hasSeenOtherLeader = false;
+  #hasReportedMissing = false;
 
   constructor(member: MemberContext) {
     const { engine, logFormatMax, versions } = member.options;
     this.#member = member;
     this.isShared = engine.hasNotes === true;
     this.abilities = { formatMax: logFormatMax, oldestVersion: versions.oldestVersion, version: versions.version };
+  }
+
+  /** Whether there are other members, but no notes that would show what they can run. */
+  get areMissing(): boolean {
+    if (this.isShared || this.#member.options.engine.isSingleMember) return false;
+    const { length } = this.#member.memberIds;
+    return length === 0 ? this.#hasSeenOtherLeader : length > 1;
+  }
+
+  /** Whether the log may have other members. */
+  get isCluster(): boolean {
+    return this.isShared || this.areMissing;
+  }
+
+  /** Reports once that notes are missing. Call this at the start, and when the role or the members have changed. */
+  checkMembers(): void {
+    const { role, options } = this.#member;
+    const leader = role.role === "follower" ? role.leader : undefined;
+    this.#hasSeenOtherLeader ||= leader !== undefined && leader !== options.endpoint?.memberId;
+    if (this.#hasReportedMissing || !this.areMissing) return;
+    this.#hasReportedMissing = true;
+    this.#member.report({ type: "engineProblem", problem: `upgrades will be refused, because ${NOTES_MISSING}` });
   }
 
   /**
@@ -85,5 +109,8 @@ export function wantedIndex(ownNote: MemberNote | undefined): number {
   // A new member prefers any snapshot to the first entry, which in a restored store only stands for a snapshot.
   return ownNote === undefined ? 1 : (ownNote.refusedIndex ?? 0);
 }
+
+export const NOTES_MISSING =
+  "the engine has no notes, so the leader cannot ask the other members what they can run: add `notes` to the engine";
 
 const POST_WAIT_MS = 500;

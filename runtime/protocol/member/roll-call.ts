@@ -3,7 +3,7 @@ import { type LogFormat, targetLogFormats } from "../replicated/log-formats.ts";
 import { EngineError, UnavailableError } from "./engine-errors.ts";
 import type { GroupCommit } from "./group-commit.ts";
 import type { MemberContext } from "./member-context.ts";
-import type { MemberNotes, Notes, SupportedVersions } from "./member-notes.ts";
+import { type MemberNotes, NOTES_MISSING, type Notes, type SupportedVersions } from "./member-notes.ts";
 import { type Procedure, until } from "./procedures.ts";
 
 /** The members' answers to a roll call, which asks each member which versions and formats it supports. */
@@ -24,7 +24,16 @@ export function canRun({ formatMax, oldestVersion, version }: SupportedVersions,
   return formatMax >= 2 && oldestVersion <= wanted && wanted <= version;
 }
 
-/** Asks the members whether they can run a version, until all have answered, one has said no, or the call times out. */
+/** Throws if there are members that a roll call cannot reach. */
+export function refuseWithoutNotes(notes: MemberNotes, change: string): void {
+  if (notes.areMissing)
+    throw new EngineError("ERR_MEMBERS_NOT_READY", `${change} cannot be activated, because ${NOTES_MISSING}`);
+}
+
+/**
+ * Asks the members whether they can run a version, until all have answered, one has said no, or the call times out.
+ * Without notes nobody is asked, so call `refuseWithoutNotes` first.
+ */
 export function* callRoll({ member, notes, commits }: RollParts, version: number, timeoutMs: number): Procedure<Roll> {
   if (!notes.isShared) return { unable: [], silent: [], answers: new Map() };
   const { role } = member;
@@ -53,6 +62,7 @@ export function* callRoll({ member, notes, commits }: RollParts, version: number
 export function* format3Problem(parts: RollParts): Procedure<string | undefined> {
   const { member, notes } = parts;
   if (notes.abilities.formatMax < 3) return `logFormatMax is ${notes.abilities.formatMax}: remove that setting`;
+  if (notes.areMissing && member.replicated.service.format < 3) return NOTES_MISSING;
   yield* callRoll(parts, member.replicated.service.version, ABSENT_AFTER_MS);
   const older = withoutFormat(3, yield* notes.read(), member.memberIds);
   if (older.length === 0) return undefined;

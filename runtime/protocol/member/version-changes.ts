@@ -19,7 +19,16 @@ import type { MemberContext } from "./member-context.ts";
 import type { Answers, MemberCall, Upgraded } from "./member-events.ts";
 import type { MemberNotes } from "./member-notes.ts";
 import { outcomeOf, type Pending, type Procedure, until } from "./procedures.ts";
-import { ABSENT_AFTER_MS, callRoll, canRun, commonFormat, type Roll, refuseNewer, refuseUnless } from "./roll-call.ts";
+import {
+  ABSENT_AFTER_MS,
+  callRoll,
+  canRun,
+  commonFormat,
+  type Roll,
+  refuseNewer,
+  refuseUnless,
+  refuseWithoutNotes,
+} from "./roll-call.ts";
 import type { ServiceTime } from "./service-time.ts";
 import type { Snapshots } from "./snapshots.ts";
 import {
@@ -94,13 +103,16 @@ export class VersionChanges {
     if (notes.isShared && member.memberIds.length === 0) {
       throw new InvalidArgumentError("an upgrade waits for all members, so the server's option members must name them");
     }
+    const change = logFormat !== undefined && version === active ? `format ${logFormat}` : `version ${version}`;
+    const format = logFormat ?? member.options.logFormatMax;
+    if (version !== active) refuseWithoutNotes(notes, change);
+    else if (format !== member.replicated.service.format) refuseWithoutNotes(notes, `format ${format}`);
     // A rollback in the middle of the rewriting would find rows in a removed table that have since been deleted from
     // its copy.
     yield* this.#earlierChange(version);
     // Tables stay locked until a migration is cancelled, so cancelling does not wait for a member that is down.
     const isCallOff = this.#modeOf(version) === "Undo";
     const roll = yield* callRoll(this.#parts, version, isCallOff ? Math.min(timeoutMs, ABSENT_AFTER_MS) : timeoutMs);
-    const change = logFormat !== undefined && version === active ? `format ${logFormat}` : `version ${version}`;
     refuseUnless(isCallOff && this.#modeOf(version) === "Undo" ? { ...roll, silent: [] } : roll, change);
     const isOlderFormat = logFormat !== undefined && logFormat < newestLogFormat;
     const refusal = isOlderFormat ? rollbackRefusal(member, logFormat, yield* notes.read()) : undefined;
@@ -129,6 +141,7 @@ export class VersionChanges {
   *leaveOldVersion(): Procedure {
     const { replicated, versions, limits } = this.#member.options;
     const version = versions.oldestVersion;
+    refuseWithoutNotes(this.#parts.notes, `version ${version}`);
     // This leader cannot serve in the old version, so it does not wait long for members that are down: they are refused
     // if they return with old code. In format 1 a member is also silent if it runs an older release of hawser.
     const mustAnswer = replicated.service.format === 1;

@@ -1,17 +1,20 @@
 import { nextBackoffMs } from "../../protocol/shared/doubling.ts";
 import type { ServerLimits } from "../limits.ts";
 import type { Chain, Point, SnapshotFile } from "./names.ts";
+import { type ShippedEntry, withGapFilled } from "./shipped-entries.ts";
 import type { BackupWarning } from "./warnings.ts";
 
-/** An applied entry of the log. */
-export interface ShippedEntry extends Point {
-  readonly epochBefore: number;
-  readonly payload: Uint8Array;
-}
-
 export type ShipperEvent =
-  /** `changesVersion`: the entry activates another version, whose code may be unable to apply the earlier ones. */
-  | { readonly type: "entry"; readonly entry: ShippedEntry; readonly changesVersion: boolean }
+  /**
+   * `changesVersion`: the entry activates another version, whose code may be unable to apply the earlier ones.
+   * `gapLength`: the number of indexes that the engine has skipped before the entry.
+   */
+  | {
+      readonly type: "entry";
+      readonly entry: ShippedEntry;
+      readonly changesVersion: boolean;
+      readonly gapLength?: number;
+    }
   /** The state was replaced by a snapshot, so the next entry does not follow the last one. */
   | { readonly type: "restored" }
   | { readonly type: "role"; readonly isLeading: boolean }
@@ -116,16 +119,20 @@ export class ShipperCore {
   }
 
   #add(
-    { entry, changesVersion }: ShipperEvent & { readonly type: "entry" },
+    { entry, changesVersion, gapLength = 0 }: ShipperEvent & { readonly type: "entry" },
     now: number,
     effects: ShipperEffect[],
   ): void {
     const { archiveQueueBytesMax, archiveRepeatMs } = this.#limits;
-    this.#queue.push({ entry, since: now });
-    this.#queuedBytes += costOf(entry);
+    const entries = withGapFilled(entry, gapLength);
+    for (const added of entries ?? [entry]) {
+      this.#queue.push({ entry: added, since: now });
+      this.#queuedBytes += costOf(added);
+    }
     if (this.#epochStart?.epoch !== entry.epoch) this.#epochStart = entry;
     const term = this.#term;
     if (term === undefined) {
+      if (entries === undefined) this.#drop(entry.index);
       const shippedUnixMs = entry.atUnixMs - archiveRepeatMs;
       // A leader that has only just begun may not have shipped what the earlier ones left.
       const isLeaderNew = this.#epochStart.atUnixMs >= shippedUnixMs;
@@ -137,13 +144,14 @@ export class ShipperCore {
       return;
     }
     if (changesVersion) term.wantsChain = true;
-    if (this.#queuedBytes <= archiveQueueBytesMax) return;
+    if (entries !== undefined && this.#queuedBytes <= archiveQueueBytesMax) return;
     const oldest = this.#queue[this.#head];
     term.unsafeSince ??= oldest?.since;
     term.wantsChain = true;
     term.hasGap = true;
     this.#drop(entry.index);
-    const problem = `the archive is too slow or unreachable, so it will lack the entries ${oldest?.entry.index} to ${entry.index}; the next snapshot has their effects`;
+    const cause = entries === undefined ? `cannot hold a gap of ${gapLength} indexes` : "is too slow or unreachable";
+    const problem = `the archive ${cause}, so it will lack the entries ${oldest?.entry.index} to ${entry.index}; the next snapshot has their effects`;
     effects.push({ type: "backupFailed", problem });
   }
 

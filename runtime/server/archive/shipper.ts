@@ -11,10 +11,10 @@ import type { Archive } from "./archive.ts";
 import { ArchiveKeeper, type KeepingMember } from "./keeper.ts";
 import { type Chain, chainOf, logPath, type Point, partPath, partPathsOf, snapshotPath } from "./names.ts";
 import type { CheckedContinuousBackup } from "./options.ts";
+import type { ShippedEntry } from "./shipped-entries.ts";
 import {
   type ContinuousBackupStatus,
   type Finding,
-  type ShippedEntry,
   ShipperCore,
   type ShipperEvent,
   type StoredParts,
@@ -65,17 +65,19 @@ export class Shipper {
   /** Call this before an entry is applied, because the state machine may change its bytes. Call the result afterwards. */
   applying(stored: Uint8Array): () => void {
     const { replicated } = this.#member;
-    const { service } = replicated;
+    const { service, appliedIndex: indexBefore } = replicated;
     const [payload, epochBefore, { version }] = [Buffer.from(stored), service.epochs.at(-1)?.epoch ?? 0, service];
     return () => {
-      if (replicated.appliedIndex === 1 && replicated.newestUnixMs >= this.#createdAtUnixMs)
+      if (indexBefore === 0 && replicated.newestUnixMs >= this.#createdAtUnixMs)
         this.#newStoreUnixMs = replicated.newestUnixMs;
       // Skips the entries of a retired store, because a restore must not retire its store, and those of format 1, which
       // cannot tell histories apart.
       if (service.isRetired || service.format === 1) return;
       const epoch = service.epochs.at(-1)?.epoch ?? 0;
       const entry = { index: replicated.appliedIndex, epoch, atUnixMs: replicated.newestUnixMs, epochBefore, payload };
-      this.#step({ type: "entry", entry, changesVersion: service.version !== version });
+      // A restore starts at a snapshot, so it never needs what precedes the first entry.
+      const gapLength = indexBefore === 0 ? 0 : entry.index - indexBefore - 1;
+      this.#step({ type: "entry", entry, gapLength, changesVersion: service.version !== version });
     };
   }
 

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { encodeLogMessage } from "../../../generated/log/codec.ts";
 import { type ConsensusEngine, EngineError, NotLeaderError } from "../../engine/consensus.ts";
-import { readLogEntry } from "../../engine/log-reading.ts";
+import { isEmptyEntry, readLogEntry } from "../../engine/log-reading.ts";
 import { limits } from "../limits.ts";
 
 /** A store that can be filled in several attempts. */
@@ -33,6 +33,7 @@ export async function fillStore(
   await engine.start({
     firstPayload: mark,
     onEntry(entry) {
+      if (isEmptyEntry(entry)) return;
       if (readLogEntry(entry).service?.[0]?.type === "Restoring") markTerm = entry.term;
       else if (entry.term !== markTerm) throw notEmpty("it has entries");
     },

@@ -11,7 +11,7 @@ import {
   type SnapshotRef,
   UnavailableError,
 } from "../../engine/consensus.ts";
-import { readLogEntry } from "../../engine/log-reading.ts";
+import { checkDelivery, isEmptyEntry, readLogEntry } from "../../engine/log-reading.ts";
 import { untransferable } from "../../engine/untransferable.ts";
 import { MemberCore } from "../../protocol/member/member-core.ts";
 import type {
@@ -97,6 +97,10 @@ export class MemberShell {
   readonly #gated: GatedConnections;
   readonly #sendBacklogs: SendBacklogs;
   #lastId = 0;
+  /** The engine's index of the last entry or snapshot that it has delivered. */
+  #deliveredIndex = 0;
+  /** The engine's index of the last empty entry. */
+  #emptyIndex: number | undefined;
   #isStepping = false;
   #isShipperHeld = false;
   #performing: MemberEffect[] | undefined;
@@ -175,6 +179,7 @@ export class MemberShell {
       newEpoch,
       engine: {
         hasNotes: engine.notes !== undefined,
+        isSingleMember: engine.isSingleMember === true,
         hasFollowerBarrier: engine.followerBarrier !== undefined,
         handsOver: engine.handOver !== undefined,
         invites: engine.invite !== undefined,
@@ -196,6 +201,15 @@ export class MemberShell {
         isStorageFull: () => engine.figures?.().isStorageFull === true,
       },
     });
+  }
+
+  /** The newest committed entry that this member knows of. Empty entries at the end of the log do not count as lag. */
+  get committedIndex(): number | undefined {
+    const { committedIndex } = this.#options.engine;
+    if (committedIndex === undefined) return undefined;
+    return committedIndex === this.#emptyIndex
+      ? this.#state.replicated.appliedIndex
+      : this.core.indexBase + committedIndex;
   }
 
   /** Listens, loads the store, and resolves when the member serves. `listened` may refuse the addresses by throwing. */
@@ -428,6 +442,12 @@ export class MemberShell {
   /** If this returns a promise, the next entry waits for it. */
   #apply(stored: Entry): void | Promise<void> {
     if (this.#reader.reading !== undefined) return this.#reader.reading.then(() => this.#apply(stored));
+    checkDelivery(stored, this.#deliveredIndex);
+    this.#deliveredIndex = stored.index;
+    if (isEmptyEntry(stored)) {
+      this.#emptyIndex = stored.index;
+      return;
+    }
     const ship = this.shipper?.applying(stored.payload);
     const entry = readLogEntry(stored, this.core.indexBase);
     const tracing = this.#telemetry?.tracing;
@@ -451,6 +471,7 @@ export class MemberShell {
     await this.#reader.reading;
     const watched = this.core.phase === "stopped" ? snapshot : this.loading.watching(this.#heap.guarding(snapshot));
     await restoreSnapshot(this.#state, watched);
+    this.#deliveredIndex = snapshot.index;
     this.step({ type: "restored", engineIndex: snapshot.index });
     this.shipper?.restored();
     this.accessReviews.applied(undefined);

@@ -76,6 +76,10 @@ export class TimedEngine implements ConsensusEngine {
     return this.#engine.home;
   }
 
+  get isSingleMember(): boolean | undefined {
+    return this.#engine.isSingleMember;
+  }
+
   get logId(): string | undefined {
     return this.#engine.logId;
   }

@@ -1,0 +1,114 @@
+import type { ServerOptions, ServerReport } from "hawser/server";
+import { memoryEngine } from "hawser/server/memory";
+import { expect, test, vi } from "vitest";
+import { format3Problem } from "../../runtime/protocol/member/roll-call.ts";
+import { open, serve } from "../support/admin-stage.ts";
+import { altered } from "../support/altered-engine.ts";
+import { bytes, desk } from "../support/desk.ts";
+import { order } from "../support/operator-stage.ts";
+import { SharedLog } from "../support/shared-log.ts";
+import { until } from "../support/until.ts";
+
+// `SharedLog` has several members and no notes.
+
+const REFUSAL = { code: "ERR_MEMBERS_NOT_READY", message: expect.stringContaining("the engine has no notes") };
+const WARNING = { type: "engineProblem", problem: expect.stringContaining("upgrades will be refused") };
+
+/** Starts `a`, which writes the first entries, and then `b`. Both know of each other, unless `namesMembers` is false. */
+async function startPair(ofA: Partial<ServerOptions>, ofB: Partial<ServerOptions>, namesMembers = true) {
+  const log = new SharedLog("a");
+  const reports: ServerReport[] = [];
+  const common = () => ({ stateMachine: desk(), snapshotAtStop: false });
+  const first = await serve({}, { ...common(), engine: log.member("a"), onReport() {}, ...ofA });
+  if (ofA.logFormatMax === 1) await (await open(first)).close();
+  else await first.server.upgrade();
+  const onReport = (report: ServerReport) => reports.push(report);
+  const second = await serve({}, { ...common(), memberId: "b", engine: log.member("b"), onReport, ...ofB });
+  const members = { a: first.server.address, b: second.server.address };
+  if (namesMembers) for (const { server } of [first, second]) server.setMembers(members);
+  return { log, reports, first, second, a: first.server, b: second.server };
+}
+
+test.each([true, false])(
+  "an upgrade is refused, and the old member keeps running (members named: %s)",
+  async (namesMembers) => {
+    const { log, reports, a, b, second } = await startPair(
+      {},
+      { stateMachine: desk({ version: 2, oldestVersion: 1 }) },
+      namesMembers,
+    );
+    await log.lead("b");
+    await expect(b.upgrade()).rejects.toMatchObject(REFUSAL);
+    await expect(b.moveLeadership()).rejects.toThrow("it needs `invite` and `notes`");
+    const { index } = await order(await open(second), "after");
+    await until(() => a.appliedIndex >= index);
+    expect(a.status()).toMatchObject({ phase: "serving", version: 1 });
+    expect(reports.filter(({ type }) => type === "engineProblem")).toEqual([WARNING]);
+  },
+);
+
+test("a leader whose code lacks the active version stops, and the old member keeps running", async () => {
+  const { log, a, b } = await startPair({}, { stateMachine: desk({ version: 2 }) });
+  await log.lead("b");
+  await expect(b.stopped).rejects.toMatchObject(REFUSAL);
+  expect(a.status()).toMatchObject({ phase: "serving", version: 1 });
+});
+
+test.each([1, 2] as const)("a log stays in format %i", async (logFormatMax) => {
+  const { log, b } = await startPair({ logFormatMax }, { stateMachine: desk({ version: 1 }) });
+  await log.lead("b");
+  await expect(b.upgrade()).rejects.toMatchObject(REFUSAL);
+  await expect(b.upgrade({ logFormat: 3 })).rejects.toMatchObject(REFUSAL);
+  expect(b.status().logFormat).toBe(logFormatMax);
+});
+
+test("an upgrade that changes nothing succeeds, and so does one of a leader that names only itself", async () => {
+  const { log, a, b } = await startPair({}, { stateMachine: desk({ version: 2, oldestVersion: 1 }) });
+  await log.lead("b");
+  expect(await b.upgrade({ version: 1 })).toMatchObject({ version: 1 });
+  await a.stop();
+  b.setMembers({ b: b.address });
+  expect(await b.upgrade()).toMatchObject({ version: 2 });
+});
+
+test("hawser's engines of one member upgrade, even if the server names other servers to its clients", async () => {
+  const onReport = vi.fn();
+  const { server } = await serve({}, { stateMachine: desk({ version: 2, oldestVersion: 1 }), onReport });
+  server.setMembers({ a: server.address, b: (await serve()).server.address });
+  for (const version of [1, 2]) expect(await server.upgrade({ version })).toMatchObject({ version });
+  expect(onReport).not.toHaveBeenCalledWith(WARNING);
+});
+
+test("a record of format 3 is not written into an older log", () => {
+  const notes = { abilities: { formatMax: 3 }, areMissing: true };
+  const member = { replicated: { service: { format: 2 } } };
+  expect(format3Problem({ member, notes } as never).next().value).toEqual(REFUSAL.message);
+});
+
+test("a member that has diverged does not lead", async () => {
+  const { log, first, b } = await startPair({}, { stateMachine: desk({ apply: () => bytes("other") }) });
+  const client = await open(first);
+  await order(client, "a");
+  await client.close();
+  await until(() => b.status().divergedIndex !== undefined);
+  await log.lead("b");
+  await expect(b.stopped).rejects.toMatchObject({ code: "ERR_DIVERGED" });
+});
+
+test("a server warns when it gets other members, and stores its last snapshot before it hands over", async () => {
+  const inner = memoryEngine();
+  const saveSnapshot = vi.fn(inner.saveSnapshot.bind(inner));
+  const handOver = vi.fn(async () => undefined);
+  const onReport = vi.fn();
+  const served = await serve(
+    {},
+    { engine: altered(inner, { saveSnapshot, handOver, isSingleMember: false }), stateMachine: desk(), onReport },
+  );
+  const client = await open(served);
+  expect(onReport).not.toHaveBeenCalledWith(WARNING);
+  served.server.setMembers({ a: served.server.address, b: (await serve()).server.address });
+  await order(client, "a");
+  expect(onReport).toHaveBeenCalledWith(WARNING);
+  await served.server.stop();
+  expect(saveSnapshot).toHaveBeenCalledBefore(handOver);
+});
