@@ -61,6 +61,8 @@ export class Consensus<Member extends Voter> {
   readonly #world: ConsensusWorld<Member>;
   #open: Proposal<Member>[] = [];
   #electionDue = false;
+  #lastEntryTerm = 0;
+  #emptyCount = 0;
 
   constructor(world: ConsensusWorld<Member>) {
     this.#world = world;
@@ -68,6 +70,17 @@ export class Consensus<Member extends Voter> {
 
   get committedIndex(): number {
     return this.log.length;
+  }
+
+  /** The number of entries that are not empty. */
+  get proposedCount(): number {
+    return this.log.length - this.#emptyCount;
+  }
+
+  /** The first entry after `index` that is not empty. */
+  entryAfter(index: number): CommittedEntry | undefined {
+    const entry = this.log[index];
+    return entry?.bytes.length === 0 ? this.entryAfter(entry.index) : entry;
   }
 
   /** Whether a member that believes it leads in this term really does. */
@@ -213,12 +226,28 @@ export class Consensus<Member extends Voter> {
     const backMs = this.newestUnixMs - proposedAt;
     check(backMs <= 0, "steady time", () => `the time of ${member.memberId}'s entry goes back by ${backMs} ms`);
     this.newestUnixMs = proposedAt;
+    this.#addEmptyEntries();
     const index = this.log.length + 1;
     this.log.push({ index, proposedAfter, bytes: encodeEntry(entry, format) });
     this.#world.committed(index, proposal);
     for (const each of this.#world.members) {
       const delayMs = each === member ? 0 : this.#world.random.around(this.#world.profile.followerDelayMs);
       each.after(delayMs, () => each.learn(index));
+    }
+  }
+
+  /**
+   * Begins a term with up to two empty entries. Shells drop them, so a core sees only the gap before the next entry.
+   * Their number is not random, so that a seed draws the same world with and without them.
+   */
+  #addEmptyEntries(): void {
+    const { oracle, members } = this.#world;
+    if (this.#lastEntryTerm === this.term || oracle.committedEmpty === undefined) return;
+    this.#lastEntryTerm = this.term;
+    for (let left = (this.term + members.length) % 3; left > 0; left--) {
+      this.log.push({ index: this.log.length + 1, proposedAfter: 0, bytes: new Uint8Array() });
+      this.#emptyCount += 1;
+      oracle.committedEmpty();
     }
   }
 

@@ -421,7 +421,7 @@ export class MemberProcess extends SimulatedProcess {
   }
 
   #apply(): void {
-    const entry = this.world.consensus.log[this.replicated.appliedIndex];
+    const entry = this.world.consensus.entryAfter(this.replicated.appliedIndex);
     if (entry === undefined) return;
     const { index } = entry;
     this.#shell.apply(index, entry.bytes, () => {

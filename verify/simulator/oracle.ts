@@ -66,6 +66,10 @@ export class Oracle {
     return this.#application.hasApplied(number);
   }
 
+  committedEmpty(): void {
+    this.digests.push(this.#application.digest);
+  }
+
   /** Applies a committed entry. Returns the sessions that it ended for lack of contact. */
   committed(index: number, proposedAt: number, records: readonly LogRecord[]): readonly string[] {
     const expired: string[] = [];

@@ -11,6 +11,8 @@ export interface SessionOracle {
   isLiving(sessionId: string): boolean;
   /** Applies a committed entry. Returns the sessions that it ended for lack of contact. */
   committed(index: number, proposedAt: number, records: readonly LogRecord[]): readonly string[];
+  /** Notes an empty entry. A log has such entries only if its oracle has this method. */
+  committedEmpty?(): void;
 }
 
 /** What all parts of a world share: simulated time, the seed's random numbers, counters and the trace. */

@@ -77,6 +77,11 @@ export class ServiceOracle implements SessionOracle {
     return this.sessions.get(sessionId)?.isLiving === true;
   }
 
+  committedEmpty(): void {
+    this.states.push(this.#state);
+    this.memberStates.push(stateOf(this.depot, this.replicated));
+  }
+
   committed(index: number, atUnixMs: number, records: readonly LogRecord[]): readonly string[] {
     const payload = this.#world.consensus.log[index - 1]?.bytes as Uint8Array;
     const logged = readLogEntry({ index, term: 0, payload });

@@ -84,8 +84,7 @@ export class ServiceWorld extends World {
     const { consensus, profile } = this;
     if (this.isCalm || this.oracle.replicated.service.version === 2) return;
     this.after(this.random.around(200), () => this.#upgrade());
-    if (consensus.committedIndex < (profile.version2From ?? Number.POSITIVE_INFINITY) || !consensus.leader?.isUp)
-      return;
+    if (consensus.proposedCount < (profile.version2From ?? Number.POSITIVE_INFINITY) || !consensus.leader?.isUp) return;
     consensus.leader.call({ type: "upgrade", version: 2, timeoutMs: 1_000, acceptsLoss: false });
   }
 
