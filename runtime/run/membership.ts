@@ -19,7 +19,7 @@ export async function membershipOf(
   if (settings.text("etcd") !== undefined) return memberOfCluster(settings, certificates, needsStore);
   const { lmdbEngine } = await import("../engine/lmdb/index.ts");
   const engine = lmdbEngine({ directory: settings.text("data") ?? "", mustExist: needsStore });
-  return { memberId: "node-1", address: settings.text("address") ?? "", engine };
+  return { ...placeOfSingleServer(settings), engine };
 }
 
 /**
@@ -42,11 +42,22 @@ async function memberOfCluster(
   if (settings.has("data")) {
     throw new InvalidArgumentError(`${settings.nameOf("data")} and ${etcd} are two places for the data: leave one out`);
   }
+  const place = placeInCluster(settings, etcd);
+  return { ...place, engine: await engineOnEtcd(settings, certificates, place.memberId, needsStore) };
+}
+
+/** The name and the address of a server that has no other members. */
+export function placeOfSingleServer(settings: Settings): Omit<Membership, "engine"> {
+  return { memberId: "node-1", address: settings.text("address") ?? "" };
+}
+
+/** This member's name and address, and all members. `subject` is what needs them, for the error. */
+export function placeInCluster(settings: Settings, subject: string): Omit<Membership, "engine"> {
   const memberId = settings.text("member");
   const members = membersOf(settings);
   if (memberId === undefined || members.size === 0) {
     throw new InvalidArgumentError(
-      `${etcd} needs ${settings.usualNameOf("member")} and ${settings.usualNameOf("members")}`,
+      `${subject} needs ${settings.usualNameOf("member")} and ${settings.usualNameOf("members")}`,
     );
   }
   const announced = members.get(memberId);
@@ -56,7 +67,6 @@ async function memberOfCluster(
     memberId,
     address: settings.has("address") ? (settings.text("address") ?? "") : announced,
     members: Object.fromEntries(members),
-    engine: await engineOnEtcd(settings, certificates, memberId, needsStore),
   };
 }
 

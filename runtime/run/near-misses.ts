@@ -1,6 +1,7 @@
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { CLUSTER_SETTINGS } from "./membership.ts";
 import { DEFAULTS, type ProgramOptions, servesHttp } from "./options.ts";
+import { settingsReplacedBy } from "./own-engine.ts";
 import { type SettingName, settingOf } from "./setting-table.ts";
 import type { Settings } from "./settings.ts";
 import { cleaned, settingNear } from "./variables.ts";
@@ -30,8 +31,9 @@ export function checkNearMisses(settings: Settings, program: ProgramOptions): vo
 
 /** Whether the setting would have an effect on this server. */
 function applies(name: SettingName, settings: Settings, program: ProgramOptions): boolean {
+  if (settingsReplacedBy(program.engine).includes(name)) return false;
   if (name === "etcdPassword") return settings.text("etcdUser") !== undefined;
-  if (CLUSTER_SETTINGS.includes(name)) return settings.text("etcd") !== undefined;
+  if (CLUSTER_SETTINGS.includes(name)) return settings.text("etcd") !== undefined || program.engine !== undefined;
   if (name === "data") return settings.text("etcd") === undefined;
   if (name === "backupKey" || name === "backupKeepDays") return settings.text("backupTo") !== undefined;
   if (name === "adminToken" || name === "adminLocalOnly" || name === "operatorToken")

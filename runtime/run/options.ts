@@ -1,14 +1,16 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { FindUser } from "../access/visitor.ts";
+import type { ConsensusEngine } from "../engine/consensus.ts";
 import type { HttpApiOptions } from "../http/options.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import type { ServerOptions } from "../server/options.ts";
 import { describe, flag } from "../shell/check-options.ts";
+import { type EngineFactory, settingsReplacedBy } from "./own-engine.ts";
 import { type SettingName, settingNames } from "./setting-table.ts";
 import type { SettingDefaults, SettingValues } from "./settings.ts";
 
-/** The options of `startServer` that `runService` and `startService` take from their settings. */
+/** The options of `startServer` that `runService` and `startService` take from their settings, `engine` only by default. */
 export type OptionsFromSettings =
   | "memberId"
   | "address"
@@ -25,6 +27,11 @@ export type OptionsFromSettings =
 export interface RunOptions
   extends Omit<ServerOptions, OptionsFromSettings>,
     Pick<HttpApiOptions, "basePath" | "requestsPerSecond" | "jsonVersion"> {
+  /**
+   * Your own engine in place of LMDB and etcd, or a function that creates it from the settings. The settings of those
+   * two engines are then refused. `hawser dev` ignores this option.
+   */
+  readonly engine?: ConsensusEngine | EngineFactory | undefined;
   /** The export `api` of the generated `http.ts`, to serve the service as an HTTP API. */
   readonly api?: HttpApiOptions["api"] | undefined;
   /** Whether pages and programs can connect by WebSocket, at `/hawser` of the HTTP address. */
@@ -81,7 +88,8 @@ export function servesHttp({ api, webSocket, onRequest }: RunOptions): boolean {
 
 /** The settings that apply to this program. */
 export function settingsFor(options: RunOptions): readonly SettingName[] {
-  return settingNames.filter((name) => servesHttp(options) || !name.startsWith("http"));
+  const replaced = settingsReplacedBy(options.engine);
+  return settingNames.filter((name) => !replaced.includes(name) && (servesHttp(options) || !name.startsWith("http")));
 }
 
 export function defaultsFor(options: RunOptions): SettingDefaults {
@@ -102,7 +110,6 @@ export const DEFAULTS: SettingDefaults = {
 const FROM_SETTINGS: readonly OptionsFromSettings[] = [
   "memberId",
   "address",
-  "engine",
   "members",
   "curve",
   "insecure",

@@ -17,9 +17,10 @@ import { claimsTypeOf } from "./claims-type.ts";
 import { Credentials } from "./credentials.ts";
 import { withDevClaims } from "./dev-claims.ts";
 import { lineLogger } from "./line-logger.ts";
-import { membershipOf } from "./membership.ts";
+import { type Membership, membershipOf } from "./membership.ts";
 import { logEndpoints } from "./open-listeners.ts";
 import { checkOptions, DEFAULTS, type ProgramOptions, type StartServiceOptions } from "./options.ts";
+import { membershipOn } from "./own-engine.ts";
 import { Settings } from "./settings.ts";
 import { WebFront } from "./web-front.ts";
 
@@ -80,7 +81,7 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
     const telemetry = prometheus();
     const telemetries = [telemetry, options.telemetry ?? []].flat();
     const delayMs = shutdownDelayOf(settings);
-    const membership = await membershipOf(settings, credentials.certificates);
+    const membership = await chooseMembership(options, settings, credentials);
     const web = await WebFront.listen(isDev ? options : { ...options, devUser: undefined }, settings, credentials, log);
     const { api, basePath, requestsPerSecond, jsonVersion, webSocket, user, devUser, devClaims, onRequest, ...own } =
       options;
@@ -150,6 +151,14 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
   });
 }
 
+function chooseMembership(
+  { engine }: ProgramOptions,
+  settings: Settings,
+  credentials: Credentials,
+): Promise<Membership> {
+  return engine === undefined ? membershipOf(settings, credentials.certificates) : membershipOn(engine, settings);
+}
+
 /** Probes are answered meanwhile. A stop does not wait for the restore, and the next start repeats it. */
 async function restoreIfLost(server: Server, restoring: Omit<RestoringServer, "signal">): Promise<void> {
   const { settings } = restoring;
@@ -208,8 +217,8 @@ function continuousBackupOf(settings: Settings): ContinuousBackupOptions | undef
   settings.require("backupTo", ["backupKeepDays", "backupVerifyRate", "backupSameDisk"]);
   const to = settings.text("backupTo");
   if (to === undefined || settings.isOff("backupTo")) return undefined;
-  const data = resolve(settings.text("data") ?? "") + sep;
-  if (settings.text("etcd") === undefined && !to.includes("://") && (resolve(to) + sep).startsWith(data))
+  const data = settings.text("etcd") === undefined ? settings.text("data") : undefined;
+  if (data !== undefined && !to.includes("://") && (resolve(to) + sep).startsWith(resolve(data) + sep))
     throw settings.wrong("backupTo", "which is within the data directory, and would be lost with it");
   return {
     to,
