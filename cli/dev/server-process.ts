@@ -57,9 +57,11 @@ async function run(order: LoadRequest): Promise<void> {
   });
 }
 
-async function prepare(order: LoadRequest, options: ProgramOptions, settings: Settings): Promise<ProgramOptions> {
+async function prepare(order: LoadRequest, program: ProgramOptions, settings: Settings): Promise<ProgramOptions> {
   process.channel?.ref();
-  tell({ type: "loaded", ignored: useDevStore(settings, order.token) });
+  const { engine, ...options } = program;
+  const ignored = useDevStore(settings, order.token);
+  tell({ type: "loaded", ignored: engine === undefined ? ignored : [...ignored, "the option engine"] });
   const { stateMachine, onReport } = options;
   const service = "definition" in stateMachine ? (stateMachine as unknown as CarryTarget) : undefined;
   for (;;) {

@@ -246,13 +246,15 @@ test("the command uses no data but its own, and waits for a port that is taken",
   rmSync(project.path(".hawser"), { recursive: true });
 
   project.save("data/real", "of npm start");
+  const withEngine = 'runService({ engine: () => Promise.reject(new Error("the real engine is used")),';
+  project.save("src/server.ts", project.read("src/server.ts").replace("runService({", withEngine));
   const taker = createServer().listen(Number(new URL(project.settings.HTTP_ADDRESS).port), "127.0.0.1");
   onTestFinished(() => void taker.close());
   await once(taker, "listening");
   const etcd = `http://127.0.0.1:${await freePort()}`;
   const dev = project.dev(["--", "--must-exist"], { DATA: "data", ETCD: etcd, MEMBER: "a", BACKUP_TO: "archive" });
   const printed = await dev.prints("No server is running. The next save tries again.");
-  expect(printed).toContain("hawser dev ignores --must-exist, BACKUP_TO, ETCD, MEMBER, DATA.");
+  expect(printed).toContain("hawser dev ignores --must-exist, BACKUP_TO, ETCD, MEMBER, DATA, the option engine.");
   expect(printed).toContain(new URL(project.settings.HTTP_ADDRESS).port);
   await new Promise((resolve) => taker.close(resolve));
   project.save(HANDLERS, project.read(HANDLERS));
