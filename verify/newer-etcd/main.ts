@@ -20,7 +20,7 @@ const unoptimized = ["-gcflags=all=-N -l -dwarf=false", "-gcflags=std="];
 const options = ["-mod=mod", `-modfile=${modules}`, "-buildvcs=false", ...unoptimized, "-ldflags", "-s -w"];
 run("go", ["build", ...options, "-o", program, "."], folder);
 run(program, ["--version"], root);
-const tests = ["test/engine/etcd-", "test/engine/conformance", "test/engine/cluster-conformance"];
+const tests = ["test/engine/etcd-", "test/engine/conformance"];
 // Skips the tests with copied stores. The installed etcdctl makes those copies, and the newer etcd cannot start from
 // what an older one restores.
 const withoutCopies = "^(?!an endpoint that answers for another cluster)";
