@@ -35,7 +35,7 @@ export const gateCommands: readonly Check[] = [
 
 const fullCommands: readonly Check[] = [
   verify("conformance --only readers", conformance),
-  verify("conformance --only codecs --random 10000", conformance),
+  { name: "HAWSER_EFFORT=3 npm run verify -- conformance --only codecs --random 10000", inputs: conformance },
   verify("conformance --only emulated --random 50", conformance),
   verify("schemas --seed 1 --count 60 --languages all", conformance),
   verify("schemas --seed 1000 --count 100", conformance),
