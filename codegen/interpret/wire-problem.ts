@@ -3,7 +3,7 @@
  * throws.
  *
  * The generator uses no code of the runtime, so that it still runs when the runtime is broken.
- * test/codegen/explain.test.ts checks that both give the same errors.
+ * test/codegen/explain.slow.test.ts checks that both give the same errors.
  */
 export class WireProblem extends Error {
   override readonly name = "WireProblem";

@@ -2,7 +2,7 @@ import { type ClientProviderProps, type ConnectionState, createHooks, type Watch
 import { createElement, type ReactElement, StrictMode } from "react";
 import { clientCodec } from "../../templates/typescript/src/generated/codec.ts";
 
-/** The components that react.test.ts renders, in a browser and on a server. */
+/** The components that react.slow.test.ts renders, in a browser and on a server. */
 const codec: ReturnType<typeof clientCodec> = clientCodec(1);
 const { ClientProvider, useClient, useWatch } = createHooks({ codec, connectTimeoutMs: 2_000 });
 

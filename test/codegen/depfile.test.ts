@@ -6,7 +6,7 @@ import { type Outcome, runHawser } from "../support/run-hawser.ts";
 import { root } from "../support/run-program.ts";
 import { minimalSchema } from "./minimal-schema.ts";
 
-/** test/build-recipes.test.ts gives depfiles to real build tools. */
+/** test/build-recipes.slow.test.ts gives depfiles to real build tools. */
 const parent = mkdtempSync(join(tmpdir(), "hawser-depfile-"));
 afterAll(() => rmSync(parent, { recursive: true }));
 

@@ -46,7 +46,7 @@ export interface RefusedVector {
 
 /**
  * The subjects for every family and version of hawser's own schemas and the example's, and of test schemas that cover the rest of what
- * the vectors know. protocols.test.ts has the schemas of existing protocols.
+ * the vectors know. protocols.slow.test.ts has the schemas of existing protocols.
  */
 export function allSubjects(): Subject[] {
   const ofProject = projectTasks
@@ -78,7 +78,7 @@ export function subjectsOf(sourceName: string, text: string, emit: typeof emitVe
   const ksyFiles = new Map(emitKaitai(model, options).map(({ name, text }) => [name, text]));
   return model.versions.flatMap((version) =>
     version.families.flatMap((family) => {
-      // protocols.test.ts has frames without a tag, and headers with fields of their own.
+      // protocols.slow.test.ts has frames without a tag, and headers with fields of their own.
       if (family.frame.parts.at(-1)?.step.kind !== "choice" || loaded.document.frame.head !== undefined) return [];
       const id = ksyId(model, version, family);
       const ksy = ksyFiles.get(`kaitai/${id}.ksy`);

@@ -1,4 +1,4 @@
-"""The other side of rtcm.test.ts. Each line that it prints has a frame, and the values that pyrtcm reads in it."""
+"""The other side of rtcm.slow.test.ts. Each line that it prints has a frame, and the values that pyrtcm reads in it."""
 
 import json
 import random

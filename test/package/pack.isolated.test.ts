@@ -205,7 +205,7 @@ describe("the chunks of the build", () => {
       const options = { bundle: true, minify: true, format: "esm", target: "es2022", write: false } as const;
       return buildSync({ ...options, stdin, external: ["react"] }).outputFiles[0]?.text ?? "";
     }
-    // The same ceiling as in page-size.test.ts, which bundles the sources.
+    // The same ceiling as in page-size.slow.test.ts, which bundles the sources.
     for (const entryPoint of ["hawser", "hawser/client"])
       expect(gzipSync(page("{ connect }", entryPoint), { level: 9 }).length).toBeLessThanOrEqual(34_000);
     expect(page("{ WireError }", "hawser/wire").length).toBeLessThan(500);

@@ -11,7 +11,7 @@ import { run } from "../run-command.ts";
 import { apiOf, printed, sent, startProbe } from "./probe.ts";
 import { compile, generate, installGenerators } from "./typescript-project.ts";
 
-/** Does for TypeScript what clients.test.ts does. The compiler also checks the generated types, and the examples of the manual run. */
+/** Does for TypeScript what clients.slow.test.ts does. The compiler also checks the generated types, and the examples of the manual run. */
 const apis = { 1: await apiOf(1), 2: await apiOf(2) };
 let folder = "";
 

@@ -49,7 +49,7 @@ test("a long search runs every program with its seed before it repeats one", () 
   expect(new Set(steps).size).toBe(13);
   expect(steps[13]).toBe(steps[0]);
   for (const step of steps) expect(step).toContain("4711");
-  expect(steps.join("\n")).toContain("test/property/codec.test.ts");
+  expect(steps.join("\n")).toContain("test/property/codec.slow.test.ts");
 });
 
 test("a search begins no program that is longer than the time that is left", () => {

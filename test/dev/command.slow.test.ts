@@ -9,7 +9,7 @@ import { freePort } from "../support/child-server.ts";
 import { DevProject } from "../support/dev-project.ts";
 import { runHawser } from "../support/run-hawser.ts";
 
-/** Runs `hawser dev` in a project in the long form, and edits its files. short-form.test.ts has that of `hawser init`. */
+/** Runs `hawser dev` in a project in the long form, and edits its files. short-form.slow.test.ts has that of `hawser init`. */
 const LONG_FORM = join(import.meta.dirname, "long-form");
 const HANDLERS = "src/warehouse.ts";
 const READ = "count: shelves.get(item)?.count ?? 0 }),";

@@ -14,7 +14,7 @@ import { readSchemaSource } from "../../codegen/schema/schema-source.ts";
 
 /**
  * Every file in changes/ has a schema before and after a change. Its first comments contain the complete expected
- * output. `npx vitest run test/evolution/changes.test.ts -u` rewrites these comments; check the changes before you keep
+ * output. `npx vitest run test/evolution/changes.slow.test.ts -u` rewrites these comments; check the changes before you keep
  * them.
  */
 const directory = new URL("changes/", import.meta.url);

@@ -15,7 +15,7 @@ import { outcomes, post } from "./stage.ts";
 import { type AnyMessage, type Release, release } from "./work-releases.ts";
 
 const [first, second] = [await release(1), await release(2)];
-/** `work-workers-format-2.test.ts` loads this file for the leader of old formats. */
+/** `work-workers-format-2.slow.test.ts` loads this file for the leader of old formats. */
 const logFormatMax = import.meta.url.endsWith("?format=2") ? 2 : undefined;
 
 /** Starts a release of the shop, in which each job has one attempt. `ends` says how the jobs have ended. */

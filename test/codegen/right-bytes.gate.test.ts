@@ -11,7 +11,7 @@ import { Examined, load } from "../../verify/conformance/random-schemas/examined
 import { rightBytes } from "../support/right-bytes.ts";
 import { completed } from "../support/short-schema.ts";
 
-/** verify/conformance/random-schemas/right-bytes.test.ts holds the same schemas against all laws, and in the other languages. */
+/** verify/conformance/random-schemas/right-bytes.slow.test.ts holds the same schemas against all laws, and in the other languages. */
 function subjectOf(name: string): Subject {
   const written = completed(rightBytes[name]?.schema ?? "");
   expect(load(written)).toMatchObject({ ok: true });

@@ -7,7 +7,7 @@ import { rules } from "../../codegen/schema/rules.ts";
 
 /**
  * Every file in invalid/ is an invalid schema. Its first comments contain the complete expected output. `npx vitest run
- * test/codegen/invalid.test.ts -u` rewrites these comments; check the changes before you keep them.
+ * test/codegen/invalid.gate.test.ts -u` rewrites these comments; check the changes before you keep them.
  */
 const directory = new URL("invalid/", import.meta.url);
 const names = readdirSync(directory).filter((name) => name.endsWith(".yaml"));

@@ -12,7 +12,7 @@ import { writeKeyFiles } from "../../runtime/security/key-file-writing.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { ServiceProcess } from "../support/running-service.ts";
 
-/** Tests whom `runService` admits, and the order of its stop. `npm test` runs these; run-service.test.ts has the slow rest. */
+/** Tests whom `runService` admits, and the order of its stop. `npm test` runs these; run-service.slow.test.ts has the slow rest. */
 const program = [...sourceFlags, join(import.meta.dirname, "bank.child.ts")];
 let directory = "";
 beforeEach(() => {

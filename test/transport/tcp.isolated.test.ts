@@ -4,7 +4,7 @@ import { ClientEnd, type ServerEnd } from "../support/ends.ts";
 import { createTransport, portIn, Stage } from "../support/interop.ts";
 
 /**
- * Tests the guarantees that all TCP transports share, beyond `conformance.test.ts`: where they listen, and that they
+ * Tests the guarantees that all TCP transports share, beyond `conformance.gate.test.ts`: where they listen, and that they
  * leave nothing behind.
  */
 const stage = new Stage();

@@ -5,7 +5,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { packageNameFor } from "../../cli/init/package-name.ts";
 import { root, runProgram } from "../support/run-program.ts";
 
-/** Tests the decisions of `hawser init` before it writes files. init-service.test.ts runs the result. */
+/** Tests the decisions of `hawser init` before it writes files. init-service.slow.test.ts runs the result. */
 const folder = mkdtempSync(join(tmpdir(), "hawser-init-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 

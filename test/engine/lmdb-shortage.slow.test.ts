@@ -13,7 +13,7 @@ import {
 import { Holder } from "./holder.ts";
 import { bytes, Recorder, rejectionOf } from "./recorder.ts";
 
-// A lack of descriptors or of permission passes, or is named as what it is. `lmdb-disk.test.ts` has the lack of space.
+// A lack of descriptors or of permission passes, or is named as what it is. `lmdb-disk.slow.test.ts` has the lack of space.
 
 describe("without descriptors", () => {
   const shell = 'ulimit -n 128; exec "$@"';

@@ -38,7 +38,7 @@ test("each promise has a check", () => {
   expect(bare).toEqual([]);
 });
 
-test("each check of the nemesis exists, and so has its control in checks.test.ts", () => {
+test("each check of the nemesis exists, and so has its control in checks.slow.test.ts", () => {
   const names = features.flatMap(({ checks }) => Object.keys(checks));
   expect(new Set(names).size).toBe(names.length);
   expect(entries.flatMap(([, { nemesis = [] }]) => nemesis).filter((name) => !names.includes(name))).toEqual([]);

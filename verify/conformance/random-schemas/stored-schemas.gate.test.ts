@@ -8,7 +8,7 @@ import { storedEntry, storedSchemas } from "./stored-schemas.ts";
 
 const stored = storedSchemas();
 
-// right-bytes.test.ts runs them in the other languages.
+// right-bytes.slow.test.ts runs them in the other languages.
 test.each([...stored])("all laws hold if %s", (_, schema) => {
   const found = examine(schema);
   expect(found instanceof Examined ? "all hold" : (found ?? "the rules refuse it")).toBe("all hold");

@@ -110,7 +110,7 @@ describe("a server's log", () => {
         event: "stateMachineError",
         call: "apply",
         index: 7,
-        error: { name: "TypeError", at: expect.stringContaining("logging.test.ts:") },
+        error: { name: "TypeError", at: expect.stringContaining("logging.isolated.test.ts:") },
       },
       { level: "warn", message: "a limit was reached", member: "a", event: "overloaded", limit: "sessionProposalsMax" },
     ]);

@@ -29,7 +29,7 @@ test.each(jsonAnswers.map(([input, answer]) => ({ name: input.slice(0, 70), inpu
   },
 );
 
-// Only Python uses its standard library's parser, so it differs most easily. `languages.test.ts` is too slow for the gate.
+// Only Python uses its standard library's parser, so it differs most easily. `languages.slow.test.ts` is too slow for the gate.
 test("Python names the same fault of a text as the other languages", async () => {
   const refused = jsonAnswers.filter(([, answer]) => answer.startsWith("ERR_WIRE_INVALID_VALUE json"));
   const tasks = refused.map(([text]) => ({ subject: values, kind: "json" as const, bytes: Buffer.from(text) }));
