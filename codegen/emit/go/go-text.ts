@@ -60,10 +60,15 @@ export class GoWriter {
 /** The lines of a comment. gofmt takes indented text and lists for something else, so every line begins with its text. `+build` would be a directive. */
 function commentLines(paragraphs: readonly (string | undefined)[]): string[] {
   const given = paragraphs.filter((paragraph) => paragraph !== undefined && paragraph.trim() !== "");
-  return given.flatMap((paragraph, index) => [
+  const lines = given.flatMap((paragraph, index) => [
     ...(index === 0 ? [] : ["//"]),
     ...wrapped(paragraph ?? "").map((line) => (line === "" ? "//" : `// ${line.replace(/^\+build/, "\\$&")}`)),
   ]);
+  // gofmt would make a heading of such a line between two paragraphs, unless it ends like a sentence.
+  return lines.map((line, index) => {
+    const standsAlone = lines[index - 1] === "//" && lines[index + 1] === "//";
+    return standsAlone && /^\/\/ (?=\p{Lu})[^:;=/]*[\p{L}\p{Nd}]$/u.test(line) ? `${line}.` : line;
+  });
 }
 
 function wrapped(text: string): string[] {
