@@ -144,6 +144,7 @@ export const f64: Form<number> = {
   read: (frame) => frame.view.getFloat64(frame.take(8)),
   write(frame, value) {
     const at = frame.take(8);
+    if (typeof value !== "number") throw invalidValue("", at, value, "a number");
     frame.view.setFloat64(at, value);
   },
 };
@@ -152,7 +153,10 @@ const flag = /* @__PURE__ */ limited(u8, 0, 1);
 
 export const bool: Form<boolean> = {
   read: (frame) => flag.read(frame) === 1,
-  write: (frame, value) => flag.write(frame, Number(value)),
+  write(frame, value) {
+    if (typeof value !== "boolean") throw invalidValue("", frame.at, value, "true or false");
+    flag.write(frame, Number(value));
+  },
 };
 
 /** A number from `min` to `max`. */
@@ -211,6 +215,7 @@ export function bytes(size: Form<number>): Form<Uint8Array> {
       return frame.bytes.subarray(start, start + length);
     },
     write(frame, value) {
+      if (!ArrayBuffer.isView(value)) throw invalidValue("", frame.at, value, "a Uint8Array");
       size.write(frame, value.length);
       const start = frame.take(value.length);
       frame.bytes.set(value, start);
@@ -231,7 +236,8 @@ export function text(size: Form<number>): Form<string> {
       }
     },
     write(frame, value) {
-      if (/\p{Cs}/u.test(value)) throw invalidValue("", frame.at, value, "a string without lone surrogates");
+      if (typeof value !== "string" || /\p{Cs}/u.test(value))
+        throw invalidValue("", frame.at, value, "a string without lone surrogates");
       encoded.write(frame, encoder.encode(value));
     },
   };
@@ -275,6 +281,7 @@ export function list<Value>(size: Form<number>, item: Form<Value>): Form<readonl
       return items;
     },
     write(frame, items) {
+      if (!Array.isArray(items)) throw invalidValue("", frame.at, items, "an array");
       size.write(frame, items.length);
       for (const [index, value] of items.entries()) inside(`[${index}]`, () => item.write(frame, value));
     },

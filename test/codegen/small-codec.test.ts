@@ -93,6 +93,9 @@ test.each([
       expect(problemOf(() => codec.decodePeerMessage(bytesOf(hex))).code, id).toBe(code);
   }
   const [example]: readonly GoldenVector[] = parseVectors(JSON.stringify(goldenVectors(model, model.versions[1]!)));
+  expect(problemOf(() => codec.encodePeerMessage({ type: "Note", added: null }, 2)).code).toBe(
+    "ERR_WIRE_INVALID_VALUE",
+  );
   const inOldVersion = problemOf(() => codec.encodePeerMessage(example?.message, 1));
   expect(inOldVersion.code).toBe(field.includes("ignorable") ? undefined : "ERR_WIRE_NOT_IN_VERSION");
 });
