@@ -20,8 +20,9 @@ function newStore(): string {
   return directory;
 }
 
-function launch(directory: string, heapMiB: number): Child {
-  const shell = `NODE_OPTIONS="--expose-gc --max-old-space-size=${heapMiB}" exec "$@"`;
+/** The semi-space is the default of Node 20, which the manual prescribes for small heaps on later versions. */
+function launch(directory: string, heapMiB: number, semiSpaceMiB = 16): Child {
+  const shell = `NODE_OPTIONS="--expose-gc --max-old-space-size=${heapMiB} --max-semi-space-size=${semiSpaceMiB}" exec "$@"`;
   const child = new Child("tables/heap-server.child.ts", [generated, directory], shell);
   onTestFinished(() => child.kill());
   return child;
@@ -93,6 +94,11 @@ test.each([
   },
   180_000,
 );
+
+test("a server warns of a young generation that is too large for its heap", async () => {
+  const child = launch(newStore(), HEAP_MIB, 64);
+  await expect.poll(() => child.errors).toContain("--max-semi-space-size=16");
+});
 
 test("one command cannot fill the heap, and leaves its room to the next", async () => {
   const { add, fill } = await start(newStore());

@@ -60,6 +60,8 @@ export class HeapBudget {
   /** The sizes of the last update that counted, if the heap was at most half full then. */
   #sizesWhileHalfFree: StateSizes | undefined;
   #revision = 0;
+  /** Whether a full state leaves enough of the heap for the largest collection. */
+  readonly hasSpaceForPromotion: boolean;
 
   /**
    * `heapBytes`: the greatest size of V8's old generation. `promotedBytes`: what one collection can add to it. V8 needs new
@@ -68,6 +70,7 @@ export class HeapBudget {
    */
   constructor(heapBytes: number, promotedBytes = 0) {
     const safeBytes = (heapBytes - PAGES_PER_PROMOTED * promotedBytes) / ENTRY_FRACTION;
+    this.hasSpaceForPromotion = safeBytes >= COUNTED_FRACTION_MIN * heapBytes;
     this.#heapBytes = Math.floor(Math.min(heapBytes, Math.max(safeBytes, COUNTED_FRACTION_MIN * heapBytes)));
   }
 

@@ -6,6 +6,7 @@ import { HeapBudget, type TableSizes } from "../../protocol/server/heap-budget.t
 import type { ServerEndpointLimits } from "../../protocol/server/limits.ts";
 import { LoadGuard } from "../../protocol/server/load-guard.ts";
 import type { ServerReport } from "../../protocol/server/server-events.ts";
+import { warn } from "../../shell/call-safely.ts";
 import {
   type Collection,
   heapLimitBytes,
@@ -40,6 +41,11 @@ export class HeapMonitor {
     this.#machine = machine;
     this.#onReport = onReport;
     this.budget = new HeapBudget(this.#limitBytes, promotedBytesMax());
+    if (!this.budget.hasSpaceForPromotion && promotedBytesMax() > SMALL_SEMI_SPACE_MIB * 2 ** 20) {
+      warn(
+        `this heap is too small for Node's young generation, so a full state can exhaust it: add --max-semi-space-size=${SMALL_SEMI_SPACE_MIB}, or raise --max-old-space-size`,
+      );
+    }
     const lowered = (name: "watchBytesMax" | "sessionsMax") => ({
       get: () => Math.min(limits[name], this.budget[name]),
     });
@@ -98,3 +104,5 @@ export class HeapMonitor {
 
 const FIRST_REPORT_AT = 0.8;
 const REPORT_STEP = 0.15;
+/** The default of Node 20. That of Node 24 is four times as large. */
+const SMALL_SEMI_SPACE_MIB = 16;
