@@ -6,7 +6,8 @@ import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import type { ServerOptions } from "../server/options.ts";
 import { describe, flag } from "../shell/check-options.ts";
-import { type EngineFactory, settingsReplacedBy } from "./own-engine.ts";
+import type { EngineFactory } from "./engine-factory.ts";
+import { settingsReplacedBy } from "./own-engine.ts";
 import { type SettingName, settingNames } from "./setting-table.ts";
 import type { SettingDefaults, SettingValues } from "./settings.ts";
 

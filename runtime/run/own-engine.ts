@@ -1,21 +1,9 @@
 import type { ConsensusEngine } from "../engine/consensus.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import type { EngineFactory } from "./engine-factory.ts";
 import { CLUSTER_SETTINGS, type Membership, placeInCluster, placeOfSingleServer } from "./membership.ts";
 import { type SettingName, settingOf } from "./setting-table.ts";
 import type { Settings } from "./settings.ts";
-
-/** Creates the engine of one member. The server starts and stops it. */
-export type EngineFactory = (settings: EngineSettings) => ConsensusEngine | Promise<ConsensusEngine>;
-
-/** What the settings of a server say about its engine. */
-export interface EngineSettings {
-  /** The setting `member`, or `node-1` for a single server. */
-  readonly memberId: string;
-  /** The names of all members, including this one. */
-  readonly memberIds: readonly string[];
-  /** The setting `data`. hawser neither creates nor uses this directory. */
-  readonly directory: string;
-}
 
 /** The membership of a server on the program's own engine. Rejects with `InvalidArgumentError`. */
 export async function membershipOn(engine: ConsensusEngine | EngineFactory, settings: Settings): Promise<Membership> {
