@@ -31,6 +31,7 @@ export interface ConsensusEngine {
   readonly leadership: Leadership;
   /**
    * Index of the newest entry that this member knows to be committed. Entries above the applied one wait to be applied.
+   * Entries that the engine leaves out do not count, because they would seem to wait for ever.
    * An engine that does not know this index leaves the property out; the lag of a member is then unknown.
    */
   readonly committedIndex?: number | undefined;

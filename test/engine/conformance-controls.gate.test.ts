@@ -25,6 +25,12 @@ const controls: readonly Control[] = [
       altered(engine, { propose: async (payload) => ({ ...(await engine.propose(payload)), index: 1 }) }),
   },
   {
+    bug: "counts entries that it leaves out",
+    foundBy: "an idle leader has received",
+    message: /committedIndex counts entry 1/,
+    alter: skippingEmptyEntries,
+  },
+  {
     bug: "delivers entries twice",
     foundBy: "in a row",
     message: /breaks rule 1: a receives entry 1, but the next index/,
@@ -184,7 +190,8 @@ test.each(controls)("the suite finds an engine that $bug", async ({ foundBy, mes
 });
 
 test("an engine with gaps passes, unless the suite is strict", async () => {
-  await Promise.all(casesFor(skippingEmptyEntries, { without: ["handOver"] }).map(({ run }) => run()));
+  const withGaps: Alteration = (engine) => altered(skippingEmptyEntries(engine), { committedIndex: undefined });
+  await Promise.all(casesFor(withGaps, { without: ["handOver"] }).map(({ run }) => run()));
   await expect(casesFor(skippingEmptyEntries, { strict: true })[0]?.run()).rejects.toThrow("the log has no entry 1");
 });
 

@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import type { ServerOptions, ServerReport } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { expect, test, vi } from "vitest";
@@ -69,6 +70,26 @@ test("an upgrade that changes nothing succeeds, and so does one of a leader that
   await a.stop();
   b.setMembers({ b: b.address });
   expect(await b.upgrade()).toMatchObject({ version: 2 });
+});
+
+test("with the guide's notes that answer for all, a cluster upgrades and its follower keeps serving", async () => {
+  const guide = readFileSync(new URL("../../docs/operating/own-engine.md", import.meta.url), "utf8");
+  const addNotes = new Function("engine", "memberIds", `${/```js\n(.*?)```/s.exec(guide)?.[1]} return engine;`);
+  const log = new SharedLog("a");
+  const start = async (memberId: string) => {
+    const engine = addNotes(log.member(memberId), ["a", "b"]);
+    engine.saveSnapshot = async () => {};
+    const stateMachine = desk({ version: 2, oldestVersion: 1 });
+    return (await serve({}, { memberId, engine, stateMachine, snapshotAtStop: false })).server;
+  };
+  const a = await start("a");
+  const b = await start("b");
+  for (const server of [a, b]) server.setMembers({ a: a.address, b: b.address });
+  for (const version of [1, 2]) {
+    await a.upgrade({ version });
+    await expect.poll(() => b.status()).toMatchObject({ phase: "serving", version });
+  }
+  expect(b.status().isLedByStranger).not.toBe(true);
 });
 
 test("hawser's engines of one member upgrade, even if the server names other servers to its clients", async () => {

@@ -28,6 +28,20 @@ export const memberCases: readonly CaseDefinition[] = [
     },
   },
   {
+    name: "committedIndex: an idle leader has received the entry that it names",
+    async check(run) {
+      const { engine, events } = await run.startAlone();
+      await engine.readBarrier();
+      const { committedIndex = 0 } = engine;
+      await engine.readBarrier();
+      const lastIndex = events.findLast((event) => event.type === "entry")?.index ?? 0;
+      assert.ok(
+        committedIndex <= lastIndex,
+        `committedIndex counts entry ${committedIndex}, which the engine has left out`,
+      );
+    },
+  },
+  {
     name: "rule 1: nothing is applied inside propose",
     async check(run) {
       const member = await run.startAlone();
