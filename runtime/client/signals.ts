@@ -1,3 +1,5 @@
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+
 /**
  * The waiting functions of each signal. All share one listener, because Node 20 warns of a leak from the eleventh
  * listener on.
@@ -24,6 +26,8 @@ export function onAbort(signal: AbortSignal, aborted: () => void): () => void {
 }
 
 function begin(signal: AbortSignal): Waiting {
+  if (typeof signal.addEventListener !== "function")
+    throw new InvalidArgumentError("signal must be an AbortSignal, such as controller.signal");
   const calls = new Set<() => void>();
   const listener = (): void => {
     for (const aborted of [...calls]) aborted();
