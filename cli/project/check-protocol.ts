@@ -137,12 +137,12 @@ async function run(args: readonly string[]): Promise<ExitCode> {
     return 0;
   }
   const older = parseOlder(args);
-  let exitCode: ExitCode = 0;
   for (const schema of new Set(projectTasks.map((task) => task.schema))) {
     const permissions = { rules: [], source: false, because: undefined };
-    if ((await checkSchema({ schema, older, permissions }, processOutput)) !== 0) exitCode = 1;
+    // The warnings of later schemas would bury the error.
+    if ((await checkSchema({ schema, older, permissions }, processOutput)) !== 0) return 1;
   }
-  if (exitCode !== 0) return exitCode;
+  let exitCode: ExitCode = 0;
   for (const format of releasedFormats) {
     const problem = problemOf(format);
     if (problem === undefined) continue;

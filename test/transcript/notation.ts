@@ -5,6 +5,13 @@
  * through the codec, so fields that the version lacks are missing. A result that is a frame of `work-extension.yaml` is
  * written like `Extend(workId=1,attempt=1,timeout=9000)`.
  */
+import { readFileSync } from "node:fs";
+import { parse as parseYaml } from "yaml";
+import { lowerSchema } from "../../codegen/model/lower.ts";
+import { baseOf, sequencesOf } from "../../codegen/model/measure.ts";
+import type { Step } from "../../codegen/model/model.ts";
+import { choiceOf } from "../../codegen/plan/frame-parts.ts";
+import { loadSchema } from "../../codegen/schema/load.ts";
 import {
   decodeClientMessage,
   decodeServerMessage,
@@ -115,12 +122,12 @@ function quoted(text: string): string {
 }
 
 function parseField(type: string, name: string, text: string): unknown {
+  const step = fieldSteps.get(`${type}.${name}`);
+  if (step?.kind === "float") return Number(text);
+  if (step?.kind === "number")
+    return { number: Number, bigint: BigInt, boolean: JSON.parse, name: String }[step.value](text);
+  if (step?.kind === "bytes") return step.form === "bytes" ? parseBytes(text) : text;
   switch (name) {
-    case "payload":
-    case "result":
-      return parseBytes(text);
-    case "nonce":
-      return BigInt(text);
     case "capabilities":
       return Object.fromEntries(text.split(",").map((entry) => entry.split(":")));
     case "members":
@@ -135,33 +142,11 @@ function parseField(type: string, name: string, text: string): unknown {
       const [index, ...epochs] = text.split(",");
       return { index: Number(index), epochs: epochs.map(parsePosition), restoreIndex: 0 };
     }
-    case "logIndex":
-    case "requestId":
-    case "lowestPendingRequestId":
-    case "timestamp":
-    case "createdAt":
-    case "sessionTimeout":
-    case "retryAfter":
-    case "serverTime":
-    case "commitIndex":
-    case "flags":
-    case "firstIndex":
-    case "watchId":
-    case "credit":
-    case "workId":
-    case "attempt":
-    case "count":
-    case "timeout":
-      return Number(text);
-    case "traceId":
-    case "spanId":
-      return new TextEncoder().encode(text);
     case "reason":
-      return /(Error|Refused)$/.test(type) ? parseCase(text) : text;
     case "outcome":
       return parseCase(text);
     default:
-      return text;
+      return step === undefined ? text : parseYaml(text);
   }
 }
 
@@ -190,6 +175,19 @@ function parseCase(text: string): unknown {
       return { type, leaderId: carried };
     default:
       return { type };
+  }
+}
+
+/** The type of each field, as `Message.field`, so that a new field needs no entry here. Lists and structs are written in YAML. */
+const fieldSteps = new Map(["messages", "work-extension"].flatMap((schema) => [...fieldStepsOf(schema)]));
+
+function* fieldStepsOf(schema: string): Generator<readonly [string, Step]> {
+  const loaded = loadSchema(readFileSync(new URL(`../../schema/${schema}.yaml`, import.meta.url), "utf8"), schema);
+  if (!loaded.ok) throw new Error(`schema/${schema}.yaml has errors`);
+  const { all } = lowerSchema(loaded.document);
+  for (const message of all.families.flatMap(({ frame }) => sequencesOf(choiceOf(frame)!))) {
+    for (const { name, step } of message.parts)
+      yield [`${message.type?.name}.${name}`, baseOf(step.kind === "optional" ? step.step : step, all)];
   }
 }
 
