@@ -189,9 +189,11 @@ class Direction {
       this.#end = hadError ? "broken" : "closed";
       if (!this.#isHeld) this.#passEnd();
     });
-    to.on("drain", () => {
+    const resume = () => {
       if (!this.#isHeld) from.resume();
-    });
+    };
+    // A closed socket never drains, and a sender that stays paused would never notice its own end.
+    to.on("drain", resume).on("close", resume);
   }
 
   hold(isHeld: boolean): void {
@@ -208,7 +210,7 @@ class Direction {
 
   #pass(bytes: Buffer): void {
     if (this.#isHeld) this.#held.push(bytes);
-    else if (!this.#to.write(bytes)) this.#from.pause();
+    else if (this.#to.writable && !this.#to.write(bytes)) this.#from.pause();
   }
 
   #passEnd(): void {
