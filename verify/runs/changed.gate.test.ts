@@ -89,7 +89,7 @@ test("the cheapest checks come first, and short test files share a process", () 
     together: [
       expect.stringMatching(/ test.a.test.ts test.b.test.ts$/),
       "build",
-      expect.stringMatching(/1 test.long.test.ts$/),
+      expect.stringMatching(/run test.long.test.ts$/),
     ],
   });
 });

@@ -49,7 +49,8 @@ export class CheckRun {
       const seconds = Math.max(1, this.record.secondsOf(check.name) ?? UNKNOWN_SECONDS);
       if (batch === undefined || batch.seconds + seconds > BATCH_SECONDS) {
         batch = { index: together.length, seconds: 0 };
-        together.push("npx vitest run --maxWorkers 1");
+        // Unlike the flag, the variable also overrides the setting of each project.
+        together.push("VITEST_MAX_WORKERS=1 npx vitest run");
       }
       batch.seconds += seconds;
       together[batch.index] += ` ${check.name}`;
