@@ -14,12 +14,12 @@ A service's migration first has a dry run on a copy, and nothing changes if that
 then waits until all rows are rewritten. Give the admin endpoints of all members.
 
 Usage:
-  hawser upgrade URL... [--to VERSION] [--log-format N] [--accept-loss] [--try]
+  hawser upgrade URL... [--to VERSION] [--log-format 2|3|…] [--accept-loss] [--try]
 
 Options:
   --to VERSION        the version, which may be a lower one. Default: the one that the code of all members declares.
                       If a migration has stalled, naming the previous version cancels the migration
-  --log-format N      the format of the log. With 2, hawser 0.2.0 can use the store again. Without --to the version
+  --log-format 2|3|…  the format of the log. With 2, hawser 0.2.0 can use the store again. Without --to the version
                       stays. Default: the newest that all members can use, unless --to names a lower version
   --accept-loss       proceed even if data is lost that the version cannot hold. Run without it first to see which
   --try               a dry run on the leader's copy, which prints the rows that each migration step reads and changes

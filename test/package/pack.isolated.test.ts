@@ -395,6 +395,7 @@ describe("hawser", () => {
       "try",
       "decode",
       "encode",
+      "conform",
       "keygen",
       "doctor",
       "status",

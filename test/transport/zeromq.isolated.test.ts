@@ -66,8 +66,14 @@ test("100 clients that change their server together leave the event loop running
   const sockets = loadZeromq();
   const { open } = sockets;
   const turns = new Set<number>();
+  let turn = 0;
+  let ticker = setImmediate(function tick() {
+    turn += 1;
+    ticker = setImmediate(tick);
+  });
+  onTestFinished(() => clearImmediate(ticker));
   vi.spyOn(sockets, "open").mockImplementation((kind, options) => {
-    turns.add(performance.nodeTiming.uvMetricsInfo.loopCount);
+    turns.add(turn);
     return open(kind, options);
   });
   const answers = clients.map((client) => {
