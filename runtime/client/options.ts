@@ -11,15 +11,8 @@ import { type ClientOffer, reservedPrefix, withOffer } from "../protocol/shared/
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { hasServices } from "../protocol/shared/versions.ts";
 import type { CurveOptions } from "../security/curve-options.ts";
-import {
-  checkKeys,
-  describe,
-  duration,
-  flag,
-  memberList,
-  optionalDuration,
-  protocolVersion,
-} from "../shell/check-options.ts";
+import { checkKeys, describe, duration, flag, memberList, optionalDuration } from "../shell/check-options.ts";
+import { protocolVersion } from "../shell/protocol-version.ts";
 import type { CheckedObservation, ObservationOptions } from "../telemetry/options.ts";
 import type { TransportName } from "../transport/named.ts";
 import type { Transport } from "../transport/transport.ts";

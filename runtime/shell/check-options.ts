@@ -1,5 +1,4 @@
-import { newestVersion, versions } from "../../generated/protocol/versions.ts";
-import type { Member, ProtocolVersion } from "../protocol/index.ts";
+import type { Member } from "../protocol/index.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 
@@ -27,11 +26,6 @@ export function duration(name: string, value: number | undefined, defaultMs: num
 /** Checks a duration in milliseconds that may be missing. */
 export function optionalDuration(name: string, value: number | undefined): number | undefined {
   return value === undefined ? undefined : duration(name, value, value);
-}
-
-/** Checks the newest protocol version to speak. Default: the newest version of all. */
-export function protocolVersion(value: number | undefined): ProtocolVersion {
-  return value === undefined ? newestVersion : numberAmong("protocolVersionMax", value, versions);
 }
 
 export function numberAmong<Allowed extends number>(
