@@ -28,7 +28,7 @@ const barrier = (name: string) => ({
 export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   "leader-without-barrier": {
     ...barrier("readBarrier"),
-    args: "--engine etcd --only two-leaders-by-partition,two-leaders-by-pause --seconds 30",
+    args: "--engine etcd --only two-leaders-by-partition,two-leaders-by-pause --seconds 60",
     check: "linearizable",
   },
   "write-without-flush": {
