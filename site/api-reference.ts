@@ -32,6 +32,8 @@ export async function writeApiReference(pages: string): Promise<SidebarGroup> {
       "SystemTablesOf",
       "TimerSection",
       "UniqueIndexesOf",
+      "newestVersion",
+      "versions",
     ],
     outputs: [{ name: "markdown", path: join(pages, "api") }],
     router: "module",

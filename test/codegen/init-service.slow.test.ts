@@ -283,7 +283,7 @@ test("a command that is added to the schema alone is shown by the compiler, whic
   insert("src/warehouse.ts", "      Reserve(", handler);
   insert("src/warehouse.test.ts", '  assert.deepEqual(await client.query({ type: "Read", item: "pears"', takes);
   const { status, stdout } = npm(service, "test");
-  expect(stdout).toContain("# pass 5");
+  expect(stdout).toMatch(/^[#ℹ] pass 5$/m);
   expect(status).toBe(0);
 });
 
