@@ -13,7 +13,7 @@ messages: { command: { Ping: { tag: 1, doc: Any., fields: { data: { type: bytes<
 
 const imports = `
 import { frameOnLine } from "hawser/wire";
-import { encodeClientMessage as encodeSmall } from "../../generated/web-protocol-4/codec.ts";
+import { encodeClientMessage as encodeSmall } from "../../generated/protocol/web-codec.ts";
 import { clientCodec, commandMessageCodec, decodeCommandMessage, encodeCommandMessage } from "./out/codec.ts";
 import { toLine } from "./out/stream.ts";
 declare const message: never, other: Uint8Array;
@@ -25,7 +25,7 @@ const encoders = [
   "encodeCommandMessage(message)",
   "commandMessageCodec.encode(message)",
   "clientCodec.command.encode(message)",
-  "encodeSmall(message)",
+  "encodeSmall(message, 4)",
   "toLine(other)",
   "frameOnLine(message, other)",
 ];
