@@ -25,7 +25,7 @@ const commandLine = within(
 );
 const otherOutputs = within("codegen/emit", "c dissector go kaitai manual python rust");
 /** The generator as far as TypeScript needs it. */
-const generator = [
+export const generator: Paths = [
   "codegen",
   ...without(otherOutputs),
   "schema",
@@ -33,7 +33,7 @@ const generator = [
   ...within("cli", "generate schema short-form"),
   ...commandLine,
 ];
-export const toolkit: Paths = [...generator, ...otherOutputs, ...within("cli", "frames conform project")];
+const toolkit: Paths = [...generator, ...otherOutputs, ...within("cli", "frames conform project")];
 export const conformance: Paths = [...toolkit, "verify/conformance", "test/codegen", "test/protocols"];
 
 export const etcd: Paths = ["runtime/engine/etcd", "examples/cluster"];

@@ -1,5 +1,5 @@
 /** The checks of the gate and of the full run. All have fixed seeds, so a change fails only for what it has changed. */
-import { conformance, core, etcd, type Inputs, servers, services, testInputs, toolkit } from "./areas.ts";
+import { conformance, core, etcd, generator, type Inputs, servers, services, testInputs } from "./areas.ts";
 import type { Step } from "./steps.ts";
 
 export interface Check {
@@ -40,10 +40,10 @@ const fullCommands: readonly Check[] = [
   verify("schemas --seed 1 --count 60 --languages all", conformance),
   verify("schemas --seed 1000 --count 100", conformance),
   verify("fuzz-c --seed 1 --inputs 20000", conformance),
-  verify("fuzz --seed 1 --inputs 5000", [...toolkit, "verify/fuzz"]),
+  verify("fuzz --seed 1 --inputs 5000", [...generator, "verify/fuzz"]),
   verify("newer-etcd", [...etcd, "verify/newer-etcd", "test/engine"]),
   verify("simulate --seed 31 --seeds 100", simulator),
-  verify("simulate-mutations", simulator),
+  verify("simulate-mutations", ["runtime/protocol", "runtime/service", "verify/simulator"]),
   verify("simulate-etcd --seed 101 --seeds 100", etcdSimulator),
   verify("simulate-etcd --mutations --seeds 1500", [...etcd, "verify/etcd-simulation"]),
   // With an odd seed etcd keeps the snapshots, and with an even one the servers do.
