@@ -97,7 +97,7 @@ test.each([
 
 test("a server warns of a young generation that is too large for its heap", async () => {
   const child = launch(newStore(), HEAP_MIB, 64);
-  await expect.poll(() => child.errors).toContain("--max-semi-space-size=16");
+  await expect.poll(() => child.errors).toContain("--max-semi-space-size to 16");
 });
 
 test("one command cannot fill the heap, and leaves its room to the next", async () => {

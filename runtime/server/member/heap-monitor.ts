@@ -43,7 +43,7 @@ export class HeapMonitor {
     this.budget = new HeapBudget(this.#limitBytes, promotedBytesMax());
     if (!this.budget.hasSpaceForPromotion && promotedBytesMax() > SMALL_SEMI_SPACE_MIB * 2 ** 20) {
       warn(
-        `this heap is too small for Node's young generation, so a full state can exhaust it: add --max-semi-space-size=${SMALL_SEMI_SPACE_MIB}, or raise --max-old-space-size`,
+        `this heap is too small for Node's young generation, so a full state can exhaust it: set --max-semi-space-size to ${SMALL_SEMI_SPACE_MIB}, or raise --max-old-space-size`,
       );
     }
     const lowered = (name: "watchBytesMax" | "sessionsMax") => ({
