@@ -20,7 +20,7 @@ export async function followTutorial(folder: string, replace: Readonly<Record<st
 /** Edits `schema/log.yaml` as the tutorial's last section says. */
 export function addLogFormat(folder: string): void {
   const file = join(folder, "schema/log.yaml");
-  const schema = parseDocument(readFileSync(file, "utf8"));
+  const schema = parseDocument(readFileSync(file, "utf8"), { intAsBigInt: true });
   const format = newestLogFormat + 1;
   schema.setIn(["versions", format], { status: "draft", packing: "byte", doc: "The next format." });
   schema.setIn(["types", "LogFormat", "range"], `2..${format}`);
