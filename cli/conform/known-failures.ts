@@ -17,7 +17,7 @@ export class KnownFailures {
     return this.#lines.some(({ pattern }) => matches(pattern, id));
   }
 
-  /** What is out of date, in the form `LINE: PROBLEM`. */
+  /** Lists each entry that passes now or matches no test, as `LINE: PROBLEM`, because it could hide a new bug. */
   problems(statuses: Statuses): readonly string[] {
     return this.#lines.flatMap(({ pattern }, index) =>
       problemsOf(pattern, statuses).map((problem) => `${index + 1}: ${problem}`),

@@ -242,7 +242,7 @@ const compilerOptions = {
 
 /**
  * Helpers that find the names in a type: keys, and for unions each text and `type`. Released names must still exist.
- * Of symbols only the well-known ones count, because a `unique symbol` differs between two copies of a package.
+ * The comparison includes only well-known symbols, because a `unique symbol` differs between two copies of a package.
  * `NewlyRequired` compares each member of a union with the released one of the same `type`.
  */
 const HELPERS = `
